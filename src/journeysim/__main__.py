@@ -1,4 +1,4 @@
-"""``python -m journeysim`` is the ``journeysim`` command."""
+"""Entry point for ``python -m journeysim``, which is equivalent to the ``journeysim`` command."""
 
 from journeysim.cli import main
 

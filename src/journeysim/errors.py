@@ -1,12 +1,12 @@
-"""Everything that can go wrong, as a small tree.
+"""The exception hierarchy, the `Problem` record and helpers for writing error messages.
 
 ::
 
-    JourneySimError             a journeysim fault with a message meant for a person
-    ├── InputError              the input is wrong: all its problems at once      (exit code 2)
-    ├── StoppedEarly            work stopped, what a folder had is kept           (exit code 3)
-    ├── RouteError              a visit went round in circles while simulated     (exit code 2)
-    └── RuleError               an analyst's rule gave an impossible answer       (exit code 2)
+    JourneySimError             base class, with a message meant for the user
+    ├── InputError              the input is invalid; lists all problems          (exit code 2)
+    ├── StoppedEarly            work was interrupted; finished results are saved  (exit code 3)
+    ├── RouteError              a simulated visit was caught in a routing loop    (exit code 2)
+    └── RuleError               a custom rule returned an invalid value           (exit code 2)
 """
 
 from __future__ import annotations
@@ -28,16 +28,17 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, order=True)
 class Problem:
-    """One thing that is wrong with an input, and where.
+    """One error or warning about an input, with its position and a hint for fixing it.
 
     Parameters
     ----------
-    file : the file's name as the user gave it, or `lazy_format` words for it; empty for input that is no file.
-    line, column : from 1; 0 where the place is unknown.
-    path : dotted path of the value in the document, such as ``staff.tellers.count``; empty for the whole.
-    problem : what is required or wrong, in plain words.
-    found : the offending value as text; empty where there is none to show.
-    hint : how to mend it; empty where there is nothing to add.
+    file : the file name as the user gave it, or a `lazy_format` description of the source; empty if the input
+        is not a file.
+    line, column : position in the file, starting at 1; 0 if unknown.
+    path : dotted path of the value, such as ``staff.tellers.count``; empty for the whole document.
+    problem : what is wrong or required, in plain words.
+    found : the offending value as text; empty if there is none to show.
+    hint : how to fix the problem; empty if there is nothing to add.
     """
 
     file: str
@@ -53,14 +54,14 @@ class Problem:
 
     @property
     def sentence(self) -> str:
-        """What is wrong, what was found and how to mend it, without the place."""
+        """The message with the problem, the value found and the hint, but without the position."""
         sentence = lazy_format(self.problem)
         if self.found:
             sentence = lazy_format("{}, found {}", sentence, self.found)
         return lazy_format("{}, hint: {}", sentence, lazy_format(self.hint)) if self.hint else sentence
 
     def in_language(self, language: str) -> str:
-        """The problem with its place, in one line whatever line breaks a key or a value holds."""
+        """Format the problem and its position as a single line in the given language."""
         text = (
             lazy_format("{path}: {problem}", path=self.path, problem=self.sentence)
             if self.path
@@ -73,30 +74,30 @@ class Problem:
 
 
 class JourneySimError(Exception):
-    """Root of all errors that journeysim raises on purpose; its text is English."""
+    """Base class of all errors that journeysim raises deliberately. ``str(error)`` is in English."""
 
     def in_language(self, language: str) -> str:
-        """The message in the language of who reads it."""
+        """Return the error message in the given language."""
         return render_message(language, lazy_format(self.args[0]))
 
     def _render_traceback_(self) -> list[str]:
-        """Lines that a notebook shows in place of a traceback: the message says it all."""
+        """Return the lines that a notebook shows instead of a traceback, which is only the message."""
         return f"{type(self).__name__}: {self}".splitlines()
 
 
 _MAX_SIMILAR_PROBLEMS = 10
-"""Problems of one kind that are told one by one."""
+"""Number of problems of the same kind that are listed individually before the rest are summarised."""
 
 
 class InputError(JourneySimError):
-    """The input is wrong; ``problems`` holds every problem found, in file order."""
+    """An error for invalid input. ``problems`` lists every problem found, in file order."""
 
     def __init__(self, problems: Iterable[Problem]) -> None:
         self.problems = tuple(problems)
         super().__init__("\n".join(str(problem) for problem in self.problems))
 
     def in_language(self, language: str) -> str:
-        """Problems, one a line; of many of one kind the first ones, and how many more there are."""
+        """Return the problems in the given language, one per line, summarising long runs of similar ones."""
         by_kind: dict[tuple[str, str], list[Problem]] = {}
         for problem in self.problems:
             kind = problem.problem.template if isinstance(problem.problem, LazyMessage) else problem.problem
@@ -115,7 +116,7 @@ class InputError(JourneySimError):
 
     @classmethod
     def at(cls, where: str, problem: str, found: str = "", hint: str = "") -> Self:
-        """One problem with a file, an option or an argument as a whole; see `Problem`."""
+        """Create an error with one `Problem` that concerns a whole file, option or argument."""
         return cls([Problem(where, 0, 0, "", problem, found, hint)])
 
     def _render_traceback_(self) -> list[str]:
@@ -128,7 +129,7 @@ class InputError(JourneySimError):
 
 
 def raise_if_problems(problems: Iterable[Problem]) -> None:
-    """Raise all that is wrong with an input, if anything is."""
+    """Raise an `InputError` with the given problems, unless there are none."""
     if found := tuple(problems):
         raise InputError(found)
 
@@ -136,7 +137,10 @@ def raise_if_problems(problems: Iterable[Problem]) -> None:
 def parse_all(
     parse: Callable[[str], T], texts: Iterable[str], earlier_problems: Iterable[Problem] = ()
 ) -> list[T]:
-    """Read some texts, and refuse all that is wrong with them at once, beside problems that are ``earlier_problems``."""
+    """Parse each text and return the results, or raise one `InputError` with all problems.
+
+    The error also includes ``earlier_problems``.
+    """
     results, problems = list[T](), [*earlier_problems]
     for text in texts:
         try:
@@ -148,11 +152,11 @@ def parse_all(
 
 
 class InputWarning(UserWarning):
-    """Something is doubtful in the input of a run that a program began; the command line says so itself."""
+    """A warning about questionable input, issued by the Python API. The command line prints its own."""
 
 
 class AmbiguousInputError(InputError):
-    """The input leaves something open; ``answers`` are options of the command line, the likeliest first."""
+    """An error for ambiguous input. ``answers`` lists flags that resolve it, most likely first."""
 
     def __init__(self, problems: Iterable[Problem], answers: Iterable[tuple[str, ...]] = ()) -> None:
         super().__init__(problems)
@@ -160,7 +164,7 @@ class AmbiguousInputError(InputError):
 
 
 class StoppedEarly(JourneySimError):
-    """Work stopped before its end; ``kept_in`` is the folder that keeps what had finished, if one does."""
+    """An error for interrupted work. ``kept_in`` is the folder with the finished results, if any."""
 
     def __init__(self, message: str, kept_in: Path | None = None) -> None:
         self.kept_in = kept_in
@@ -171,23 +175,23 @@ OUT_OF_MEMORY_MESSAGE = gettext_noop("the memory ran out: use fewer --jobs, or r
 
 
 class RouteError(JourneySimError):
-    """A visit took more steps than any real customer would; the message names its route."""
+    """An error for a simulated visit with an implausible number of steps. The message shows its route."""
 
 
 class RuleError(JourneySimError):
-    """A rule of the analyst's own gave an answer that the simulation cannot follow."""
+    """An error for a custom rule that returned a value that the simulation cannot use."""
 
 
 _MAX_PREVIEW_LENGTH = 60
 
 
 def pluralise(number: int, noun: str) -> str:
-    """``1 day``, ``2 days``."""
+    """Format a count with its noun in the singular or plural, as in ``1 day`` and ``2 days``."""
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
 def preview_value(value: Any) -> str:
-    """Return a value as it would stand in a map, shortened."""
+    """Format a value as YAML for an error message, shortened to at most 60 characters."""
     if isinstance(value, bool):
         text = "true" if value else "false"
     elif isinstance(value, dict):
@@ -205,7 +209,7 @@ def preview_value(value: Any) -> str:
 
 
 def format_inline_value(value: Any) -> str:
-    """Return a value as it would stand in a map, on one line whatever its length."""
+    """Format a value as YAML on a single line, without shortening it."""
     if isinstance(value, dict):
         return "{" + ", ".join(f"{key}: {format_inline_value(inner)}" for key, inner in value.items()) + "}"
     if isinstance(value, list | tuple):
@@ -222,16 +226,16 @@ def _preview_nested(value: Any) -> str:
 
 
 def find_closest_name(name: str, known: Iterable[str], cutoff: float = 0.6) -> str | None:
-    """Known name most like ``name``, or None if none is."""
+    """Return the known name that is most similar to ``name``, or None if there is no close match."""
     names = list(dict.fromkeys(known))
     prefixed = [candidate for candidate in names if candidate.lower().startswith(f"{name.lower()}_")]
     if len(prefixed) > 1:
-        # The shortest would be the most like it, and the first is what most people mean.
+        # Similarity would favour the shortest candidate, but users usually mean the first one.
         return prefixed[0]
     lowered = {candidate.lower(): candidate for candidate in reversed(names)}
     close = difflib.get_close_matches(name[:200].lower(), lowered, n=1, cutoff=cutoff)
     if not close:
-        # Part of a name, such as cost for cost_per_year.
+        # Fall back to a partial match, such as "cost" for cost_per_year.
         close = [
             candidate
             for candidate in lowered
@@ -241,7 +245,7 @@ def find_closest_name(name: str, known: Iterable[str], cutoff: float = 0.6) -> s
 
 
 def suggest_name(name: str, known: Iterable[str]) -> str:
-    """Hint that names the known name most like ``name``, or all known names if they are few."""
+    """Return a hint with the closest known name or, failing that, all known names if there are few."""
     names = list(dict.fromkeys(known))
     close = find_closest_name(name, names)
     if close is not None:
@@ -252,10 +256,10 @@ def suggest_name(name: str, known: Iterable[str]) -> str:
 
 
 def format_shell_command(words: Iterable[str]) -> str:
-    """Words of a command, as people copy them into a shell."""
+    """Join arguments into a command line, quoted so that it can be pasted into a shell."""
     if os.name == "nt":
         import subprocess
 
         return subprocess.list2cmdline(words)
-    # Letters of any script stand without quotes; `shlex` knows only those of English.
+    # Leave letters of any script unquoted. `shlex.quote` would quote all non-ASCII letters.
     return " ".join(word if re.fullmatch(r"[\w@%+=:,./-]+", word) else shlex.quote(word) for word in words)

@@ -1,4 +1,4 @@
-"""Writing files so that they are whole or absent, and refusing early where nothing can be written."""
+"""Atomic file writes, YAML and JSON output, and early checks that an output path is writable."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from journeysim.errors import InputError, StoppedEarly
 from journeysim.language import describe_os_error, lazy_format
 
 _IS_WINDOWS = os.name == "nt"
-"""There a file that another program has open can be neither replaced nor deleted."""
+"""On Windows, a file that is open in another program cannot be replaced or deleted."""
 _LOCK_TIMEOUT_S = 2.0
-"""For which a virus scanner, an indexer or a cloud folder may look at a new file."""
+"""Seconds to wait for a virus scanner, indexer or cloud sync client to release a new file."""
 
 
 def _retry_while_locked(operation: Callable[[], object]) -> None:
-    """Change a file as soon as no other program looks at it."""
+    """Run a file operation, retrying briefly on Windows while another program has the file open."""
     deadline = time.monotonic() + _LOCK_TIMEOUT_S * _IS_WINDOWS
     while True:
         try:
@@ -40,20 +40,20 @@ def _retry_while_locked(operation: Callable[[], object]) -> None:
 
 
 def delete_file(path: Path) -> None:
-    """Delete a file."""
+    """Delete a file, retrying briefly if another program has it open."""
     _retry_while_locked(path.unlink)
 
 
 @contextlib.contextmanager
 def replace_atomically(path: Path) -> Iterator[Path]:
-    """Name a file to write in place of another; when the block ends without an error it takes its place.
+    """Yield a temporary path that atomically replaces ``path`` if the ``with`` block succeeds.
 
-    A kill at any moment leaves the old file, the new one, or none.
+    If the process is killed, the result is the old file, the new file or no file, but never a partial one.
 
     Raises
     ------
     StoppedEarly
-        The file cannot be written (disk full, folder not writable, ...).
+        If the file cannot be written, for example because the disk is full or the folder is read-only.
     """
     temp_path = _make_temp_path(path)
     try:
@@ -76,23 +76,23 @@ def _sync_file(path: Path) -> None:
 
 
 def write_atomically(path: Path, content: bytes | memoryview) -> None:
-    """Write a file whole or not at all; see `replace_atomically`."""
+    """Write bytes to a file atomically; see `replace_atomically`."""
     with replace_atomically(path) as temp_path:
         temp_path.write_bytes(content)
 
 
 def write_parquet(path: Path, frame: pl.DataFrame) -> None:
-    """Write a table as Parquet, whole or not at all, and its categories as text; see `write_atomically`."""
+    """Write a table to a Parquet file atomically, storing categorical columns as strings."""
     buffer = io.BytesIO()
     types = _build_parquet_metadata(tuple(frame.schema.items()))
-    # Half as long as with zstd, for files that are half as large again.
+    # lz4 writes in half the time of zstd, and its files are about 50% larger.
     frame.write_parquet(buffer, compression="lz4", statistics=False, metadata=types)
     write_atomically(path, buffer.getbuffer())
 
 
 @lru_cache
 def _build_parquet_metadata(columns: tuple[tuple[str, pl.DataType], ...]) -> dict[str, str]:
-    """Metadata for the types of a Parquet file's columns, with text in place of categories."""
+    """Build the Arrow schema metadata for a Parquet file, declaring categorical columns as strings."""
     buffer = io.BytesIO()
     types = {name: pl.String() if kind == pl.Categorical else kind for name, kind in columns}
     pl.DataFrame(schema=types).write_parquet(buffer)
@@ -100,13 +100,13 @@ def _build_parquet_metadata(columns: tuple[tuple[str, pl.DataType], ...]) -> dic
     return {"ARROW:schema": pl.read_parquet_metadata(buffer)["ARROW:schema"]}
 
 
-# Names, prose, durations and times of day stand plain; whatever YAML might take for something else is quoted.
+# Names, prose, durations and times of day are unquoted. Anything that YAML could misread is quoted.
 _PLAIN_SCALAR = re.compile(r"[^\W\d_][\w ./-]*|\d+(\.\d+)? (s|min|h|day|days)|\d\d:\d\d", re.ASCII)
 
 
 _SAFE_DUMPER = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
 _DUMPER: Any = type("_DUMPER", (_SAFE_DUMPER,), {"ignore_aliases": lambda *_: True})
-"""Block style, no aliases, texts quoted where in doubt; in C where PyYAML has it."""
+"""The YAML dumper: no aliases, ambiguous strings quoted, and implemented in C if available."""
 
 
 def _represent_text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
@@ -119,7 +119,7 @@ _DUMPER.add_representer(str, _represent_text)
 
 
 def to_yaml(data: Any) -> str:
-    """YAML text of dicts, lists, texts, numbers and truth values, in their order."""
+    """Serialise plain data as block-style YAML, preserving the order of keys."""
     text: str = yaml.dump(
         data, Dumper=_DUMPER, sort_keys=False, allow_unicode=True, default_flow_style=False, width=2**16
     )
@@ -127,22 +127,22 @@ def to_yaml(data: Any) -> str:
 
 
 def format_json(content: Any, *, ascii_only: bool = False) -> str:
-    """Plain data as a JSON document that people can read too."""
+    """Serialise plain data as indented, human-readable JSON."""
     return json.dumps(content, indent=2, ensure_ascii=ascii_only, allow_nan=False)
 
 
 def write_json(path: Path, content: Any) -> None:
-    """Write plain data as JSON, whole or not at all; see `write_atomically`."""
+    """Write plain data to a JSON file atomically; see `write_atomically`."""
     write_atomically(path, f"{format_json(content)}\n".encode())
 
 
 def make_folder(path: Path) -> None:
-    """Create a folder with its parents where it is missing.
+    """Create a folder and any missing parent folders.
 
     Raises
     ------
     StoppedEarly
-        It cannot be created.
+        If the folder cannot be created.
     """
     try:
         path.mkdir(parents=True, exist_ok=True)
@@ -151,12 +151,12 @@ def make_folder(path: Path) -> None:
 
 
 def check_writable_file(path: Path) -> None:
-    """Refuse a file that cannot be written, before the work that would go into it.
+    """Check that an output file can be written, before starting the work that produces it.
 
     Raises
     ------
     InputError
-        Its folder does not exist or takes no files, or its name belongs to something that is no file.
+        If its folder does not exist or is not writable, or if the path exists and is not a file.
     """
     folder = path.parent
     if not _exists(folder):
@@ -185,14 +185,14 @@ def _check_not_locked(path: Path) -> None:
 
 
 def check_writable_folder(path: Path) -> None:
-    """Refuse a folder that cannot be made or written to, before the work that would go into it.
+    """Check that an output folder can be created and written to, before starting the work.
 
     Raises
     ------
     InputError
-        A file is in its place or that of a parent, or the folder takes no files.
+        If the path or one of its parents is a file, or if the folder is not writable.
     UnicodeEncodeError
-        Its name is not in UTF-8: polars would find nothing in it.
+        If the name is not valid UTF-8, because polars could not read files from such a folder.
     """
     str(path).encode()
     folder = path
@@ -202,7 +202,7 @@ def check_writable_folder(path: Path) -> None:
 
 
 def _probe_write(path: Path, folder: Path, name: str) -> None:
-    """Refuse a folder that takes no files; permissions alone do not show that a disk is full or read-only."""
+    """Check a folder by writing a test file, since permissions do not reveal a full or read-only disk."""
     if not folder.is_dir():
         raise _make_path_error(
             path, "a folder is required", lazy_format("a file, {}", folder), "give another place"
@@ -210,7 +210,7 @@ def _probe_write(path: Path, folder: Path, name: str) -> None:
     probe = folder / name
     try:
         with contextlib.suppress(FileNotFoundError):
-            path.lstat()  # whose name may be too long
+            path.lstat()  # raises if the name is too long
         probe.write_bytes(b"?")
     except OSError as error:
         problem = "a place that can be written to is required"
@@ -222,7 +222,7 @@ def _probe_write(path: Path, folder: Path, name: str) -> None:
 
 
 def _exists(path: Path) -> bool:
-    """Whether there is something at a path, as far as permissions let one see."""
+    """Return whether a path exists, treating any error such as a denied permission as False."""
     with contextlib.suppress(OSError):
         path.stat()
         return True
@@ -234,7 +234,10 @@ def _make_path_error(path: Path, problem: str, found: str, hint: str) -> InputEr
 
 
 def remove_stale_temp_files(folder: Path) -> None:
-    """Delete what killed processes left half-written, at any depth; only for a folder whose lock is held."""
+    """Delete the temporary files that killed processes left in a folder and its subfolders.
+
+    The caller must hold the folder's lock.
+    """
     for temp_path in folder.rglob(".*.tmp"):
         with contextlib.suppress(OSError):
             delete_file(temp_path)
@@ -250,7 +253,8 @@ def _make_temp_path(path: Path) -> Path:
 
 
 def _sync_folder(folder: Path) -> None:
-    # Without it a power cut may forget the rename. Not every system can open a folder.
+    # Without this, a power cut could lose the rename. Some systems cannot open a folder, so errors are
+    # ignored.
     with contextlib.suppress(OSError):
         handle = os.open(folder, os.O_RDONLY)
         try:

@@ -1,8 +1,8 @@
-"""Former names of modules, classes, functions and constants, which programs can still import.
+"""Backwards compatibility for the former names of modules, classes, functions and constants.
 
 The table covers the imports that released guides and notebooks use, and the names in the ``__all__`` of each
-top-level package in version 0.4.1. A name that was renamed raises a `DeprecationWarning`; a name that only
-moved does not. The package itself uses none of them.
+top-level package in version 0.4.1. Using a renamed name issues a `DeprecationWarning`, but using a name that
+only moved does not. The package itself uses none of these names.
 """
 
 from __future__ import annotations
@@ -453,7 +453,7 @@ def forward_former_names(module: str) -> Callable[[str], object]:
 
 
 class FormerModuleFinder:
-    """An import hook for modules that no longer have a file; Python tries it after its own finders."""
+    """An import hook for former module names, which Python tries after its standard finders."""
 
     def find_spec(self, fullname: str, *_: object) -> ModuleSpec | None:
         """Return the specification of a former module, or None for any other name."""
@@ -466,7 +466,7 @@ class FormerModuleFinder:
         """Use Python's default module object."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Replace the empty module with the one that moved, or make it forward its former names."""
+        """Alias a former module name to the moved module, or set up forwarding of its former names."""
         name = module.__name__
         if moved := _find_moved_module(name):
             sys.modules[name] = importlib.import_module(_PREFIX + moved)

@@ -1,4 +1,4 @@
-"""A key by which caches recognise large objects without comparing their contents."""
+"""A cache key that identifies large objects by identity, without comparing their contents."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 
 class IdentityKey:
-    """A cache key made of objects: two are equal if they hold the very same ones."""
+    """A cache key that equals another only if both hold the identical (``is``) objects."""
 
     __slots__ = ("objects",)
 

@@ -1,7 +1,7 @@
-"""What is known of every metric before anything has run, read from ``metrics.yaml`` beside this file.
+"""The definitions of all metrics (units, labels and meanings), loaded from ``metrics.yaml``.
 
-A metric is computed where its numbers come from: `branch.metrics` and `experience.score_metrics`, of a market
-`market.market_metrics`.
+The values are computed elsewhere: branch metrics in `journeysim.branch`, satisfaction metrics in
+`journeysim.experience` and market metrics in `journeysim.market`.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _SYNONYMS = {
     "success_fraction": "conversion",
     "net_value_per_year net_value_per_day": "profit",
 }
-"""The field's terms for metrics. Where a term has several metrics, the first one that a run has is meant."""
+"""Standard terms for the metrics. If a term matches several metrics, the first one that a run has is used."""
 _FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
@@ -50,7 +50,7 @@ _METRICS_BY_SYNONYM = {
 
 
 class MetricDict(dict[str, T]):
-    """Values by metric; the `KeyError` for a wrong name suggests the right one."""
+    """A dictionary keyed by metric name, whose `KeyError` suggests the closest valid name."""
 
     def __missing__(self, metric: object) -> T:
         hint = suggest_metric(str(metric), self)
@@ -59,7 +59,7 @@ class MetricDict(dict[str, T]):
 
 @dataclass(frozen=True)
 class MetricEntry:
-    """An entry of the table; the head of ``metrics.yaml`` says what its fields mean."""
+    """The definition of one metric. The header of ``metrics.yaml`` explains the fields."""
 
     name: str
     about: str
@@ -72,12 +72,12 @@ class MetricEntry:
 
     @property
     def display_factor(self) -> float:
-        """From the number to what is shown: shares are shown in percent, and NPS from -100 to 100."""
+        """The multiplier for display: 100 for shares (shown in percent) and NPS, and otherwise 1."""
         return 100.0 if self.unit in ("share", "points") else 1.0
 
     @property
     def is_money(self) -> bool:
-        """Whether the number is an amount in the map's currency."""
+        """Whether the metric is an amount in the map's currency."""
         return self.unit.startswith("money")
 
 
@@ -100,21 +100,21 @@ def _load_entries() -> dict[str, MetricEntry]:
 
 
 METRICS: Mapping[str, MetricEntry] = MetricDict(_load_entries())
-"""By name, in the order of results."""
+"""All metric definitions by name, in the order in which results list them."""
 
 
 def list_metric_names(*, in_market: bool) -> tuple[str, ...]:
-    """Names of all metrics of whole replications, in the order of results."""
+    """Return the names of all replication-level metrics, including market metrics if ``in_market``."""
     return tuple(name for name, entry in METRICS.items() if in_market or entry.about == "visits")
 
 
 def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> list[Problem]:
-    """Problems with the name of a metric; empty where it exists.
+    """Return a list with one `Problem` if a metric name is unknown, and otherwise an empty list.
 
     Parameters
     ----------
-    metric : as it was given.
-    file, path : where it was given.
+    metric : the name that the user gave.
+    file, path : where the name was given.
     in_market : whether the scenario has a market.
     """
     known = list_metric_names(in_market=in_market)
@@ -124,12 +124,12 @@ def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> 
 
 
 def suggest_metric(name: str, available: Iterable[str]) -> str:
-    """Return a hint with the metric that a wrong name probably means; empty if there is nothing to suggest.
+    """Return a hint with the metric that an unknown name probably means, or an empty string.
 
     Parameters
     ----------
-    name : a misspelt metric, a term of the field such as ``nps``, or a metric that this run lacks.
-    available : the metrics that could have been asked for.
+    name : a misspelt metric, a standard term such as ``nps``, or a metric that this run does not have.
+    available : the metrics that the run has.
     """
     known = list(available)
     term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)

@@ -1,7 +1,7 @@
-"""Estimates over replications, and paired differences between options.
+"""Confidence intervals across replications, and paired differences between options.
 
-Every number here is over replications, never over customers: a metric is each replication's ratio of sums,
-and a replication in which nothing was observed (NaN) is left out of that metric.
+The unit of observation is always the replication, never the customer. A metric is a ratio of sums within each
+replication, and a replication with no observations (NaN) is excluded for that metric.
 """
 
 from __future__ import annotations
@@ -18,38 +18,40 @@ from journeysim.units import BoolArray, FloatArray
 
 CONFIDENCE = 0.95
 SIGNIFICANCE_LEVEL = 0.05
-"""A difference is real when its Holm-adjusted p lies below this."""
+"""A difference is statistically significant if its Holm-adjusted p-value is below this level."""
 
 MIN_IDENTICAL_REPLICATIONS = 4
-"""Replications from which on a difference that is the same in all of them counts as having no variance.
+"""Minimum number of replications with an identical difference for it to count as having no variance.
 
-Its interval is then a point and p 0, and two or three replications of something counted can agree by chance.
+The interval is then a single point and the p-value is 0. With only 2 or 3 replications, counts can be
+identical by chance.
 """
 
 _ROUNDING_TOLERANCE = 1e-12
 _INTERVAL_TOLERANCE = 1e-9
-"""Sizes below which a spread, or a distance from the interval, is the rounding of floats."""
+"""Tolerances below which a spread, or a distance from an interval, is treated as floating-point error."""
 
 
 @dataclass(frozen=True)
 class Estimate:
-    """Mean over replications with its 95% confidence interval."""
+    """A mean across replications, with its 95% confidence interval."""
 
-    mean: float  # NaN where no replication observed anything
-    # low, high: ends of the t-interval; NaN with fewer than two replications
+    mean: float  # NaN if no replication has a value
+    # The limits of the t-interval; NaN with fewer than 2 replications.
     low: float
     high: float
-    n: int  # replications with a value
+    n: int  # number of replications with a value
 
     @property
     def half_width(self) -> float:
-        """Half the width of the interval; NaN where there is none."""
+        """The half-width of the confidence interval, or NaN if there is no interval."""
         return (self.high - self.low) / 2
 
     def contains(self, value: float) -> bool | None:
-        """Whether a value lies in the interval; None where there is none.
+        """Return whether the confidence interval contains a value, or None if that cannot be decided.
 
-        There is none where nothing was observed, or nothing varied and the value is another.
+        The result is None if the value is NaN, if there is no interval, or if the interval has zero width and
+        differs from the value.
         """
         if math.isnan(value) or not self.low <= self.high:
             return None
@@ -59,26 +61,26 @@ class Estimate:
 
 @dataclass(frozen=True)
 class Difference:
-    """An option minus the baseline, replication by replication."""
+    """The mean paired difference between an option and the baseline, with its interval and p-value."""
 
-    difference: float  # mean of the paired differences; NaN where no replication has both values
-    # low, high: ends of the unadjusted 95% t-interval; NaN with fewer than two pairs, and where two or
-    # three have the very same difference
+    difference: float  # mean of the paired differences; NaN if no replication has both values
+    # The limits of the unadjusted 95% t-interval. They are NaN with fewer than 2 pairs, or with only 2 or 3
+    # pairs that have the same non-zero difference.
     low: float
     high: float
-    p: float  # two-sided p of "no difference", unadjusted; NaN where there is no interval
-    n: int  # replications in which both have a value
-    # share of the variance of an unpaired difference that pairing took away, at most 1; negative where
-    # pairing added; NaN where there was no variance
+    p: float  # unadjusted two-sided p-value for a difference of 0; NaN if there is no interval
+    n: int  # number of replications in which both have a value
+    # The share of the unpaired difference's variance that pairing removed, at most 1. It is negative if
+    # pairing increased the variance, and NaN if there was no variance.
     variance_removed: float
 
 
 def estimate_mean(values: FloatArray) -> Estimate:
-    """Mean and t-interval of a metric over replications.
+    """Estimate a metric's mean across replications, with its 95% t-interval.
 
     Parameters
     ----------
-    values : shape (replications,), in replication order; NaN where nothing was observed.
+    values : shape (replications,), in replication order; NaN for a replication with no observations.
 
     References
     ----------
@@ -88,7 +90,7 @@ def estimate_mean(values: FloatArray) -> Estimate:
 
 
 def estimate_means(values: FloatArray) -> list[Estimate]:
-    """Estimate many metrics at once: ``values`` has the shape (metrics, replications); see `estimate_mean`."""
+    """Estimate the mean and 95% interval of each row of an array of shape (metrics, replications)."""
     estimates = [Estimate(math.nan, math.nan, math.nan, 0)] * len(values)
     for rows, (observed,) in _group_by_count(~np.isnan(values), values):
         count = observed.shape[1]
@@ -107,18 +109,20 @@ def estimate_means(values: FloatArray) -> list[Estimate]:
 
 
 def paired_difference(option: FloatArray, baseline: FloatArray) -> Difference:
-    """Difference of an option from the baseline under common random numbers.
+    """Estimate the difference between an option and the baseline under common random numbers.
 
     Parameters
     ----------
-    option, baseline : shape (replications,), the same replications in the same order; NaN where nothing
-        was observed.
+    option, baseline : shape (replications,), with the same replications in the same order; NaN for a
+        replication with no observations.
 
     Notes
     -----
-    Differences without variance get the interval [d, d], and p is 1 if d is 0, else 0; but two or three that
-    agree in a d other than 0 get neither, as customers who are counted do agree by chance. A spread within
-    the rounding of floats (1e-12 of the largest value) counts as no variance.
+    If all differences equal d, the interval is [d, d], and the p-value is 1 if d is 0 and otherwise 0.
+    However,
+    only 2 or 3 equal non-zero differences get no interval or p-value, because counts of customers can be
+    equal
+    by chance. A spread within floating-point error (1e-12 of the largest value) counts as no variance.
 
     References
     ----------
@@ -128,23 +132,23 @@ def paired_difference(option: FloatArray, baseline: FloatArray) -> Difference:
 
 
 def paired_differences(option: FloatArray, baseline: FloatArray) -> list[Difference]:
-    """Compare many metrics at once, both of the shape (metrics, replications); see `paired_difference`."""
+    """Estimate the paired difference for each row of two arrays of shape (metrics, replications)."""
     return _estimate_differences(option - baseline, option, baseline)
 
 
 def difference_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> Difference:
-    """Contrast (first - second) - (third - fourth) of four options under common random numbers.
+    """Estimate the contrast (first - second) - (third - fourth) under common random numbers.
 
     Parameters
     ----------
-    first, second, third, fourth : shape (replications,) each, as in `paired_difference`, whose notes hold
-        here too.
+    first, second, third, fourth : the values of 4 options, each of shape (replications,). The notes of
+        `paired_difference` also apply here.
 
     Returns
     -------
-    ``variance_removed`` compares with the variance of four independent sets of replications.
+    The contrast, whose ``variance_removed`` is relative to 4 independent sets of replications.
     """
     return differences_of_differences(*(option[np.newaxis] for option in (first, second, third, fourth)))[0]
 
@@ -152,20 +156,22 @@ def difference_of_differences(
 def differences_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> list[Difference]:
-    """Contrast many metrics at once, each of the shape (metrics, replications)."""
+    """Estimate the difference in differences for each row of 4 arrays of shape (metrics, replications)."""
     return _estimate_differences((first - second) - (third - fourth), first, second, third, fourth)
 
 
 def ratio_of_means(numerator: FloatArray, denominator: FloatArray) -> Estimate:
-    """Ratio of two means over the same replications, with its 95% interval.
+    """Estimate the ratio of two means across the same replications, with Fieller's 95% interval.
 
     Parameters
     ----------
-    numerator, denominator : shape (replications,), paired; NaN where nothing was observed.
+    numerator, denominator : paired values of shape (replications,); NaN for a replication with no
+        observations.
 
     Returns
     -------
-    ends are NaN where the interval of the denominator's mean reaches 0, or with fewer than two pairs.
+    The estimate. Its limits are NaN with fewer than 2 pairs, or if the interval of the denominator's mean
+    includes 0.
 
     References
     ----------
@@ -182,7 +188,7 @@ def ratio_of_means(numerator: FloatArray, denominator: FloatArray) -> Estimate:
     if count < 2:
         return Estimate(ratio, math.nan, math.nan, count)
     scaled = np.cov(numerators, denominators) * _t_quantile(count - 1) ** 2 / count
-    # |mean of (numerator - r denominator)| within t standard errors: a quadratic inequality in r.
+    # Solve the quadratic inequality in r: |mean(numerator - r * denominator)| ≤ t standard errors.
     a = mean_denominator**2 - float(scaled[1, 1])
     b = mean_numerator * mean_denominator - float(scaled[0, 1])
     c = mean_numerator**2 - float(scaled[0, 0])
@@ -193,11 +199,12 @@ def ratio_of_means(numerator: FloatArray, denominator: FloatArray) -> Estimate:
 
 
 def _estimate_differences(deltas: FloatArray, *options: FloatArray) -> list[Difference]:
-    """Means of ``deltas`` between options, replication by replication; NaN where an option has no value.
+    """Estimate each metric's mean paired difference, skipping replications in which it is NaN.
 
     Parameters
     ----------
-    deltas, options : shape (metrics, replications) each.
+    deltas : the paired differences, shape (metrics, replications).
+    options : the values of the options that they were computed from, each of the same shape.
     """
     differences = [Difference(math.nan, math.nan, math.nan, math.nan, 0, math.nan)] * len(deltas)
     for rows, (known_deltas, *known_options) in _group_by_count(~np.isnan(deltas), deltas, *options):
@@ -217,7 +224,10 @@ def _estimate_differences(deltas: FloatArray, *options: FloatArray) -> list[Diff
 def _build_difference(
     count: int, mean: float, std: float, unpaired: tuple[float, ...], scale: float
 ) -> Difference:
-    """Difference of one metric, from its mean, its spread, those of the options, and their largest value."""
+    """Build one metric's `Difference` from the mean and standard deviation of its paired differences.
+
+    ``unpaired`` holds the standard deviation of each option, and ``scale`` their largest absolute value.
+    """
     variance = sum(option_std**2 for option_std in unpaired)
     removed = 1 - std**2 / variance if variance > 0 else math.nan
     if std == 0:
@@ -234,23 +244,23 @@ def _build_difference(
 
 
 def adjust_holm(p: FloatArray) -> FloatArray:
-    """Adjust p values of families of comparisons for their number.
+    """Adjust p-values for multiple comparisons with the Holm method.
 
     Parameters
     ----------
-    p : shape (..., comparisons), each row a family, 0..1; NaN where there was nothing to compare, which does
-        not count.
+    p : p-values of shape (..., comparisons), with one family per row. NaN marks a missing comparison, which
+        is not counted.
 
     Returns
     -------
-    shape of ``p``, 0..1, never below it; NaN where ``p`` is.
+    Adjusted p-values of the same shape, between ``p`` and 1; NaN wherever ``p`` is NaN.
 
     References
     ----------
     Holm (1979), A simple sequentially rejective multiple test procedure.
     """
     adjusted = np.empty(p.shape)
-    # NaN comes last, and stays NaN.
+    # NaN sorts last and remains NaN.
     order = np.argsort(p, axis=-1, kind="stable")
     factors = np.count_nonzero(~np.isnan(p), axis=-1, keepdims=True) - np.arange(p.shape[-1])
     monotone = np.maximum.accumulate(np.take_along_axis(p, order, axis=-1) * factors, axis=-1)
@@ -259,12 +269,15 @@ def adjust_holm(p: FloatArray) -> FloatArray:
 
 
 def is_significant(adjusted_p: FloatArray) -> BoolArray:
-    """Whether each difference is taken for real; False where its p is NaN."""
+    """Return whether each adjusted p-value is statistically significant; False for NaN."""
     return np.asarray(adjusted_p < SIGNIFICANCE_LEVEL, dtype=np.bool_)
 
 
 def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
-    """Rows with the same number of known values, and those values of each table: shape (rows, count)."""
+    """Group rows by their number of known values, and yield the row indices and those values.
+
+    Each table's values have the shape (rows, count).
+    """
     counts = np.count_nonzero(known, axis=1)
     for count in set(counts.tolist()) - {0}:
         rows = np.flatnonzero(counts == count)
@@ -272,13 +285,13 @@ def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[lis
 
 
 def _row_means(values: FloatArray) -> FloatArray:
-    """Mean of each row, kept within its values where rounding would carry it out."""
+    """Return the mean of each row, clipped to the row's range to guard against rounding error."""
     mean, low, high = values.sum(axis=1) / values.shape[1], values.min(axis=1), values.max(axis=1)
     return np.asarray(np.clip(mean, low, high), dtype=np.float64)
 
 
 def _row_std(values: FloatArray, scale: FloatArray) -> FloatArray:
-    """Standard deviation of each row with n - 1, exactly 0 where all that varies is the rounding."""
+    """Return each row's sample standard deviation, or exactly 0 if it varies only by rounding error."""
     count = values.shape[1]
     deltas = values - values.sum(axis=1, keepdims=True) / count
     varies = values.max(axis=1) - values.min(axis=1) > _ROUNDING_TOLERANCE * scale
@@ -287,7 +300,7 @@ def _row_std(values: FloatArray, scale: FloatArray) -> FloatArray:
 
 @lru_cache(maxsize=4096)
 def _t_quantile(degrees: int) -> float:
-    """How many standard errors the interval reaches to either side, by bisection."""
+    """Return the two-sided 95% critical value of Student's t distribution, found by bisection."""
     low, high = 1.0, 13.0
     while low < (middle := (low + high) / 2) < high:
         if two_sided_p(middle, degrees) > 1 - CONFIDENCE:
@@ -298,10 +311,10 @@ def _t_quantile(degrees: int) -> float:
 
 
 def finite_or_none(value: float) -> float | None:
-    """JSON has no NaN: None where nothing was observed."""
+    """Return a number, or None if it is NaN or infinite, which JSON cannot represent."""
     return value if math.isfinite(value) else None
 
 
 def to_interval_tuple(difference: Difference) -> tuple[float, float, float]:
-    """A difference, and the ends of its interval."""
+    """Return a `Difference` as the tuple (mean, lower limit, upper limit)."""
     return difference.difference, difference.low, difference.high

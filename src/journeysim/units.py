@@ -1,7 +1,7 @@
-"""Units of time: ticks, in which the simulation computes, and minutes and weekdays, which people read.
+"""Units of time: the integer ticks used by the simulation, and formatting of times and durations.
 
-A tick is 2**-20 minutes (57 microseconds). Whole ticks add without rounding, so the order of addition
-cannot matter, which is what makes engines, chunks and machines agree.
+A tick is 2**-20 minutes (57 microseconds). Integer ticks add without rounding, so the order of addition does
+not matter. This is why results are identical across engines, chunk sizes and machines.
 """
 
 from __future__ import annotations
@@ -20,40 +20,40 @@ BoolArray = NDArray[np.bool_]
 
 TICKS_PER_MINUTE = 1 << 20
 NEVER = 1 << 62
-"""A tick that no simulated day reaches: the patience of somebody who never gives up."""
+"""A tick that no simulation reaches, used as the patience of a customer who never abandons the queue."""
 
 MINUTES_PER_DAY = 24 * 60
 HALF_HOUR_MIN = 30
 WEEKDAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 REFERENCE_MONDAY = date(2027, 1, 4)
-"""Stands, with the six dates after it, for the weekdays where a date is needed and none is given."""
+"""The Monday of the reference week, whose dates represent the weekdays when no actual date is given."""
 MAX_DURATION_TICKS = 3660 * MINUTES_PER_DAY * TICKS_PER_MINUTE
-"""Ticks in ten years, the longest duration that a map may give, so that sums of them stay inside 64 bits."""
+"""The longest duration allowed in a map (10 years) in ticks, so that sums of durations fit in 64 bits."""
 
 
 def to_ticks(minutes: float) -> int:
-    """Nearest whole number of ticks to a duration or time of day in minutes."""
+    """Convert a duration or time of day from minutes to the nearest whole tick."""
     return round(minutes * TICKS_PER_MINUTE)
 
 
 def array_to_ticks(minutes: FloatArray) -> IntArray:
-    """Nearest whole ticks to each of ``minutes``; anything longer than `MAX_DURATION_TICKS` becomes `NEVER`."""
+    """Convert an array of minutes to whole ticks, mapping values above `MAX_DURATION_TICKS` to `NEVER`."""
     scaled = np.rint(minutes * TICKS_PER_MINUTE)
     return np.where(scaled <= MAX_DURATION_TICKS, scaled, NEVER).astype(np.int64)
 
 
 def to_minutes(ticks: IntArray | int) -> FloatArray:
-    """Minutes that a number of ticks lasts (exact: a division by a power of two)."""
+    """Convert ticks to minutes, which is exact because it divides by a power of 2."""
     return np.asarray(ticks, dtype=np.float64) / TICKS_PER_MINUTE
 
 
 def format_time(minute: int) -> str:
-    """``HH:MM`` by the clock of a minute after midnight; from 1440 on it is of the next morning."""
+    """Format minutes after midnight as ``HH:MM``, wrapping around to the next day from 1440 on."""
     return f"{minute // 60 % 24:02d}:{minute % 60:02d}"
 
 
 def format_end_time(minute: int) -> str:
-    """The same of an end, where midnight is ``24:00``."""
+    """Format an end time in minutes after midnight as ``HH:MM``, showing midnight as ``24:00``."""
     return "24:00" if minute == MINUTES_PER_DAY else format_time(minute)
 
 
@@ -62,11 +62,11 @@ _DISPLAY_UNITS = (
     (60, gettext_noop("{n} h"), 2),
     (1, gettext_noop("{n} min"), 1),
 )
-"""Minutes in each, its text, and the least of it that is said."""
+"""The display units as (length in minutes, template, smallest number shown in that unit)."""
 
 
 def format_duration(minutes: float) -> str:
-    """A duration that somebody set, such as a target, in the unit that suits it: ``20 s``, ``1.5 min``."""
+    """Format a configured duration, such as a target wait, in a suitable unit: ``20 s``, ``1.5 min``."""
     for unit_min, text, minimum in _DISPLAY_UNITS:
         number = minutes / unit_min
         if number >= minimum and math.isclose(number, round(number, 2)):

@@ -1,19 +1,20 @@
-"""Languages of what people read: the command line, the report, the workbook and the drawing.
+"""Translation of user-facing text in the command line, the report, the workbook and the diagram.
 
-English sentences stand in the source, whole and marked; the ``.po`` files in ``zh/`` hold their translations.
-Which language is spoken is context: a command, the report, the workbook, a notebook and each public figure
-enter it once, with `use_language`. New threads and processes begin in English; a generator speaks as its reader.
+English messages are written in the source as whole sentences, and the ``.po`` files in ``zh/`` contain their
+translations. The current language is a context variable. Each command, report, workbook, notebook display and
+public figure sets it once with `use_language`. New threads and processes start in English, and a generator
+uses the language of the code that consumes it.
 
-A sentence is marked by `_`, which translates it, or by `gettext_noop` where it waits in a constant until it is
-said::
+Mark a message with `_` to translate it immediately, or with `gettext_noop` if it is stored in a constant and
+translated later::
 
-    with speaking("zh"):
+    with use_language("zh"):
         _("{name}: {share} are served within {target}.").format(name=option, share="94%", target="10 min")
 
-Errors are made before it is known who reads them. Their texts need no mark, but what is put into them goes
-through `lazy_format`, so that the whole can still be said in another language::
+Errors are created before the output language is known. Their messages need no marker, but values must be
+inserted with `lazy_format` so that the message can still be translated::
 
-    raise InputError.at(file, filled("a number above {} is required", least), found, "leave it out")
+    raise InputError.at(file, lazy_format("a number above {} is required", minimum), found, "remove it")
 """
 
 from __future__ import annotations
@@ -36,21 +37,21 @@ LANGUAGES: tuple[Language, ...] = get_args(Language)
 
 
 class Catalogue(NullTranslations):
-    """The translations into a language that has one form for any number of things."""
+    """A message catalogue for a language that has no plural forms, such as Chinese."""
 
     waiting_style = ""
-    """How customers wait; see `MapLanguage`."""
+    """The style of waiting that selects the vocabulary; see `MapLanguage`."""
 
     def __init__(self, by_sentence: dict[str, str]) -> None:
         super().__init__()
         self.sentences = by_sentence
 
     def gettext(self, message: str) -> str:
-        """Return the translation; a sentence that has none stays English."""
+        """Return the translation of a message, or the English message if it has none."""
         return _apply_waiting_vocabulary(self.waiting_style, self.sentences.get(message) or message)
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
-        """Return the translation of a sentence whose English depends on a number."""
+        """Return the translation of a message that has singular and plural forms in English."""
         return self.gettext(msgid1) if msgid1 in self.sentences else super().ngettext(msgid1, msgid2, n)
 
 
@@ -73,7 +74,7 @@ def parse_po(text: str) -> dict[str, str]:
 
 
 def get_translations(language: str) -> NullTranslations:
-    """Return what translates marked sentences: its ``gettext``, and ``ngettext`` where a number decides."""
+    """Return the gettext translations object for a language, with ``gettext`` and ``ngettext``."""
     return _build_translations(
         str(language), language.waiting_style if isinstance(language, MapLanguage) else ""
     )
@@ -84,7 +85,7 @@ _CURRENT_LANGUAGE: ContextVar[str] = ContextVar("spoken", default="en")
 
 @contextmanager
 def use_language(language: str | None) -> Iterator[None]:
-    """Speak a language while the block runs, and the former one after it; None: go on in the former one."""
+    """Set the output language for the duration of a ``with`` block. None keeps the current one."""
     token = _CURRENT_LANGUAGE.set(language or _CURRENT_LANGUAGE.get())
     try:
         yield
@@ -93,22 +94,22 @@ def use_language(language: str | None) -> Iterator[None]:
 
 
 def get_language() -> Language:
-    """Return the language that is spoken now; see `use_language`."""
+    """Return the current output language; see `use_language`."""
     return cast(Language, _CURRENT_LANGUAGE.get())
 
 
 def _(sentence: str) -> str:
-    """Translate a marked sentence into the language that is spoken."""
+    """Translate a message into the current language."""
     return get_translations(_CURRENT_LANGUAGE.get()).gettext(sentence)
 
 
 def translate_plural(one: str, several: str, n: int) -> str:
-    """Translate a sentence whose English depends on a number into the language that is spoken."""
+    """Translate a message with singular and plural forms into the current language."""
     return get_translations(_CURRENT_LANGUAGE.get()).ngettext(one, several, n)
 
 
 def translate_lazy(text: str) -> str:
-    """Translate a `lazy_format` sentence into the language that is spoken; any other text stays as it is."""
+    """Translate a `lazy_format` message into the current language; return other strings unchanged."""
     return render_message(_CURRENT_LANGUAGE.get(), text)
 
 
@@ -127,17 +128,17 @@ def _read_catalogue(language: str) -> Catalogue:
 
 
 def read_catalogue_text(language: str) -> str:
-    """The ``.po`` files of a language, one after the other."""
+    """Return the concatenated text of all ``.po`` files of a language."""
     files = sorted((Path(__file__).parent / language).glob("*.po"))
     return "\n".join(path.read_text(encoding="utf-8") for path in files)
 
 
 class MapLanguage(str):
-    """A language in the words for how a map's customers wait.
+    """A language code that also records how a map's customers wait, which affects Chinese wording.
 
     Attributes
     ----------
-    waiting_style : with a ``ticket``, on the ``phone``, or "".
+    waiting_style : ``ticket`` for numbered tickets, ``phone`` for calls, or "" for an ordinary queue.
     """
 
     __slots__ = ("waiting_style",)
@@ -157,7 +158,7 @@ _WAITING_VOCABULARY = {
         "厅堂\n满意率": "客户\n满意率",
     },
 }
-"""English says "gave up" and "served" of all of them."""
+"""Chinese terms to substitute for each style of waiting. English uses the same terms for all styles."""
 
 
 def _apply_waiting_vocabulary(waiting_style: str, text: str) -> str:
@@ -167,7 +168,7 @@ def _apply_waiting_vocabulary(waiting_style: str, text: str) -> str:
 
 
 class LocalisedText(dict[str, str]):
-    """Texts in all languages beside each other, in the words for how a map's customers wait."""
+    """A text in every language, by language code, that adapts its wording to the style of waiting."""
 
     def __getitem__(self, language: str) -> str:
         text = super().__getitem__(language)
@@ -179,7 +180,7 @@ class LocalisedText(dict[str, str]):
 
 
 def detect_system_language() -> Language:
-    """Language of the system: that of ``LANG`` and its like, on Windows the user's; English for any other."""
+    """Return the system language from the locale variables or the Windows UI, defaulting to English."""
     if sys.platform == "win32":
         import ctypes
         import locale
@@ -191,17 +192,17 @@ def detect_system_language() -> Language:
 
 
 def find_declared_language(text: str) -> str | None:
-    """What a YAML text says after ``language:``, even if nothing else of it can be read; None: nothing."""
+    """Return the ``language:`` value in a YAML text, even a malformed one, or None if there is none."""
     line = re.search(r"""^[\s{]*language[:\uff1a]\s*["']?(\w+)""", text, re.MULTILINE)
     return line and line[1]
 
 
 def detect_records_language(*names: Iterable[str]) -> Language:
-    """Language in which a bank keeps its records: Chinese where most names of one kind are.
+    """Guess the language of a bank's records: Chinese if most names of any one kind are Chinese.
 
     Parameters
     ----------
-    names : of each kind, such as headings and needs. Those without a letter do not count.
+    names : one iterable for each kind of name, such as headings or needs. Names without letters are ignored.
     """
     kinds = [[name for name in kind if re.search(r"[^\W\d_]", name)] for kind in names]
     if any(_JAPANESE_OR_KOREAN.search(name) for kind in kinds for name in kind):
@@ -211,11 +212,11 @@ def detect_records_language(*names: Iterable[str]) -> Language:
 
 
 _CHINESE, _JAPANESE_OR_KOREAN = re.compile("[\u4e00-\u9fff]"), re.compile("[\u3040-\u30ff\uac00-\ud7af]")
-"""Japanese has Chinese characters, too."""
+"""Japanese and Korean scripts are detected separately because Japanese also uses Chinese characters."""
 
 
 class LazyMessage(str):
-    """A sentence with what is filled in, which can still be said in another language."""
+    """A formatted English message that keeps its template and values so it can be translated later."""
 
     __slots__ = ("args", "kwargs", "template")
     template: str
@@ -224,10 +225,11 @@ class LazyMessage(str):
 
 
 def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
-    """Fill in a marked sentence whose language is not known yet; see `render_message`.
+    """Format a message in English and keep its parts for later translation by `render_message`.
 
-    A value is said in the language of the sentence if it is `lazy_format` itself. Any other stays as it is: names
-    and what people wrote are nobody's sentences.
+    A value is translated with the message only if it also comes from `lazy_format`. Other values, such as
+    names
+    and user input, are inserted unchanged.
     """
     if isinstance(sentence, LazyMessage):
         return sentence
@@ -237,7 +239,7 @@ def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
 
 
 def contains_message(text: str, sentence: str) -> bool:
-    """Whether a text is a marked sentence that was `lazy_format`, or has it filled in."""
+    """Return whether a `lazy_format` message uses a given template, directly or in a nested value."""
     if not isinstance(text, LazyMessage):
         return False
     values = (*text.args, *text.kwargs.values())
@@ -247,34 +249,34 @@ def contains_message(text: str, sentence: str) -> bool:
 
 
 def gettext_noop(sentence: str) -> str:
-    """Return the sentence as it is, for a constant that is translated where it is shown."""
+    """Mark a message for translation without translating it, for use in constants."""
     return sentence
 
 
 def join_messages(texts: Iterable[str], joiner: str = gettext_noop("{}; {}")) -> str:
-    """Several texts as one; ``joiner`` is the marked sentence that joins two of them."""
+    """Join several messages into one, using the translatable two-part template ``joiner``."""
     parts = tuple(texts)
     return functools.reduce(functools.partial(lazy_format, joiner), parts) if parts else ""
 
 
 def join_with_and(names: Sequence[str]) -> str:
-    """Names with commas, and "and" before the last, in the language in which the sentence is said."""
+    """Join names into a translatable list of the form "a, b and c"."""
     *others, last = names or [""]
     return lazy_format("{} and {}", join_with_commas(others), last) if others else last
 
 
 def join_with_commas(names: Iterable[str]) -> str:
-    """Names with commas between them; empty without any."""
+    """Join names into a translatable comma-separated list, which is empty if there are no names."""
     return join_messages(names, _COMMA)
 
 
 def join_sentences(sentences: Iterable[str]) -> str:
-    """Whole sentences of the language that is spoken: Chinese ones have no blank between them."""
+    """Join translated sentences with spaces, or without spaces in Chinese."""
     return ("" if get_language() == "zh" else " ").join(sentences)
 
 
 def render_message(language: str, text: str) -> str:
-    """Translate a sentence that was `lazy_format`; any other text stays as it is."""
+    """Translate a `lazy_format` message into the given language; return other strings unchanged."""
     if not isinstance(text, LazyMessage):
         return text
     sentence = get_translations(language).gettext(text.template)
@@ -289,22 +291,23 @@ def render_message(language: str, text: str) -> str:
 
 
 _COMMA = gettext_noop("{0}, {1}")
-"""Between names; other commas part sentences."""
+"""The template that joins names in a list. Chinese uses a different comma between clauses."""
 
 
 def list_translations(sentence: str) -> list[str]:
-    """A marked word in all languages, such as a name that may stand in a map."""
+    """Return a message in every supported language, for example to recognise a translated name in a map."""
     return [get_translations(language).gettext(sentence) for language in LANGUAGES]
 
 
 def describe_os_error(error: OSError) -> str:
-    """Why the system refused something, in its own words, of which the usual ones are translated."""
+    """Return the operating system's message for an error, translatable if it is a common one."""
     return lazy_format(error.strerror or str(error))
 
 
 _COMMON_OS_ERRORS = (
-    gettext_noop("No such file or directory"), gettext_noop("Permission denied"), gettext_noop("No space left on device"),
-    gettext_noop("Read-only file system"), gettext_noop("Is a directory"), gettext_noop("Not a directory"),
-    gettext_noop("File exists"), gettext_noop("File name too long"), gettext_noop("Input/output error"),
+    gettext_noop("No such file or directory"), gettext_noop("Permission denied"),
+    gettext_noop("No space left on device"), gettext_noop("Read-only file system"),
+    gettext_noop("Is a directory"), gettext_noop("Not a directory"), gettext_noop("File exists"),
+    gettext_noop("File name too long"), gettext_noop("Input/output error"),
 )  # fmt: skip
-"""What `describe_os_error` mostly finds; here to be translated."""
+"""The common messages of `describe_os_error`, listed here so that they are translated."""
