@@ -166,7 +166,7 @@ def tabulate_gamma(shape: float, pieces: int, low: float, width: float) -> Float
     """
     out = np.empty(4 * pieces)
     if not call("tabulate_gamma", out, pieces, float(shape), low, width):
-        raise MemoryError("no memory for a gamma distribution")
+        raise MemoryError("not enough memory to tabulate a gamma distribution")
     return out
 
 
@@ -221,7 +221,7 @@ def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, Wo
     out, id_words = np.empty((4, buffer_size), dtype=np.int64), np.empty((3, buffer_size), dtype=np.uint32)
     arrivals = call("draw_arrivals", strips, out, id_words, buffer_size)
     if arrivals < 0:
-        raise MemoryError(f"no memory for {buffer_size} arrivals")
+        raise MemoryError(f"not enough memory for {buffer_size} arrivals")
     return out[:, :arrivals], id_words[:, :arrivals]
 
 
@@ -284,7 +284,7 @@ def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) ->
 def sum_steps(totals: TotalsArgs) -> None:
     """Add the steps of a batch of days to the arrays of totals, in place."""
     is_summed = call("sum_steps", totals)
-    assert is_summed, "Sum in branch/metrics.py and in compiled/totals.c differ"
+    assert is_summed, "VisitSum differs between branch/metrics.py and compiled/totals.c"
 
 
 def replay_queue(days: ReplayArgs) -> None:

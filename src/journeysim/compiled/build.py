@@ -100,8 +100,8 @@ def compile_library(
                 messages += [line for line in result.stderr.splitlines() if "error" in line][:1]
     except OSError as error:
         raise CompileError(f"the library cannot be written or compiled: {error}") from error
-    reason = "; ".join(messages) or "it gave no reason"
-    raise CompileError(f"the C compiler failed ({reason}); `pip install ziglang` brings another")
+    reason = "; ".join(messages) or "no error message"
+    raise CompileError(f"the C compiler failed ({reason}); run `pip install ziglang` to get another one")
 
 
 def find_compilers(target_platform: Platform = HOST_PLATFORM) -> list[list[str]]:

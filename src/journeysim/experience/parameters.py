@@ -21,21 +21,23 @@ Score = Annotated[Number, Field(ge=-1, le=1)]
 class Conditions(StrictModel):
     """Factors on the perceived wait, one for each waiting condition that a queue can have."""
 
-    occupied: Positive = Field(description="Something to do, to read or to watch.")
-    seated: Positive = Field(description="A seat.")
-    informed: Positive = Field(description="A number, a display or an announced wait.")
-    explained: Positive = Field(description="The reason for the wait is known.")
-    fair: Positive = Field(description="Nobody can be served out of turn.")
-    comfortable: Positive = Field(description="Temperature, light, water.")
-    alone: Positive = Field(description="Waiting without company.")
-    anxious: Positive = Field(description="Something is at stake.")
+    occupied: Positive = Field(description="Customers have something to do, read or watch while they wait.")
+    seated: Positive = Field(description="Customers can sit down.")
+    informed: Positive = Field(
+        description="Customers get a ticket number, a display or an announced waiting time."
+    )
+    explained: Positive = Field(description="Customers know the reason for the wait.")
+    fair: Positive = Field(description="Customers are served strictly in turn.")
+    comfortable: Positive = Field(description="The waiting area is comfortable (temperature, light, water).")
+    alone: Positive = Field(description="Customers wait without company.")
+    anxious: Positive = Field(description="Customers are anxious because something is at stake.")
 
 
 class AcceptableWait(StrictModel):
     """Lognormal distribution of the acceptable wait, used if the map gives none for a segment."""
 
     median: PositiveDuration = Field(
-        description="Wait that half of the people would accept, if the map has none."
+        description="Median wait that customers find acceptable, used if the map gives none."
     )
     sigma: NonNegative = Field(description="Standard deviation of the logarithm of the acceptable wait.")
 
@@ -44,82 +46,103 @@ class WaitingRules(StrictModel):
     """Parameters of how customers perceive and score a wait."""
 
     overestimation: Positive = Field(
-        description="Perceived wait ÷ actual wait, without any of the conditions."
+        description="Perceived wait divided by actual wait, before any waiting conditions are applied."
     )
-    conditions: Conditions = Field(description="Factors on the perceived wait, by condition of the queue.")
-    acceptable: AcceptableWait = Field(description="Acceptable wait where the map says nothing.")
+    conditions: Conditions = Field(
+        description="Factors on the perceived wait, one for each waiting condition of a queue."
+    )
+    acceptable: AcceptableWait = Field(
+        description="Distribution of the acceptable wait, used if the map gives none."
+    )
     unnoticed: Duration = Field(
-        description="A wait for a greeting or a machine that is no longer than this goes unnoticed."
+        description="Longest wait for a greeting or a machine that customers do not notice."
     )
     power: Positive = Field(description="Exponent of the value function.")
-    loss_aversion: Positive = Field(description="A loss weighs this many times a gain.")
+    loss_aversion: Positive = Field(
+        description="Loss aversion: how many times more a loss weighs than an equal gain."
+    )
     given_up: Score = Field(
-        description="Highest score of customers who balked, gave up, found no room or were sent home."
+        description="Maximum score if a customer balks, abandons, finds the queue full or is sent home."
     )
 
 
 class Quality(StrictModel):
     """Range of the uniform distribution of an encounter's quality."""
 
-    low: Share = Field(description="Lowest quality, 0…1.")
-    high: Share = Field(description="Highest quality, 0…1.")
+    low: Share = Field(description="Lowest quality, from 0 to 1.")
+    high: Share = Field(description="Highest quality, from 0 to 1.")
 
 
 class KanoScores(StrictModel):
     """Scores of the best and the worst quality in one Kano category."""
 
-    best: Score = Field(description="Score of quality 1.")
-    worst: Score = Field(description="Score of quality 0.")
+    best: Score = Field(description="Score of an encounter with the best quality (1).")
+    worst: Score = Field(description="Score of an encounter with the worst quality (0).")
 
 
 class EncounterRules(StrictModel):
     """Parameters of how customers score an encounter with staff or with a machine."""
 
-    attentive: Quality = Field(description="Quality of an attentive encounter.")
-    indifferent: Quality = Field(description="Quality of an indifferent one.")
-    attentive_share: Share = Field(description="Share of attentive encounters, if the map has none.")
-    machine: Share = Field(description="Quality of an encounter with a machine that works.")
-    failed: Score = Field(description="Score of a service that failed.")
+    attentive: Quality = Field(description="Quality range of an encounter with attentive staff.")
+    indifferent: Quality = Field(description="Quality range of an encounter with indifferent staff.")
+    attentive_share: Share = Field(
+        description="Share of encounters in which staff are attentive, used if the map gives none."
+    )
+    machine: Share = Field(description="Quality of an encounter with a working machine.")
+    failed: Score = Field(description="Score of a failed service.")
     nobody: Share = Field(
         0.0,
-        description="Harm done by a machine because there is nobody to talk to; it counts as harm by the "
-        "staff.",
+        description="Dissatisfaction, blamed on the staff, from having nobody to talk to at a machine.",
     )
-    linear: KanoScores = Field(description="The better, the better.")
-    attractive: KanoScores = Field(description="Delights when there, not missed otherwise.")
-    must_be: KanoScores = Field(description="Taken for granted, missed when not there.")
+    linear: KanoScores = Field(
+        description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."
+    )
+    attractive: KanoScores = Field(
+        description="Scores of attractive touchpoints, which delight but are not missed when absent."
+    )
+    must_be: KanoScores = Field(
+        description="Scores of must-be touchpoints, which are taken for granted but disappoint when poor."
+    )
 
 
 class EffortRules(StrictModel):
     """Deductions from a visit's score for the effort required of the customer."""
 
-    contact: NonNegative = Field(description="Taken off for each contact of a case after the first.")
-    handover: NonNegative = Field(description="Taken off for each change of server after the second.")
-    failure: NonNegative = Field(description="Taken off for each failed service.")
-    most: NonNegative = Field(description="Most that is taken off for effort in all.")
+    contact: NonNegative = Field(description="Deduction for each contact of a case after the first.")
+    handover: NonNegative = Field(
+        description="Deduction for each handover to another server after the second."
+    )
+    failure: NonNegative = Field(description="Deduction for each failed service.")
+    most: NonNegative = Field(description="Maximum total deduction for effort.")
 
 
 class VisitRules(StrictModel):
     """Parameters for combining a visit's waits and encounters (moments) into one score."""
 
-    peak: Share = Field(description="Weight of the strongest moment.")
-    end: Share = Field(description="Weight of the last moment.")
-    mean: Share = Field(description="Weight of the mean over all moments.")
+    peak: Share = Field(description="Weight of the visit's most intense moment (the peak).")
+    end: Share = Field(description="Weight of the visit's last moment.")
+    mean: Share = Field(description="Weight of the mean of all the visit's moments.")
     bad_weight: Positive = Field(
-        description="A bad moment counts this many times in the search for the peak."
+        description="Factor on the intensity of bad moments when the peak is selected."
     )
     moment_of_truth: Positive = Field(description="Weight of a moment of truth in the mean and the peak.")
-    disposition_sd: NonNegative = Field(description="Standard deviation of a person's disposition.")
-    mood_sd: NonNegative = Field(description="Standard deviation of the mood of a visit.")
+    disposition_sd: NonNegative = Field(
+        description="Standard deviation of a customer's disposition, which shifts all of their scores."
+    )
+    mood_sd: NonNegative = Field(
+        description="Standard deviation of a customer's mood, which shifts the score of a single visit."
+    )
 
 
 class ExperienceRules(StrictModel):
     """All parameters of how customers judge a visit."""
 
-    waiting: WaitingRules = Field(description="How a wait is perceived and scored.")
-    encounters: EncounterRules = Field(description="How an encounter is scored.")
-    effort: EffortRules = Field(description="What effort takes off.")
-    visits: VisitRules = Field(description="How moments become a score.")
+    waiting: WaitingRules = Field(description="How customers perceive and score a wait.")
+    encounters: EncounterRules = Field(
+        description="How customers score an encounter with staff or a machine."
+    )
+    effort: EffortRules = Field(description="Deductions from a visit's score for the customer's effort.")
+    visits: VisitRules = Field(description="How a visit's waits and encounters are combined into one score.")
 
 
 def flatten_parameters(*rules: StrictModel) -> FloatArray:

@@ -148,7 +148,7 @@ def check_custom_rules(
     and every touchpoint in ``asked_at`` must exist in at least one map.
     """
     if not isinstance(rules, OwnRules):
-        problem = "an instance of a class made from OwnRules is required"
+        problem = "expected an instance of a subclass of OwnRules"
         return [Problem("", 0, 0, "rules", problem, repr(rules))]
     return _check_rule_methods(rules, in_market) + _check_rule_touchpoints(rules, journeys)
 
@@ -157,10 +157,12 @@ def _check_rule_touchpoints(rules: OwnRules, journeys: Iterable[Journey]) -> lis
     where = f"rules.{type(rules).__name__}.asked_at"
     if isinstance(rules.asked_at, str):
         hint = lazy_format('write ("{}",)', rules.asked_at)
-        return [Problem("", 0, 0, where, "several names are required", repr(rules.asked_at), hint)]
+        return [Problem("", 0, 0, where, "expected a tuple of touchpoint names", repr(rules.asked_at), hint)]
     known = {name: None for journey in journeys for name in journey.touchpoints}
     return [
-        Problem("", 0, 0, where, "no touchpoint has this name", repr(name), suggest_name(name, known))
+        Problem(
+            "", 0, 0, where, "there is no touchpoint with this name", repr(name), suggest_name(name, known)
+        )
         for name in rules.asked_at or ()
         if name not in known
     ]
@@ -179,18 +181,18 @@ def _check_rule_methods(rules: OwnRules, in_market: bool) -> list[Problem]:
     for parent, name in overridden:
         where = f"rules.{parent}.{name}"
         if name not in known:
-            problem = "no rule has this name, so it would never be used"
+            problem = "this is not the name of a rule, so the method would never be called"
             problems.append(Problem("", 0, 0, where, problem, "", _suggest_rule_name(name, known)))
         elif name in MARKET_RULE_NAMES and not in_market:
-            problem = "this rule needs a scenario with a market"
+            problem = "this rule requires a scenario with a market"
             problems.append(Problem("", 0, 0, where, problem, hint="add market: {customers: 12000}"))
     return problems
 
 
 def _suggest_rule_name(name: str, known: Collection[str]) -> str:
     if name in MARKET_RULE_NAMES:
-        return lazy_format("derive the class from journeysim.MarketRules")
+        return lazy_format("make the class a subclass of journeysim.MarketRules")
     close = suggest_name(name, known)
     if close.endswith("?"):
-        return lazy_format("{} methods of your own begin with _", close)
-    return lazy_format("{}; methods of your own begin with _", close)
+        return lazy_format("{} If it is a helper method, start its name with _", close)
+    return lazy_format("{}; if it is a helper method, start its name with _", close)

@@ -135,22 +135,20 @@ class RuleAdapter:
         if not isinstance(result, str) or result not in self.targets:
             known = ", ".join(self.targets)
             raise RuleError(
-                lazy_format("{} at {}: one of {} is required, found {!r}", rule, touchpoint, known, result)
+                lazy_format("{} at {}: expected one of {}, found {!r}", rule, touchpoint, known, result)
             )
         return self.targets[result]
 
     def _encode_start(self, touchpoint: str, result: object) -> int:
         # A visit without any step would be missing from all counts.
         if result == "leave":
-            raise RuleError(
-                lazy_format("starts_at at {}: a touchpoint is required, found 'leave'", touchpoint)
-            )
+            raise RuleError(lazy_format("starts_at at {}: expected a touchpoint, found 'leave'", touchpoint))
         return self._encode_target(touchpoint, result, "starts_at")
 
     def _encode_priority(self, touchpoint: str, result: object) -> int:
         if not isinstance(result, Integral):
             raise RuleError(
-                lazy_format("priority at {}: a whole number is required, found {!r}", touchpoint, result)
+                lazy_format("priority at {}: expected an integer, found {!r}", touchpoint, result)
             )
         return max(-_MAX_PRIORITY, min(int(result), _MAX_PRIORITY))
 
@@ -158,7 +156,7 @@ class RuleAdapter:
         if not isinstance(result, Real) or not 0 <= float(result) <= _MAX_DURATION_MIN:
             raise RuleError(
                 lazy_format(
-                    "{} at {}: minutes from 0 to {} are required, found {!r}",
+                    "{} at {}: expected a number of minutes from 0 to {}, found {!r}",
                     rule,
                     touchpoint,
                     _MAX_DURATION_MIN,
@@ -229,6 +227,6 @@ class _LazyVisitView(VisitSoFar):
     def _look_up_count(self, method: str, positions: Mapping[str, int], name: str) -> int:
         if name not in positions:
             raise RuleError(
-                lazy_format("{}: one of {} is required, found {!r}", method, ", ".join(positions), name)
+                lazy_format("{}: expected one of {}, found {!r}", method, ", ".join(positions), name)
             )
         return self._inputs[positions[name]]

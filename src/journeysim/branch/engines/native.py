@@ -54,7 +54,7 @@ def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None)
         if status == EngineStatus.ENDLESS_ROUTE:
             raise make_endless_route_error(plan, route)
         if status == EngineStatus.NO_MEMORY:
-            raise MemoryError(f"no memory for a day of {visits} visits")
+            raise MemoryError(f"not enough memory to simulate {visits} visits")
         occurrences, buffer_size = (
             (4 * occurrences, buffer_size)
             if status == EngineStatus.NEEDS_KEYS

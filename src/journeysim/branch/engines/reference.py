@@ -797,8 +797,8 @@ def make_endless_route_error(plan: BranchPlan, latest: Sequence[int]) -> RouteEr
     names = " -> ".join(plan.touchpoints[touchpoint] for touchpoint in latest)
     return RouteError(
         lazy_format(
-            "a visit took more than {} steps; the last were {}: "
-            "give this route a way out (a rule to leave, or a probability below 1)",
+            "a visit took more than {} steps, ending with {}: give this loop an exit (a rule that leads to "
+            "leave, or a probability below 1)",
             MAX_STEPS,
             names,
         )

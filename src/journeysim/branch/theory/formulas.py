@@ -366,7 +366,7 @@ def _compute_stable_load(arrivals_per_hour: float, service_mean_min: float, serv
     if load >= servers:
         raise ValueError(
             f"servers: must be above the offered load of {load:g} for the queue to have a steady state, "
-            f"found {servers}, hint: a patience (erlang_a) or a limit (limited_queue) keeps it finite"
+            f"found {servers}, hint: use erlang_a (abandonment) or limited_queue (limited waiting room)"
         )
     return load
 
@@ -491,7 +491,8 @@ def __getattr__(name: str) -> object:
     message = f"module 'journeysim.formulas' has no attribute {name!r}"
     if name in _REMOVED_NAMES:
         message += (
-            " any more: simulate the queue with journeysim.run, on a map with its lines, routes and services"
+            " any more: simulate the queue with journeysim.run, using a map of its queues, routes and "
+            "service times"
         )
     raise AttributeError(message)
 

@@ -460,7 +460,7 @@ def _check_day(
 ) -> None:
     """Raise ``ValueError`` if any argument of `queue_day` is invalid."""
     if not periods:
-        raise ValueError("periods: must be at least one, found none")
+        raise ValueError("periods: must be at least one period, found none")
     for number, period in enumerate(periods):
         require_positive(f"periods[{number}].hours", period.hours)
         require_non_negative(f"periods[{number}].arrivals_per_hour", period.arrivals_per_hour)
