@@ -1,28 +1,20 @@
-"""From a bank's own records to a map of its branch, and how far to trust it.
+"""Calibration of journey maps to a bank's own records, and validation of the fitted maps.
 
-Owns reading and cleaning logs of tickets and calls, estimating what a map needs from them, and comparing
-days simulated with days recorded.
+This package reads and cleans logs of tickets, calls and case steps, estimates a map's parameters from them,
+and compares simulated days with recorded days. Start with ``branch_from_log`` (`journeysim fit`) and then
+read ``validation.prediction`` (`journeysim validate`).
 
-Read it as ``branch_from_log`` (`journeysim fit`) and then ``prediction`` (`journeysim validate`) go.
+- ``logs``: reading and cleaning of ticket logs, step logs and roster files.
+- ``estimation``: estimators for arrivals, service times, patience, routing, skills and staffing, and
+  detection of lasting changes and of structures that a map cannot represent. The entry point is ``fit``.
+- ``maps``: writing a fit as commented YAML, merging the user's edits, and the layout of a bank folder.
+- ``validation``: backtests on recorded days, the verdict on a map, and the comparison with customer ratings.
+  It also identifies the kind of a log and handles queue display snapshots.
+- ``monitoring``: the monthly review of all branches: which got worse, why, and what implemented changes
+  achieved.
+- ``retention``: churn and survey parameters from customer counts and cohort tables.
 
-- Reading: ``log_kinds`` tells what some files are, and reads them by ``records`` (tickets, with
-  ``ticket_rules``), ``step_logs`` (steps of cases) or ``displays``. Beside them ``case_outcomes``,
-  ``real_rosters`` and ``customers``, with ``life_tables`` and ``retention_fit``.
-- Days: ``changes`` says since when the branch is another.
-- Estimating: ``fit``, which calls ``arrival_rates``, ``service_times``, ``routes``, ``skills``
-  and ``presence``. ``build_typical_rosters`` turns presence into shifts, and ``limitations`` finds the structures
-  that a map cannot represent.
-- Writing: ``fitted_map``, by ``map_entries``, ``map_routes`` and ``map_values``; ``typed_values`` keeps what
-  people typed into the map before.
-- A whole bank: ``bank_folder`` has its files, ``bank_month`` looks at all its branches, and
-  ``other_branches`` holds them beside each other. ``outcomes`` hold the promises of runs to what
-  came of them.
-- Who got worse: ``month_causes`` finds what is other in a branch, ``got_worse`` what each cause costs.
-- Beside the model: ``ratings`` that customers tapped.
-- Testing: ``back_test`` and ``backtest_cases`` simulate recorded days again; ``judgement`` is how near they come
-  and whether the map is fit, ``verdict`` says it.
-
-Must not know how anything is drawn or printed.
+This package must not depend on how results are drawn or printed.
 """
 
 from journeysim.calibration.branch_from_log import FittedMaps as FittedMaps, maps_from_log

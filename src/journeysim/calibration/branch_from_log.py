@@ -1,4 +1,4 @@
-"""From the files of a ticket machine to a map of the branch: all that ``journeysim fit`` does."""
+"""The ``journeysim fit`` workflow: read a branch's logs, fit a journey map, validate it and write it."""
 
 from __future__ import annotations
 
@@ -78,29 +78,29 @@ from journeysim.tables import DateOrder, QualityFinding, unescape_table, write_c
 
 @dataclass(frozen=True)
 class FittedMaps:
-    """A map made from a log."""
+    """A journey map fitted to a log, with the estimates and validation results behind it."""
 
-    path: Path  # the map; it holds the recorded days and a usual day
-    recorded_days: Path  # a second map, of the recorded days alone
-    log: Log  # how it was read and cleaned
-    fit: BranchFit  # every number found
-    # verdict on the last days, predicted from those before; None where nobody knows how long people
-    # waited, or where the days before are too few
+    path: Path  # the map file, which holds both the recorded days and a typical day
+    recorded_days: Path  # a second map file that holds only the recorded days
+    log: Log  # the cleaned log and its data quality report
+    fit: BranchFit  # all estimated parameters
+    # Verdict on the last days of the log, predicted from the earlier days. None if the log has no waiting
+    # times or too few earlier days.
     again: AnyVerdict | None
-    trust: Trust | None  # how far the map can be trusted; None where nobody knows how long people waited
-    language: Language = "en"  # of the map
-    renewal: MapMerge | None = None  # what became of the map that was there before; None where there was none
-    before: Path | None = None  # that map, kept
-    since: date | None = None  # first day of the map, as the branch was another before; None: it has all days
+    trust: Trust | None  # the map's trust rating; None if the log has no waiting times
+    language: Language = "en"  # language of the map
+    renewal: MapMerge | None = None  # result of merging with the existing map; None if there was no map
+    before: Path | None = None  # backup copy of the previous map
+    since: date | None = None  # first day used, if the branch changed on that day; None if all are used
 
     @property
     def journey(self) -> Journey:
-        """The map, to be changed and run."""
+        """The fitted map, loaded and ready to modify or simulate."""
         return load_journey(self.path)
 
     @cached_property
     def ratings(self) -> RatingComparison | None:
-        """What customers tapped, held against the map; None where nobody rated."""
+        """Customers' ratings compared with the map's satisfaction model, or None without ratings."""
         if not self.fit.lines:
             return None
         names = {} if self.renewal is None else self.renewal.names
@@ -108,7 +108,7 @@ class FittedMaps:
 
     @property
     def quality(self) -> tuple[QualityFinding, ...]:
-        """Every rule that changed or left out rows: those of cleaning, then those of the fit."""
+        """The data quality rules that changed or dropped rows, first in cleaning and then in fitting."""
         fit, reachable = self.fit, find_reachable(self.fit)
         if not (unreachable := [name for name in fit.places if name not in reachable]):
             return self.log.quality
@@ -121,7 +121,7 @@ class FittedMaps:
 
     @property
     def usual_day(self) -> Path:
-        """The map that can also answer what the recorded days cannot hold."""
+        """Path of the map with the typical day, for what-ifs that the recorded days cannot answer."""
         return self.path
 
 
@@ -143,33 +143,35 @@ def maps_from_log(
     say: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] | None = None,
 ) -> FittedMaps:
-    """Read logs, estimate all that a map needs, and write the map, with its recorded days alone beside it.
+    """Fit a journey map to a branch's logs and write it, with a second map of the recorded days only.
 
-    What people typed into a map that is there already stays; see `merge_map`.
+    Manual edits to an existing map are preserved; see `merge_map`.
 
     Parameters
     ----------
-    paths, columns, zone, date_order, until : see `read_log`; logs of steps and what displays showed are read
-        as well. Or records of `read_records_for_map`.
-    out : the map to be written; its data files go beside it. None: a folder that goes when Python ends, as
-        `FittedMaps.journey` is all that is wanted.
-    roster : the real one; see `read_roster_presence`. None: told from the log.
-    place : which branch, where the records have several.
+    paths, columns, zone, date_order, until : see `read_log`. Step logs and queue display snapshots are also
+        accepted, as are records returned by `read_records_for_map`.
+    out : the map file to write. Its data files are written next to it. If None, a temporary folder is used
+        and deleted when Python exits, which is enough if you only need `FittedMaps.journey`.
+    roster : file with the actual roster; see `read_roster_presence`. If None, staffing is inferred from the
+        log.
+    place : the branch to fit, if the records cover several.
     by_speed : see `fit_branch`.
-    name : of the branch; by default as the records call it, else as the map's file is called.
-    language : of the map's comments and own names; None: see `detect_map_language`.
-    may_ask : whether somebody can answer which meaning of the columns is right, where the numbers doubt it;
-        else the map is made, and `Log.doubt` says so.
-    tested : how far the map can be trusted, or the verdict that tells; None: it is tested on its last days.
-    say : told what is being done.
-    progress : told how many of how many days are simulated.
+    name : name of the branch. Defaults to its name in the records, or otherwise the name of the map file.
+    language : language of the map's comments and generated names. If None, see `detect_map_language`.
+    may_ask : whether the user can be asked what the columns mean when the data make that doubtful. If False,
+        the map is fitted anyway and `Log.doubt` holds the warning.
+    tested : a known trust rating, or a verdict to derive it from. If None, the map is validated on the last
+        days of the log.
+    say : callback that receives status messages.
+    progress : callback that receives the number of days simulated so far and the total.
 
     Raises
     ------
     InputError
-        The logs cannot be read, or hold too little.
+        The logs cannot be read or contain too little data.
     OpenQuestion
-        That question.
+        ``may_ask`` is true and the meaning of the columns is in doubt.
     """
     out, last = (
         _make_temp_folder() / "my-branch.yaml" if out is None else Path(out),
@@ -177,7 +179,7 @@ def maps_from_log(
     )
     if isinstance(paths, DataFrameLike):
         paths = write_frame_to_file(paths, _make_temp_folder()).path
-    _read_existing_map(out)  # says what cannot be read before the work, not after it
+    _read_existing_map(out)  # report an unreadable map before the slow work starts
     records = paths
     if not isinstance(records, CleanedRecords):
         read_options = LogReadOptions(
@@ -232,7 +234,7 @@ def maps_from_log(
 
 
 _TEMP_FOLDERS: list[TemporaryDirectory[str]] = []
-"""Of maps that nobody wanted to keep: their data files are read as long as somebody may change them."""
+"""Folders of temporary maps. They last until Python exits, because a map's data files are read on demand."""
 
 
 def _make_temp_folder() -> Path:
@@ -247,8 +249,8 @@ def read_records_for_map(
     on_status: Callable[[str], None] = lambda _: None,
     **read_options: Unpack[LogReadOptions],
 ) -> CleanedRecords:
-    """Read and clean records of a branch, whose map tells its country and language; see `maps_from_log`."""
-    # Until it is read, a log tells its language by the names of its columns alone.
+    """Read and clean a branch's records, using the country and language of its map; see `maps_from_log`."""
+    # Before the log is read, its column names are the only clue to its language.
     log_language = language or detect_language_from_names(out, read_headings(paths))
     on_status(render_message(log_language, lazy_format("reading and cleaning")))
     with use_language(log_language):
@@ -258,42 +260,44 @@ def read_records_for_map(
 
 
 def _infer_country(path: Path, zone: str | None, language: str) -> str:
-    """Country of a branch: that of the map in place of a new one, else by its time zone or language."""
+    """Return the branch's country from its existing map, or otherwise from its time zone or language."""
     declared = read_document(path).data.get("country", "") if path.is_file() and path.stat().st_size else ""
     country = declared or find_time_zone_country(zone or "") or ("CN" if language == "zh" else "")
     return country if country and is_supported_country(country) else ""
 
 
 def _read_existing_map(path: Path) -> str | None:
-    """Text of the map that is there; None without one.
+    """Return the text of the existing map file, or None if the file is missing or empty.
 
     Raises
     ------
     InputError
-        It is no map, so that nobody can tell what people typed.
+        The file is not a valid map, so the user's edits cannot be identified.
     """
     if not path.is_file() or not path.stat().st_size:
         return None
     try:
         Journey.model_validate(read_document(path).data)
     except ValidationError:
-        load_journey(path)  # says where, and how to mend it
+        load_journey(path)  # raises an error with the location and a hint
     return path.read_text(encoding="utf-8-sig")
 
 
 def _install_map(
     fitted_path: Path, out: Path, renamed_needs: Mapping[str, str]
 ) -> tuple[Journey, MapMerge | None, Path | None]:
-    """Put a map and its data files where they belong; what people typed into the map that is there stays.
+    """Move a fitted map and its data files into place, preserving manual edits to the existing map.
 
     Parameters
     ----------
-    fitted_path : the map that follows from the records alone, in a folder with its data files and nothing else.
+    fitted_path : the map fitted to the records alone, in a folder that contains only the map and its data
+        files.
     renamed_needs : see `Log.renamed`.
 
     Returns
     -------
-    The new map; what became of the one before, and where it is kept; None where there was none.
+    The new map, the result of the merge, and the path of the previous map's backup. The last two are None if
+    there was no previous map.
     """
     existing_text, written = _read_existing_map(out), fitted_path.read_text(encoding="utf-8")
     wages = load_bank_settings(out.parent).wages if is_bank_folder(out.parent) else {}
@@ -304,13 +308,13 @@ def _install_map(
     else:
         last_fitted, needs = read_last_fitted_map(out), read_document(fitted_path).data["needs"]
         if needs.keys() - read_document(out).data["needs"].keys() - {*renamed_needs.values()}:
-            with suppress(InputError):  # its data files may be gone
+            with suppress(InputError):  # the old map's data files may have been deleted
                 last = parse_journey(last_fitted or existing_text, str(out), out.parent)
                 renamed_needs = {**match_renamed_needs(last, load_journey(fitted_path)), **renamed_needs}
         merge = merge_map(last_fitted, existing_text, written, renamed_needs=renamed_needs, wages=wages)
         written = merge.written
         fitted_path.write_text(merge.text, encoding="utf-8")
-        # The next one takes its place, unless it may hold what people typed.
+        # The next fit overwrites the backup, so a map that may hold unmerged edits gets a numbered one.
         backup_paths = (get_companion_path(out, f"before-{number}") for number in count(1))
         backup = (
             get_companion_path(out, "before")
@@ -339,7 +343,7 @@ def _install_map(
         )
     if backup is not None:
         write_atomically(backup, out.read_bytes())
-    for file in sorted(fitted_path.parent.rglob("*"), key=fitted_path.__eq__):  # the map last
+    for file in sorted(fitted_path.parent.rglob("*"), key=fitted_path.__eq__):  # write the map last
         if file.is_file():
             write_atomically(out.parent / file.relative_to(fitted_path.parent), file.read_bytes())
     write_atomically(get_companion_path(out, "fitted"), written.encode())
@@ -347,7 +351,7 @@ def _install_map(
 
 
 def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
-    """Call the needs and segments of recorded customers as the map does, and leave out all others."""
+    """Rename recorded customers' needs and segments to match the map, and drop rows that do not match."""
     map_data = read_document(path).data
     file = path.parent / get_nested(map_data, ("recorded", "arrivals", "from_log", "file"))
     rows = unescape_table(pl.read_csv(file, infer_schema=False))
@@ -358,7 +362,7 @@ def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
 
 
 def _write_recorded_days(journey: Journey, path: Path) -> Path:
-    """Write the recorded days of a map as a map of their own beside it, for programs that know only these."""
+    """Write a map's recorded days as a separate map next to it, for programs that expect that file."""
     if is_bank_folder(path.parent):
         return path
     recorded = path.with_name(f"{path.stem}-recorded{path.suffix}")

@@ -1,4 +1,4 @@
-"""When people come: opening hours, arrivals by weekday and half hour, and days that are busier each time."""
+"""Estimation of opening hours, arrival rates by weekday and half hour, and recurring peak days."""
 
 from __future__ import annotations
 
@@ -19,40 +19,38 @@ from journeysim.journey import Span, format_ordinal, is_public_holiday, is_worki
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, FloatArray, IntArray
 
 HALF_HOUR_SLOTS = 96
-"""Of a day and of the night after it, which counts under the day on which it began."""
+"""Half hours in 48 hours. The hours after midnight count towards the day on which the branch opened."""
 OPEN_SHARE_THRESHOLD = 0.1
-"""Share of the arrivals of the fullest half hour from which on the doors count as open."""
+"""A half hour counts as open if it has at least this share of the arrivals of the busiest half hour."""
 
 _CLOSED_EXPECTED_ARRIVALS = 20
-"""Customers who would usually come in some half hours: if none does, the doors are shut."""
+"""A period without arrivals counts as closed if more than this many arrivals would be expected in it."""
 _HOURS_SIGNIFICANCE = 0.01
-"""Probability of as few arrivals from which on a weekday may have the hours of the others."""
+"""Significance level for deciding that a weekday has shorter opening hours than the other weekdays."""
 
 
 @dataclass(frozen=True)
 class ArrivalFit:
-    """When people come."""
+    """Estimated opening hours and arrival rates of a branch."""
 
-    hours: Mapping[int, Span]  # opening hours by weekday, Monday 0; weekdays without any are closed
-    # arrivals an hour by weekday, then half hour (minutes after midnight), on usual days
+    hours: Mapping[int, Span]  # opening hours by weekday (Monday is 0); closed weekdays are omitted
+    # arrivals per hour on typical days, by weekday and then by half hour (minutes after midnight)
     per_hour: Mapping[int, Mapping[int, IntervalEstimate]]
-    pooled: bool  # whether there were too few days to tell weekdays of the same hours apart
-    day_cv: (
-        IntervalEstimate | None
-    )  # how much days differ beyond weekday and chance; None where too few days tell
-    outside: int  # arrivals outside the hours, which are left out
-    others: tuple[RecurringDays, ...] = ()  # days that come back and differ, such as pay days
-    country: str = ""  # whose public holidays the branch knows; empty: none
-    on_holidays: bool = True  # whether it opens on them, as far as anybody knows
+    pooled: bool  # whether weekdays with the same hours were pooled because there were too few days
+    day_cv: IntervalEstimate | None  # excess coefficient of variation of daily arrivals; None if too few days
+    outside: int  # number of arrivals outside opening hours, which are dropped
+    others: tuple[RecurringDays, ...] = ()  # recurring days with unusual demand, such as pay days
+    country: str = ""  # country whose public holidays apply; empty for none
+    on_holidays: bool = True  # whether the branch opens on public holidays, as far as is known
 
     @property
     def span_s(self) -> tuple[int, int]:
-        """First opening and last closing, seconds after midnight."""
+        """The earliest opening and latest closing time of the week, in seconds after midnight."""
         begins, ends = zip(*self.hours.values(), strict=True)
         return 60 * min(begins), 60 * max(ends)
 
     def opened(self, weekday: int) -> tuple[Span, ...]:
-        """When the doors are open on a weekday: without an hour or more in which nobody ever came."""
+        """Return a weekday's opening periods, excluding breaks of an hour or more without any arrivals."""
         rates = self.per_hour[weekday]
         mean_count = sum(rate.n for rate in rates.values()) / len(rates)
         begins, ends = self.hours[weekday]
@@ -63,7 +61,8 @@ class ArrivalFit:
             if not (is_quiet and len(starts) > 1 and mean_count * len(starts) > _CLOSED_EXPECTED_ARRIVALS):
                 continue
             if shut <= MINUTES_PER_DAY <= reopened and reopened - shut >= begins + MINUTES_PER_DAY - ends:
-                # A map reads so long a break over midnight as hours out of order, so it ends before midnight.
+                # A map would read such a long break over midnight as hours out of order, so end the break
+                # before midnight.
                 reopened = MINUTES_PER_DAY - HALF_HOUR_MIN
             if begins < shut < reopened < ends:
                 edges += [shut, reopened]
@@ -71,11 +70,11 @@ class ArrivalFit:
 
 
 def count_by_half_hour(tickets: pl.DataFrame, dates: Sequence[date], column: str = "came") -> IntArray:
-    """Customers by date and half hour, shape (dates, `HALF_HOUR_SLOTS`).
+    """Count arrivals by date and half hour, in an array of shape (dates, `HALF_HOUR_SLOTS`).
 
     Parameters
     ----------
-    column : the time at which each came.
+    column : name of the column with the arrival times.
     """
     minute = (pl.col(column) - pl.col("date").cast(pl.Datetime("us"))).dt.total_minutes()
     cells = tickets.select(encode_as_index("date", dates), slot=minute // HALF_HOUR_MIN)
@@ -85,12 +84,12 @@ def count_by_half_hour(tickets: pl.DataFrame, dates: Sequence[date], column: str
 
 
 def filter_opening_hours(tickets: pl.DataFrame, days: ArrivalFit) -> pl.DataFrame:
-    """Steps without those that begin a case while the branch is closed.
+    """Drop the steps that start a case while the branch is closed.
 
     Parameters
     ----------
-    tickets : one row a step, with ``date``, ``came`` and ``begins``. What comes later in a case stays: bank
-        staff work on files in the evening, when no customer comes.
+    tickets : one row per step, with ``date``, ``came`` and ``begins``. Later steps of a case are not dropped,
+        because bank staff also work on files in the evening, when no customers arrive.
     """
     minute = (pl.col("came") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds() / 60
     inside = pl.any_horizontal(
@@ -103,18 +102,19 @@ def filter_opening_hours(tickets: pl.DataFrame, days: ArrivalFit) -> pl.DataFram
 def fit_arrivals(
     tickets: pl.DataFrame, recurring: Sequence[RecurringDays] | None = None, country: str = ""
 ) -> ArrivalFit:
-    """Opening hours, arrivals by weekday and half hour, and how much days differ.
+    """Estimate opening hours, arrival rates by weekday and half hour, and day-to-day variation.
 
     Parameters
     ----------
-    tickets : one row a customer, with ``date`` and ``came``.
-    recurring : days that come back and differ, told from longer records; None: told from these.
-    country : whose weekend and public holidays apply; see `find_recurring_days`.
+    tickets : one row per customer, with ``date`` and ``came``.
+    recurring : recurring days with unusual demand, found in a longer log. If None, they are detected in
+        ``tickets``.
+    country : country whose weekends and public holidays apply; see `find_recurring_days`.
 
     Notes
     -----
-    ``day_cv`` is what is left of the variance of daily totals when that between weekdays and that of Poisson
-    arrivals are taken away (Jongbloed & Koole 2001).
+    ``day_cv`` measures the variance of daily totals that remains after subtracting the variance between
+    weekdays and the Poisson variance (Jongbloed & Koole 2001).
     """
     dates = tickets["date"].unique().sort()
     weekdays = (dates.dt.weekday() - 1).to_numpy().astype(np.int64)
@@ -145,7 +145,7 @@ def fit_arrivals(
 
 
 def is_closed_on_holidays(dates: Collection[date], country: str) -> bool:
-    """Whether a branch that opened on some dates was closed on all public holidays between them, if any."""
+    """Return whether the range of open ``dates`` includes public holidays and all were closed."""
     weekdays, first, last = {day.weekday() for day in dates}, min(dates), max(dates)
     days = (first + timedelta(days=number) for number in range((last - first).days))
     holidays = [day for day in days if day.weekday() in weekdays and is_public_holiday(country, day)]
@@ -153,9 +153,10 @@ def is_closed_on_holidays(dates: Collection[date], country: str) -> bool:
 
 
 def _infer_opening_hours(counts: IntArray, weekdays: IntArray) -> dict[int, Span]:
-    """From the first half hour to the last that has a tenth of the arrivals of the fullest.
+    """Infer each weekday's opening hours from the half hours with at least 10% of the peak arrivals.
 
-    A weekday opens earlier, or closes later, as the others do, if it can be chance that so few came then.
+    A weekday's hours are extended to the overall opening hours if its low counts at the start or end of the
+    day could be due to chance.
     """
     overall_mean = counts.mean(axis=0)
     first, last = _find_busy_span(overall_mean)
@@ -169,27 +170,27 @@ def _infer_opening_hours(counts: IntArray, weekdays: IntArray) -> dict[int, Span
             begins = min(first, begins)
         if _is_shortfall_noise(days[:, ends:last], overall_mean[ends:last]):
             ends = max(last, ends)
-        # Hours that began after midnight would be read as the morning before, a day too early.
+        # An opening time after midnight would be read as the previous morning, a day too early.
         hours[weekday] = (min(begins * 30, MINUTES_PER_DAY - HALF_HOUR_MIN), ends * 30)
     return hours
 
 
 def _find_busy_span(mean: FloatArray) -> tuple[int, int]:
-    """First busy half hour, and the one after the last."""
+    """Return the index of the first busy half hour and the index after the last busy one."""
     busy = np.flatnonzero(mean >= OPEN_SHARE_THRESHOLD * mean.max())
     return int(busy[0]), int(busy[-1]) + 1
 
 
 def _is_shortfall_noise(days: IntArray, expected: FloatArray) -> bool:
-    """Whether no more than chance makes arrivals of some days fewer than usual."""
+    """Return whether chance can explain why the given days had fewer arrivals than expected."""
     return bool(special.pdtr(days.sum(), expected.sum() * len(days)) >= _HOURS_SIGNIFICANCE)
 
 
 def _estimate_rate(counts: IntArray, day_cv: float) -> IntervalEstimate:
-    """Arrivals an hour in a half hour that some days recorded.
+    """Estimate the hourly arrival rate in one half hour from its counts on several days.
 
-    The interval holds all means from which the recorded one differs by no more than `Z_95` of *their* standard
-    errors; unlike one about the recorded mean it is right for few arrivals, and for none.
+    The confidence interval is a score interval: it contains every mean that is within `Z_95` of its own
+    standard errors of the observed mean. Unlike a Wald interval, it remains valid with few or no arrivals.
     """
     n, mean = counts.size, float(counts.mean())
     curve = 1 - (Z_95 * day_cv) ** 2 / n
@@ -200,7 +201,7 @@ def _estimate_rate(counts: IntArray, day_cv: float) -> IntervalEstimate:
 
 
 def _estimate_day_cv(totals: IntArray, group: IntArray) -> IntervalEstimate | None:
-    """Standard deviation of days beyond their weekday's mean and chance, relative to the mean."""
+    """Estimate the coefficient of variation of daily totals beyond weekday effects and Poisson noise."""
     dof = totals.size - np.unique(group).size
     if dof < MIN_COMPARABLE:
         return None
@@ -217,53 +218,54 @@ def _estimate_day_cv(totals: IntArray, group: IntArray) -> IntervalEstimate | No
     )
 
 
-# -- days that come back and differ ----------------------------------------------------------------------
+# -- recurring days with unusual demand ------------------------------------------------------------------
 
 MIN_COMPARABLE = 3
-"""Days or steps of one kind from which on they tell what is usual of it."""
+"""Minimum number of days or steps of one kind needed to establish a typical value."""
 _Z_THRESHOLD = 4.0
-"""Standard errors from which on a kind differs: some hundred are tried."""
+"""Minimum z-score of a recurring pattern. It is high because about 100 patterns are tested."""
 _MAX_Z_PER_DAY = 3.0
-"""Standard errors that a single day may count, so that no day of its own makes a kind."""
+"""Cap on a single day's z-score, so that one outlier cannot create a pattern."""
 _MIN_RELATIVE_CHANGE = 0.15
-"""Change of the customers from which on a kind is told."""
+"""Smallest relative change in arrivals for which a pattern is reported."""
 _NEIGHBOUR_DAYS = 6
-"""Days of the same weekday, the nearest ones, with which a day is compared: seasons change more slowly."""
+"""Number of nearest days on the same weekday that a day is compared with. Seasons change more slowly."""
 _MAX_SHIFT_DAYS = 5
-"""Days by which a day of the month is moved to a working day at most."""
+"""Maximum number of days by which a day of the month is moved to reach a working day."""
 
 
 @dataclass(frozen=True)
 class RecurringDays:
-    """Days that come back and differ from others of their weekday."""
+    """Recurring days, such as pay days, whose demand differs from other days on the same weekday."""
 
-    # as a map names them: ``10th or before``, with the bank day before where the 10th is none
+    # names as used in a map: ``10th or before`` is the 10th, or the previous working day if the 10th is not
+    # one
     terms: tuple[str, ...]
-    dates: tuple[date, ...]  # on which they fell
-    factor: IntervalEstimate  # customers over those of a usual day; ``n`` is the number of days
+    dates: tuple[date, ...]  # dates in the log that match the terms
+    factor: IntervalEstimate  # arrivals relative to a typical day; ``n`` is the number of days
 
 
 @dataclass(frozen=True)
 class _DayDeviation:
-    """By how much the customers of a date differ from its neighbours', as a logarithm, and its error."""
+    """The log ratio of a date's arrivals to those of neighbouring dates, with its standard error."""
 
     log_ratio: float
     error: float
 
 
 def find_recurring_days(customers: Mapping[date, int], country: str = "") -> tuple[RecurringDays, ...]:
-    """Kinds of days on which clearly more or fewer come each time, the clearest first.
+    """Find recurring days with significantly more or fewer arrivals, most significant first.
 
     Parameters
     ----------
-    customers : how many came on each open date.
-    country : whose public holidays count; empty: days of the month alone.
+    customers : number of arrivals on each open date.
+    country : country whose public holidays apply. If empty, only days of the month are tested.
 
     Notes
     -----
-    Each date is held to its neighbours of the same weekday, on the scale of logarithms, and to how much days
-    differ among themselves. Where several keys name the same dates, the first of `_list_day_patterns` does. The 10th and
-    the 25th are one kind unless they clearly differ.
+    Each date is compared on a log scale with nearby dates on the same weekday, allowing for day-to-day
+    variation. If several patterns match the same dates, the first one in `_list_day_patterns` is used.
+    Patterns such as the 10th and the 25th are merged unless their effects differ significantly.
     """
     dates = sorted(customers)
     deviations = _compute_deviations(dates, np.array([customers[day] for day in dates], dtype=np.int64))
@@ -287,7 +289,7 @@ def find_recurring_days(customers: Mapping[date, int], country: str = "") -> tup
             kinds[kinds.index(similar)] = RecurringDays(
                 (*similar.terms, best), days, _estimate_day_factor(days, deviations)
             )
-        # What is left of a key is a kind only if most of its days are.
+        # A pattern remains a candidate only if most of its days are still unassigned.
         candidates = {
             key: [day for day in key_dates if day not in taken]
             for key, key_dates in candidates.items()
@@ -298,7 +300,7 @@ def find_recurring_days(customers: Mapping[date, int], country: str = "") -> tup
 def _estimate_day_factor(
     dates: Collection[date], deviations: Mapping[date, _DayDeviation]
 ) -> IntervalEstimate:
-    """Customers of some dates over those of usual days."""
+    """Estimate the ratio of arrivals on the given dates to arrivals on typical days."""
     n = len(dates)
     mean = sum(deviations[day].log_ratio for day in dates) / n
     half = Z_95 * math.sqrt(sum(deviations[day].error ** 2 for day in dates)) / n
@@ -306,7 +308,7 @@ def _estimate_day_factor(
 
 
 def _compute_deviations(dates: Sequence[date], customers: IntArray) -> dict[date, _DayDeviation]:
-    """Hold each date to its neighbours; those that have too few are left out."""
+    """Compare each date's arrivals with nearby dates on the same weekday, skipping rare weekdays."""
     logs, weekdays = np.log(customers + 0.5), np.array([day.weekday() for day in dates])
     expected = np.full(len(dates), np.nan)
     for weekday in range(7):
@@ -323,7 +325,7 @@ def _compute_deviations(dates: Sequence[date], customers: IntArray) -> dict[date
     log_ratios, poisson_variance = (logs - expected)[known], np.exp(-expected[known])
     if not log_ratios.size:
         return {}
-    # 1.48 median deviations are a standard one, whatever a few odd days do.
+    # 1.48 times the median absolute deviation estimates the standard deviation and is robust to outliers.
     excess_variance = max(
         (1.4826 * float(np.median(np.abs(log_ratios)))) ** 2 - float(poisson_variance.mean()), 0.0
     )
@@ -336,8 +338,8 @@ def _compute_deviations(dates: Sequence[date], customers: IntArray) -> dict[date
 
 
 def _compute_z_score(dates: Sequence[date], deviations: Mapping[date, _DayDeviation]) -> float:
-    """Standard errors by which some dates differ together; 0 where they are too few, or differ by little."""
-    # The days of one public holiday are one time.
+    """Return the combined z-score of the dates, or 0 if they are too few or their effect is small."""
+    # Consecutive days of one public holiday count as a single occurrence.
     times = sum((day - before).days > _MAX_SHIFT_DAYS for before, day in pairwise([date.min, *dates]))
     if times < MIN_COMPARABLE or abs(sum(deviations[day].log_ratio for day in dates)) < len(
         dates
@@ -350,7 +352,7 @@ def _compute_z_score(dates: Sequence[date], deviations: Mapping[date, _DayDeviat
 
 
 def _list_day_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]]]:
-    """Every key for a day of the month or beside a holiday, with the dates among some that it names."""
+    """Yield each day-of-month or holiday pattern with the open dates that it matches."""
     if country:
         yield from _list_holiday_patterns(dates, country)
     opened, bank_days = set(dates), [day for day in dates if is_working_day(country, day)]
@@ -375,7 +377,7 @@ def _list_day_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[st
 
 
 def _list_holiday_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]]]:
-    """Public holidays, the working days before and after them, and weekends that are worked for them."""
+    """Yield patterns for public holidays, the working days around them, and make-up working weekends."""
     holidays = [day for day in dates if is_public_holiday(country, day)]
     worked = [day for day in dates if is_working_weekend(country, day)]
     bank_days = [day for day in dates if is_working_day(country, day)]

@@ -1,4 +1,4 @@
-"""The column of a log that holds each case's result, cleaned into names for a map's ``outcomes``."""
+"""Cleaning of a log's case result column into names for a map's ``outcomes``."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables import LogCleaner
 
 CASE_OUTCOME = "case_outcome"
-"""The meaning that ``--column`` takes for the result, and the name of the cleaned column."""
+"""The key that ``--column`` accepts for the result column, and the name of the cleaned column."""
 MAX_OUTCOMES = 50
-"""The most outcomes that a map may have."""
+"""Maximum number of outcomes in a map."""
 _MISSING_VALUES = ("", "-", "--", "null", "nan", "n/a", "na", "#n/a")
 
 
@@ -27,7 +27,7 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
 
     Parameters
     ----------
-    cleaning : Cleaning
+    cleaning : LogCleaner
         Rows whose `CASE_OUTCOME` column holds names that a map allows.
     case : polars.Expr
         Identifies the case of each row.

@@ -1,4 +1,4 @@
-"""What is other in a branch than it was, and since when; and needs that are only called otherwise."""
+"""Detection of lasting changes in a branch's hours, staffing and demand, and of renamed needs."""
 
 from __future__ import annotations
 
@@ -23,37 +23,38 @@ from journeysim.language import gettext_noop, lazy_format
 from journeysim.units import FloatArray, IntArray, format_end_time, format_time
 
 _MIN_DAYS = 5
-"""Days that a change has to last."""
+"""Minimum number of days that a change must last."""
 _MIN_WEEKS_BEFORE, _MIN_WEEKS_AFTER = 4, 3
-"""Weeks before and since a day that tell whether other people serve: two weeks of leave are no change."""
+"""Weeks of data needed before and after a staffing change, so that 2 weeks of leave do not count as one."""
 _MIN_MISSED_ARRIVALS = 20.0
-"""Customers who would have come at a time at which nobody comes any more, so that it cannot be chance."""
+"""Minimum number of expected arrivals that must be missing before opening hours count as changed."""
 _MIN_MISSED_SHARE = 0.02
-"""Likewise as a share of all customers: a Saturday evening without calls changes no call centre."""
+"""Minimum missing arrivals as a share of all customers, so that a quiet Saturday evening is not a change."""
 _MAX_STRAY_PER_DAY = 1
-"""Tickets of a day that are no customers: a machine that is tried after hours."""
+"""Number of tickets per day that are ignored as strays, such as a test of the machine after hours."""
 _Z_THRESHOLD = 5.0
-"""Standard errors from which on a level has changed: some hundred places are looked at."""
+"""Minimum z-score of a change in level. It is high because about 100 candidate dates are tested."""
 _WINDOW_DAYS = 30
-"""Days on either side of a change that are compared, so that a season is none."""
+"""Number of days compared on each side of a change. A short window excludes seasonal effects."""
 _MIN_RELATIVE_CHANGE = 0.15
-"""Change of a need from which on it is told."""
+"""Smallest relative change in the demand for a need that is reported."""
 _MIN_CHANGE_SHARE = 0.05
-"""Likewise as a share of all customers: what few come for changes no branch."""
+"""Smallest reported change in a need as a share of all customers, so that rare needs are ignored."""
 _MIN_CONSISTENCY = 0.85
-"""Share of the days before and after a change on which there are fewer, then more, people."""
+"""Share of the days on each side of a staffing change whose headcount must be consistent with the change."""
 _MIN_DAILY_CUSTOMERS = 5
-"""Customers a day from which on a need is looked at."""
+"""Minimum number of customers per day for a need to be tested for changes."""
 _BASELINE_WEEKS = 8
-"""Weeks of a map's usual days with which records are compared."""
+"""Number of weeks of a map's typical days that the records are compared with."""
 MIN_STABLE_DAYS = 10
-"""Days from which on they tell how a branch is: since a change, or before it."""
+"""Minimum number of days, before or after a change, needed to describe how a branch operates."""
 
 
 class ChangePointKind(Enum):
-    """What has changed: when the first or last customers come, on which weekdays, who serves, or a need.
+    """The aspect of a branch that changed: opening or closing time, open weekdays, staffing or a need.
 
-    Likewise all customers of a bank, and those of a single branch beside the others; see `compare_with_peers`.
+    ``CUSTOMERS`` is a change in demand across the whole bank, and ``SHARE`` is a change in one branch's
+    demand relative to the other branches; see `compare_with_peers`.
     """
 
     OPENING = "opening"
@@ -82,20 +83,21 @@ _CHANGE_TEMPLATES = {
         gettext_noop("{:.0%} fewer customers come"),
     ),
 }
-"""What is said where something is more, or later, and where it is less."""
+"""Message templates for each kind of change: one for an increase or a later time, one for the opposite."""
 
 
 @dataclass(frozen=True)
 class ChangePoint:
-    """Something that is other since a day.
+    """A lasting change in a branch and the date on which it began.
 
     Parameters
     ----------
-    since : first day on which it is.
-    before, after : minutes after midnight of an opening or closing, people a day, or customers a day, of a
-        need those with it; of a weekday 1 where the branch is open on it, else 0.
-    weekday : on which alone it is other, Monday 0; None: on all days.
-    need : of ``NEED``.
+    since : first day of the change.
+    before, after : the value on each side of the change. Depending on the kind, this is an opening or closing
+        time in minutes after midnight, staff per day, customers per day (in total or for one need), or 1 if
+        the branch opens on the weekday and 0 if not.
+    weekday : the only weekday affected (Monday is 0), or None if all days are affected.
+    need : the affected need, for a change of kind ``NEED``.
     """
 
     what: ChangePointKind
@@ -107,7 +109,7 @@ class ChangePoint:
 
     @property
     def text(self) -> str:
-        """What is other, in words, without since when."""
+        """A description of the change, without its date."""
         what = ChangePointKind.CUSTOMERS if self.what is ChangePointKind.SHARE else self.what
         (more, less), relative_change = (
             _CHANGE_TEMPLATES[what],
@@ -139,11 +141,11 @@ class ChangePoint:
 
 
 def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
-    """Tell what changed within some records, by date.
+    """Detect lasting changes in a branch's records, and return them in date order.
 
     Parameters
     ----------
-    tickets : as `read_log` returns them, all days.
+    tickets : the tickets of all days, as returned by `read_log`.
     """
     if tickets.is_empty():
         return ()
@@ -164,26 +166,27 @@ def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
 
 
 def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date | None:
-    """The last of some days that enough days follow, and from which on a branch is as it is today.
+    """Return the latest change date that is followed by at least `MIN_STABLE_DAYS` recorded days.
 
     Parameters
     ----------
-    dates : of the records, each as often as it likes.
+    begins : dates on which changes began.
+    dates : dates of the records. Duplicates are allowed.
 
     Returns
     -------
-    None where it is as it always was, or too few days follow.
+    The start of the current stable period, or None if nothing changed or too few days follow each change.
     """
     days = dates.unique()
     return max((begin for begin in begins if (days >= begin).sum() >= MIN_STABLE_DAYS), default=None)
 
 
 def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
-    """Tell since when the first or last customers of some records come at other times than a map has.
+    """Detect when the opening or closing times in the records began to differ from a map's.
 
     Parameters
     ----------
-    tickets : as `read_log` returns them.
+    tickets : as returned by `read_log`.
     """
     if tickets.is_empty():
         return ()
@@ -205,7 +208,10 @@ def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangeP
 
 
 def _detect_hours_changes(counts: FloatArray, dates: Sequence[date]) -> list[ChangePoint]:
-    """Other hours, on all days or else on some weekdays; ``counts`` by date and half hour."""
+    """Detect changes in opening hours across all days or, failing that, on individual weekdays.
+
+    ``counts`` holds the arrivals by date and half hour.
+    """
     weekday_of = np.array([day.weekday() for day in dates])
     total = float(counts.sum())
     changes = list(_detect_boundary_shifts(counts, dates, weekday_of, None, total))
@@ -220,16 +226,17 @@ def _detect_hours_changes(counts: FloatArray, dates: Sequence[date]) -> list[Cha
 def _detect_boundary_shifts(
     counts: FloatArray, dates: Sequence[date], weekday_of: IntArray, weekday: int | None, total: float
 ) -> Iterator[ChangePoint]:
-    """First and last customers who come at another time than before.
+    """Yield changes in the times at which the first and last customers of the day arrive.
 
     Parameters
     ----------
-    counts : shape (dates, half hours).
-    total : customers of all weekdays.
+    counts : arrivals, of shape (dates, half hours).
+    total : number of customers on all weekdays together.
     """
     min_missed = _MIN_MISSED_SHARE * total / max(len(dates), 1)
     for what in (ChangePointKind.CLOSING, ChangePointKind.OPENING):
-        # Seen from the other end of the day an opening is a closing, and longer hours were shorter before.
+        # Reversing the half hours turns an opening into a closing. Reversing the dates turns longer hours
+        # into shorter ones.
         of_day = counts if what is ChangePointKind.CLOSING else counts[:, ::-1]
         for longer in (False, True):
             in_order, weekdays = (of_day[::-1], weekday_of[::-1]) if longer else (of_day, weekday_of)
@@ -238,7 +245,7 @@ def _detect_boundary_shifts(
                 continue
             first, end = quiet
             while not longer and not in_order[first, max(end - 2, 0) :].any():
-                first += 1  # a short day, such as New Year's Eve, begins nothing
+                first += 1  # a short day, such as New Year's Eve, does not start a change
             usual = in_order[:first].mean(axis=0)
             ends = end, int(np.flatnonzero(usual >= OPEN_SHARE_THRESHOLD * usual.max())[-1]) + 1
             new_boundary, old_boundary = (
@@ -251,18 +258,18 @@ def _detect_boundary_shifts(
 def _find_earlier_closing(
     counts: FloatArray, weekday_of: IntArray, min_missed: float
 ) -> tuple[int, int] | None:
-    """From which day on nobody comes after which half hour, though many used to; None: people still do.
+    """Find an earlier closing time and return its first day and half hour as indices, or None.
 
     Parameters
     ----------
-    min_missed : customers a day that have to be missed.
+    min_missed : minimum number of expected arrivals per day that must be missing.
     """
     best, best_missed = None, _MIN_MISSED_ARRIVALS
     for slot in range(1, HALF_HOUR_SLOTS):
         late = counts[:, slot:].sum(axis=1)
         busy = np.flatnonzero(late > _MAX_STRAY_PER_DAY)
         first = int(busy[-1]) + 1 if busy.size else 0
-        # Where few came so late before, none may come for months.
+        # If late arrivals were already rare, months without any can be due to chance.
         if len(late) - first < _MIN_DAYS or 2 * (late[:first] > _MAX_STRAY_PER_DAY).sum() <= first:
             continue
         missed = sum(
@@ -275,12 +282,12 @@ def _find_earlier_closing(
 
 
 def _detect_weekday_changes(dates: Sequence[date]) -> Iterator[ChangePoint]:
-    """Weekdays on which the branch no longer opens, or opens as well."""
+    """Yield the weekdays on which the branch has stopped or started opening."""
     week = timedelta(weeks=1)
     for weekday in range(7):
         opened = [day for day in dates if day.weekday() == weekday]
         if len(opened) < _MIN_DAYS or (opened[-1] - opened[0]) / week > 1.25 * len(opened):
-            continue  # never, or now and then
+            continue  # never or only occasionally open on this weekday
         if (dates[-1] - opened[-1]) / week > _MIN_DAYS:
             yield ChangePoint(ChangePointKind.WEEKDAY, opened[-1] + week, 1, 0, weekday)
         if (opened[0] - dates[0]) / week > _MIN_DAYS:
@@ -288,13 +295,13 @@ def _detect_weekday_changes(dates: Sequence[date]) -> Iterator[ChangePoint]:
 
 
 def _detect_staff_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
-    """More or fewer people who serve, on all days or else on some weekdays."""
+    """Yield changes in the number of staff serving, across all days or on individual weekdays."""
     serving = tickets.filter("served", pl.col("server").is_not_null())
     by_date = dict(serving.group_by("date").agg(pl.col("server").n_unique()).iter_rows())
     people = np.array([by_date.get(day, 0) for day in dates])
     weekday_of = np.array([day.weekday() for day in dates])
     usual = {weekday: people[weekday_of == weekday].mean() for weekday in set(weekday_of.tolist())}
-    # Saturdays have fewer people, and seldom get more when the other days do.
+    # Saturdays have fewer staff, and rarely gain staff when the other days do.
     full = np.isin(weekday_of, [day for day, mean in usual.items() if mean >= 0.8 * max(usual.values())])
     is_reported = False
     for weekday in (None, *usual):
@@ -310,12 +317,13 @@ def _detect_staff_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Itera
 
 
 def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consistency: float) -> int | None:
-    """From which day on more people serve than nearly ever before, or fewer; None: there is no such day.
+    """Return the index of the day on which the daily headcount steps up or down, or None.
 
     Parameters
     ----------
-    min_days : days before and since.
-    min_consistency : share of the days on either side that must be so; leave and illness make others.
+    min_days : minimum number of days before and after the step.
+    min_consistency : share of the days on each side that must be consistent with the step. Leave and sickness
+        cause exceptions.
     """
     best, best_consistency = None, min_consistency
     for threshold in range(int(people.min(initial=0)), int(people.max(initial=0))):
@@ -329,8 +337,8 @@ def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consis
 
 
 def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
-    """Needs with more or fewer customers, while those of the others stayed as many."""
-    # No need has an empty name, but one may be called "date".
+    """Yield the need whose demand changed most relative to the other needs, if any changed."""
+    # Use blank column names: a need can be called "date", but cannot have an empty name.
     by_date = tickets.group_by("date", "need").len().rename({"date": "", "len": " "})
     counts = by_date.pivot("need", index="", values=" ").sort("").fill_null(0)
     total = counts.drop("").sum_horizontal().to_numpy().astype(np.float64)
@@ -348,7 +356,7 @@ def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterat
         shift = abs(math.log(max(shares[1], 1e-9) / max(shares[0], 1e-9)))
         before = float(own[:at].mean())
         after = before * shares[1] / max(shares[0], 1e-9)
-        # Where one need goes, the share of every other one rises.
+        # When one need declines, the shares of all others rise, so only the largest shift is reported.
         if (
             shift > max(math.log1p(_MIN_RELATIVE_CHANGE), largest_shift)
             and abs(after - before) > _MIN_CHANGE_SHARE * total.mean()
@@ -362,12 +370,12 @@ def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterat
 
 
 def find_change_point(levels: FloatArray, min_variance: FloatArray, min_days: int) -> int | None:
-    """From which day on a level is clearly another and stays so; None: it is the same all the time.
+    """Return the index of the day on which a series shifts significantly and lastingly, or None.
 
     Parameters
     ----------
-    min_variance : least variance of each day.
-    min_days : days on either side.
+    min_variance : lower bound on the variance of each day's value.
+    min_days : minimum number of days on each side of the shift.
     """
     best, best_z = None, _Z_THRESHOLD
     for at in range(min_days, len(levels) - min_days + 1):
@@ -384,42 +392,42 @@ def find_change_point(levels: FloatArray, min_variance: FloatArray, min_days: in
     return best
 
 
-# -- needs that only have a new name ----------------------------------------------------------------------
+# -- renamed needs ----------------------------------------------------------------------------------------
 
 _MAX_STRAY_TICKETS = 2
-"""Tickets of a name outside its time: somebody tries the new machine, or uses the old one once more."""
+"""Tickets ignored at each end of a name's period of use, such as early tests of a new ticket machine."""
 _MAX_GAP_CUSTOMERS = 5
-"""Customers who would have come between two names of one need: so many do not stay away by chance."""
+"""Maximum expected arrivals in the gap between a need's old and new name. A longer gap is not chance."""
 _MAX_RENAME_DISTANCE = 0.4
-"""Largest distance between two names of one need; see `_compute_distance`."""
+"""Maximum distance between two profiles that are treated as the same need; see `_compute_distance`."""
 
 Proportions = Mapping[Any, float]
-"""Parts of a whole, which sum to 1."""
+"""Shares by category, which sum to 1."""
 
 
 @dataclass(frozen=True)
 class _NeedProfile:
-    """What records know of a need under one name."""
+    """Summary statistics of the tickets recorded under one need name, used to detect renaming."""
 
     name: str
-    first_day: int  # day on which it begins, counted from the first in the records
+    first_day: int  # first day on which the name is used, counted from the start of the records
     last_day: int
-    per_day: float  # customers
+    per_day: float  # customers per day
     served_by: Proportions
-    hours: Proportions  # at which customers come
-    durations: Proportions  # of their services, in steps that double every second time
+    hours: Proportions  # share of arrivals in each hour of the day
+    durations: Proportions  # share of service times in each bin; bin edges grow by a factor of sqrt(2)
 
 
 def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
-    """Find needs that have another name since a day.
+    """Find needs that were renamed during the period covered by the records.
 
     Parameters
     ----------
-    tickets : as `read_log` returns them, of all days.
+    tickets : the tickets of all days, as returned by `read_log`.
 
     Returns
     -------
-    The newest name of each by those before.
+    A mapping from each former name to the need's latest name.
     """
     days = {day: number for number, day in enumerate(tickets["date"].unique().sort())}
     by_name = tickets.drop_nulls("need").partition_by("need", maintain_order=True)
@@ -439,7 +447,7 @@ def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
 
 
 def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
-    """The same where the records before are gone, but not the map that was made of them."""
+    """Match renamed needs between an old and a new map, for use when the old records are gone."""
 
     def get_share_and_work(journey: Journey, name: str) -> tuple[float, float]:
         need, segments = journey.needs[name], journey.segments
@@ -456,7 +464,7 @@ def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
 
 
 def _match_nearest_pairs(pairs: Iterable[tuple[float, str, str]]) -> dict[str, str]:
-    """New names by old ones, of pairs by distance; each name stands for one need."""
+    """Match old names one-to-one to new names, given candidate pairs sorted by distance."""
     successors: dict[str, str] = {}
     for _, old, new in pairs:
         if old not in successors and new not in successors.values():
@@ -490,12 +498,12 @@ def _compute_proportions(values: pl.Series) -> Proportions:
 
 
 def _compute_distance(old: _NeedProfile, new: _NeedProfile, last_days: Mapping[str, int]) -> float:
-    """How far two needs are apart: by customers a day, and by shares who would have to be others.
+    """Return how much two need profiles differ in daily volume, arrival hours, durations and servers.
 
-    ``last_days``: of whoever serves.
+    ``last_days`` gives the last recorded day of each server.
     """
     pairs = [(old.hours, new.hours), (old.durations, new.durations)]
-    # A new machine may know people by new numbers as well.
+    # A new ticket machine may also use new staff numbers, so compare servers only if the old ones recur.
     if any(last_days[server] >= new.first_day for server in old.served_by):
         pairs.append((old.served_by, new.served_by))
     distance = abs(math.log(old.per_day / new.per_day)) / 2

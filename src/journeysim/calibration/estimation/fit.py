@@ -1,4 +1,4 @@
-"""Everything that a map needs, estimated from a cleaned log: `fit_branch` is where to begin."""
+"""Estimation of all the parameters of a map from a cleaned log. The entry point is `fit_branch`."""
 
 from __future__ import annotations
 
@@ -60,18 +60,18 @@ from journeysim.journey import Limitation
 from journeysim.language import join_messages, lazy_format
 
 DEFAULT_SEGMENT = "customer"
-"""The segment of a log that names none."""
+"""Segment name used when a log has no segments."""
 
 
 @dataclass(frozen=True)
 class TouchpointFit:
-    """A touchpoint."""
+    """Estimated queue, service times and routing of one touchpoint."""
 
-    line: str | None  # in which customers wait for it; None where nobody ever does and nobody serves
-    service: Mapping[str, Mapping[str, ServiceFit]]  # how long it takes, by need, then segment
-    after: ServiceFit | None  # how long a server is busy when the customer has gone; None: not at all
-    route: RoutingFit  # where customers go on to
-    keeps_server: frozenset[str] = frozenset()  # touchpoints at which the server stays with the customer
+    line: str | None  # queue in which customers wait; None if there is no waiting and no server
+    service: Mapping[str, Mapping[str, ServiceFit]]  # service times by need and then by segment
+    after: ServiceFit | None  # wrap-up time after the customer has left; None if there is none
+    route: RoutingFit  # where customers go next
+    keeps_server: frozenset[str] = frozenset()  # touchpoints to which the server follows the customer
 
     @property
     def has_service_times(self) -> bool:
@@ -81,45 +81,43 @@ class TouchpointFit:
 
 @dataclass(frozen=True)
 class BranchFit:
-    """Everything that a log tells of a branch."""
+    """All the parameters of a branch that were estimated from its log."""
 
-    # dates, customers: what it rests on: usual days only
+    # dates, customers: the data behind the fit, which covers typical days only
     dates: tuple[date, ...]
     customers: int
-    days: ArrivalFit  # when people come
-    segments: Mapping[str, IntervalEstimate]  # share of each
-    needs: Mapping[str, Mapping[str, IntervalEstimate]]  # share of each, by segment
-    start: Mapping[str, str]  # touchpoint at which each need begins
+    days: ArrivalFit  # opening hours and arrival rates
+    segments: Mapping[str, IntervalEstimate]  # share of customers in each segment
+    needs: Mapping[str, Mapping[str, IntervalEstimate]]  # share of each need, by segment
+    start: Mapping[str, str]  # first touchpoint of each need
     places: Mapping[str, TouchpointFit]  # touchpoints by name
-    groups: Mapping[str, tuple[str, ...]]  # lines that each staff group serves, in order of preference
-    longest_wait: frozenset[str]  # groups that take whoever has waited longest, of all their lines
-    priorities: PriorityFit  # which segments or needs go first, and in which lines
-    turned: Mapping[str, BalkingFit]  # by line, when customers do not join it
-    head_start_s: Mapping[
-        str, IntervalEstimate
-    ]  # by how much segments count as having joined earlier; those that do
-    # by segment, then need; without segments of which too few gave up to tell
+    groups: Mapping[str, tuple[str, ...]]  # queues that each staff group serves, in order of preference
+    longest_wait: frozenset[str]  # groups that serve the longest-waiting customer across their queues
+    priorities: PriorityFit  # which segments or needs have priority, and in which queues
+    turned: Mapping[str, BalkingFit]  # balking, by queue
+    head_start_s: Mapping[str, IntervalEstimate]  # priority head start of each segment that has one
+    # by segment and then by need; segments with too few abandonments are omitted
     patience: Mapping[str, Mapping[str, PatienceFit]]
-    never_reneges: frozenset[str]  # lines in which nobody gives up
-    gave_up: Mapping[str, IntervalEstimate]  # share of the waits that ended so, by segment; `ANY`: of all
-    presence: Presence  # who was on duty on the days of the log
-    steps: pl.DataFrame = field(repr=False)  # of all who came within the hours, see `to_steps`
-    told_by_services: bool = True  # whether that follows from who was served; else the records say it
-    servers: ServerSpeeds | None = None  # how much the people who serve differ; None where too few are named
-    # by group of slower people, times as long as the others that they take
+    never_reneges: frozenset[str]  # queues without abandonment
+    gave_up: Mapping[str, IntervalEstimate]  # abandonment rate by segment, and overall under `ANY`
+    presence: Presence  # staff on duty on each day of the log
+    steps: pl.DataFrame = field(repr=False)  # steps of arrivals within opening hours; see `to_steps`
+    told_by_services: bool = True  # whether ``presence`` was inferred from services rather than recorded
+    servers: ServerSpeeds | None = None  # differences in server speed; None if too few servers are named
+    # service time of each group of slower staff, as a multiple of the other staff's
     time_factor: Mapping[str, float] = field(default_factory=dict)
     # structures in the records that the map cannot represent, each with its evidence
     limitations: Mapping[Limitation, str] = field(default_factory=dict)
-    outcomes: Mapping[str, int] = field(default_factory=dict)  # cases that ended with each named outcome
+    outcomes: Mapping[str, int] = field(default_factory=dict)  # number of cases with each named outcome
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """All lines, in the order of their touchpoints."""
+        """The names of all queues, in the order of their touchpoints."""
         return tuple(dict.fromkeys(place.line for place in self.places.values() if place.line is not None))
 
     @property
     def rule(self) -> Rule | None:
-        """What programs hand to `back_test`, to no effect; None: the records say who was on duty."""
+        """The ignored ``rule`` argument for `back_test`, or None if the records say who was on duty."""
         return Rule.WAITING if self.told_by_services else None
 
 
@@ -131,20 +129,20 @@ def fit_branch(
     returning: Sequence[RecurringDays] | None = None,
     country: str = "",
 ) -> BranchFit:
-    """Estimate everything that a map needs from the usual days of a log.
+    """Estimate all the parameters of a map from the typical days of a log.
 
     Parameters
     ----------
-    tickets : as `read_log` returns them, one row a customer; or one row a step, as
-        `read_own_steps` does.
-    rule : not used; earlier versions had several, see `Rule`.
-    by_speed : whether people who clearly take longer than others get groups of their own.
-    returning, country : see `fit_arrivals`.
+    tickets : one row per customer, as returned by `read_log`, or one row per step, as returned by
+        `read_own_steps`.
+    rule : ignored, and accepted for backward compatibility; see `Rule`.
+    by_speed : whether to put significantly slower staff into separate groups.
+    returning, country : see ``recurring`` and ``country`` in `fit_arrivals`.
 
     Raises
     ------
     InputError
-        There are too few services to say anything.
+        The log contains too few services.
     """
     typical = impute_segments(tickets.filter("usual_day"))
     services = int((typical["service_s"] > 0).sum())
@@ -200,13 +198,13 @@ def fit_branch(
 
 
 def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl.DataFrame:
-    """Steps in which slower people took as long as the others; see `BranchFit.time_factor`."""
+    """Rescale the service times of slower staff to the normal pace; see `BranchFit.time_factor`."""
     pace = pl.col("group").replace_strict(dict(time_factor), default=1.0, return_dtype=pl.Float64)
     return steps.with_columns(pl.col("service_s") / pace)
 
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
-    """Say what the records lack, and what to export for it."""
+    """Build the error for a log with too few services, with a hint on what to export."""
     problem = lazy_format("at least {} services with a start and an end are required", MIN_SAMPLE_SIZE)
     missing = next((key for key in ("started", "ended") if tickets[key].null_count() == tickets.height), None)
     if "visit" in tickets.columns:
@@ -226,10 +224,10 @@ def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
 
 
 def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Tickets of which each has a segment.
+    """Fill in missing segments so that every ticket has one.
 
-    Where some have none, evenly spread as many are given each as others of their need have it: phone systems
-    note the priority of calls that queued, and of no others.
+    Segments are assigned in the proportions observed for the same need, spread evenly over the rows. This is
+    needed because phone systems record a priority only for calls that had to queue.
     """
     known = tickets["segment"].drop_nulls()
     if known.len() == 0:
@@ -250,16 +248,16 @@ def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def to_steps(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Tickets with what a log with a row a step says by itself.
+    """Add the columns of a step log to a ticket log, treating each ticket as a visit with one step.
 
     Parameters
     ----------
-    tickets : with ``segment``.
+    tickets : must have a ``segment`` column.
 
     Returns
     -------
-    Also with ``place`` (touchpoint), ``line``, ``came`` (when the visit began), ``begins`` (whether the case
-    does), ``failed`` and ``group`` (null where unknown).
+    The tickets with ``place`` (touchpoint), ``line`` (queue), ``came`` (start of the visit), ``begins``
+    (whether the step starts a case), ``failed`` and ``group`` (null if unknown).
     """
     if "place" in tickets.columns:
         return add_held_servers(tickets)
@@ -285,7 +283,7 @@ def to_steps(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def estimate_shares(customers: pl.DataFrame, column: str) -> dict[str, IntervalEstimate]:
-    """Share of each value of a column, the largest first."""
+    """Estimate the share of customers with each value of a column, largest share first."""
     return {
         name: estimate_share(part.height, customers.height)
         for name, part in partition_by_size(customers, column)
@@ -309,7 +307,7 @@ def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
-    """Count the cases whose last step was served and has a named outcome, the commonest outcome first."""
+    """Count the cases whose last step was served, by named outcome, most common outcome first."""
     if "exit" not in steps.columns:
         return {}
     ended = steps.filter(pl.col("served"), ~pl.col("failed")).drop_nulls("exit")
@@ -317,7 +315,7 @@ def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
 
 
 def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
-    """Touchpoints, those with most steps first."""
+    """Fit each touchpoint, starting with the one that has the most steps."""
     has_routes = "next" in steps.columns
     after = {name: fit_wrap_up(part) for name, part in partition_by_size(add_service_gaps(steps), "place")}
     return {
@@ -333,7 +331,7 @@ def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
 
 
 def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
-    """Return the service time of all touchpoints together, for one that has no recorded times."""
+    """Return the pooled service time of all touchpoints, as a fallback for one with no recorded times."""
     fitted = fit_durations(steps.filter(pl.col("service_s") > 0)["service_s"].to_numpy())
     return {ANY: {ANY: ServiceFit(replace(fitted, mean_s=replace(fitted.mean_s, n=0)))}}
 
@@ -342,7 +340,7 @@ def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
 
 
 def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
-    """Lines of each staff group: as the log names groups, else by what each person took."""
+    """Return the queues of each staff group, inferring the groups if the log does not name them."""
     served = steps.filter(pl.col("line").is_not_null())
     if served.is_empty():
         return {}
@@ -355,7 +353,7 @@ def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
 def _rank_group_lines(
     groups: Mapping[str, frozenset[str]], steps: pl.DataFrame
 ) -> tuple[dict[str, tuple[str, ...]], frozenset[str]]:
-    """Lines of each group in order of preference, and groups that take whoever waited longest instead."""
+    """Return each group's queues in order of preference, and the groups that serve the longest wait first."""
     several = [name for name, lines in groups.items() if len(lines) > 1]
     if steps["group"].null_count() < steps.height:
         choices = {name: count_line_choices(steps, name) for name in several}
@@ -371,16 +369,16 @@ def _rank_group_lines(
     return in_order, frozenset(name for name, choice in choices.items() if not choice.has_priority.any())
 
 
-# -- the customers of the recorded days, as a map reads them ---------------------------------------------
+# -- the table of recorded customers that a map replays --------------------------------------------------
 
 _QUANTILE_EPSILON = 1e-12
-"""How near to 0 and 1 a share may be: no duration is endless."""
+"""Quantiles are kept this far from 0 and 1 so that no duration is infinite."""
 
 
 def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str, str]:
-    """Column with the lengths of the services at each touchpoint at which they differ."""
+    """Return the name of the service time column for each touchpoint whose service time varies."""
     if "place" not in fit.steps.columns:
-        return {}  # displays show how many wait, and no single service
+        return {}  # queue displays show queue lengths, but no individual services
     return {
         name: f"{name} service"
         for name, place in fit.places.items()
@@ -394,17 +392,18 @@ def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str
 
 
 def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping[str, str]) -> pl.DataFrame:
-    """Recorded customers, with what became of each and how long they were served.
+    """Build the table of recorded customers, with each customer's wait, outcome and service times.
 
     Parameters
     ----------
-    tickets : see `to_steps`; of a log with a row a step, the waits of a visit are added up.
+    tickets : see `to_steps`. In a step log, the waits of each visit are summed.
     columns : see `list_service_columns`.
 
     Returns
     -------
-    ``arrived``, ``segment``, ``need``, ``wait_min``, ``outcome`` and the columns of lengths, empty where
-    nothing was noted. A length is the share of such services that are shorter, by the map's distribution.
+    A table with ``arrived``, ``segment``, ``need``, ``wait_min``, ``outcome`` and the service time columns,
+    which are empty where nothing was recorded. Service times are given as quantiles of the map's
+    distribution.
     """
     if "visit" not in tickets.columns:
         tickets = tickets.with_columns(visit=pl.int_range(pl.len()))
@@ -433,7 +432,7 @@ def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping
 
 
 def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
-    """One row a customer; of a log with a row a step, the waits of a visit are added up."""
+    """Reduce a log to one row per customer, summing the waits of each visit in a step log."""
     if "step" in tickets.columns:
         tickets = tickets.sort("visit", "step").with_columns(
             pl.col("wait_s").sum().over("visit"), pl.col("served", "left").last().over("visit")
@@ -444,12 +443,12 @@ def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
 def _compute_service_quantiles(
     steps: pl.DataFrame, service: Mapping[str, Mapping[str, ServiceFit]]
 ) -> pl.DataFrame:
-    """``visit`` and ``shorter``, the share of such services that are shorter.
+    """Return each ``visit`` with the quantile of its service time, in a column named ``shorter``.
 
     Parameters
     ----------
-    steps : at the usual pace, as a map has services.
-    service : at this touchpoint, by need, then segment.
+    steps : steps with service times rescaled to the normal pace, as in a map.
+    service : fitted service times at this touchpoint, by need and then by segment.
     """
     noted = steps.filter(pl.col("service_s").is_not_null())
     parts = [noted.select("visit", shorter="service_s").clear()]

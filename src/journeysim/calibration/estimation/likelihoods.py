@@ -1,7 +1,7 @@
-"""Families of durations by maximum likelihood, and how long people wait before they give up.
+"""Maximum likelihood fits of service time and patience distributions.
 
-Closed forms where they exist; where they do not, SciPy's optimisers on likelihoods written here: its own
-censored fit takes eight seconds a family.
+Closed-form estimators are used where they exist. Otherwise, SciPy's optimisers are applied to likelihoods
+defined here, because SciPy's own censored fit takes 8 seconds per distribution.
 """
 
 from __future__ import annotations
@@ -16,44 +16,44 @@ from scipy import optimize, special
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 Z_95 = 1.959964
-"""Standard normal quantile of 0.975: intervals here are those of large samples."""
+"""The 0.975 quantile of the standard normal distribution, for large-sample 95% confidence intervals."""
 MIN_DURATION_S = 0.5
-"""Durations noted as 0 s lasted something; a family of positive numbers needs that."""
+"""Duration substituted for a recorded 0 s, because the fitted distributions need positive values."""
 MAX_SURVIVAL_GAP = 0.03
-"""A family of patience is taken where it stays this close to the Kaplan-Meier curve."""
+"""Largest deviation from the Kaplan-Meier curve at which a parametric patience distribution is accepted."""
 MIN_SAMPLE_SIZE = 30
-"""Observations from which on something is estimated by itself."""
+"""Minimum number of observations for a separate estimate."""
 CURVE_POINTS = 400
 _MAX_MEAN_PATIENCE_S = math.exp(18)
-"""Hardly anybody gave up where the mean patience would be years."""
+"""Cap on the mean patience (about 2 years), which is reached only if almost nobody abandons the queue."""
 _MAX_LOG_PARAMETERS = np.array([[700.0, 18.0, 20.0], [18.0, 18.0, 20.0]])
-"""Most that floats and maps hold: logarithms of the mean patience and of its shape, with their intervals."""
+"""Caps on the log mean and log shape of patience (estimate, low, high), to fit in floats and in maps."""
 _CONSTANT_TOLERANCE = 1e-6
 _CHECK_QUANTILES = np.linspace(0.02, 0.98, 60)
 
 
 @dataclass(frozen=True)
 class IntervalEstimate:
-    """A number measured from records, with its 95% confidence interval."""
+    """An estimate from recorded data, with its 95% confidence interval."""
 
-    # value, low, high: in the unit that the field which holds it says
+    # value, low, high: in the unit given by the name of the field that holds the estimate
     value: float
     low: float
     high: float
-    n: int  # observations it rests on
+    n: int  # number of observations
 
     @classmethod
     def about(cls, value: float, standard_error: float, n: int) -> IntervalEstimate:
-        """A number with a symmetric interval of `Z_95` standard errors."""
+        """Create an estimate with a symmetric confidence interval of `Z_95` standard errors."""
         return cls(value, value - Z_95 * standard_error, value + Z_95 * standard_error, n)
 
     def holds(self, truth: float) -> bool:
-        """Whether the interval holds a value."""
+        """Return whether the confidence interval contains a value."""
         return self.low <= truth <= self.high
 
 
 def estimate_share(count: int, n: int) -> IntervalEstimate:
-    """A share with its interval.
+    """Estimate the proportion ``count / n``, with its Wilson score interval.
 
     References
     ----------
@@ -69,16 +69,16 @@ def estimate_share(count: int, n: int) -> IntervalEstimate:
 
 @dataclass(frozen=True)
 class DistributionFit:
-    """A family of durations that was fitted."""
+    """A probability distribution fitted to durations."""
 
-    family: str  # as a map calls it
-    mean_s: IntervalEstimate  # mean, seconds
-    # the family's other parameter: ``shape``, of a lognormal ``sigma``; None where it has none
+    family: str  # name of the distribution, as used in a map
+    mean_s: IntervalEstimate  # mean, in seconds
+    # the second parameter: ``shape``, or ``sigma`` for a lognormal; None if there is no second parameter
     shape: IntervalEstimate | None
-    log_likelihood: float  # of the family taken
+    log_likelihood: float  # of the selected distribution
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
-        """Share of the family that is shorter; half of it where all are equally long."""
+        """Return the cumulative distribution function at ``seconds``, or 0.5 for a constant duration."""
         x = np.maximum(seconds, MIN_DURATION_S) / self.mean_s.value
         shape = 1.0 if self.shape is None else self.shape.value
         match self.family:
@@ -92,16 +92,16 @@ class DistributionFit:
 
 
 def fit_durations(seconds: FloatArray) -> DistributionFit:
-    """Fit exponential, lognormal, gamma and Weibull, and take the one with the smallest AIC.
+    """Fit exponential, lognormal, gamma and Weibull distributions and return the one with the lowest AIC.
 
-    Durations that are all the same are constant.
+    If all durations are equal, the result is a constant.
 
-    The mean is that of the records, whatever the family: work is what waits hang on. The family and its shape
-    come from the likelihood.
+    The mean is always the sample mean, because waits depend mainly on the workload. The family and its shape
+    are chosen by maximum likelihood.
 
     Parameters
     ----------
-    seconds : shape (services,).
+    seconds : durations, of shape (services,).
     """
     x = np.maximum(seconds, MIN_DURATION_S)
     if float(seconds.max() - seconds.min()) <= _CONSTANT_TOLERANCE * float(seconds.max()):
@@ -113,7 +113,7 @@ def fit_durations(seconds: FloatArray) -> DistributionFit:
     k = _fit_gamma_shape(math.log(mean) - mu)
     c = _fit_weibull_shape(x, mu)
     scale = float((x**c).mean()) ** (1 / c)
-    # The exponential has a parameter less, which is worth 1.
+    # The exponential has one parameter fewer, which under AIC is worth 1 unit of log-likelihood.
     likelihood = {
         "exponential": -n * (1 + math.log(mean)) + 1,
         "lognormal": -n * (mu + math.log(sigma) + 0.5 * math.log(2 * math.pi) + 0.5),
@@ -132,7 +132,7 @@ def fit_durations(seconds: FloatArray) -> DistributionFit:
 
 
 def _fit_gamma_shape(gap: float) -> float:
-    """Shape of a gamma whose log of the mean lies ``gap`` above the mean of the logs, by Newton's method."""
+    """Estimate a gamma shape by Newton's method, where ``gap`` is log(mean(x)) - mean(log(x))."""
     gap = max(gap, 1e-9)
     k = (3 - gap + math.sqrt((gap - 3) ** 2 + 24 * gap)) / (12 * gap)
     for _ in range(5):
@@ -141,7 +141,7 @@ def _fit_gamma_shape(gap: float) -> float:
 
 
 def _fit_weibull_shape(x: FloatArray, mean_log: float) -> float:
-    # Each length counts as often as it was noted. Relative to the mean, powers stay within what floats hold.
+    # Weight each distinct duration by its count. Dividing by the mean keeps the powers from overflowing.
     lengths, times = np.unique(x, return_counts=True)
     logs, relative = np.log(lengths), lengths / x.mean()
 
@@ -157,56 +157,56 @@ def _fit_weibull_shape(x: FloatArray, mean_log: float) -> float:
 
 @dataclass(frozen=True)
 class PatienceFit:
-    """How long people wait before they give up."""
+    """The estimated distribution of customers' patience: how long they wait before abandoning the queue."""
 
-    fitted: DistributionFit | None  # None where no family follows the curve, which is taken itself
-    curve_s: FloatArray  # shape (`CURVE_POINTS`,), evenly spaced quantiles of the Kaplan-Meier curve, seconds
-    largest_gap: float  # between the curve and the family that fits best
-    gave_up: IntervalEstimate  # share who gave up
+    fitted: DistributionFit | None  # None if no parametric family fits, in which case ``curve_s`` is used
+    curve_s: FloatArray  # evenly spaced Kaplan-Meier quantiles in seconds, shape (`CURVE_POINTS`,)
+    largest_gap: float  # largest deviation between the curve and the best-fitting family
+    gave_up: IntervalEstimate  # abandonment rate
 
-    # Programs of analysts read these of `fit_branch`.
+    # These properties are public: analysts' scripts read them from the result of `fit_branch`.
 
     @property
     def family(self) -> str:
-        """Family as a map calls it; ``empirical`` where the curve itself is taken."""
+        """The distribution's name in a map, or ``empirical`` if the Kaplan-Meier curve is used."""
         return "empirical" if self.fitted is None else self.fitted.family
 
     @property
     def mean_s(self) -> IntervalEstimate | None:
-        """Mean of the family, seconds."""
+        """The mean of the fitted distribution in seconds, or None if it is empirical."""
         return None if self.fitted is None else self.fitted.mean_s
 
     @property
     def shape(self) -> IntervalEstimate | None:
-        """Its other parameter."""
+        """The shape parameter of the fitted distribution, or None if it has none."""
         return None if self.fitted is None else self.fitted.shape
 
 
 def fit_patience(
     wait_s: FloatArray, reneged: BoolArray, min_reneged: int = MIN_SAMPLE_SIZE
 ) -> PatienceFit | None:
-    """Fit patience from waits, of which some were ended by being served.
+    """Fit a patience distribution to waiting times, treating the waits of served customers as censored.
 
-    A family is taken where its largest gap from the Kaplan-Meier curve stays under `MAX_SURVIVAL_GAP`, else the
-    curve itself, whose rest beyond the longest wait seen is taken to last as long as that wait. Fewer than
-    `MIN_SAMPLE_SIZE` who gave up tell no form: then patience is exponential.
+    A parametric family is used if it stays within `MAX_SURVIVAL_GAP` of the Kaplan-Meier curve. Otherwise the
+    curve itself is used, with its remaining probability placed at the longest observed wait. With fewer than
+    `MIN_SAMPLE_SIZE` abandonments, the shape cannot be estimated and patience is assumed to be exponential.
 
     Parameters
     ----------
-    wait_s : shape (people,), seconds; those who did not wait at all tell nothing and are left out.
-    reneged : shape (people,), whether patience ended the wait.
-    min_reneged : who gave up from whom on patience is told.
+    wait_s : waits in seconds, of shape (people,). Waits of 0 carry no information and are ignored.
+    reneged : whether each wait ended in abandonment, of shape (people,).
+    min_reneged : minimum number of abandonments needed for a fit.
 
     Returns
     -------
-    None with fewer than ``min_reneged`` who gave up.
+    The fit, or None if there are fewer than ``min_reneged`` abandonments.
     """
     waited = wait_s > 0
     x, ended = np.maximum(wait_s[waited], MIN_DURATION_S), reneged[waited]
     count = int(ended.sum())
     if count < min_reneged:
         return None
-    # Millions of waits, noted to the second, have a few thousand lengths.
+    # Waits are recorded to the second, so even millions of them have only a few thousand distinct values.
     at, place = np.unique(x, return_inverse=True)
     reneged_counts, served = (np.bincount(place[which], minlength=at.size) for which in (ended, ~ended))
     survival = kaplan_meier(reneged_counts, served)
@@ -234,11 +234,12 @@ def fit_patience(
 
 
 def kaplan_meier(reneged: IntArray, served: IntArray) -> FloatArray:
-    """Share whose patience is longer than each length of a wait, those served being censored.
+    """Return the Kaplan-Meier survival curve of patience, treating served customers as censored.
 
     Parameters
     ----------
-    reneged, served : shape (lengths,), whose waits ended so, the shortest first.
+    reneged, served : number of waits of each length that ended in abandonment and in service, of shape
+        (lengths,), shortest wait first.
 
     References
     ----------
@@ -249,11 +250,11 @@ def kaplan_meier(reneged: IntArray, served: IntArray) -> FloatArray:
 
 
 def _fit_patience_families(at: FloatArray, reneged: IntArray, served: IntArray) -> Iterator[DistributionFit]:
-    """Exponential, Weibull and lognormal, whose survival has a form that is quick to compute."""
+    """Yield censored exponential, Weibull and lognormal fits, whose survival functions are cheap."""
     count, logs = int(reneged.sum()), np.log(at)
     mean = float((reneged + served) @ at) / count
     mean_s = IntervalEstimate.about(mean, mean / math.sqrt(count), count)
-    # It has a parameter less, as in `fit_durations`.
+    # Add 1 because the exponential has one parameter fewer, as in `fit_durations`.
     yield DistributionFit("exponential", mean_s, None, 1 - count * (math.log(mean) + 1))
     for name, log_terms in (("weibull", _weibull_log_terms), ("lognormal", _lognormal_log_terms)):
 
@@ -271,7 +272,7 @@ def _fit_patience_families(at: FloatArray, reneged: IntArray, served: IntArray) 
 
 
 _LogLikelihoodTerms = Callable[[FloatArray, float, float], tuple[FloatArray, FloatArray]]
-"""Logs of a density and of the survival, from logs of times, of the mean and of the shape."""
+"""A function from log times, log mean and log shape to the log density and log survival."""
 
 
 def _weibull_log_terms(log_t: FloatArray, log_mean: float, log_shape: float) -> tuple[FloatArray, FloatArray]:
@@ -290,7 +291,7 @@ def _lognormal_log_terms(
 
 
 def _compute_hessian(cost: Callable[[FloatArray], float], at: FloatArray) -> FloatArray:
-    """Second derivatives of a cost: the observed information."""
+    """Return the Hessian of a negative log-likelihood (the observed information) by finite differences."""
     step = 1e-3
     mixed = [
         [

@@ -1,6 +1,6 @@
-"""Detection of structures in a log that a map cannot represent.
+"""Detection of process structures in a log that a map cannot represent.
 
-Each test needs a pattern that is common in the log, so that a few faulty rows raise no alarm.
+Each test requires the pattern to be common in the log, so that a few faulty rows do not trigger a warning.
 """
 
 from __future__ import annotations
@@ -17,17 +17,17 @@ from journeysim.journey import Limitation
 from journeysim.language import join_with_and, lazy_format
 
 _MIN_COUNT = 5
-"""Fewer overlaps than this are taken for recording errors."""
+"""Minimum number of overlaps. Fewer are treated as recording errors."""
 _MIN_OVERLAP = 0.25
-"""Fraction of the shorter of two services that must overlap; less is a handover or a rounding error."""
+"""Minimum overlap as a fraction of the shorter of two services. Less is a handover or a rounding error."""
 _MIN_OVERLAP_SHARE = 0.1
-"""Share of cases, or of services, with an overlap from which the overlaps count as a structure."""
+"""Minimum share of cases or services that must overlap for a limitation to be reported."""
 _SIGNIFICANCE = 1e-4
-"""Chance of a false alarm at one touchpoint, over all the features of the history that are tested there."""
+"""False alarm probability per touchpoint, across all the case history features tested there."""
 _MIN_MISROUTED = 0.05
-"""Steps that the map would send elsewhere, as a share of the cases and of the steps at the touchpoint."""
+"""Minimum share of steps that the map would misroute, relative to all cases and to the touchpoint's steps."""
 _MAX_HISTORY_TOUCHPOINTS = 12
-"""Number of the busiest touchpoints for which an earlier visit is tested as a feature of the history."""
+"""Number of touchpoints, busiest first, for which an earlier visit is tested as a predictor of routing."""
 
 
 def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
@@ -59,7 +59,10 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
 
 
 def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> float:
-    """Return the share of services (or owners) that overlap the owner's next one; 0 if it is negligible."""
+    """Return the share of services (or owners) that overlap the same server's or case's next service.
+
+    ``owner`` is the column that identifies the server or case. A negligible share is returned as 0.
+    """
     length_s = (pl.col("ended") - pl.col("started")).dt.total_seconds()
     was_closed = pl.col("service_s").is_not_null() | (length_s <= MAX_DURATION_S)
     services = steps.filter(pl.col(owner).is_not_null(), length_s > 0, was_closed).select(
@@ -95,7 +98,7 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
     }
     cases = steps["case"].n_unique()
     for name, part in partition_by_size(add_next_steps(steps).with_columns(**features), "place"):
-        # Cases that were still open when the log ended would all seem to leave.
+        # Exclude cases that were still open when the log ended, which would all appear to leave.
         routed = select_uncensored(part).filter(pl.col("served"), ~pl.col("failed"))
         min_misrouted = _MIN_MISROUTED * max(cases, routed.height)
         if routed.height >= min_misrouted and any(
@@ -106,7 +109,7 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
 
 
 def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, significance: float) -> bool:
-    """Test whether a feature of the history predicts the route, beyond need and segment.
+    """Test whether a feature of a case's history predicts its route, controlling for need and segment.
 
     This is the G-test of conditional independence (Agresti 2013, Categorical Data Analysis, chapter 3).
     """
@@ -122,6 +125,6 @@ def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, sig
         freedom=(pl.col(feature).n_unique() - 1) * (pl.struct(route).n_unique() - 1)
     )
     dof = int(by_stratum["freedom"].sum())
-    # In sparse tables the statistic runs above its chi-squared distribution, but not twice as high.
+    # In sparse tables the statistic exceeds its chi-squared expectation, but by less than a factor of 2.
     is_large = dof > 0 and statistic > 2 * dof and misrouted >= min_misrouted
     return bool(is_large and special.chdtrc(dof, statistic) < significance)

@@ -1,4 +1,4 @@
-"""The resolution and plausible range of the times in a log, which cleaning and estimation share."""
+"""Time resolution and plausibility limits of logs, shared by cleaning and estimation."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from journeysim.tables import NEARLY_ALL_SHARE
 ROUNDING_S = 5
 """Seconds by which events can be out of order because clocks round or disagree."""
 MAX_DURATION_S = 4 * 3600
-"""The longest plausible wait or service; a longer service was never closed in the system."""
+"""The longest plausible wait or service. A longer service is assumed never to have been closed."""
 GOLDEN_RATIO_CONJUGATE = (5**0.5 - 1) / 2
-"""The fractional parts of its multiples are spread evenly between 0 and 1, however many there are."""
+"""Multiplier for a low-discrepancy sequence: the fractional parts of its multiples cover 0 to 1 evenly."""
 
 _RESOLUTIONS_S = (900, 300, 60, 30, 10)
 _MIN_TIMES = 3

@@ -1,4 +1,4 @@
-"""Who was on duty, which logs of services do not say: told from how many were served at each moment."""
+"""Inference of the number of staff on duty from the services in progress, since logs do not record it."""
 
 from __future__ import annotations
 
@@ -17,30 +17,30 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 DAY_S = 86_400
 STEP_S = 300
-"""The grid of a dated roster: finer ones change little, half hours lose when people came and went."""
+"""Time step of a dated roster. Finer steps add little, and half hours blur when staff came and went."""
 HALF_HOUR_S = 1800
 BRIEF_GAP_S = 30
-"""The work after a service and the way to the counter: nobody is free in a gap no longer than this."""
+"""Longest gap between services that counts as busy time, for wrap-up and the walk to the counter."""
 MAX_IDLE_GAP_S = 900
-"""Assumption: who serves again within this time was there in between, unless somebody waited."""
+"""Assumption: a server who serves again within this time stayed on duty, unless a customer was waiting."""
 EVIDENCE_WINDOW_S = 3600
-"""Assumption: how many are there when somebody waits tells of the hour before and the hour after."""
+"""Assumption: the headcount seen while a customer waits is informative for 1 hour before and after."""
 
 _CELL_S = 10
 _FAR_CELL = 10**9
 _DAYS_PER_BATCH = 500
 _NO_QUEUE_WEIGHT = 0.05
-"""Weight of a time at which nobody waited, beside one at which somebody did, in a usual roster."""
+"""Weight of periods without a queue, relative to periods with one, when averaging a typical roster."""
 _MEDIAN_TOLERANCE = 0.25
-"""Largest gap between the mean and the most frequent number of people for which the latter is taken."""
+"""The median headcount is used in place of the mean if the two differ by less than this."""
 _MAX_HEADCOUNT_ERROR = 0.6
-"""People by which a usual roster may be off at a time before it changes."""
+"""Largest error in the headcount, at any one time, before a typical roster changes."""
 _MAX_CARRIED_ERROR = 1.5
-"""People times half hours that a usual roster may be off before it changes."""
+"""Largest accumulated error, in staff half hours, before a typical roster changes."""
 
 
 class Rule(Enum):
-    """Rules by which earlier versions told who was on duty; programs may still name one, to no effect."""
+    """Rules that earlier versions used to infer staffing. They are still accepted but have no effect."""
 
     WAITING = "while somebody waits, everybody is busy"
     GAPS = "a gap of up to half an hour is presence, unless passed over or somebody waits"
@@ -48,22 +48,24 @@ class Rule(Enum):
 
 @dataclass(frozen=True)
 class Presence:
-    """People on duty by group, date and step of the day."""
+    """The number of staff on duty by group, date and time step."""
 
     groups: tuple[str, ...]  # names of the staff groups
-    dates: tuple[date, ...]  # ascending
-    open_s: int  # when the first step begins, seconds after midnight
-    people: FloatArray  # shape (groups, dates, steps), mean number in each step of `STEP_S`
-    # the same shape, share of the step in which it is sure, as somebody waited; None: all of it
+    dates: tuple[date, ...]  # in ascending order
+    open_s: int  # start of the first time step, in seconds after midnight
+    people: FloatArray  # mean headcount in each step of `STEP_S`, shape (groups, dates, steps)
+    # Share of each step in which the headcount is certain because a customer was waiting, with the same shape
+    # as ``people``. None if it is certain throughout.
     known: FloatArray | None = None
-    notes: tuple[str, ...] = ()  # how a roster file was read, and what in it was not used
+    notes: tuple[str, ...] = ()  # how a roster file was interpreted, and which parts were ignored
 
     def within(self, hours: Mapping[int, Span]) -> Presence:
-        """The same with nobody coming or going outside of the opening hours, given by weekday.
+        """Return a copy in which the headcount is constant outside each weekday's opening hours.
 
-        On a weekday without any, a back office may work on what came before: it stays as it is.
+        Weekdays without opening hours are left unchanged, because a back office may work on earlier cases
+        then.
         """
-        # Whole numbers, as rounding half a person would let somebody come and go all night.
+        # Round first. Otherwise, rounding half a person later would make staff come and go all night.
         people, last = round_headcounts(self.people).astype(np.float64), self.people.shape[2]
         for day, of_day in zip(self.dates, people.transpose(1, 0, 2), strict=True):
             if day.weekday() not in hours:
@@ -74,10 +76,11 @@ class Presence:
         return replace(self, people=people)
 
     def table(self, hours: Mapping[int, Span] | None = None) -> pl.DataFrame:
-        """Dated roster as a map reads it: ``date``, ``from`` and a column a group, a row at every change.
+        """Return the dated roster in a map's format, with one row per change in headcount.
 
-        If any of the ``hours`` pass midnight, each day also gets a row at its opening time, because a map may
-        take an earlier row for the end of the night before.
+        The columns are ``date``, ``from`` and one per staff group. If any of the ``hours`` pass midnight,
+        each day also gets a row at its opening time, because a map could read an earlier row as the end of
+        the previous night.
         """
         counts = round_headcounts(self.people)
         changes = np.ones(counts.shape[1:], bool)
@@ -95,18 +98,18 @@ class Presence:
     def typical(
         self, chosen: Sequence[date] | None = None, lines: Sequence[Collection[str]] | None = None
     ) -> IntArray:
-        """Whole numbers by group and half hour: the middle ones of some dates, or of all.
+        """Return the median headcount by group and half hour, over the chosen dates or all dates.
 
-        Groups that share lines stand in for each other from day to day, and middle numbers of each would lose
-        people. So their means are taken together.
+        Groups that share queues cover for each other from day to day, so separate medians would undercount
+        staff. Their means are rounded jointly instead.
 
         Parameters
         ----------
-        lines : that each group serves; None: no two share any.
+        lines : the queues that each group serves. If None, no queues are shared.
 
         Returns
         -------
-        shape (groups, half hours).
+        Integers, of shape (groups, half hours).
         """
         rows = [chosen is None or day in chosen for day in self.dates]
         of_days = self.people[:, rows]
@@ -122,28 +125,29 @@ class Presence:
 def infer_presence(
     tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
 ) -> Presence:
-    """People on duty on every date of a log.
+    """Infer the number of staff on duty throughout each date of a log.
 
-    While somebody waits, those on duty are those who serve. At other times it is the usual number then, kept
-    between those at the last wait and at the next; dips of up to `MAX_IDLE_GAP_S` in the number who serve are
-    filled, and somebody is there. So there are never fewer people than services in progress. Where nobody
-    ever waits, it is the most who served: how many more there were with nothing to do, nobody knows.
+    While a customer is waiting, the headcount equals the number of services in progress. At other times it is
+    the typical headcount for that time, bounded by the headcounts at the previous and next wait. Dips of up
+    to `MAX_IDLE_GAP_S` in the number of services are filled, and at least one person is on duty. The
+    headcount is therefore never below the number of services in progress. If no customer ever waits, it is
+    the peak number of services, because idle staff leave no trace in the log.
 
     Parameters
     ----------
-    tickets : with ``date``, ``arrived``, ``started``, ``wait_s``, ``service_s``, ``server`` and ``line``; the
-        line is that in which the customer waited, and null where nobody knows. ``kept_s`` and ``after_s``, if
-        there, are how long the server stayed with the customer elsewhere, and then worked on.
-    groups : lines that each staff group serves. A server belongs, day by day, to the group that fits best the
-        lines that he served, unless a column ``group`` names it.
-    open_s, close_s : opening hours, seconds after midnight.
+    tickets : with ``date``, ``arrived``, ``started``, ``wait_s``, ``service_s``, ``server`` and ``line`` (the
+        queue in which the customer waited, null if unknown). The optional ``kept_s`` is the time the server
+        spent with the customer at another touchpoint, and ``after_s`` is the wrap-up time.
+    groups : the queues that each staff group serves. Each day, a server is assigned to the group that best
+        matches the queues they served, unless a ``group`` column names it.
+    open_s, close_s : opening hours, in seconds after midnight.
     """
     dates = tuple(tickets["date"].unique().sort().to_list())
     steps = -(-(close_s - open_s) // STEP_S)
     if not groups:
         return Presence((), dates, open_s, np.zeros((0, len(dates), steps)))
     if len(dates) > _DAYS_PER_BATCH:
-        # A day has thousands of cells, for which many years at once would leave no room.
+        # Work in batches: each day has thousands of cells, so many years at once would exhaust memory.
         count = -(-len(dates) // _DAYS_PER_BATCH)
         parts = [
             infer_presence(tickets.filter(pl.col("date").is_in(some)), groups, open_s, close_s)
@@ -168,12 +172,12 @@ def infer_presence(
 
 
 def average_over_steps(cells: IntArray | BoolArray) -> FloatArray:
-    """Means over steps of `STEP_S`, from numbers in each cell; the last axis is that of time."""
+    """Average per-cell values over time steps of `STEP_S`, along the last axis."""
     return np.asarray(cells.reshape(*cells.shape[:-1], -1, STEP_S // _CELL_S).mean(axis=-1))
 
 
 def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray) -> IntArray:
-    """People of one group on duty, from how many served and whether somebody waited, shape (days, cells)."""
+    """Infer one group's headcount, shape (days, cells), from its services and its customers' waits."""
     before, after = count_at_nearest_waits(fill_dips(busy, BRIEF_GAP_S), waited)
     fewer, more = np.fmin(before, after), np.fmax(before, after)
     between = np.fmax(
@@ -184,15 +188,15 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """How many served when somebody last waited on the day, and when somebody next does.
+    """Return the number of busy servers at the previous and the next time that a customer waited.
 
     Parameters
     ----------
-    busy, waited : shape (days, cells).
+    busy, waited : number of busy servers and whether a customer was waiting, of shape (days, cells).
 
     Returns
     -------
-    both of that shape; NaN where that is longer away than `EVIDENCE_WINDOW_S`.
+    Two arrays of the same shape, with NaN where no wait on that day is within `EVIDENCE_WINDOW_S`.
     """
     cells = np.arange(busy.shape[-1])
     last = np.maximum.accumulate(np.where(waited, cells, -_FAR_CELL), axis=-1)
@@ -206,30 +210,30 @@ def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArra
 
 
 def compute_rolling_peak(busy: IntArray) -> IntArray:
-    """The most who served on any day within `EVIDENCE_WINDOW_S` of each time, shape (cells,)."""
+    """Return the peak busy servers on any day within `EVIDENCE_WINDOW_S` of each time, shape (cells,)."""
     return np.asarray(
         maximum_filter1d(busy.max(axis=0), 2 * EVIDENCE_WINDOW_S // _CELL_S + 1, mode="constant")
     )
 
 
 def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArray) -> FloatArray:
-    """The middle number of the same weekday, else of all days, else the ``peak``.
+    """Return each weekday's median headcount, falling back to that of all days and then to ``peak``.
 
     Parameters
     ----------
-    known : shape (days, cells), NaN where nobody knows.
+    known : headcounts, of shape (days, cells), with NaN where unknown.
     weekday : shape (days,).
     peak : shape (cells,).
 
     Returns
     -------
-    shape (days, cells), the same over each step of `STEP_S`.
+    An array of shape (days, cells) that is constant within each step of `STEP_S`.
     """
     per = STEP_S // _CELL_S
     steps = known[:, per // 2 :: per]
     typical = np.tile(peak[per // 2 :: per].astype(np.float64), (weekday.size, 1))
     for same_days in (np.ones_like(weekday, bool), *(weekday == day for day in np.unique(weekday))):
-        own = np.sort(steps[same_days], axis=0)  # NaN last
+        own = np.sort(steps[same_days], axis=0)  # NaN sorts last
         count = np.isfinite(own).sum(axis=0, keepdims=True)
         median = np.take_along_axis(own, np.minimum(count // 2, own.shape[0] - 1), axis=0)
         typical[same_days] = np.where(count > 0, median, typical[same_days])
@@ -237,10 +241,10 @@ def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArr
 
 
 def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
-    """Numbers over the cells of each day, with dips of up to some length filled, also at either end.
+    """Fill dips of up to ``longest_s`` in each day's count of busy servers, including at either end.
 
-    A number becomes the least, over all spans of that length that hold it, of the highest in each: the
-    closing of mathematical morphology.
+    This is a morphological closing: each value becomes the minimum, over all windows of that length that
+    contain it, of the window's maximum.
     """
     size = (*(1 for _ in busy.shape[1:]), 2 * math.ceil(longest_s / _CELL_S / 2) + 1)
     return np.asarray(grey_closing(busy, size, mode="constant", cval=busy.max(initial=0)))
@@ -248,18 +252,21 @@ def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
 
 @dataclass(frozen=True)
 class IdleServerWaits:
-    """Waits of who came while somebody was free: while fewer served than shortly before and after."""
+    """Statistics on the waits of customers who arrived while a server appeared to be idle.
 
-    share: float  # of all waiting, what these customers waited
-    # their mean wait over that of all others. It is near 0 where people are served in turn by whoever
-    # is free, and near 1 where waits are no queue: then no roster changes them.
+    A server appears idle when fewer services are in progress than shortly before and after.
+    """
+
+    share: float  # these customers' share of the total waiting time
+    # Their mean wait divided by that of all other customers. It is near 0 if any free server takes the next
+    # customer. It is near 1 if waits are not caused by queueing, in which case no roster can change them.
     ratio: float
 
 
 def measure_idle_server_waits(
     tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
 ) -> IdleServerWaits:
-    """Whether people also wait while somebody is free; see `infer_presence` for the parameters."""
+    """Measure how much customers wait while a server is idle; see `infer_presence` for the parameters."""
     grid = _OccupancyGrid.from_tickets(tickets, groups, open_s, close_s)
     free = fill_dips(grid.busy, BRIEF_GAP_S) < fill_dips(grid.busy, MAX_IDLE_GAP_S)
     lines = sorted(frozenset().union(*groups.values()))
@@ -267,7 +274,7 @@ def measure_idle_server_waits(
         "wait_s",
         day=encode_as_index("date", tickets["date"].unique().sort().to_list()),
         line=encode_as_index("line", lines),
-        # The cell before, as who found somebody free is served in the next one.
+        # Use the previous cell, because a customer who finds an idle server makes that server busy at once.
         cell=((_to_second_of_day("arrived") - open_s) // _CELL_S - 1)
         .clip(0, free.shape[2] - 1)
         .cast(pl.Int64),
@@ -283,11 +290,11 @@ def measure_idle_server_waits(
 
 @dataclass(frozen=True)
 class _OccupancyGrid:
-    """How many were served and how many waited at each moment of some days, in cells of `_CELL_S`."""
+    """The number of customers in service and waiting throughout each day, in cells of `_CELL_S` seconds."""
 
-    serves_line: BoolArray  # shape (groups, lines), which lines each group serves
-    busy: IntArray  # shape (groups, days, cells), services in progress
-    waiting: IntArray  # shape (lines, days, cells), who waited longer than `BRIEF_GAP_S`
+    serves_line: BoolArray  # which queues each group serves, shape (groups, lines)
+    busy: IntArray  # services in progress, shape (groups, days, cells)
+    waiting: IntArray  # customers in a wait longer than `BRIEF_GAP_S`, shape (lines, days, cells)
 
     @classmethod
     def from_tickets(
@@ -298,7 +305,7 @@ class _OccupancyGrid:
         known = tickets.filter(pl.col("line").is_in(lines)).with_columns(
             day=encode_as_index("date", tickets["date"].unique().sort().to_list()),
             line_number=encode_as_index("line", lines),
-            # Where nobody noted who served, it was somebody of his own.
+            # Treat each service without a recorded server as having a server of its own.
             server=pl.coalesce("server", pl.format("row {}", pl.int_range(pl.len()))),
         )
         served = _add_busy_times(known.filter("served", pl.col("started").is_not_null()))
@@ -324,17 +331,17 @@ class _OccupancyGrid:
 def count_covering_intervals(
     intervals: FloatArray, shape: tuple[int, int], open_s: int, close_s: int
 ) -> IntArray:
-    """How many intervals cover each cell of the opening hours.
+    """Count the time intervals that cover each cell of the opening hours.
 
     Parameters
     ----------
-    intervals : shape (4, intervals): number of the kind and of the day, begin and end in seconds after
-        midnight.
-    shape : how many kinds and days there are.
+    intervals : shape (4, intervals). The rows are the index of the kind, the index of the day, and the start
+        and end in seconds after midnight.
+    shape : the number of kinds and of days.
 
     Returns
     -------
-    shape (kinds, days, cells); the cells are a number of half hours.
+    An array of shape (kinds, days, cells). The cells span a whole number of half hours.
     """
     cells = -(-(close_s - open_s) // HALF_HOUR_S) * (HALF_HOUR_S // _CELL_S)
     kind, day = intervals[:2].astype(np.int64)
@@ -346,10 +353,11 @@ def count_covering_intervals(
 
 
 def _add_busy_times(services: pl.DataFrame) -> pl.DataFrame:
-    """Services with ``busy_s``: how long each took its server, with the work afterwards.
+    """Add ``busy_s``, the time for which each service occupied its server, including wrap-up.
 
-    One of unknown length goes on until the server's next, or else as long as others of its need. The work
-    afterwards is as recorded, or a brief gap before the next: a map has it apart from who is there.
+    A service of unknown length lasts until the server's next service, or otherwise for the mean time of its
+    need. Wrap-up is the recorded time or a brief gap before the next service. It counts as busy time because
+    a map models wrap-up separately from staffing.
     """
     next_s = (pl.col("started").shift(-1) - pl.col("started")).dt.total_milliseconds() / 1000
     next_s = next_s.over("date", "server", order_by="started")
@@ -365,12 +373,12 @@ def _add_busy_times(services: pl.DataFrame) -> pl.DataFrame:
 
 
 def _to_second_of_day(column: str) -> pl.Expr:
-    """Seconds from midnight of a ticket's date to one of its times."""
+    """Convert a timestamp column to seconds after midnight on the ticket's date."""
     return (pl.col(column) - pl.col("date").cast(pl.Datetime("us"))).dt.total_milliseconds() / 1000
 
 
 def encode_as_index(column: str, names: Sequence[object]) -> pl.Expr:
-    """Place of each value among some names; null where it is none of them."""
+    """Replace each value of a column with its index in ``names``, or with null if it is not listed."""
     return pl.col(column).replace_strict(
         list(names), list(range(len(names))), default=None, return_dtype=pl.Int64
     )
@@ -379,13 +387,14 @@ def encode_as_index(column: str, names: Sequence[object]) -> pl.Expr:
 def _add_group_numbers(
     services: pl.DataFrame, by: tuple[str, ...], groups: Mapping[str, frozenset[str]]
 ) -> pl.DataFrame:
-    """Services with ``group_number``: that whose lines hold most of a server's, of equals the smallest group.
+    """Add ``group_number``, the staff group whose queues cover most of each server's services.
 
-    A line that takes under a hundredth of somebody's services was help, not a task.
+    Ties go to the group with the fewest queues. A queue with under 1% of a server's services counts as
+    occasional help rather than a duty.
 
     Parameters
     ----------
-    by : what all services of one server in one group share.
+    by : the columns that identify the services to be assigned to one group together.
     """
     lines = sorted(frozenset().union(*groups.values()))
     serves_line = np.array([[line in own for line in lines] for own in groups.values()])
@@ -397,7 +406,7 @@ def _add_group_numbers(
 
 
 def assign_server_groups(tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]]) -> dict[str, str]:
-    """Staff group of each server, by all the lines that he served in a log; see `infer_presence`."""
+    """Assign each server to a staff group based on the queues they served; see `infer_presence`."""
     lines = frozenset().union(*groups.values())
     served = tickets.filter(pl.col("served"), pl.col("server").is_not_null(), pl.col("line").is_in(lines))
     names, of_server = list(groups), _add_group_numbers(served, ("server",), groups)
@@ -407,7 +416,7 @@ def assign_server_groups(tickets: pl.DataFrame, groups: Mapping[str, frozenset[s
 
 
 def round_headcounts(people: FloatArray) -> IntArray:
-    """Whole numbers whose total is the rounded total of all groups; what a step takes a later one gives.
+    """Round headcounts so that the total over groups is preserved, carrying errors to later steps.
 
     Parameters
     ----------
@@ -423,7 +432,7 @@ def round_headcounts(people: FloatArray) -> IntArray:
 
 
 def _round_preserving_total(wanted: FloatArray) -> IntArray:
-    """Whole numbers with the rounded total of all groups, the first axis; who lacks most is rounded up."""
+    """Round by the largest remainder method, preserving the rounded total over groups (the first axis)."""
     low = np.maximum(np.floor(wanted), 0)
     more = np.round(wanted.sum(axis=0)) - low.sum(axis=0)
     rank = np.argsort(np.argsort(low - wanted, axis=0, kind="stable"), axis=0, kind="stable")
@@ -431,20 +440,20 @@ def _round_preserving_total(wanted: FloatArray) -> IntArray:
 
 
 def _average_over_half_hours(people: FloatArray) -> FloatArray:
-    """Means over half hours, the last axis being steps of `STEP_S`."""
+    """Average time steps of `STEP_S` over half hours, along the last axis."""
     per = HALF_HOUR_S // STEP_S
     missing = [(0, 0)] * (people.ndim - 1) + [(0, -people.shape[-1] % per)]
     return np.asarray(np.pad(people, missing, mode="edge").reshape(*people.shape[:-1], -1, per).mean(axis=-1))
 
 
 def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
-    """Means over days by half hour; where one is close to what most days have, that is taken.
+    """Return the mean headcount over days by half hour, using the median where the two are close.
 
-    So somebody missing on a few days is no shorter shift on all.
+    This prevents an absence on a few days from shortening a shift on all days.
 
     Parameters
     ----------
-    people, known : as those of `Presence`.
+    people, known : as in `Presence`.
     """
     weights = np.ones(people.shape) if known is None else _NO_QUEUE_WEIGHT + known
     means, medians = np.average(people, axis=1, weights=weights), np.median(people, axis=1)
@@ -452,9 +461,10 @@ def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> Floa
 
 
 def smooth_headcounts(people: FloatArray) -> IntArray:
-    """Whole numbers that keep to means over time and change as seldom as that allows.
+    """Convert mean headcounts to integers that track the means with as few changes as possible.
 
-    They change where the total is off by a person, or it or a group was off by less for long.
+    The integers change when the total is off by about one person, or when a smaller error in the total or in
+    one group has persisted.
 
     Parameters
     ----------

@@ -1,4 +1,4 @@
-"""Where customers go on to: routes, failures and returns on later days, from logs with a row a step."""
+"""Estimation of routing, failures, balking and return visits from logs with one row per step."""
 
 from __future__ import annotations
 
@@ -21,21 +21,21 @@ from journeysim.calibration.estimation.presence import DAY_S
 from journeysim.calibration.estimation.service_times import ANY, partition_by_size
 
 LEAVE = "leave"
-"""Stands, as in a map, for customers who go home."""
+"""Route target for customers who leave, spelled as in a map."""
 _RETURN_DELAY_QUANTILE = 0.98
-"""Share of those who come again who must have had the time to, for a step to count."""
+"""A step is used only if the log continues for at least this quantile of the return delay after it."""
 _SIGNIFICANCE = 0.001
-"""Probability of differences as large by chance, below which needs or segments get routes of their own."""
+"""Significance level for giving needs or segments separate routes."""
 _IS_UNNAMED_EXIT = (pl.col("next") == LEAVE) & pl.col("exit").is_null()
 
 
 @dataclass(frozen=True)
 class ReturnVisitFit:
-    """Customers whose case goes on at a touchpoint on a later day."""
+    """An estimated route on which a case continues at a touchpoint on a later day."""
 
-    to: str  # the touchpoint
-    share: IntervalEstimate  # of those who are left when the returns before it are taken away
-    delay: DistributionFit  # until then, in seconds
+    to: str  # the touchpoint of the return visit
+    share: IntervalEstimate  # share of the cases not taken by earlier entries in the list of returns
+    delay: DistributionFit  # time until the return visit, in seconds
     count: int  # cases that took this route
 
     @property
@@ -46,45 +46,46 @@ class ReturnVisitFit:
 
 @dataclass(frozen=True)
 class RouteRuleFit:
-    """Where some customers go on to when they were served."""
+    """The estimated destinations after service for customers with a given need and segment."""
 
-    # need, segment: whose way it is; `ANY`: of all who are not named
+    # need, segment: the customers to whom the rule applies; `ANY` covers all that no other rule names
     need: str
     segment: str
-    returns: tuple[ReturnVisitFit, ...]  # those who come again on a later day
-    # by outcome, the share that ends with it, of the cases that the returns and earlier exits leave
+    returns: tuple[ReturnVisitFit, ...]  # return visits on a later day
+    # share that ends with each outcome, among the cases that remain after the returns and earlier exits
     exits: dict[str, IntervalEstimate]
-    to: dict[str, IntervalEstimate]  # shares of the others by touchpoint, or `LEAVE`
+    to: dict[str, IntervalEstimate]  # share of the remaining cases that go to each touchpoint or `LEAVE`
 
 
 @dataclass(frozen=True)
 class RoutingFit:
-    """Ways on from a touchpoint."""
+    """The estimated routes out of one touchpoint."""
 
-    ways: tuple[RouteRuleFit, ...] = ()  # the last one is that of everybody who is not named before
+    ways: tuple[RouteRuleFit, ...] = ()  # routing rules; the last applies to all remaining customers
     fails: IntervalEstimate | None = None  # share of services that failed
-    # where most of those go who failed, gave up, did not join or found no room, by key of a map; without
-    # those who go home
+    # The most common destination after failure, abandonment, balking or rejection, under the map's key for
+    # each. Omitted if most of those customers leave.
     otherwise: Mapping[str, str] = field(default_factory=dict)
-    cut_short: bool = False  # whether the log ends too soon after most steps to tell who comes again
+    cut_short: bool = False  # whether the log ends too soon after most steps to observe return visits
 
 
 @dataclass(frozen=True)
 class BalkingFit:
-    """When customers do not join a line."""
+    """The estimated capacity of a queue and the conditions under which customers balk (decline to join)."""
 
-    room: int | None = None  # most who can wait; None: nobody found the line full
-    # how many were waiting at least when somebody did not join of himself; None: everybody joined
+    room: int | None = None  # queue capacity; None if no customer found the queue full
+    # shortest queue at which a customer balked; None if no customer did
     at_length: int | None = None
-    share: IntervalEstimate | None = None  # of those who saw so many or more and had room, who did not join
+    share: IntervalEstimate | None = None  # balking rate at that length or more, if the queue was not full
 
 
 def fit_balking(steps: pl.DataFrame) -> BalkingFit:
-    """When customers did not join a line.
+    """Estimate a queue's capacity, balking threshold and balking rate.
 
     Parameters
     ----------
-    steps : of that line, with ``turned`` (``balked``, ``rejected`` or null) and ``seen``, the number waiting.
+    steps : the steps in that queue, with ``turned`` (``balked``, ``rejected`` or null) and ``seen`` (the
+        queue length on arrival).
     """
     rejected = steps.filter(pl.col("turned") == "rejected")["seen"].to_list()
     balked = steps.filter(pl.col("turned") == "balked")["seen"].to_list()
@@ -96,9 +97,10 @@ def fit_balking(steps: pl.DataFrame) -> BalkingFit:
 
 
 def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps with where each led: ``next``, a touchpoint or `LEAVE`, and ``later_s`` for one on a later day.
+    """Add each step's destination as ``next``, and the delay before a later day's visit as ``later_s``.
 
-    The last step of a case has its outcome, if the log names one, in ``exit``.
+    ``next`` is a touchpoint or `LEAVE`. If the log names outcomes, the last step of each case has its outcome
+    in ``exit``.
 
     Parameters
     ----------
@@ -114,22 +116,22 @@ def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
     return ordered.with_columns(
         next=following.fill_null(LEAVE),
         exit=pl.when(following.is_null()).then(outcome),
-        # A map rounds delays up to whole days, so that a day stands for anything above none and up to one.
+        # A map rounds delays up to whole days, so use the midpoint of the range that rounds to this day.
         later_s=pl.when(~same_visit.fill_null(value=True)).then((days - 0.5).clip(0.5) * DAY_S),
     )
 
 
 def fit_routing(steps: pl.DataFrame) -> RoutingFit:
-    """Ways on from one touchpoint.
+    """Estimate the routes out of one touchpoint.
 
     Parameters
     ----------
-    steps : of that touchpoint, from `add_next_steps`, with ``served``, ``failed``, ``need``, ``segment`` and
-        ``last_date``, on which the log ends.
+    steps : the steps at that touchpoint, from `add_next_steps`, with ``served``, ``failed``, ``need``,
+        ``segment`` and ``last_date`` (the last date of the log).
     """
     early = select_uncensored(steps)
     cut_short = 2 * early.height <= steps.height
-    # Dropping the late steps corrects a bias, but must not cost a route that only they took.
+    # Dropping late steps corrects the censoring bias, but routes seen only in late steps must not be lost.
     only_late = steps.filter(~_IS_UNNAMED_EXIT).join(
         early, on=["next", "exit"], how="anti", nulls_equal=True, maintain_order="left"
     )
@@ -151,7 +153,7 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
 
 
 def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps after which nearly all who come again did so before the log ends; all where nobody does."""
+    """Return the steps that are early enough in the log for nearly all return visits to be observed."""
     delays = steps["later_s"].drop_nulls()
     if delays.is_empty():
         return steps
@@ -160,21 +162,21 @@ def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _find_commonest_target(steps: pl.DataFrame) -> str:
-    """Where most of some customers went at once."""
+    """Return the most common same-day destination of the given steps."""
     if steps.is_empty():
         return LEAVE
     return next(iter(_count_same_day_targets(steps)))
 
 
 def _count_same_day_targets(steps: pl.DataFrame) -> dict[str, int]:
-    """How many went on to each touchpoint on the same day, or to `LEAVE`, most first."""
+    """Count the steps that led to each touchpoint on the same day or to `LEAVE`, most common first."""
     to = steps.select(next=pl.when(pl.col("later_s").is_null()).then("next").otherwise(pl.lit(LEAVE)))["next"]
     counts = to.value_counts().sort("count", "next", descending=[True, False])
     return {str(name): int(count) for name, count in counts.iter_rows()}
 
 
 def _fit_route_rules(steps: pl.DataFrame) -> Iterator[RouteRuleFit]:
-    """Ways of all together, or of needs or segments where those differ by more than chance."""
+    """Yield one routing rule for everyone, or one per need or segment if they differ significantly."""
     target = pl.concat_str(pl.col("later_s").is_not_null().cast(pl.String), "next", "exit", ignore_nulls=True)
     parts = sorted(
         _split_by_routing(steps.with_columns(target=target), ("need", "segment")),
@@ -182,14 +184,14 @@ def _fit_route_rules(steps: pl.DataFrame) -> Iterator[RouteRuleFit]:
     )
     for names, part in parts[:-1]:
         yield _fit_route_rule(part, names.get("need", ANY), names.get("segment", ANY))
-    # The last line of a map's rules takes everybody who is left: the largest part.
+    # The last rule in a map catches all remaining customers, so use it for the largest group.
     yield _fit_route_rule(parts[-1][1], ANY, ANY)
 
 
 def _split_by_routing(
     steps: pl.DataFrame, columns: tuple[str, ...]
 ) -> list[tuple[dict[str, str], pl.DataFrame]]:
-    """Parts that go the same ways, with the needs and segments that tell them apart; as few as possible."""
+    """Split steps into as few groups with uniform routing as possible, labelled by need and segment."""
     if all(_has_uniform_routing(steps, column) for column in columns):
         return [({}, steps)]
     splits = []
@@ -206,13 +208,13 @@ def _split_by_routing(
 
 
 def _has_uniform_routing(steps: pl.DataFrame, column: str) -> bool:
-    """Whether those of different values of a column go the same ways, but for chance.
+    """Test whether routing is independent of a column, such as the need or the segment.
 
     References
     ----------
     Wilks (1938), for the likelihood-ratio test.
     """
-    from scipy import stats  # takes longer to import than all else here
+    from scipy import stats  # imported here because it is slower to import than everything else
 
     kinds, targets = (steps[name].rank("dense").to_numpy() for name in (column, "target"))
     counts = stats.contingency.crosstab(kinds, targets).count
@@ -221,7 +223,7 @@ def _has_uniform_routing(steps: pl.DataFrame, column: str) -> bool:
 
 
 def _fit_route_rule(steps: pl.DataFrame, need: str, segment: str) -> RouteRuleFit:
-    """Estimate the rules for some steps; routes to a later day with few cases share one fitted delay."""
+    """Estimate one routing rule from its steps, pooling the delays of rare return routes."""
     remaining = steps.height
     later = steps.filter(pl.col("later_s").is_not_null())
     rare = later.filter(pl.len().over("next") < MIN_SAMPLE_SIZE)

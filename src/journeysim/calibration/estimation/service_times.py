@@ -1,4 +1,4 @@
-"""How long services take, how long people wait before they give up, and how servers differ."""
+"""Estimation of service times, wrap-up times and patience, by need and segment."""
 
 from __future__ import annotations
 
@@ -22,41 +22,41 @@ from journeysim.calibration.estimation.presence import BRIEF_GAP_S
 from journeysim.units import FloatArray
 
 ANY = ""
-"""Stands for all needs or segments that are not named."""
+"""Key for all needs or segments that have no entry of their own."""
 SHORT_SERVICE_S = 10
-"""Services that end sooner may be mishaps, such as a server hanging up."""
+"""Services shorter than this may be mishaps, such as an agent hanging up."""
 _MIN_HELD_SHARE = 0.95
-"""Share of the times from which on something counts as a rule."""
+"""Minimum share of observations in which a server stays with the customer for this to count as a rule."""
 _MIN_EXPECTED_RENEGES = 5
 _MIN_POOLED_RENEGES = 5
-"""People who gave up from whom on it is better to take theirs for all than to let all wait for ever."""
+"""Minimum number of abandonments for a pooled patience estimate. With fewer, patience is unlimited."""
 _AIC_THRESHOLD = 10.0
-"""Difference of AIC from which on one description is taken in place of a simpler one."""
+"""Minimum improvement in AIC for a model to be preferred to a simpler one."""
 
 
 @dataclass(frozen=True)
 class ServiceFit:
-    """How long a service takes."""
+    """A fitted service time distribution, with an optional share of very short services."""
 
-    fitted: DistributionFit  # family and parameters
-    # share of services that end at once and follow no family; None where there are none to speak of
+    fitted: DistributionFit  # distribution of the normal services
+    # share of very short services, which are modelled separately; None if there are too few to matter
     short: IntervalEstimate | None = None
-    short_s: float = 0.0  # their mean, seconds
+    short_s: float = 0.0  # mean of the very short services, in seconds
 
     @property
     def short_share(self) -> float:
-        """Share that ends at once, as a map has it."""
+        """The share of very short services, rounded as it is in a map."""
         return 0.0 if self.short is None else round(self.short.value, 4)
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
-        """Share of such services that are shorter, those that end at once being the last."""
+        """Return the quantile of each service time, placing very short services at the top."""
         share = self.short_share
         others = (1 - share) * self.fitted.share_below(seconds)
         return np.where(seconds < SHORT_SERVICE_S, 1 - share / 2, others) if share else others
 
 
 def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
-    """Service by need, then segment, where those clearly differ; `ANY` stands for all that are not named."""
+    """Fit service times by need and then by segment, pooling under `ANY` unless they clearly differ."""
     known = tickets.filter(pl.col("service_s").is_not_null()).select("need", "segment", "service_s")
     if known.is_empty():
         return {}
@@ -78,7 +78,7 @@ def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit
 def _fit_pooled_or_separate(
     services: pl.DataFrame, parts: Sequence[tuple[str, pl.DataFrame]], *, in_minutes: bool
 ) -> dict[str, ServiceFit]:
-    """A fit for each part that has enough services, where parts clearly differ; else one for all."""
+    """Fit each large enough group separately if the groups clearly differ, or otherwise pool them."""
     pooled = fit_service(services["service_s"].to_numpy(), in_minutes=in_minutes)
     enough = [(name, part["service_s"].to_numpy()) for name, part in parts if part.height >= MIN_SAMPLE_SIZE]
     if len(enough) < 2:
@@ -87,7 +87,7 @@ def _fit_pooled_or_separate(
     means = [service.fitted.mean_s for service in separate.values()]
     differ = any(mean.low > other.high for mean in means for other in means)
     if not differ and len(separate) == len(parts) and pooled.short is None:
-        # Each part of its own costs as many parameters as a family has.
+        # Under AIC, each separate fit is penalised for the 2 parameters of its distribution.
         gain = sum(service.fitted.log_likelihood - 2 for service in separate.values())
         differ = 2 * (gain - pooled.fitted.log_likelihood + 2) >= _AIC_THRESHOLD
     if not differ:
@@ -96,12 +96,13 @@ def _fit_pooled_or_separate(
 
 
 def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> ServiceFit:
-    """Fit a family; services that end at once are told apart where that describes the records better.
+    """Fit a service time distribution, modelling very short services separately if that fits better.
 
     Parameters
     ----------
-    seconds : shape (services,).
-    in_minutes : whether times were noted in whole minutes, so that nobody knows what ended at once.
+    seconds : service times, of shape (services,).
+    in_minutes : whether times were recorded in whole minutes, so that very short services cannot be
+        identified.
     """
     whole = fit_durations(seconds)
     short = seconds < SHORT_SERVICE_S
@@ -120,7 +121,7 @@ def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> ServiceFit:
 
 
 def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, PatienceFit]]:
-    """Patience by segment, then need, as far as enough people gave up.
+    """Fit patience by segment and then by need, wherever there are enough abandonments.
 
     Parameters
     ----------
@@ -128,7 +129,7 @@ def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patienc
 
     Returns
     -------
-    A segment of which nobody gave up is left out; one of which few did takes what holds for all.
+    The fits. A segment without abandonments is omitted, and one with only a few gets the pooled fit.
     """
 
     def fit_part(part: pl.DataFrame) -> PatienceFit | None:
@@ -143,13 +144,15 @@ def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patienc
             continue
         needs = {need: fit_part(of_need) for need, of_need in partition_by_size(part, "need")}
         own = {need: patience for need, patience in needs.items() if patience is not None and len(needs) > 1}
-        # Also where each need has its own: what-ifs add needs.
+        # Add a default even if every need has its own fit, because what-ifs can add needs.
         by_segment[segment] = {**own, ANY: fit_part(part) or pooled}
     return by_segment
 
 
 def find_non_reneging_lines(waited: pl.DataFrame) -> frozenset[str]:
-    """Lines in which nobody gave up, though with the patience of other lines `_MIN_EXPECTED_RENEGES` or more would have.
+    """Return the queues that had no abandonment although the other queues' patience predicts some.
+
+    At least `_MIN_EXPECTED_RENEGES` abandonments must have been expected.
 
     Parameters
     ----------
@@ -168,13 +171,15 @@ def find_non_reneging_lines(waited: pl.DataFrame) -> frozenset[str]:
 
 
 def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
-    """How long servers go on working when a customer has gone, as recorded.
+    """Fit the wrap-up time, during which a server remains busy after the customer has left.
 
-    Else it is the gaps between two services of a person while the next customer had been waiting all along.
+    Recorded wrap-up times are used if available. Otherwise, wrap-up is estimated from the gaps between a
+    server's services during which the next customer was already waiting.
 
     Parameters
     ----------
-    tickets : by server and start, with ``gap_s`` to the next service and how long its customer had waited.
+    tickets : sorted by server and start, with ``gap_s`` (time to the next service) and ``next_wait_s`` (the
+        next customer's wait).
     """
     if (
         "after_s" in tickets.columns
@@ -188,9 +193,10 @@ def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
 
 
 def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Services by a known server, with the time to his next one and how long its customer had waited.
+    """Return services with a known server, adding the gap to their next service and that customer's wait.
 
-    The gap begins when he is free: after ``kept_s``, where he stays with a customer who is elsewhere.
+    The gap starts when the server is free, which is after ``kept_s`` if the server follows the customer to
+    another touchpoint.
     """
     following = pl.col("started", "wait_s").shift(-1).over("date", "server")
     return (
@@ -204,10 +210,11 @@ def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps with ``kept_s``: how long the server stayed while the customer was at the next touchpoint.
+    """Add ``kept_s``, the time a server stayed with the customer at the next touchpoint.
 
-    That he did is told where somebody else had been waiting for him: if he began nothing until the customer
-    was done there, he is kept on this way, always.
+    This is inferred from occasions when another customer was waiting. If the server consistently started
+    nothing until the first customer had finished at the next touchpoint, the server is assumed always to be
+    held on that route.
 
     Parameters
     ----------
@@ -215,7 +222,8 @@ def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
 
     Returns
     -------
-    Also with ``kept_for``, the next touchpoint, where the server is kept; else null.
+    The steps with ``kept_s`` and ``kept_for``, which is the next touchpoint if the server is held and
+    otherwise null.
     """
     following = pl.col("place", "ended").shift(-1).over("visit").name.prefix("then_")
     ordered = steps.with_columns(kept_s=pl.lit(0.0)).sort("visit", "step").with_columns(following)
@@ -240,6 +248,6 @@ def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def partition_by_size(frame: pl.DataFrame, column: str) -> list[tuple[str, pl.DataFrame]]:
-    """Parts of a table by the values of a column, the largest first."""
+    """Split a table by the values of a column and return the groups, largest first."""
     parts = [(str(name), part) for (name,), part in frame.partition_by(column, as_dict=True).items()]
     return sorted(parts, key=lambda one: (-one[1].height, one[0]))

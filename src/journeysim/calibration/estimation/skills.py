@@ -1,4 +1,4 @@
-"""Who takes what, who takes longer, and who goes first: told from who served whom while others waited."""
+"""Inference of queues, staff skills, server speeds and priorities from who served whom and when."""
 
 from __future__ import annotations
 
@@ -16,24 +16,21 @@ from journeysim.journey import MAX_NAME_LENGTH
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 _MIN_EXPECTED_SERVICES = 5
-"""Services of a need that a person would have had by chance; from so many on, none means that he has not
-learnt it."""
+"""Expected number of services of a need at which a server's record shows whether they have the skill."""
 _SKILL_SHARE_THRESHOLD = 0.2
-"""Share of the services expected by chance from which on somebody takes a need."""
+"""A server has the skill for a need if they served at least this share of the number expected by chance."""
 _MIN_SKILL_AGREEMENT = 0.8
-"""Needs that are taken, or not, by the same people in so much of the work wait in one line."""
+"""Two needs share a queue if this share of the work is done by servers who handle both or neither."""
 _OVERTAKING_THRESHOLD = 0.35
-"""Share of them of whom the later one was called first, from which on their needs have lines of their own; in
-two lines it is about half."""
+"""Overtaking rate above which two needs are assigned separate queues. Separate queues give about 50%."""
 _MIN_GROUP_SHARE = 0.02
 _MAX_GROUPS = 12
 
 
 def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
-    """Name of the line in which each need waits: one for all needs that the same people take.
+    """Infer the queue of each need, putting needs that the same staff serve into one queue.
 
-    Where nobody noted who served, needs are in one line whose customers are called in the order in which they
-    came.
+    If the log does not name servers, needs share a queue if their customers are called in order of arrival.
 
     Parameters
     ----------
@@ -68,16 +65,16 @@ def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
 
 @dataclass(frozen=True)
 class _SkillMatrix:
-    """Which needs were taken in each shift, and how much work that was."""
+    """The needs that the server handled in each shift, and the number of services in the shift."""
 
     has_skill: BoolArray
     work: FloatArray
 
     def compute_agreement(self) -> FloatArray:
-        """Shape (needs, needs): share of the work of people who take both needs or neither.
+        """Return, for each pair of needs, the share of work done by servers who handle both or neither.
 
-        It is 0 where most of those who take one of them do not take the other: the many who take neither say
-        nothing of two small needs.
+        The result has shape (needs, needs). It is 0 if most of the servers who handle one need do not handle
+        the other, because the many servers who handle neither say nothing about two rare needs.
         """
         one, other = self.has_skill[:, :, None], self.has_skill[:, None, :]
         same, both, either = (
@@ -87,7 +84,7 @@ class _SkillMatrix:
 
 
 def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:
-    """A day's work tells where it is enough to, else all the days of the same person do."""
+    """Infer each shift's skills from that day's services or, if too few, from all the server's days."""
     person = served["server"].rank("dense").to_numpy().astype(np.int64) - 1
     day = served["date"].rank("dense").to_numpy().astype(np.int64) - 1
     need = served["need"].replace_strict(needs, list(range(len(needs)))).to_numpy().astype(np.int64)
@@ -102,7 +99,7 @@ def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:
     of_day, day_is_conclusive = classify(of_shift)
     all_days, person_is_conclusive = classify(of_person)
     shift_owner = shifts % (person.max() + 1)
-    # Of whom even all days tell nothing, what most of the others do counts.
+    # If all of a server's days together are inconclusive, assume the skills that most other servers have.
     work = of_person.sum(axis=1, keepdims=True) * person_is_conclusive
     majority = (work * all_days).sum(axis=0) * 2 >= work.sum(axis=0)
     fallback = np.where(person_is_conclusive, all_days, majority | (of_person > 0))[shift_owner]
@@ -121,9 +118,9 @@ _ROSTER_COLUMNS = ("date", "from")
 
 
 def infer_staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
-    """Lines that each staff group serves: the sets that people served day by day, the frequent ones.
+    """Infer staff groups as the sets of queues that servers most often handled within one day.
 
-    Where nobody noted who served, each line has people of its own.
+    If the log does not name servers, each queue gets its own group.
 
     Parameters
     ----------
@@ -145,7 +142,7 @@ def infer_staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
         if line_set and amount >= _MIN_GROUP_SHARE * served.height
     ]
     for line in lines:
-        # A line that only small sets serve must not be left without anybody.
+        # Make sure that a queue served only by rare combinations still has a staff group.
         if not any(line in line_set for line_set in frequent):
             frequent.append(
                 next((line_set for line_set, _ in work.most_common() if line in line_set), frozenset([line]))
@@ -165,34 +162,34 @@ def _name_group(served: frozenset[str], lines: Sequence[str]) -> str:
     )
 
 
-# -- people who take longer ------------------------------------------------------------------------------
+# -- server speeds ---------------------------------------------------------------------------------------
 
 _WAIT_ELASTICITY = 4
-"""Services that are 1% longer make waits so many percent longer, where people wait at all: assumption."""
+"""Assumption: where customers queue, 1% longer services make waits this many per cent longer."""
 _SLOW_FACTOR_THRESHOLD = 1.15
-"""Times as long as half of the others that somebody takes who counts as slower."""
+"""A server counts as slower if their service time exceeds the median server's by this factor."""
 
 
 @dataclass(frozen=True)
 class ServerSpeeds:
-    """How people differ who served at least `MIN_SAMPLE_SIZE` customers."""
+    """Differences in speed among the servers who served at least `MIN_SAMPLE_SIZE` customers."""
 
-    people: int  # how many they are
-    slowest_over_quickest: float  # by how much longer the slowest take than the quickest for the same needs
-    # by how much the wait differs from day to day with who is on duty: a standard deviation
+    people: int  # number of servers compared
+    slowest_over_quickest: float  # relative extra time the slowest server takes for the same needs
+    # relative standard deviation of the daily wait that is due to which servers are on duty
     wait_by_day: float
-    slower: frozenset[str]  # people who take clearly longer than the others
-    time_factor: float  # times as long as the others that these take
+    slower: frozenset[str]  # servers who are clearly slower than the others
+    time_factor: float  # the slower servers' service time as a multiple of the others'
 
 
 def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
-    """Compare how long people take for the same need and step; None where no two do enough of the same.
+    """Compare servers' times for the same need and step, or return None if too few are comparable.
 
-    What few services tell of somebody by chance is taken off, as by James & Stein (1961).
+    Estimates are shrunk towards the mean to remove sampling noise, as in James & Stein (1961).
 
     Parameters
     ----------
-    steps : with ``date``, ``need``, ``server``, ``service_s`` and, of a log with a row a step, ``place``.
+    steps : with ``date``, ``need``, ``server``, ``service_s`` and, for a step log, ``place``.
     """
     task = ["need", "place"] if "place" in steps.columns else ["need"]
     known = steps.filter(pl.col("server").is_not_null(), pl.col("service_s") > 0)
@@ -200,7 +197,7 @@ def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
         n=pl.len(), mean=pl.col("service_s").mean(), variance=pl.col("service_s").var()
     )
     shared = of_tasks.filter(pl.col("n") >= MIN_SAMPLE_SIZE).filter(pl.len().over(task) > 1)
-    # The middle person, not the mean: beside one who takes long, the others are not quick.
+    # Use the median server, because one slow server would raise the mean and make the others look fast.
     median_s = pl.col("mean").quantile(0.5, interpolation="lower").over(task)
     services = pl.col("n").sum()
     people = (
@@ -243,11 +240,11 @@ def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
 def split_off_slow_servers(
     steps: pl.DataFrame, groups: Mapping[str, tuple[str, ...]], slower: frozenset[str]
 ) -> tuple[pl.DataFrame, dict[str, str]]:
-    """Steps with the ``group`` of each server, where slower people have groups of their own.
+    """Assign each step its server's ``group``, putting slower servers into separate groups.
 
     Returns
     -------
-    the steps, and the new groups, each with the one whose lines it serves.
+    The steps, and a mapping from each new group to the existing group whose queues it serves.
     """
     group_of = assign_server_groups(steps, {name: frozenset(lines) for name, lines in groups.items()})
     new = {f"slower {group}": group for server, group in sorted(group_of.items()) if server in slower}
@@ -256,44 +253,46 @@ def split_off_slow_servers(
     return steps.with_columns(group=pl.coalesce(own, "group")), new
 
 
-# -- who goes first --------------------------------------------------------------------------------------
+# -- priorities ------------------------------------------------------------------------------------------
 
 _PRIORITY_THRESHOLD = 0.9
-"""Share of the choices between two kinds of customers from which on one has priority."""
+"""A customer type has priority if it is served ahead of a longer-waiting type at least this often."""
 _HEAD_START_GRID_S = np.arange(-1800.0, 1801.0, 5.0)
 _MIN_HEAD_START_S = 10
 _MAX_UNEXPLAINED_RATIO = 0.8
-"""A head start is taken where it leaves at most so much of the choices unexplained that joining leaves."""
+"""A head start must cut the unexplained choices to this fraction of those under first come, first served."""
 _BATCH_COUNT = 10
 
 
 @dataclass(frozen=True)
 class CallOrderCounts:
-    """Choices that servers made when people of several kinds waited."""
+    """Counts of which customer type was called first when several types were waiting."""
 
-    kinds: tuple[str, ...]  # names
-    jumped: IntArray  # shape (kinds, kinds): how often the row was served while the column had waited longer
-    in_turn: IntArray  # the same shape: how often the row was served while the column waited, but not as long
+    kinds: tuple[str, ...]  # names of the customer types
+    # times the row type was served although the column type had waited longer, shape (kinds, kinds)
+    jumped: IntArray
+    # times the row type was served while the column type had waited less, shape (kinds, kinds)
+    in_turn: IntArray
 
     @property
     def has_priority(self) -> BoolArray:
-        """Shape (kinds, kinds): whether the row is served first even where the column has waited longer."""
+        """Whether the row type is served ahead of a longer-waiting column type, shape (kinds, kinds)."""
         pair_counts = self.jumped + self.in_turn.T
         return np.asarray(
             (pair_counts >= MIN_SAMPLE_SIZE) & (self.jumped >= _PRIORITY_THRESHOLD * pair_counts)
         )
 
     def compute_ranks(self) -> dict[str, int]:
-        """Priority of each kind, 1 first: one more than the number of kinds that go ahead of it."""
+        """Return each customer type's priority rank: 1 plus the number of types served ahead of it."""
         return {kind: 1 + int(self.has_priority[:, number].sum()) for number, kind in enumerate(self.kinds)}
 
 
 def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrderCounts:
-    """Whom servers took who serve several lines, when people waited in more than one.
+    """Count which queue multi-queue servers called from when customers were waiting in several.
 
     Parameters
     ----------
-    group : whose servers count, where the log names groups; None: all.
+    group : count only this group's servers, if the log names groups. If None, all servers are counted.
     """
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
     lines = tuple(waited["line"].unique().sort().to_list())
@@ -305,15 +304,16 @@ def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrd
 
 
 def count_overtaking(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> tuple[IntArray, IntArray]:
-    """How often customers of two kinds waited together, and how often the later one was called first.
+    """Count how often two customer types waited together, and how often the later one was called first.
 
     Parameters
     ----------
-    tickets : with ``arrived``, ``started``, ``served``, ``date`` and ``column``, which names the kind.
+    tickets : with ``arrived``, ``started``, ``served``, ``date`` and the column named by ``column``, which
+        holds the customer type.
 
     Returns
     -------
-    both of shape (kinds, kinds), symmetric.
+    Two symmetric arrays of shape (kinds, kinds).
     """
     wait_s = (pl.col("started") - pl.col("arrived")).dt.total_milliseconds() / 1000
     called = tickets.filter("served").with_columns(wait_s=wait_s).filter(pl.col("wait_s").is_not_null())
@@ -323,11 +323,15 @@ def count_overtaking(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -
 
 
 def flag_out_of_turn_calls(customers: pl.DataFrame) -> BoolArray:
-    """Whether each was called while somebody in the same line had waited longer, shape (customers,).
+    """Flag the customers who were called ahead of someone who had waited longer in the same queue.
 
     Parameters
     ----------
     customers : with ``arrived``, ``wait_s``, ``served``, ``date`` and ``line``.
+
+    Returns
+    -------
+    Booleans, of shape (customers,).
     """
     overtook = np.zeros(customers.height, bool)
     for name in customers["line"].unique():
@@ -339,23 +343,23 @@ def flag_out_of_turn_calls(customers: pl.DataFrame) -> BoolArray:
 
 @dataclass(frozen=True)
 class PriorityFit:
-    """Who is served before others who have waited longer."""
+    """The inferred priority ranks of segments or needs, and the queues in which they apply."""
 
-    of: str  # what decides, ``segment`` or ``need``
-    ranks: dict[str, int]  # priority of each, 1 first
-    lines: frozenset[str]  # those in which it holds; the others are served in turn
+    of: str  # what determines priority: ``segment`` or ``need``
+    ranks: dict[str, int]  # rank of each segment or need; 1 is served first
+    lines: frozenset[str]  # queues that use priorities; the others are first come, first served
 
     def rank(self, of: str, name: str) -> int | None:
-        """Priority of a segment or need; None where that decides nothing."""
+        """Return the rank of a segment or need, or None if priority does not depend on it."""
         return self.ranks.get(name) if of == self.of else None
 
 
 NO_PRIORITIES = PriorityFit("segment", {}, frozenset())
-"""Nobody is served before others who have waited longer."""
+"""The result for a log in which all queues are first come, first served."""
 
 
 def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
-    """Priorities told from whom servers took when several segments, or else needs, waited in a line."""
+    """Infer priorities by segment, or failing that by need, from the order in which customers were called."""
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
     lines = partition_by_size(waited, "line")
     for column in ("segment", "need"):
@@ -374,14 +378,15 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """By how many seconds segments count as having joined earlier than they did.
+    """Estimate each segment's head start: the seconds by which it is treated as having joined earlier.
 
-    Of every two people who waited in a line, one was taken first: the head start is the one that contradicts
-    fewest of these choices. Its interval comes from parts of the log, each estimated by itself.
+    Whenever two customers waited in the same queue, one was called first. The estimate is the head start that
+    contradicts the fewest of these choices. Its confidence interval comes from separate estimates on batches
+    of days.
 
     Returns
     -------
-    By segment, those with one above 0.
+    The head start of each segment that has one.
     """
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
     sizes = waited["segment"].value_counts().sort("count", "segment", descending=[True, False])
@@ -408,7 +413,7 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Head starts that choices in a line call for: more than the first, less than the second; with dates."""
+    """Return the lower and upper bounds on a head start implied by each call, and the calls' days."""
     line = _WaitArrays.from_tickets(waited, "segment", (segment, reference))
     reference_joined, segment_joined = line.find_earliest_join(1), line.find_earliest_join(0)
     took = line.served & (line.kind == 0) & (reference_joined < line.left)
@@ -444,14 +449,14 @@ def _estimate_head_start(
 
 @dataclass(frozen=True)
 class _WaitArrays:
-    """People who waited, as arrays."""
+    """The waits of a set of customers, as NumPy arrays."""
 
-    # joined, gone: shape (people,), seconds
+    # joined, left: times in seconds, shape (people,)
     joined: FloatArray
     left: FloatArray
-    kind: IntArray  # shape (people,), number of the kind
-    day: IntArray  # shape (people,), days since 1970
-    served: BoolArray  # shape (people,), whether they waited and were served
+    kind: IntArray  # index of the customer type, shape (people,)
+    day: IntArray  # days since 1970, shape (people,)
+    served: BoolArray  # whether the customer waited and was then served, shape (people,)
 
     @classmethod
     def from_tickets(cls, waited: pl.DataFrame, column: str, kinds: Sequence[str]) -> _WaitArrays:
@@ -465,10 +470,14 @@ class _WaitArrays:
         )
 
     def find_earliest_join(self, kind: int) -> FloatArray:
-        """Since when the first of a kind had waited as each person went; infinite where none was left."""
+        """Return, as each customer left the queue, when the longest-waiting customer of a type joined.
+
+        The value is infinite if no customer of that type remained.
+        """
         own = np.flatnonzero(self.kind == kind)
         own = own[np.argsort(self.joined[own], kind="stable")]
-        # The first in order of joining who is still there: where the running maximum of leaving passes now.
+        # The head of the queue is the first customer at whom the running maximum of leaving times passes the
+        # current time.
         head = np.searchsorted(np.maximum.accumulate(self.left[own]), self.left, side="right")
         return np.asarray(np.append(self.joined[own], np.inf)[head])
 
@@ -476,12 +485,14 @@ class _WaitArrays:
 def _count_call_order(
     chosen: pl.DataFrame, column: str, kinds: tuple[str, ...], served_by: Sequence[BoolArray] | None = None
 ) -> CallOrderCounts:
-    """Who was served while others, of another kind, waited.
+    """Count how often each customer type was served while a customer of another type was waiting.
 
     Parameters
     ----------
-    chosen : with ``arrived``, ``wait_s``, ``served``, and ``column``, which names the kind.
-    served_by : by kind, shape (rows,): whether whoever served the row also takes that kind; None: yes.
+    chosen : with ``arrived``, ``wait_s``, ``served`` and the column named by ``column``, which holds the
+        customer type.
+    served_by : for each type, whether each row's server also serves that type, of shape (rows,). If None, all
+        servers serve all types.
     """
     jumped, in_turn = (np.zeros((len(kinds), len(kinds)), np.int64) for _ in range(2))
     line = _WaitArrays.from_tickets(chosen, column, kinds)

@@ -1,7 +1,7 @@
-"""The log of a ticket machine or call centre, read and cleaned by rules that are counted and shown.
+"""Reading and cleaning of ticket machine and call centre logs, with a report of every rule applied.
 
-Waits and services are computed from times. What cannot be true is not used, and a row that has it stays an
-arrival.
+Waits and service times are computed from timestamps. Impossible values are discarded, but their rows still
+count as arrivals.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ __all__ = ["Log", "QualityFinding", "read_files", "read_log"]
 RowsT = TypeVar("RowsT")
 
 UNUSUAL_LOW_RATIO, UNUSUAL_HIGH_RATIO, SURGE_RATIO = 0.6, 1.5, 2.5
-"""Arrivals of a day, or of a half hour, against the median of the same weekday, or half hour of the day."""
+"""Limits on a day's arrivals relative to its weekday's median, and a half hour's relative to its median."""
 _MAX_LISTED_DAYS = 12
 _TEXT_COLUMNS = ("need", "segment", "server", "id", "rating")
 TICKET_COLUMNS: Mapping[str, Any] = {
@@ -83,33 +83,34 @@ TICKET_COLUMNS: Mapping[str, Any] = {
     "served": pl.Boolean,
     "usual_day": pl.Boolean,
 }
-"""Columns of `Log.tickets`."""
+"""Names and types of the columns of `Log.tickets`."""
 COLUMN_HINT = gettext_noop("say which column it is: --column {}=NAME")
 OTHER_CATEGORY = "Other"
-"""Needs or segments that are too rare to be told apart."""
+"""Name under which needs or segments that are too rare to model separately are pooled."""
 
 
 @dataclass(frozen=True)
 class Log:
-    """Records of a log.
+    """A cleaned log, with a report on how it was read and what was corrected.
 
     Parameters
     ----------
-    tickets : one row a ticket or call, by time of arrival, with the columns ``arrived``, ``started``,
-        ``ended``, ``left``, ``called`` (local time, null where unknown; who had gone has no start, but was
-        called when it was his turn), ``need``, ``segment``, ``server``, ``id``, ``rating`` (text, null where
-        unknown; a single need is "any"), ``date`` (the business day, which may end after midnight),
-        ``wait_s`` and ``service_s`` (seconds, null where unusable), ``after_s`` (for which the server went on
-        working), ``served``, and ``usual_day``, false on days to leave out of a fit.
-    reading : how each column was read.
-    quality : what was wrong with the rows, and what was done about it.
-    names : of its files and their columns.
-    doubt : another meaning that its columns may have; None where the numbers say nothing else, or somebody
+    tickets : one row per ticket or call, in order of arrival. The times ``arrived``, ``started``, ``ended``,
+        ``left`` and ``called`` are local, and null if unknown. A customer who had already left has a call
+        time but no start. ``need``, ``segment``, ``server``, ``id`` and ``rating`` are text, and null if
+        unknown. If there is only one need, it is called "any". ``date`` is the business day, which can end
+        after midnight. ``wait_s`` and ``service_s`` are in seconds, and null if unusable. ``after_s`` is the
+        wrap-up time, ``served`` says whether the customer was served, and ``usual_day`` is false on days that
+        are excluded from a fit.
+    reading : notes on how each column was interpreted.
+    quality : the problems found in the rows, and how each was handled.
+    names : names of the log's files and their columns.
+    doubt : an alternative interpretation of the columns. None if the data do not suggest one, or if the user
         named the columns.
-    place : what the records call the branch; empty where they have no name for it.
-    changes, returning : what changed in the branch, by date, and days that come back and differ; of tickets
-        and calls.
-    renamed : names of needs that have a newer one, which the tickets have throughout.
+    place : the branch's name in the records, or empty if they do not name it.
+    changes, returning : lasting changes in the branch, in date order, and recurring days with unusual demand.
+        Only for logs of tickets and calls.
+    renamed : mapping from former names of needs to the current names, which ``tickets`` uses throughout.
     """
 
     tickets: pl.DataFrame
@@ -124,7 +125,7 @@ class Log:
 
 
 class LogReadOptions(TypedDict, total=False):
-    """What people ask of records of any kind; see `read_log`."""
+    """The user's options for reading a log of any kind; see `read_log`."""
 
     columns: Mapping[str, str] | None
     zone: str | None
@@ -135,7 +136,7 @@ class LogReadOptions(TypedDict, total=False):
 
 @runtime_checkable
 class DataFrameLike(Protocol):
-    """A table of polars or pandas."""
+    """A polars or pandas DataFrame."""
 
     @property
     def columns(self) -> Any: ...
@@ -155,22 +156,22 @@ def read_log(
 
     Parameters
     ----------
-    paths : one or several CSV, Excel or Parquet files with one row a ticket or call, or a DataFrame of
-        polars or pandas.
-    columns : names of the files' columns by what they mean: ``arrived``, ``started``, ``ended``, ``left``,
-        ``day``, ``need``, ``segment``, ``server``, ``place``, ``outcome``, ``id``, ``case_outcome``,
-        and the durations ``wait_min``, ``wait_s``, ``service_min`` and ``service_s``.
-        Others are found by name.
+    paths : one or more CSV, Excel or Parquet files with one row per ticket or call, or a polars or pandas
+        DataFrame.
+    columns : mapping from column roles to the column names in the files. The roles are ``arrived``,
+        ``started``, ``ended``, ``left``, ``day``, ``need``, ``segment``, ``server``, ``place``, ``outcome``,
+        ``id``, ``case_outcome``, and the durations ``wait_min``, ``wait_s``, ``service_min`` and
+        ``service_s``. Columns that are not given are recognised by name.
     zone : time zone of the branch, such as ``Europe/Warsaw``.
-    date_order : order of day, month and year where dates can be read in two ways.
-    until : last date to take.
-    place : which branch, where the files name several.
-    country : such as ``CN``, whose public holidays are told apart.
+    date_order : order of day, month and year, for ambiguous dates.
+    until : last date to include.
+    place : the branch to read, if the files cover several.
+    country : country code, such as ``CN``, used to recognise public holidays.
 
     Raises
     ------
     InputError
-        With all that is wrong.
+        The log cannot be used. The error lists all the problems found.
     """
     known = [*TICKET_ROLES, "wait", "service", CASE_OUTCOME]
     unknown = [key for key in columns or () if key not in known]
@@ -214,14 +215,14 @@ def read_log(
 
 
 def write_frame_to_file(table: DataFrameLike, folder: Path) -> DataFile:
-    """A DataFrame as a file, which is what all readers of logs read."""
+    """Write a DataFrame to a Parquet file, because all log readers take files."""
     path = folder / "DataFrame.parquet"
     to_polars(table).with_columns(pl.col(pl.Null).cast(pl.String)).write_parquet(path)
     return DataFile(path, "DataFrame", is_text=False)
 
 
 def to_paths(paths: str | Path | Iterable[str | Path] | DataFrameLike) -> list[Path]:
-    """One file or several, by their names."""
+    """Convert one file name or several to a list of paths."""
     several = [paths] if isinstance(paths, str | Path) else [] if hasattr(paths, "columns") else list(paths)
     if several and all(isinstance(path, str | Path) for path in several):
         return [Path(path) for path in several]
@@ -231,7 +232,7 @@ def to_paths(paths: str | Path | Iterable[str | Path] | DataFrameLike) -> list[P
 
 
 def parse_date_argument(name: str, day: date | str | None) -> date | None:
-    """A date, perhaps written as 2027-03-31."""
+    """Parse an argument that is a date, an ISO date string such as 2027-03-31, or None."""
     try:
         return date.fromisoformat(day) if isinstance(day, str) else day
     except ValueError:
@@ -243,13 +244,13 @@ def read_files(
     zone: str | None,
     read: Callable[[Sequence[DataFile], str | None], RowsT],
 ) -> RowsT:
-    """Read the files of a log by ``read``, which is called with them and the time zone.
+    """Check a log's files and time zone, then read the files by calling ``read(files, zone)``.
 
     Raises
     ------
     InputError
-        With all that is wrong: files that are not there or no tables, the time zone, and what ``read``
-        refuses.
+        The error lists all problems together: missing files, files that are not tables, an unknown time zone,
+        and anything that ``read`` rejects.
     """
     problems: list[Problem] = []
     files: list[DataFile] = []
@@ -286,7 +287,7 @@ def read_files(
 
 
 def _list_log_problems(error: UnusableLogError) -> list[Problem]:
-    """Problems of a log, with hints that name options of the command line."""
+    """Convert a log reader's error into problems whose hints name command-line options."""
     problems = []
     for file, fault in error.faults:
         problem, found, hint = fault.parts
@@ -307,7 +308,7 @@ def _list_log_problems(error: UnusableLogError) -> list[Problem]:
 
 
 def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Rows of one branch or office; see `filter_by_place`."""
+    """Select the rows of one branch or office; see `filter_by_place`."""
     try:
         return filter_by_place(rows, place)
     except DataFileError as fault:
@@ -328,7 +329,7 @@ def _clean_tickets(
     place: str | None,
     country: str,
 ) -> Log:
-    """Tickets with waits and services, and every rule that found something."""
+    """Clean ticket rows into a `Log`, adding waits, service times and data quality findings."""
     log_columns = set(read.rows.columns)
     reading = list(read.reading)
     place_rows = filter_place(read.rows, place)
@@ -397,12 +398,12 @@ def _clean_tickets(
 
 
 def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple[pl.DataFrame, list[str]]:
-    """Return the rows up to a date, and a line that counts the later ones, if there are any.
+    """Drop the rows after a date, and return the rest with a note on how many were dropped, if any.
 
     Raises
     ------
     InputError
-        All rows are later.
+        All rows are after the date.
     """
     retained = rows if until is None else rows.filter(day <= until)
     if retained.height == rows.height:
@@ -416,7 +417,10 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
 
 
 def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[str]:
-    """Clean the column of results (see `assign_outcomes`); return its name in a list, empty without one."""
+    """Clean the case result column and return its name in a list, or an empty list if there is none.
+
+    See `assign_outcomes`.
+    """
     if CASE_OUTCOME not in cleaning.rows.columns:
         return []
     cleaning.rows = normalise_names(cleaning.rows.with_columns(read_outcome_text()), CASE_OUTCOME)
@@ -425,14 +429,15 @@ def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[
 
 
 def add_missing_columns(rows: pl.DataFrame, kind: Any, names: Iterable[str]) -> pl.DataFrame:
-    """Rows with all columns of some names, empty where they had none."""
+    """Add a null column for each of the given names that the table lacks."""
     return rows.with_columns(pl.lit(None, kind).alias(name) for name in names if name not in rows.columns)
 
 
 def normalise_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
-    """Rows whose names in some columns are such as a map may have.
+    """Convert the names in the given columns to names that are valid in a map.
 
-    Names that differ in capital or full-width letters, or in a full stop at the end, are one: the commonest.
+    Names that differ only in case, full-width letters or a final full stop are merged into the most common
+    spelling.
     """
     changed = []
     for key in columns:
@@ -447,7 +452,7 @@ def _fold_name(name: str) -> str:
 
 
 def _classify_statuses(cleaning: LogCleaner) -> list[str]:
-    """Add what became of each customer by his status, ``fate``; return a line that lists the statuses."""
+    """Add ``fate``, each customer's outcome according to their status, and return a note on the statuses."""
     statuses = classify_statuses(cleaning.rows, cleaning.sources.folder)
     if statuses is None:
         cleaning.rows = cleaning.rows.with_columns(
@@ -468,7 +473,7 @@ def _classify_statuses(cleaning: LogCleaner) -> list[str]:
 
 
 def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) -> None:
-    """Take names together that are too many for a map, the rarest."""
+    """Pool the rarest names in a column under "Other" if there are more than a map allows."""
     counts = cleaning.rows[key].drop_nulls().value_counts()
     names = counts.sort("count", key, descending=[True, False])[key]
     if len(names) > max_names:
@@ -484,13 +489,13 @@ def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) 
 
 
 def _clean_text_column(key: str) -> pl.Expr:
-    """A column of names; null where it says that there is none."""
+    """Strip whitespace from a column of names, and replace placeholders for missing values with null."""
     text = pl.col(key).cast(pl.String).str.strip_chars()
     return pl.when(~text.str.to_lowercase().is_in(BLANK_MARKERS)).then(text).alias(key)
 
 
 def compute_business_date(arrived: pl.Series) -> pl.Series:
-    """Date of the business day: where nights are busy and days are not, it ends in the quiet hours after."""
+    """Return each arrival's business date, which for overnight operations ends in the morning lull."""
     import numpy as np
 
     by_hour = np.bincount(arrived.dt.hour().to_numpy(), minlength=24)
@@ -506,13 +511,13 @@ def compute_business_date(arrived: pl.Series) -> pl.Series:
 def _find_unusual_days(
     rows: pl.DataFrame, since: date | None, recurring: Collection[date], country: str
 ) -> tuple[list[date], list[QualityFinding]]:
-    """Dates unlike others of their weekday, or with a half hour unlike all others, and what is odd there.
+    """Find days with unusual arrivals for their weekday, or with a half-hour surge, and report why.
 
     Parameters
     ----------
-    since : from when on the branch was another; days before it are compared among themselves.
-    recurring : dates that are a kind of their own, and not odd.
-    country : whose public holidays are called so; empty: none.
+    since : date of a lasting change in the branch. Earlier days are compared only with each other.
+    recurring : dates that belong to a recurring pattern, and so are not unusual.
+    country : country whose public holidays are reported as such; empty for none.
     """
     arrivals, median = pl.col("arrivals"), pl.col("usual")
     weekday = pl.col("date").dt.weekday() + 7 * (pl.col("date") >= (since or date.min))
@@ -520,7 +525,7 @@ def _find_unusual_days(
     counts = counts.with_columns(usual=arrivals.median().over(weekday), alike=pl.len().over(weekday))
     dates = counts["date"].to_list() if country else []
     holidays = [day for day in dates if is_public_holiday(country, day)]
-    # Where the branch is closed on others, they tell nothing of a usual weekend.
+    # If the branch normally closes at weekends, make-up working days say nothing about a typical weekend.
     opened = {day.weekday() for day in dates if not is_working_weekend(country, day)}
     exchanged = [day for day in dates if day.weekday() not in opened] if opened else []
     worked = counts.filter(pl.col("date").is_in(exchanged))
@@ -561,6 +566,6 @@ def _find_unusual_days(
 
 
 def _label_holidays(holidays: Sequence[date], country: str) -> pl.Expr:
-    """Dates with what is celebrated: ``2026-10-01 National Day``."""
+    """Label each date with the name of its holiday, as in ``2026-10-01 National Day``."""
     names = {day: f"{day} {get_holiday_name(country, day)}".rstrip() for day in holidays}
     return pl.col("date").replace_strict(names, default="", return_dtype=pl.String)

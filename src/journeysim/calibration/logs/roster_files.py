@@ -1,4 +1,4 @@
-"""The roster that a bank keeps, read as people on duty in each staff group of a fit."""
+"""Reading of a bank's own roster file into headcounts for the staff groups of a fit."""
 
 from __future__ import annotations
 
@@ -56,9 +56,9 @@ _PLAIN_HOUR = re.compile(r"([01]?\d|2[0-4])(:\d\d)?")
 class _RosterPart:
     """The rows of a roster that belong to one person or one team."""
 
-    names: tuple[str, ...]  # labels of the rows, of which one may name a server of the log
+    names: tuple[str, ...]  # labels of the rows, one of which may be a server's name in the log
     team: str  # empty if the roster has no teams
-    people: FloatArray  # on duty, shape (dates, steps)
+    people: FloatArray  # headcount, shape (dates, steps)
 
 
 def read_roster_presence(
@@ -68,17 +68,18 @@ def read_roster_presence(
     groups: Mapping[str, Collection[str]],
     date_order: DateOrder | None = None,
 ) -> Presence:
-    """People on duty as a roster has them.
+    """Read a roster file and return the number of staff on duty in each group.
 
     Parameters
     ----------
-    path : a table with a row for each shift (date, person, from, to) or for each change (date, from, people),
-        or with times of day down and dates or weekdays across. People are called as in the log. A team column
-        assigns rows to staff groups.
-    steps : see `to_steps`; they tell what each person takes.
-    inferred : told from the log; people without names are divided among the groups as it has them.
-    groups : lines that each staff group serves.
-    date_order : order of day, month and year where dates can be read in two ways.
+    path : a table with one row per shift (date, person, from, to) or per change in headcount (date, from,
+        people), or with times of day down the side and dates or weekdays across the top. Staff must have the
+        same names as in the log. A team column assigns rows to staff groups.
+    steps : the log's steps, which show the queues that each person serves; see `to_steps`.
+    inferred : the staffing inferred from the log. Unnamed staff are divided among the groups in the same
+        proportions.
+    groups : the queues that each staff group serves.
+    date_order : order of day, month and year, for ambiguous dates.
     """
     if not groups:
         return replace(inferred, notes=(lazy_format("roster: not used, because the map has no staff"),))
@@ -123,7 +124,7 @@ def read_roster_presence(
 def _match_teams(
     parts: Sequence[_RosterPart], group_of: Mapping[str, str], groups: Sequence[str]
 ) -> dict[str, list[str]]:
-    """Return each team's staff groups: by its name, else those in which the log shows its members."""
+    """Match each roster team to staff groups by name, or otherwise by its members' groups in the log."""
     members: dict[str, Counter[str]] = {}
     for part in parts:
         if part.team:
@@ -139,7 +140,7 @@ def _match_teams(
 def _read_parts(
     path: Path, inferred: Presence, date_order: DateOrder | None
 ) -> tuple[list[_RosterPart], list[str]]:
-    """Read a roster in any layout; also return notes on the cells that were not used."""
+    """Read a roster in any supported layout, and return its parts with notes on ignored cells."""
     opens_min = inferred.open_s // 60
     opening = [(opens_min, opens_min + inferred.people.shape[2] * STEP_S // 60)]
     try:
@@ -181,11 +182,12 @@ def _read_parts(
 
 
 def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountGrid:
-    """Read a table with times or people down and days across.
+    """Read a roster grid with times or staff down the side and days across the top.
 
     Parameters
     ----------
-    error : why the file is no table with a row for each shift; raised where it is not this one either.
+    error : the error from reading the file as a list of shifts. It is raised if the file is not a grid
+        either.
     """
     lacks_column = any(contains_message(problem.hint, COLUMN_HINT) for problem in error.problems)
     try:
@@ -201,7 +203,7 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountG
 
 
 def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_RosterPart], int]:
-    """Read rows that give a team's number of people from a moment on; also return how many were usable."""
+    """Read rows that give a team's headcount from a given time, and count the usable rows."""
     people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
         raise InputError.at(str(path), "a number of people is required", preview_value(wrong[0]))
@@ -215,7 +217,7 @@ def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[li
 
 
 def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> tuple[list[_RosterPart], int]:
-    """Read rows of one shift each, by person and team; also return how many were usable."""
+    """Read rows with one shift each, grouped by person and team, and count the usable rows."""
     cells, columns = read.sources.tables[0].cells, read.sources.columns[0]
     written = cells.select(pl.col(columns["from"], columns["to"]).cast(pl.String).str.strip_chars()).rows()
     day_numbers = {day: number for number, day in enumerate(inferred.dates)}
@@ -241,7 +243,7 @@ def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> 
 def _read_seconds(
     start: datetime, end: datetime, written: Sequence[str], opening: Sequence[Span]
 ) -> tuple[float, float]:
-    """Return a shift in seconds after midnight; cells such as 1 and 5 are read like the shift ``1-5``."""
+    """Return a shift's start and end in seconds after midnight, reading cells such as 1 and 5 as ``1-5``."""
     midnight = start.replace(hour=0, minute=0, second=0, microsecond=0)
     start_s, end_s = (start - midnight).total_seconds(), (end - midnight).total_seconds()
     is_plain = all(_PLAIN_HOUR.fullmatch(cell or "") for cell in written)
@@ -252,7 +254,7 @@ def _read_seconds(
 
 
 def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Presence) -> FloatArray:
-    """People on each date and step: of the date itself, or of the last known one of the same weekday."""
+    """Return the headcount for each date and step, filling missing dates from the same weekday."""
 
     def get_day_counts(day: date) -> Mapping[int, float]:
         same_weekday = [other for other in counts if other.weekday() == day.weekday()]
@@ -261,7 +263,7 @@ def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Prese
     total: FloatArray = np.zeros((len(inferred.dates), inferred.people.shape[2]))
     minutes = (inferred.open_s + np.arange(total.shape[1]) * STEP_S) // 60
     for number, day in enumerate(inferred.dates):
-        # A night goes on as the next morning has it.
+        # Hours after midnight use the roster of the next morning.
         morning = {
             minute + MINUTES_PER_DAY: count
             for minute, count in get_day_counts(day + timedelta(days=1)).items()
@@ -272,7 +274,10 @@ def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Prese
 
 
 def _allocate_to_groups(total: FloatArray, among: Collection[str], inferred: Presence) -> FloatArray:
-    """Divide people among some groups as the log has them; where it has nobody, as over all days."""
+    """Divide a headcount among groups in the proportions seen in the log at the same time.
+
+    If the log shows no staff at that time, the proportions over all days are used.
+    """
     chosen = np.array([group in among for group in inferred.groups])
     seen = inferred.people * chosen[:, None, None]
     overall = seen.sum(axis=(1, 2)) if seen.any() else chosen

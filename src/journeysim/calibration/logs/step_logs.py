@@ -1,4 +1,4 @@
-"""Logs with one row a step: CSV, Excel, Parquet and XES files, and what journeysim exported itself."""
+"""Reading of logs with one row per step: CSV, Excel, Parquet and XES files, and journeysim's exports."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ _TICKET_TO_STEP_COLUMNS = {
     "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
     "need": "activity",
 }  # fmt: skip
-"""Meanings in logs of tickets, and what they are called in those of steps."""
+"""Mapping from the column roles of ticket logs to those of step logs."""
 _XES_KEYS = {
     "concept:name": "activity",
     "org:resource": "resource",
@@ -79,11 +79,11 @@ _XES_KEYS = {
     "lifecycle:transition": "lifecycle",
 }
 _MAX_ACTIVITIES = 499
-"""A map has at most 500 touchpoints, and `ENTRY_TOUCHPOINT` may be one of them."""
+"""Maximum number of activities. A map allows 500 touchpoints, and one is reserved for `ENTRY_TOUCHPOINT`."""
 _MAX_XES_DEPTH = 64
-"""Elements of an XES file inside each other; the standard's own examples have five."""
+"""Maximum nesting depth of an XES file. The examples in the standard have a depth of 5."""
 _OPENING_TRANSITIONS = ("schedule", "start", "complete")
-"""Moments with which a step can begin, in the standard's words, the earliest first."""
+"""The XES lifecycle transitions that can begin a step, earliest first."""
 _ABORTING_TRANSITIONS = ("withdraw", "ate_abort", "pi_abort")
 _TRANSITION = pl.col("lifecycle").cast(pl.String).str.to_lowercase().fill_null("complete")
 
@@ -97,26 +97,26 @@ def read_step_log(
     until: date | None = None,
     place: str | None = None,
 ) -> CleanRows:
-    """Read and clean a log with one row a step, or one a moment of a step.
+    """Read and clean a log with one row per step, or one row per event within a step.
 
     Parameters
     ----------
-    paths : CSV, Excel, Parquet or XES files, all of one kind.
-    columns : names of the files' columns by what they mean: ``case``, ``activity``, ``resource``, ``queued``,
-        ``start`` and ``end``, or ``at`` and ``lifecycle`` where each row is a moment;
-        ``case_outcome`` holds each case's result (in XES, it is the key of an attribute).
-    zone, date_order, until, place : see `read_log`; ``until`` is the last date on which a step may start.
+    paths : CSV, Excel, Parquet or XES files. XES files cannot be mixed with tables.
+    columns : mapping from column roles to the column names in the files. The roles are ``case``,
+        ``activity``, ``resource``, ``queued``, ``start`` and ``end``, or ``at`` and ``lifecycle`` if each row
+        is an event. ``case_outcome`` holds each case's result (in XES, it is the key of an attribute).
+    zone, date_order, until, place : see `read_log`. ``until`` is the last date on which a step can start.
 
     Returns
     -------
-    One row a step, by case and start, with ``case``, ``activity``, ``resource`` (text, null where unknown),
-    ``queued``, ``start``, ``end``, ``left`` (when it was given up; local time, null where unknown) and
-    ``service_s`` (seconds, null where unusable).
+    One row per step, sorted by case and start. ``case``, ``activity`` and ``resource`` are text. ``queued``,
+    ``start``, ``end`` and ``left`` (when the step was abandoned) are local times. ``service_s`` is in
+    seconds. Unknown or unusable values are null.
 
     Raises
     ------
     InputError
-        With all that is wrong.
+        The log cannot be used. The error lists all the problems found.
     """
     events = [path for path in paths if path.suffix.lower() == ".xes"]
     if events:
@@ -172,7 +172,7 @@ def read_step_log(
 def _read_tables(
     files: Sequence[DataFile], columns: Mapping[str, str], zone: str | None, order: DateOrder | None
 ) -> LogRows:
-    """Read tables of steps, or else of events."""
+    """Read tables with one row per step or, failing that, one row per event."""
     try:
         return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
     except UnusableLogError as error:
@@ -185,7 +185,7 @@ def _read_tables(
 
 
 def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Rows of one branch, where the cases of each branch stay there."""
+    """Select one branch's rows, or all rows if no branch is named and cases move between places."""
     if place is None and {"case", "place"} <= set(rows.columns):
         places = rows.group_by("case").agg(pl.col("place").drop_nulls().n_unique())["place"]
         if (places > 1).sum() > (1 - NEARLY_ALL_SHARE) * len(places):
@@ -194,7 +194,7 @@ def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
 
 
 def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
-    """Steps of the moments that begin and end them."""
+    """Pair start and end events into one row per step."""
     if "lifecycle" not in events.columns:
         events = events.with_columns(lifecycle=pl.lit("complete"))
     events = events.with_columns(moment=_TRANSITION).sort("case", "at", maintain_order=True)
@@ -225,7 +225,7 @@ def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
 
 
 def _clean_steps(cleaning: LogCleaner) -> None:
-    """Leave out what is no step, and use no duration that cannot be true."""
+    """Drop rows that are not valid steps, and discard impossible durations."""
     rows = add_missing_columns(cleaning.rows, pl.String, ("case", "activity", "resource"))
     cleaning.rows = add_missing_columns(rows, pl.Datetime("us"), _TIME_COLUMNS)
     cleaning.drop_rows(
@@ -241,7 +241,7 @@ def _clean_steps(cleaning: LogCleaner) -> None:
     service = (pl.col("end") - pl.col("start")).dt.total_milliseconds() / 1000
     cleaning.rows = cleaning.rows.with_columns(service_s=service)
     is_long = pl.col("service_s") > MAX_DURATION_S
-    # A back office may work for days on a case: then many of its steps are long.
+    # A back office can work on a case for days, in which case long steps are common and are not errors.
     is_usual = (is_long.sum() >= MIN_COMPARABLE) & (is_long.mean() > 1 - NEARLY_ALL_SHARE)
     for rule, bad in (
         ("ended before the start", pl.col("service_s") < 0),
@@ -258,7 +258,7 @@ def _clean_steps(cleaning: LogCleaner) -> None:
 
 
 def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | None) -> LogRows:
-    """Events of XES files; ``outcome_key`` is the attribute of a trace or event that holds the result."""
+    """Read the events of XES files, taking each case's result from the attribute ``outcome_key``."""
     keys = _XES_KEYS | ({outcome_key: CASE_OUTCOME} if outcome_key else {})
     problems: list[Problem] = []
     frames: list[pl.DataFrame] = []
@@ -296,10 +296,10 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
 
 
 class _XesParser:
-    """Events of an XES file (IEEE 1849-2016), each with its case.
+    """A parser that reads the events of an XES file (IEEE 1849-2016), each with its case.
 
-    The parser expands no entity: a file that declares a document type is refused, and so is one that nests
-    too deeply or holds too many events.
+    The parser never expands entities. It rejects a file that declares a document type, is nested too deeply
+    or has too many events.
     """
 
     def __init__(self, path: Path, keys: Mapping[str, str]) -> None:
@@ -343,7 +343,7 @@ class _XesParser:
         if len(self.rows) + len(self._trace_events) > MAX_ROWS:
             raise ValueError(lazy_format("more than {} events", MAX_ROWS))
         if name.endswith("trace"):
-            # The name of a case may stand after its events.
+            # A case's name can appear after its events, so the rows are built when the trace ends.
             columns = ("case", *self._keys.values())
             self.rows += [
                 tuple(map({**event, **self._trace_attributes}.get, columns)) for event in self._trace_events
@@ -351,7 +351,7 @@ class _XesParser:
 
 
 ENTRY_TOUCHPOINT = "entry"
-"""Touchpoint that takes no time, where cases that go different ways from the first step on all begin."""
+"""Name of the zero-duration touchpoint that is added as a common start if cases begin at different steps."""
 _EXPORT_SIGNATURE = {"visit_id", "touchpoint", "joined_min", "started_min", "ended_min", "outcome"}
 _TEXT_COLUMNS = (
     "option",
@@ -368,7 +368,7 @@ _MINUTE_COLUMNS = ("joined_min", "started_min", "ended_min")
 
 
 def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) -> Log:
-    """Read a log with one row a step as tickets, also one that journeysim exported; see `read_step_log`."""
+    """Read a step log, including one exported by journeysim, as tickets; see `read_step_log`."""
     if is_exported_step_log(paths):
         outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
@@ -384,7 +384,7 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
 
 
 def is_exported_step_log(paths: Sequence[Path]) -> bool:
-    """Whether files are tables of steps that journeysim wrote."""
+    """Return whether all the files are step tables exported by journeysim."""
     try:
         return bool(paths) and all({*_read_column_names(path)} >= _EXPORT_SIGNATURE for path in paths)
     except (OSError, ValueError, DataFileError):
@@ -392,7 +392,7 @@ def is_exported_step_log(paths: Sequence[Path]) -> bool:
 
 
 def _read_column_names(path: Path) -> list[str]:
-    """Names of the columns of a table that is not read yet."""
+    """Read the column names of a Parquet or CSV file without loading its rows."""
     return (
         read_parquet_columns(path)
         if path.suffix.lower() == ".parquet"
@@ -403,13 +403,13 @@ def _read_column_names(path: Path) -> list[str]:
 def read_own_steps(
     paths: Sequence[Path], place: str | None = None, until: date | None = None, outcome: str | None = None
 ) -> pl.DataFrame:
-    """Steps that journeysim exported, as tickets; see `exported_steps_to_tickets`.
+    """Read step tables exported by journeysim as tickets; see `exported_steps_to_tickets`.
 
     Parameters
     ----------
-    place : which branch, where there are several.
-    until : last date to take.
-    outcome : the column with each case's result, if the map is to have outcomes.
+    place : the branch to read, if there are several.
+    until : last date to include.
+    outcome : the column with each case's result, if the map should have outcomes.
     """
     parts = [
         pl.read_parquet(path) if path.suffix.lower() == ".parquet" else _read_exported_csv(path)
@@ -432,13 +432,13 @@ def read_own_steps(
 
 
 def _read_first_line(path: Path) -> str:
-    """First line of a CSV file, of Excel's too."""
+    """Read the first line of a CSV file, including one that was written for Excel."""
     with path.open(encoding="utf-8") as stream:
         return stream.readline(10_000).strip()
 
 
 def _read_exported_csv(path: Path) -> pl.DataFrame:
-    """Steps that were written as CSV, also for Excel, with their names as the map has them."""
+    """Read an exported CSV file of steps, undoing any escaping that was added for Excel."""
     ids = [name for name in STEPS_COLUMNS if name.endswith("_id")]
     types = {
         **dict.fromkeys(STEPS_COLUMNS, pl.Int64),
@@ -450,7 +450,8 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
     separator = ";" if ";" in _read_first_line(path) else ","
     try:
         steps = pl.read_csv(path, separator=separator, decimal_comma=separator == ";", schema_overrides=types)
-        # Excel would round long numbers, so for it they are texts such as ="1234567890123456".
+        # Excel would round long numbers, so exports for Excel write them as text, such as
+        # ="1234567890123456".
         steps = steps.with_columns(pl.col(ids).str.strip_chars('="').cast(pl.Int64))
     except pl.exceptions.PolarsError as error:
         problem = "these steps were changed after journeysim exported them"
@@ -460,10 +461,10 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
 
 
 def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps of the first option as tickets; see `fit_branch` for the columns.
+    """Convert the first option's exported steps to tickets; see `fit_branch` for the columns.
 
-    Each replication is a history of its own. They are put one after the other, whole weeks apart, so that
-    weekdays stay what they are. Of customers who found no room or did not join, the wait is unknown.
+    Replications are independent histories. They are laid end to end, shifted by whole weeks to preserve
+    weekdays. The wait is unknown for customers who balked or found the queue full.
     """
     steps = steps.filter(pl.col("option") == pl.col("option").first())
     dates = steps["date"].unique().sort().to_list()
@@ -511,15 +512,15 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
-    """Steps of cases as tickets; see `fit_branch` for the columns.
+    """Convert the steps of a case log to tickets; see `fit_branch` for the columns.
 
-    What happens to a case on one day is a visit. Where the log does not say when a step was ready to be
-    taken, nobody knows how long it waited, nor for whom: its touchpoint has no line. Cases that begin in
-    several ways all come to `ENTRY_TOUCHPOINT` first.
+    All the steps of a case on one day form a visit. If the log does not record when an activity's steps were
+    ready to start, their waits are unknown and the touchpoint has no queue. If cases begin with different
+    activities, all start at `ENTRY_TOUCHPOINT`.
 
     Parameters
     ----------
-    steps : as `read_step_log` returns them.
+    steps : as returned by `read_step_log`.
     """
     begun = pl.coalesce("start", "left", "end")
     table = (
@@ -561,7 +562,7 @@ def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
         return tickets
     tickets = tickets.with_columns(
         pl.col("place").replace(ENTRY_TOUCHPOINT, ENTRY_TOUCHPOINT.capitalize())
-    )  # a real activity
+    )  # rename a real activity that has the same name
     entry = first.with_columns(
         step=pl.lit(0, pl.Int64),
         place=pl.lit(ENTRY_TOUCHPOINT),

@@ -1,7 +1,7 @@
-"""Who was served, how long he waited and was served, and what in a log cannot be true.
+"""Cleaning rules for ticket logs, which derive outcomes, waits and service times and discard errors.
 
-Every rule counts the rows that it concerns, and shows one. Where the numbers of a log contradict it, or would
-have read it otherwise, a column may mean something else.
+Each rule counts the rows it affects and records one example. The module also detects columns that may have
+been misidentified, because the data contradict their assumed meaning or suggest a different one.
 """
 
 from __future__ import annotations
@@ -30,16 +30,16 @@ from journeysim.tables import (
 )
 
 MAX_OVERLAP_SHARE = 0.2
-"""Share of services from which on a server is taken to serve several at a time."""
+"""Share of overlapping services above which a server is assumed to serve several customers at once."""
 ANY_NEED = "any"
-"""The need of a log that names none."""
+"""Need name used when a log has no needs."""
 HALF_DAY_H = 12
 _MAX_RECALL_GAP_S = 120
-"""Time after which somebody who is called again counts as a new customer."""
+"""Longest gap after which a repeated call of a ticket still counts as the same customer."""
 _MIN_MEDIAN_SERVICE_S = 10
-"""Services are real where half of them take longer; shorter ones are the rounding of two equal times."""
+"""Smallest median at which service times are treated as real rather than as rounding noise."""
 _RESET_SHARE_THRESHOLD, _MIN_RESET_COUNT = 0.1, 3
-"""Share and number of those who gave up from which on it is no chance that they left at one time."""
+"""Share and number of abandonments at one time of day that indicate a system reset rather than chance."""
 _NULL_DURATION, _NULL_TIME = pl.lit(None, pl.Float64), pl.lit(None, pl.Datetime("us"))
 
 
@@ -48,9 +48,9 @@ def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], sl
 
     Parameters
     ----------
-    cleaning : its rows, with ``fate``.
-    log_columns : columns that the log has by itself.
-    slack_s : seconds by which its clocks may be wrong.
+    cleaning : holds the rows, which must have a ``fate`` column.
+    log_columns : the columns that were present in the original log.
+    slack_s : tolerance for clock errors, in seconds.
     """
     last = pl.col("arrived").dt.date() == pl.col("arrived").dt.date().max()
     rule = "still waiting or being served when the log was written"
@@ -76,10 +76,10 @@ def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], sl
 
 
 def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
-    """Tell whom somebody served, and when the others left."""
+    """Infer which customers were served and when the others left."""
     gone = pl.col("started").is_null() & pl.col("ended").is_not_null()
     if "started" in log_columns:
-        # Call centres write one end for all calls.
+        # Call centres record a single end time for both answered and abandoned calls.
         reneged = gone & (
             pl.col("server").is_null() | pl.col("fate").is_in([NO_SHOW, NEVER_CALLED]).fill_null(value=False)
         )
@@ -96,7 +96,7 @@ def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
         served = pl.col("ended").is_not_null() | pl.col("server").is_not_null()
     else:
         served = pl.lit(None, pl.Boolean)
-    # Who was served left as well: when the service ended, where nothing else tells.
+    # For a served customer, the leaving time is the end of the service if the log has no end column.
     both = pl.col("started").is_not_null() & pl.col("left").is_not_null()
     end = pl.col("ended") if "ended" in log_columns else pl.when(both).then("left").otherwise("ended")
     cleaning.rows = cleaning.rows.with_columns(
@@ -105,7 +105,7 @@ def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
 
 def _discard_reset_times(cleaning: LogCleaner) -> None:
-    """Take nobody's word for when people left who were all closed at one time of the day, as by a reset."""
+    """Discard leaving times shared by many unserved tickets, which indicate a daily system reset."""
     gone = ~pl.col("served") & pl.col("left").is_not_null()
     same_time_count = pl.len().over(pl.when(gone).then(pl.col("left").dt.time()))
     is_reset = (
@@ -116,7 +116,7 @@ def _discard_reset_times(cleaning: LogCleaner) -> None:
 
 
 def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
-    """Add a day to times that stand half a day before the one they follow."""
+    """Add a day to timestamps that are 12 to 24 hours earlier than the event they should follow."""
     for key, before in (("started", "arrived"), ("left", "arrived"), ("ended", "started")):
         back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -HALF_DAY_H
         near = (pl.col(key) - pl.col(before)).dt.total_hours() > -24
@@ -125,7 +125,7 @@ def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
 
 
 def _merge_repeated_calls(cleaning: LogCleaner) -> None:
-    """Let tickets that nobody answered, and that were called again at once, wait until the last call."""
+    """Merge unanswered calls of a ticket with its next call, so that the wait lasts until the last call."""
     unanswered = pl.col("fate").is_in([NO_SHOW, CALLED_AGAIN]) | ~pl.col("served")
     end = pl.coalesce("ended", "left", "started", "arrived")
     following = pl.col("arrived").shift(-1).over("id", order_by=["arrived", end])
@@ -136,7 +136,7 @@ def _merge_repeated_calls(cleaning: LogCleaner) -> None:
     rows = cleaning.rows.with_columns(again=is_recalled.fill_null(value=False))
     if not rows["again"].any():
         return
-    # The rows of one wait: each but the last is followed by another call.
+    # Number each ticket's waits. Within one wait, every row but the last is followed by another call.
     before = pl.col("again").shift(1).over("id", order_by=["arrived", end]).fill_null(value=False)
     wait = (~before).cum_sum().over("id", order_by=["arrived", end])
     first = pl.col("arrived").min().over("id", wait)
@@ -147,7 +147,7 @@ def _merge_repeated_calls(cleaning: LogCleaner) -> None:
 
 
 def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
-    """Let tickets that were sent on come to the next counter when the service before it had ended."""
+    """Set a transferred ticket's arrival at the next counter to the end of its previous service."""
     if not cleaning.rows.drop_nulls("id").select("id", "arrived").is_duplicated().any():
         return
     called = pl.col("started").fill_null(pl.col("arrived") + pl.duration(days=1))
@@ -160,7 +160,7 @@ def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
 
 
 def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
-    """Compute waits and services in seconds, without the hour by which clocks change."""
+    """Compute waits and service times in seconds, correcting for daylight saving time changes."""
 
     def length_s(start: str, end: str) -> pl.Expr:
         return (pl.col(end) - pl.col(start)).dt.total_milliseconds() / 1000
@@ -175,7 +175,7 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
             change = pl.col(f"{end}_ahead_s") - pl.col(f"{start}_ahead_s")
             cleaning.fix_rows(rule, change != 0, done, **{length: pl.col(length) - change})
         else:
-            # Summer time ends on a Sunday in autumn, when an hour comes twice.
+            # Daylight saving time ends on a Sunday in autumn, when one hour occurs twice.
             night = (pl.col(start).dt.weekday() == 7) & (pl.col(start).dt.hour() < 4)
             night &= pl.col(start).dt.month().is_in([3, 4, 10, 11])
             is_repeated_hour = night & pl.col(length).is_between(-3600, -ROUNDING_S, closed="left")
@@ -183,7 +183,7 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
 
 def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
-    """Tell by when customers whom nobody called had gone: when somebody behind them was called."""
+    """Impute when uncalled customers left, given that they had gone before the next in line was called."""
     gone = ~pl.col("served") & pl.col("left").is_null()
     if not cleaning.rows.select(gone.any()).item():
         return
@@ -191,7 +191,7 @@ def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
     lines = pl.Series("line", rows["need"].replace_strict(infer_lines_by_need(rows)))
     later = pl.col("started").reverse().cum_min().forward_fill().shift(1).reverse()
     turn = later.over("date", lines, order_by="arrived")
-    # After the last of them, when the last service of the day had ended.
+    # If no later customer was called, use the end of the day's last service.
     closing = pl.col("ended").max().over("date", lines)
     turn = turn.fill_null(pl.when(closing > pl.col("arrived")).then(closing))
     cleaning.rows = cleaning.rows.with_columns(
@@ -206,17 +206,17 @@ def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
 
 
 def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
-    """Waits of customers who had gone by their turn, in seconds; null where it came at once.
+    """Impute the waits, in seconds, of customers who left before their turn; null if there was no wait.
 
-    They are spread evenly up to it: among people more patient than that, each moment is as likely as any
-    other.
+    The waits are spread uniformly between 0 and the turn. If typical patience is longer than that, every
+    moment is about equally likely.
     """
     evenly = (pl.int_range(pl.len()) + 1) * GOLDEN_RATIO_CONJUGATE % 1
     return pl.when(turn_s > slack_s).then((turn_s * evenly).round())
 
 
 def _add_to_arrival(wait_s: pl.Expr) -> pl.Expr:
-    """Time at which customers left who had waited so long."""
+    """Return the arrival time plus a wait in seconds."""
     return pl.col("arrived") + pl.duration(milliseconds=wait_s * 1000)
 
 
@@ -228,13 +228,13 @@ def _clean_durations(
     done: str,
     suspect_column: str,
 ) -> None:
-    """Take small negative lengths for 0, and use no others, nor those that are too long.
+    """Set slightly negative durations to 0, and discard more negative or implausibly long ones.
 
     Parameters
     ----------
-    rules : what is wrong with small negative ones, with others, and with long ones.
-    done : what was done about long ones.
-    suspect_column : the column that is another if there are many.
+    rules : the report's descriptions of slightly negative, more negative and overlong durations.
+    done : the report's description of how overlong durations were handled.
+    suspect_column : the column that was probably misidentified if many rows are affected.
     """
     length, small, discard = (
         pl.col(column),
@@ -247,7 +247,7 @@ def _clean_durations(
 
 
 def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
-    """Use no wait that cannot have been as it is written."""
+    """Discard waits that cannot be correct as recorded."""
     rules = (
         gettext_noop("called up to {} s before arriving, as clocks round"),
         gettext_noop("called before arriving"),
@@ -258,7 +258,7 @@ def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
 
 
 def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -> None:
-    """Use no service that cannot have taken place as it is written."""
+    """Discard service times that cannot be correct as recorded."""
     rules = (
         gettext_noop("ended up to {} s before the start, as clocks round"),
         gettext_noop("ended before the start"),
@@ -282,7 +282,7 @@ def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -
 
 
 def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Expr) -> None:
-    """Take some services for customers who had gone when they were called."""
+    """Reclassify the selected services as customers who had abandoned the queue before being called."""
     waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
     cleaning.fix_rows(
         lazy_format("called, but nobody came ({})", lazy_format(what)),
@@ -299,9 +299,9 @@ def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Ex
 
 
 def _discard_overlaps(cleaning: LogCleaner, slack_s: int) -> None:
-    """Use no service that its server was still at when the next one began."""
+    """Discard the times of services that were still open when the same server began the next one."""
     rows = cleaning.rows.with_columns(place=pl.int_range(pl.len()))
-    # Who was called before arriving was called at another time.
+    # A call recorded before the arrival has a wrong time, so it is not evidence of an overlap.
     is_reliable = (pl.col("started") - pl.col("arrived")).dt.total_seconds() >= -slack_s
     known = rows.filter(is_reliable, pl.col("server").is_not_null(), pl.col("service_s").is_not_null())
     ordered = known.select("place", "server", "started", "ended").sort("server", "started", "place")
@@ -320,22 +320,21 @@ def _discard_overlaps(cleaning: LogCleaner, slack_s: int) -> None:
     cleaning.fix_rows(rule, overlaps, "service times not used", service_s=_NULL_DURATION)
 
 
-# -- columns in doubt ------------------------------------------------------------------------------------
+# -- ambiguous columns -----------------------------------------------------------------------------------
 
 _MAX_UNUSABLE_SHARE, _MIN_ROWS = 0.3, 50
-"""Share of the rows of which one rule can use no time, from which on the column is in doubt; and their least
-number."""
+"""A column is rejected if one rule discards more than this share of a log with at least this many rows."""
 _MEAN_TOLERANCE, _MEAN_TOLERANCE_S, _ABANDONMENT_TOLERANCE, _DAY_COUNT_TOLERANCE = 0.12, 10.0, 0.02, 0.03
-"""By how much two readings differ in a mean, in shares who gave up and in days, if one of them is wrong."""
+"""Differences in mean times, abandonment rate and day count beyond which two readings of a log conflict."""
 _SAMPLE_ROWS = 20_000
 _SOURCE_COLUMNS = {"started": ("started", "called", "wait"), "ended": ("ended", "service", "total")}
-"""Columns that tell when services began and ended, the likeliest first."""
+"""The columns from which the start and end of a service can be derived, most likely first."""
 _SUMMARY_TEMPLATE = gettext_noop("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
 
 
 @dataclass(frozen=True)
 class LogSummary:
-    """What a map is made of: mean wait and service in seconds, share who gave up, and days."""
+    """A log's key statistics: mean wait and service time in seconds, abandonment rate and number of days."""
 
     wait_s: float
     service_s: float
@@ -344,13 +343,13 @@ class LogSummary:
 
     @classmethod
     def from_tickets(cls, tickets: pl.DataFrame) -> LogSummary:
-        """Measures of a log's tickets; NaN where a log tells no lengths."""
+        """Summarise a log's tickets, with NaN for durations that the log does not record."""
         served = tickets.filter("served")
         wait_s, service_s = served.select(pl.col("wait_s", "service_s").mean().fill_null(math.nan)).row(0)
         return cls(wait_s, service_s, 1 - served.height / tickets.height, tickets["date"].n_unique())
 
     def contradicts(self, other: LogSummary) -> bool:
-        """Whether no branch has both."""
+        """Return whether two summaries differ too much to describe the same branch."""
         means = ((self.wait_s, other.wait_s), (self.service_s, other.service_s))
         return (
             any(
@@ -363,31 +362,34 @@ class LogSummary:
 
 @dataclass(frozen=True)
 class ColumnAmbiguity:
-    """Another meaning that the columns of a log may have."""
+    """Two conflicting interpretations of a log's columns."""
 
-    # taken, rather: how they were read, and how the numbers would read them, a sentence each
+    # taken, rather: one sentence each on the interpretation that was used and the one that the data suggest
     taken: str
     rather: str
-    # the options that say the one or the other; none where they differ in no column
+    # the command-line options that select each interpretation; empty if both use the same columns
     answers: tuple[tuple[str, ...], ...]
-    file: str  # the one that was compared, as messages call it
-    folder: Path  # of the records, where an answer is kept
+    file: str  # the file that was checked, as named in messages
+    folder: Path  # the folder of the records, where the user's answer is saved
 
     @property
     def sentence(self) -> str:
-        """Both readings, the one that was taken first."""
+        """A warning that describes both interpretations, starting with the one that was used."""
         return lazy_format(
             "the columns may mean something else. Taken: {}. Also possible: {}", self.taken, self.rather
         )
 
     def question(self) -> AmbiguousInputError:
-        """The same as a question, for somebody who can answer it."""
+        """Return an error that asks the user to choose between the two interpretations."""
         problem = Problem(self.file, 0, 0, "", "which meaning of the columns is right?")
         return ColumnQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
 
 
 class ColumnQuestion(AmbiguousInputError):
-    """A question whose answer is kept in a folder of records; ``sentences`` say what each answer means."""
+    """A question about a log's columns, whose answer is saved in the folder of the records.
+
+    ``sentences`` describes the meaning of each answer.
+    """
 
     def __init__(
         self,
@@ -403,12 +405,16 @@ class ColumnQuestion(AmbiguousInputError):
 def find_column_ambiguity(
     read: CleanRows, tickets: pl.DataFrame, reread: Callable[[Mapping[str, str]], pl.DataFrame]
 ) -> ColumnAmbiguity | None:
-    """Compare how a log was read with what its numbers say; None where they agree, or do not tell.
+    """Check a log's column mapping against the one inferred from its data, and return any conflict.
 
     Parameters
     ----------
-    tickets : as they were read.
-    reread : reads them with other columns, by their meaning.
+    tickets : the tickets as read with the current mapping.
+    reread : function that reads the tickets again with a different mapping from roles to column names.
+
+    Returns
+    -------
+    None if the two mappings agree or the data are inconclusive.
     """
     if read.joined or tickets.is_empty():
         return None
@@ -417,7 +423,7 @@ def find_column_ambiguity(
     names = read.sources.columns[number]
     if inferred is None or not inferred.is_confident or inferred.agrees_with(names):
         return None
-    # Waits end at the call where a log has calls, too.
+    # If a log has call times as well as start times, the wait ends at the call.
     columns = {
         "called" if key == "started" and "called" in names else key: name
         for key, name in inferred.columns.items()
@@ -440,7 +446,7 @@ def find_column_ambiguity(
 
 
 def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
-    """A reading in a sentence."""
+    """Describe a column mapping and the statistics it produces, in one sentence."""
     listed = join_with_commas([f"{key} = {name}" for key, name in columns.items()])
     wait_min, service_min = summary.wait_s / 60, summary.service_s / 60
     return lazy_format(
@@ -451,12 +457,12 @@ def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
 def check_unusable_rows(
     read: CleanRows, findings: Sequence[QualityFinding], ambiguity: ColumnAmbiguity | None
 ) -> None:
-    """Refuse a reading whose numbers contradict it in a third of the rows: a column means something else.
+    """Reject a column mapping that more than 30% of the rows contradict.
 
     Raises
     ------
     InputError
-        With the column, and with those that the numbers would read in its place.
+        The error names the suspect column and, if known, the columns that the data suggest instead.
     """
     rows = read.rows.height
     for finding in findings:

@@ -1,7 +1,7 @@
-"""The folder of a bank: exports in ``records/``, maps beside it, and in ``made/`` what is the program's own.
+"""Layout, settings and locking of a bank folder, which holds the records and maps of all branches.
 
-Each branch has a map, which people own. It may lie on a network drive, so nothing here needs a lock of the
-file system.
+Exports go in ``records/`` and generated files in ``made/``. Each branch has a map at the top level, which
+users can edit. The folder may be on a network drive, so nothing here relies on file system locks.
 """
 
 from __future__ import annotations
@@ -26,28 +26,28 @@ from journeysim.tables import CUSTOM_NAMES_FILE, make_branch_key
 
 RECORDS_DIR, GENERATED_DIR, SETTINGS_FILE = "records", "made", "bank.yaml"
 _RESERVED_FILES = (SETTINGS_FILE, CUSTOM_NAMES_FILE, "behaviour.yaml")
-"""YAML files in a bank's folder that the program reads or writes; in lower case, as branch keys are."""
+"""YAML file names in a bank folder that the program uses itself, in lower case to match branch keys."""
 _WINDOWS_DEVICE = re.compile(r"con|prn|aux|nul|(com|lpt)[0-9¹²³]")
-"""Names that Windows reserves for devices, with any extension."""
+"""File names that Windows reserves for devices, whatever the extension."""
 _MAX_STEM_BYTES = 120
-"""File systems allow 255 bytes, and the program's own files add suffixes to the stem."""
+"""Maximum length of a map's file stem. File systems allow 255 bytes, and generated files add suffixes."""
 
 
 def is_bank_folder(folder: Path) -> bool:
-    """Whether a folder is that of a bank."""
+    """Return whether a folder is a bank folder, meaning that it has a ``records`` subfolder."""
     return (folder / RECORDS_DIR).is_dir()
 
 
 def get_generated_folder(path: Path) -> Path:
-    """Where the program keeps its own files of a map: beside it, in a bank's folder apart."""
+    """Return the folder for a map's generated files: ``made/`` in a bank folder, otherwise the map's own."""
     return path.parent / GENERATED_DIR if is_bank_folder(path.parent) else path.parent
 
 
 def get_map_path(bank: Path, branch: str) -> Path:
-    """Return the path of a branch's map, which is none of the program's own files on any system.
+    """Return the path of a branch's map, avoiding names that the program or operating system reserves.
 
-    A name that cannot be used as it is gets a suffix after two hyphens, which `make_branch_key` never produces.
-    A map that is already stored under the plain name keeps it.
+    An unusable name gets a suffix after two hyphens, which `make_branch_key` never produces. A map that
+    already exists under the plain name is not renamed.
     """
     key = make_branch_key(branch)
     plain = bank / f"{key}.yaml"
@@ -70,12 +70,12 @@ def _is_map_file(path: Path) -> bool:
 
 
 def list_exports(bank: Path) -> list[Path]:
-    """Files in the records of a bank, at any depth.
+    """List the exported files in a bank's ``records`` folder and its subfolders.
 
     Raises
     ------
     InputError
-        There are none.
+        The folder contains no exports.
     """
     paths = sorted((bank / RECORDS_DIR).rglob("*"))
     files = [
@@ -92,7 +92,7 @@ def list_exports(bank: Path) -> list[Path]:
 
 
 class BankSettings(StrictModel):
-    """What only people know of a bank's branches: ``bank.yaml``."""
+    """Settings in ``bank.yaml``: facts about a bank's branches that the records do not contain."""
 
     moved: dict[str, str] = Field(
         default={},
@@ -115,12 +115,12 @@ class BankSettings(StrictModel):
 
 
 def load_bank_settings(bank: Path) -> BankSettings:
-    """What ``bank.yaml`` says.
+    """Load ``bank.yaml`` from a bank folder, or return the defaults if there is none.
 
     Raises
     ------
     InputError
-        It is wrong.
+        The file is invalid.
     """
     path = bank / SETTINGS_FILE
     if not path.is_file() or not path.read_bytes().strip() or _is_map_file(path):
@@ -133,7 +133,7 @@ def load_bank_settings(bank: Path) -> BankSettings:
 
 
 def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
-    """Wages of staff groups that no map has, with those that some have, by file."""
+    """Return a warning, keyed by file name, if ``bank.yaml`` has a wage for an unknown staff group."""
     unknown = [name for name in load_bank_settings(bank).wages if name not in groups]
     text = gettext_noop("no map has the staff group {} that has a wage there; they have {}")
     return (
@@ -144,7 +144,7 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
 
 
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
-    """Maps that were made before anybody said that the branch had moved, with what to do, by file."""
+    """Return a warning, keyed by file name, for each duplicate map fitted before a move was declared."""
     replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
     text = gettext_noop("the branch now has the map {}: copy there what you typed here, then delete this one")
     return {
@@ -154,15 +154,15 @@ def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
 
 @contextlib.contextmanager
 def lock_bank_folder(bank: Path) -> Iterator[None]:
-    """Keep others from making the maps of a bank meanwhile.
+    """Lock a bank folder so that no other user can refit its maps at the same time.
 
     Raises
     ------
     InputError
-        Somebody else is at it.
+        Another user holds the lock.
     """
     make_folder(bank / GENERATED_DIR)
-    # Earlier versions left a file "in-use" behind, which means nothing.
+    # Earlier versions left a stale file named "in-use" behind, so the lock has a different name.
     lock_path, owner_path = bank / GENERATED_DIR / "at-work", bank / GENERATED_DIR / "at-work-by.txt"
     lock = SoftFileLock(lock_path, timeout=0)
     try:
@@ -188,9 +188,9 @@ def lock_bank_folder(bank: Path) -> Iterator[None]:
 
 
 def _describe_lock_owner() -> str:
-    """Who runs the program, and on which machine."""
+    """Return the current user name and host name."""
     try:
         user = getpass.getuser()
-    except (OSError, KeyError, ImportError):  # no name in the environment, nor in the system's list
+    except (OSError, KeyError, ImportError):  # no user name in the environment or the system database
         user = "?"
     return f"{user} ({platform.node()})"

@@ -1,4 +1,4 @@
-"""The map of a branch as its records show it, with a comment at every number that says what it rests on."""
+"""Writing of a fitted map as YAML, with a comment on each value that gives the evidence for it."""
 
 from __future__ import annotations
 
@@ -53,9 +53,9 @@ from journeysim.units import FloatArray, format_time
 T = TypeVar("T")
 _COMMENT_WIDTH = 108
 _COMMENT_COLUMN = 34
-"""Column in which the comments of the first lines begin."""
+"""Column at which the comments in the map's header start."""
 _DEFAULT_NAME = gettext_noop("My branch")
-"""Name of a branch for which nobody chose one."""
+"""Branch name used if the user did not choose one."""
 
 
 def write_map(
@@ -70,18 +70,19 @@ def write_map(
     trust: Trust | None = None,
     rating: IntervalEstimate | None = None,
 ) -> Path:
-    """Write a map with the data files that it names.
+    """Write a fitted map and the data files that it refers to.
 
     Parameters
     ----------
-    path : of the map; data files go beside it.
+    path : the map file. Data files are written next to it.
     sources : names of the logs.
-    recorded : customers (see `to_steps`) and who was on duty on the recorded days; None: a usual day alone.
-    stem : with which names of data files begin, perhaps with a folder; by default that of the map.
-    name : of the branch; by default as the map's file is called.
-    language : of the comments, and of what a run of the map says.
-    trust : how far the map can be trusted.
-    rating : see `estimate_satisfied_share`.
+    recorded : the customers (see `to_steps`) and the staff on duty on the recorded days. If None, the map has
+        only a typical day.
+    stem : prefix of the data file names, which can include a folder. Defaults to the stem of ``path``.
+    name : name of the branch. Defaults to a name derived from the file name.
+    language : language of the map's comments and of the output of its runs.
+    trust : the map's trust rating.
+    rating : share of satisfied customers; see `estimate_satisfied_share`.
 
     Returns
     -------
@@ -107,12 +108,12 @@ def write_map(
 
 
 def write_trust(path: Path, trust: Trust) -> None:
-    """Write into a map how far it can be trusted; all else stays as it is.
+    """Set the ``trust`` rating in a map file, leaving the rest of the file unchanged.
 
     Raises
     ------
     InputError
-        The map has not each of its sections on lines of their own.
+        The map's sections do not each start on their own line.
     """
     text = path.read_bytes().decode("utf-8-sig")
     (written,) = _build_header_entry("trust", trust, _(TRUST_TEXTS[trust])).format_lines()
@@ -130,13 +131,13 @@ def write_trust(path: Path, trust: Trust) -> None:
 
 @dataclass(frozen=True)
 class MapRenderer:
-    """A map as text; its sections are methods, in the order in which they stand."""
+    """A renderer that turns a fit into a map's YAML text, with one method per section in file order."""
 
     fit: BranchFit
-    name: str  # of the branch
+    name: str  # name of the branch
     sources: Sequence[str]  # names of the logs
-    stem: str  # with which names of data files begin
-    has_recorded_days: bool  # whether it holds the recorded days beside the usual one
+    stem: str  # prefix of the data file names
+    has_recorded_days: bool  # whether the map holds the recorded days as well as the typical day
     trust: Trust | None
     rating: IntervalEstimate | None
 
@@ -155,13 +156,13 @@ class MapRenderer:
         )
 
     def _format_comment(self, *sentences: str) -> list[str]:
-        """Sentences on comment lines of their own."""
+        """Format sentences as full-line comments."""
         text = " ".join(sentences)
         lines = textwrap.wrap(text, _COMMENT_WIDTH) if get_language() == "en" else sentences
         return [f"# {line}" for line in lines]
 
     def _format_file_name(self, what: str) -> str:
-        """Name of a data file beside the map."""
+        """Return the name of one of the map's data files, quoted for YAML."""
         return format_yaml_key(f"{self.stem}-{what}.csv")
 
     def _format_assumption(self, sentence: str) -> list[str]:
@@ -214,7 +215,7 @@ class MapRenderer:
             lines.append(make_entry("holiday", "closed", _("nobody came on any")))
         return _build_header_entry("hours", "", note, lines)
 
-    # -- who comes -----------------------------------------------------------------------------------------
+    # -- customers -----------------------------------------------------------------------------------------
 
     def _build_segments(self) -> MapEntry:
         fit, segments = self.fit, []
@@ -239,7 +240,7 @@ class MapRenderer:
         return make_entry("segments", entries=segments)
 
     def _build_patience(self, segment: str) -> list[MapEntry]:
-        """How long people of a segment wait; nothing where nobody can tell."""
+        """Build a segment's ``patience`` entry, or return an empty list if there is no estimate."""
         known = self.fit.patience.get(segment)
         if not known:
             return []
@@ -346,7 +347,7 @@ class MapRenderer:
             "arrivals", entries=[*keys, make_entry("day_cv", f"{min(days.day_cv.value, 2):.3f}", note)]
         )
 
-    # -- who serves ----------------------------------------------------------------------------------------
+    # -- staff ---------------------------------------------------------------------------------------------
 
     def _build_staff(self) -> MapEntry:
         fit = self.fit
@@ -473,7 +474,7 @@ class MapRenderer:
 
 
 def _build_header_entry(key: str, value: str, note: str, entries: Iterable[MapEntry] = ()) -> MapEntry:
-    """A key of the first lines, with its comment below those of the others."""
+    """Build an entry for the map's header, with its comment aligned with the other header comments."""
     written = f"{key}: {value}".rstrip()
     return replace(
         make_entry(key, value, entries=entries),
@@ -482,7 +483,7 @@ def _build_header_entry(key: str, value: str, note: str, entries: Iterable[MapEn
 
 
 def _build_roster_entry(key: str, value: str) -> MapEntry:
-    """A roster as `build_typical_rosters` has it: beside its key, or a line for each shift."""
+    """Build the entry for a roster from `build_typical_rosters`, inline or with one line per shift."""
     first, *lines = value.split("\n")
     return make_entry(key, first.strip(), below=lines)
 
@@ -492,12 +493,12 @@ def _format_key(name: str) -> str:
 
 
 def _name_patience_column(segment: str, need: str) -> str:
-    """Name of the column that holds a curve of patience."""
+    """Return the name of the CSV column that holds an empirical patience curve."""
     return f"{segment}, {need}" if need != ANY else segment
 
 
 def _collect_patience_curves(fit: BranchFit) -> dict[str, FloatArray]:
-    """Curves of patience that no family follows, by column of their file, seconds."""
+    """Return the empirical patience curves, in seconds, keyed by their column in the data file."""
     return {
         _name_patience_column(segment, need): patience.curve_s
         for segment, by_need in fit.patience.items()
@@ -509,14 +510,14 @@ def _collect_patience_curves(fit: BranchFit) -> dict[str, FloatArray]:
 def _build_split_entries(
     dimension: str, parts: Mapping[str, T], all_names: frozenset[str], write: Callable[[T], list[MapEntry]]
 ) -> list[MapEntry]:
-    """One distribution, or one for each need or segment.
+    """Build the entries for a single distribution, or for one distribution per need or segment.
 
     Parameters
     ----------
     dimension : ``need`` or ``segment``.
-    all_names : all of the map. It wants each named, also those that never come here; so the last one stands
-        for the rest.
-    write : entries of a part.
+    all_names : all the map's needs or segments. A map must cover every one, including those that never reach
+        this touchpoint, so the last part is written as ``other`` if any are missing.
+    write : function that builds the entries of one part.
     """
     if len(parts) == 1:
         return write(next(iter(parts.values())))

@@ -1,4 +1,4 @@
-"""A map as text with its comments, key by key, and its names: so a fit finds again what people typed."""
+"""Comment-preserving parsing, formatting and renaming of map text, so that a refit can merge user edits."""
 
 from __future__ import annotations
 
@@ -32,20 +32,20 @@ YAML_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 @dataclass(frozen=True)
 class MapEntry:
-    """A key of a map with all that is written at it."""
+    """One key of a YAML map, with its value, nested entries and comments."""
 
-    key_text: str = ""  # the key as the text has it
-    above: Sequence[str] = ()  # lines of comments before it, indented as from the key
-    value: str = ""  # text beside the key; empty where a block follows
-    comment: str = ""  # at the end of the line, with the spaces before it
-    below: Sequence[str] = ()  # further lines of the value, indented as from the key
-    data: Any = ""  # the value, whose scalars are texts; only of what was read
-    # of a mapping with a key a line. One in braces is a single value.
+    key_text: str = ""  # the key exactly as written
+    above: Sequence[str] = ()  # comment lines before the key, indented relative to it
+    value: str = ""  # text after the key; empty if a block follows
+    comment: str = ""  # end-of-line comment, including the spaces before it
+    below: Sequence[str] = ()  # continuation lines of the value, indented relative to the key
+    data: Any = ""  # the parsed value, with scalars as strings; set only by parsing
+    # Nested entries of a block mapping. A flow mapping (in braces) is treated as a single value.
     entries: Mapping[str, MapEntry] = field(default_factory=dict)
-    end: Sequence[str] = ()  # comments behind the entries, indented as these are; only of what is written
+    end: Sequence[str] = ()  # comments after the nested entries, at their indentation; used only in writing
 
     def format_lines(self, indent: str = "") -> Iterator[str]:
-        """Its text."""
+        """Yield the lines of YAML text for this entry and its nested entries."""
         value = f" {self.value}" if self.value else ""
         own = [*self.above, f"{self.key_text}:{value}{self.comment}", *self.below]
         yield from (f"{indent}{line}" if line else "" for line in own)
@@ -55,7 +55,7 @@ class MapEntry:
 
 
 def parse_entries(text: str) -> MapEntry:
-    """A map by its keys, from text that was read strictly before; ``below`` are the comments at its end."""
+    """Parse already validated map text into a tree of entries, with the final comments in ``below``."""
     lines = text.splitlines()
     root: Any = yaml.compose(text, Loader=YAML_LOADER)
     entries, end = _parse_mapping(root, lines, -1)
@@ -63,7 +63,10 @@ def parse_entries(text: str) -> MapEntry:
 
 
 def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[dict[str, MapEntry], int]:
-    """Entries of a mapping with a key a line, and the line on which they end; ``end``: of what is before."""
+    """Parse a block mapping, and return its entries and the number of its last line.
+
+    ``end`` is the last line of the preceding content.
+    """
     entries = {}
     for key, value in node.value:
         at, column = key.start_mark.line, key.start_mark.column
@@ -87,12 +90,15 @@ def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tu
 
 
 def _dedent(line: str, column: int) -> str:
-    """A line without the indentation of its key."""
+    """Remove the key's indentation from a line."""
     return line[:column].lstrip() + line[column:].rstrip()
 
 
 def _find_node_end(node: Any) -> tuple[int, int]:
-    """Line and column at which a value ends; the end mark of a block comes after the comments behind it."""
+    """Return the line and column at which a YAML value ends, excluding any comments after it.
+
+    A block's own end mark cannot be used, because it comes after those comments.
+    """
     if isinstance(node, yaml.ScalarNode) and node.style in ("|", ">"):
         return max(node.end_mark.line - 1, node.start_mark.line), 0
     if isinstance(node, yaml.ScalarNode) or node.flow_style or not node.value:
@@ -102,7 +108,7 @@ def _find_node_end(node: Any) -> tuple[int, int]:
 
 
 def node_to_data(node: yaml.Node) -> Any:
-    """Plain data of a part of a map; its scalars are texts."""
+    """Convert a YAML node to plain dicts and lists, with all scalars as strings."""
     if isinstance(node, yaml.MappingNode):
         return {key.value: node_to_data(value) for key, value in node.value}
     return [node_to_data(item) for item in node.value] if isinstance(node, yaml.SequenceNode) else node.value
@@ -118,7 +124,7 @@ def make_entry(
     below: Sequence[str] = (),
     end: Sequence[str] = (),
 ) -> MapEntry:
-    """A key to be written, with a comment ``note`` on its line; see `MapEntry`."""
+    """Create a `MapEntry` for writing, with ``note`` as its end-of-line comment."""
     comment = f"    # {note}" if note else ""
     return MapEntry(
         key, above, value, comment, below, entries={inner.key_text: inner for inner in entries}, end=end
@@ -126,19 +132,19 @@ def make_entry(
 
 
 def format_map(entries: Iterable[MapEntry], end: Iterable[str] = ()) -> str:
-    """Text of a map with these entries, and comments at its end."""
+    """Format entries as the text of a map, followed by the comment lines in ``end``."""
     return "\n".join([*(line for one in entries for line in one.format_lines()), *end, ""])
 
 
 # -- names -----------------------------------------------------------------------------------------------
 
 NameChanges = Mapping[str, Mapping[str, str]]
-"""New names by old ones, for sections of a map."""
+"""For each section of a map, a mapping from old names to new names."""
 _SectionPair = tuple[Mapping[str, Any], Mapping[str, Any]]
-"""A section of the new map, and of the one before."""
+"""The same section from the new map and from the previous map."""
 
 NAMED_SECTIONS = ("queues", "segments", "touchpoints", "needs", "staff")
-"""Sections whose keys are names; those to which others refer come first."""
+"""Map sections whose keys are names, ordered so that a section precedes those that refer to it."""
 _SECTION_BY_COLUMN = {
     "need": "needs",
     "segment": "segments",
@@ -146,7 +152,7 @@ _SECTION_BY_COLUMN = {
     "line": "queues",
     "group": "staff",
 }
-"""Columns of steps that hold names, and the section of a map that has them."""
+"""The map section that defines the names in each column of a step table."""
 _SECTION_BY_PATH: dict[tuple[str, ...], str] = {
     **{(section,): section for section in NAMED_SECTIONS},
     ("recorded", "staff"): "staff",
@@ -163,11 +169,11 @@ _SECTION_BY_PATH: dict[tuple[str, ...], str] = {
         for key in ("start", "to", "if_failed", "if_reneged", "if_balked", "if_rejected")
     },
 }
-"""Ends of paths at which names stand, as keys or values, and the section that has them."""
+"""Key path suffixes at which a map uses names, as keys or values, and the section that defines them."""
 
 
 def rename_in_map(text: str, names: NameChanges) -> str:
-    """A map in which things are called otherwise, wherever it names them."""
+    """Apply name changes to a map's text, wherever the names are defined or referred to."""
     if not any(names.values()):
         return text
     root = yaml.compose(text, Loader=YAML_LOADER)
@@ -179,13 +185,13 @@ def rename_in_map(text: str, names: NameChanges) -> str:
 
 
 def format_yaml_key(name: str) -> str:
-    """A name as YAML reads it back."""
+    """Format a name for YAML, quoting it if it would not otherwise be read back as the same string."""
     is_plain = _PLAIN_KEY.fullmatch(name) and name.lower() not in ("true", "false", "null")
     return name if is_plain else json.dumps(name, ensure_ascii=False)
 
 
 def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
-    """Names in a map, each with the section that has it."""
+    """Yield every YAML node in a map that holds a name, with the section that defines the name."""
     section = _SECTION_BY_PATH.get(path[-2:]) or _SECTION_BY_PATH.get(path[-1:])
     if isinstance(node, yaml.MappingNode):
         for key, value in node.value:
@@ -200,7 +206,7 @@ def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tup
 
 
 def parse_section(text: str, name: str) -> dict[str, Any]:
-    """A section of a map, such as ``needs``; empty where it has none."""
+    """Parse one section of a map, such as ``needs``, or return an empty dict if it is missing."""
     root = yaml.compose(text, Loader=YAML_LOADER)
     assert root is not None
     section = node_to_data(root).get(name)
@@ -208,9 +214,9 @@ def parse_section(text: str, name: str) -> dict[str, Any]:
 
 
 def match_previous_names(before: str, now: str) -> NameChanges:
-    """What a map before called the places, lines and groups of a new one.
+    """Map the touchpoint, queue and staff group names of a new fit to their names in the previous map.
 
-    A fit names them after the need that is commonest, which may be another one every month.
+    A fit names these after the most common need, which can change from month to month.
     """
     needs, places, lines, groups = (
         (parse_section(now, name), parse_section(before, name))
@@ -238,7 +244,7 @@ def match_previous_names(before: str, now: str) -> NameChanges:
 
 
 def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dict[str, str]:
-    """Old names by new ones, of what has only the one now and had only the other before."""
+    """Map new names to old names one-to-one, using only names that are not in both versions of a section."""
     result: dict[str, str] = {}
     now, before = section
     for new, old in pairs:
@@ -249,7 +255,7 @@ def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dic
 
 
 def detect_user_renames(generated: str, edited: str) -> NameChanges:
-    """Names that people gave to what the program had written, by its own."""
+    """Detect the user's renames in an edited map, as a mapping from generated names to the user's names."""
     names: dict[str, dict[str, str]] = {}
     for section in NAMED_SECTIONS:
         renames = _detect_section_renames(parse_section(generated, section), parse_section(edited, section))
@@ -260,7 +266,7 @@ def detect_user_renames(generated: str, edited: str) -> NameChanges:
 
 
 def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
-    """Records with the names that a map has for what is in them."""
+    """Replace the names in a table of records with the names that the map uses."""
     return rows.with_columns(
         pl.col(column).replace(dict(names[section]))
         for column, section in _SECTION_BY_COLUMN.items()
@@ -269,7 +275,7 @@ def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
 
 
 def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, Any]) -> dict[str, str]:
-    """New names in the place of old ones, with much the same under them."""
+    """Detect renames in one section: a new key at the position of an old key, with similar content."""
     old, new = list(generated), list(edited)
     return {
         before: after
@@ -281,13 +287,13 @@ def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, A
 
 
 def is_similar(one: Any, other: Any) -> bool:
-    """Whether half of the values are the same."""
+    """Return whether at least half of the scalars in ``one`` also occur in ``other``."""
     values, others = Counter(iter_scalars(one)), Counter(iter_scalars(other))
     return 2 * (values & others).total() >= values.total()
 
 
 def iter_scalars(data: Any) -> Iterator[str]:
-    """All single values in plain data."""
+    """Yield every scalar in nested dicts and lists."""
     if isinstance(data, dict | list):
         for inner in data.values() if isinstance(data, dict) else data:
             yield from iter_scalars(inner)
@@ -296,25 +302,25 @@ def iter_scalars(data: Any) -> Iterator[str]:
 
 
 def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
-    """Lines that a staff group of a map serves."""
+    """Return the queues that a map's staff group serves, as a sequence."""
     lines = group.get("serves", ())
     return [lines] if isinstance(lines, str) else lines
 
 
-# -- names of our own ------------------------------------------------------------------------------------
+# -- generated names and language ------------------------------------------------------------------------
 
 T = TypeVar("T")
 _GENERATED_NAMES = (
     gettext_noop("customer"), gettext_noop("any"), gettext_noop("Other"), gettext_noop("line"), gettext_noop("counter"), gettext_noop("entry"),
     gettext_noop("people"), gettext_noop("all lines"), gettext_noop("general"),
 )  # fmt: skip
-"""Names of segments, needs, lines, touchpoints and groups that no record has."""
+"""Default names for segments, needs, queues, touchpoints and groups that the records do not name."""
 _SUFFIX_TEMPLATES = {" line": gettext_noop("{} line"), " counters": gettext_noop("{} counters")}
 _SLOWER_TEMPLATE = gettext_noop("slower {}")
 
 
 def detect_map_language(log: Log, existing_map: Path) -> Language:
-    """Language of a map to be made of a log: that of the map in its place, else that of the records."""
+    """Choose a fitted map's language: that of the existing map, or otherwise that of the records."""
     columns = [name for name in ("need", "place") if name in log.tickets.columns]
     names = [
         name
@@ -326,7 +332,7 @@ def detect_map_language(log: Log, existing_map: Path) -> Language:
 
 
 def detect_language_from_names(existing_map: Path, *names: Sequence[str]) -> Language:
-    """Language of the map in the place of a new one, else that of names in the records."""
+    """Return the existing map's language or, if there is no map, the language of the given names."""
     if not existing_map.is_file():
         return detect_records_language(*names)
     return (
@@ -340,18 +346,18 @@ _CALL_CENTRE_WORDS = re.compile(
     r"(?i)\b(ringing|ring time|talk time|talking|billsec|hang ?up|hung up|ivr|acd|csq|acw|caller)\b"
     "|振铃|通话|接通|接听|来电|呼入|挂断|坐席|座席|话后|话务"
 )
-"""What stands in names of columns and files of a call centre alone."""
+"""Words in column and file names that identify the log of a call centre."""
 
 
 def choose_channel_wording(log: Log, language: Language) -> Language:
-    """A language in the words for how those in a log waited: on the phone, or with a ticket."""
+    """Return the language variant whose wording suits the log: a phone queue or a ticket queue."""
     variant = MapLanguage(language)
     variant.waiting_style = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
     return cast(Language, variant)
 
 
 def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
-    """The same with names of its own in another language; those of the records stay."""
+    """Translate the generated names in a fit, leaving the names from the records unchanged."""
     if language == "en":
         return fit
     _ = get_translations(language).gettext
@@ -375,7 +381,7 @@ def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
 
 
 def _rename_recursively(value: T, names: Mapping[str, str]) -> T:
-    """Anything with other names, at any depth."""
+    """Replace names throughout nested dataclasses, containers and DataFrames."""
     changed: Any = value
     match changed:
         case str():

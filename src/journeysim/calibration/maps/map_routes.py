@@ -1,4 +1,4 @@
-"""The routing rules and outcomes of a fitted map, as text."""
+"""Formatting of a fitted map's routing rules and outcomes as YAML."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from journeysim.journey import find_reachable_nodes
 from journeysim.language import _
 
 _MIN_PROBABILITY = 0.0001
-"""The smallest probability that is written, so that rounding loses no route."""
+"""The smallest probability that is written, so that no route is lost to rounding."""
 
 
 def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]]:
@@ -40,7 +40,7 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
 
 
 def build_outcome_sections(fit: BranchFit) -> list[MapEntry]:
-    """Return the ``outcomes`` section, without kinds and values; nothing if no rule names an outcome."""
+    """Return the ``outcomes`` section without kinds or values, or an empty list if there are no outcomes."""
     if not fit.outcomes:
         return []
     hint = _("Add each outcome's kind and value, such as {}.").format("{kind: success, value: 1800}")
@@ -65,7 +65,7 @@ def find_reachable(fit: BranchFit) -> set[str]:
 
 
 def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[str]:
-    """Yield the rules of one way: later visits, named exits, steps that keep the server, then the rest."""
+    """Yield a routing rule's YAML lines: return visits, named exits, held-server steps, then the rest."""
     when = [
         f"{key}: {format_yaml_key(name)}"
         for key, name in (("need", rule.need), ("segment", rule.segment))

@@ -12,7 +12,7 @@ from journeysim.language import _
 
 
 def format_assumption(sentence: str) -> str:
-    """Mark a sentence as an assumption, which the records do not support or contradict."""
+    """Mark a sentence as an assumption, for something that the records do not show."""
     return f"{_('ASSUMED')}: {sentence}"
 
 
@@ -38,21 +38,21 @@ def join_clauses(*clauses: str) -> str:
 
 
 def round_shares(shares: Sequence[float]) -> list[float]:
-    """Shares with few decimals that still sum to 1: the largest takes what rounding left."""
+    """Round shares to 4 decimal places, adjusting the largest so that they still sum to 1."""
     result = np.round(shares, 4)
     result[result.argmax()] += 1 - result.sum()
     return [float(share) for share in np.round(result, 4)]
 
 
 def format_duration(seconds: float) -> str:
-    """Format a duration as a map writes it, to four digits."""
+    """Format a duration for a map, to 4 significant digits."""
     if seconds < 90:
         return f"{seconds:.4g} s"
     return f"{seconds / 60:.4g} min" if seconds < DAY_S else f"{seconds / DAY_S:.4g} days"
 
 
 def format_distribution(fitted: DistributionFit) -> str:
-    """Format a distribution as a key with its value."""
+    """Format a fitted distribution as a YAML key and value."""
     mean = format_duration(fitted.mean_s.value)
     if fitted.family == "constant":
         return f"constant: {mean}"

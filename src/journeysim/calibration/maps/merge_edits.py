@@ -1,7 +1,7 @@
-"""What people typed into a fitted map stays when the map is made again.
+"""Three-way merge that preserves the user's edits when a map is refitted.
 
-Three texts meet key by key: what the program wrote last, the map as it is, and what the records say now. A
-value that still is what the program wrote is renewed; any other is somebody's, and stays.
+Three texts are compared key by key: the previous fit (the base), the current map, and the new fit. A value
+that still equals the base is updated. Any other value is the user's and is preserved.
 """
 
 from __future__ import annotations
@@ -36,32 +36,33 @@ from journeysim.calibration.maps.map_values import round_shares
 from journeysim.journey import get_nested, read_document
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
-"""Mappings whose keys go together: days that share a week, or a family with its numbers."""
+"""Mappings whose keys must be merged as a unit, such as the days of a week or a distribution's parameters."""
 _ROSTER_KEYS = ("count", "shifts")
-"""Keys of a staff group that say who is there."""
+"""The keys of a staff group that define its roster."""
 _WAGE_KEY = "cost_per_hour"
-"""Key of a staff group that no records know."""
+"""The wage key of a staff group, which never comes from the records."""
 _MAX_VALUE_CHARS = 60
-"""Characters of a value in an answer."""
+"""Maximum number of characters of a value that are shown in a message."""
 _ZEROED_KEYS = ("count", "share")
-"""Of a group or need that the records no longer have, in which somebody typed something else."""
+"""Keys that are set to 0 in an edited group or need that no longer appears in the records."""
 
 
 @dataclass
 class MapMerge:
-    """A map made again, and what became of its parts, by path."""
+    """The result of merging a new fit into an existing map, with the key paths that were affected."""
 
-    text: str = ""  # of the map
-    # what the program would have written without people, to be told from theirs the next time
+    text: str = ""  # the merged map
+    # the new fit without user edits, saved as the base of the next merge
     written: str = ""
-    is_known: bool = True  # whether anybody knows what the program had written
-    kept: list[str] = field(default_factory=list)  # what people had typed or renamed
-    left_out: list[str] = field(default_factory=list)  # what they had taken out, though the records have it
-    # values of people where the records say something else than they did: path, theirs, the records'
+    is_known: bool = True  # whether the base (the previous fit) was available
+    kept: list[str] = field(default_factory=list)  # entries that the user edited or renamed
+    # entries that the user deleted but the records still have
+    left_out: list[str] = field(default_factory=list)
+    # user edits whose fitted value has since changed, as (path, user's value, fitted value)
     apart: list[tuple[str, str, str]] = field(default_factory=list)
-    renewed: list[str] = field(default_factory=list)  # values that the records have changed
-    gone: list[str] = field(default_factory=list)  # what the records no longer have
-    # of people, by what the records call them
+    renewed: list[str] = field(default_factory=list)  # values that the new fit changed
+    gone: list[str] = field(default_factory=list)  # entries that are no longer in the records
+    # by section, a mapping from the names in the records to the names in the map
     names: dict[str, Mapping[str, str]] = field(default_factory=dict)
 
 
@@ -73,13 +74,14 @@ def merge_map(
     renamed_needs: Mapping[str, str] | None = None,
     wages: Mapping[str, float] | None = None,
 ) -> MapMerge:
-    """Renew a map and keep what people typed into it.
+    """Merge a new fit into an existing map, preserving the user's edits.
 
     Parameters
     ----------
-    base_text : what the program wrote last; None: nobody knows. Then only what no fit writes is people's.
-    edited_text : the map as it is.
-    fitted_text : the map that follows from the records alone.
+    base_text : the map as the previous fit wrote it. If None, only entries that a fit never writes count as
+        user edits.
+    edited_text : the current map.
+    fitted_text : the map fitted to the records alone.
     renamed_needs : see `Log.renamed`.
     wages : see `add_wages`.
     """
@@ -90,7 +92,7 @@ def merge_map(
         base_text is None
         and not parse_section(edited_text, "needs").keys() & parse_section(fitted_text, "needs").keys()
     ):
-        # A map of something else.
+        # The existing map describes something else, so replace it.
         merge.text = merge.written = fitted_text
         merge.renewed = [*parse_entries(edited_text).entries]
         return merge
@@ -104,7 +106,7 @@ def merge_map(
         | {new: user_renames.get(section, {}).get(old, old) for new, old in before.get(section, {}).items()}
         for section in NAMED_SECTIONS
     }
-    # Somebody may have renamed a thing in its own section alone.
+    # The user may have renamed an item in its own section without updating the references to it.
     edited, fitted = (
         parse_entries(rename_in_map(text, user_renames)) for text in (edited_text, merge.written)
     )
@@ -129,12 +131,12 @@ def merge_map(
 
 
 def add_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | None = None) -> str:
-    """A map with what people cost an hour in a whole bank.
+    """Add the bank-wide hourly wages to the staff groups in a map's text.
 
     Parameters
     ----------
-    wages : by staff group.
-    names : that people gave to groups, by those in the map.
+    wages : hourly cost by staff group.
+    names : mapping from the group names in ``text`` to the user's names for them.
     """
     if not wages:
         return text
@@ -152,7 +154,7 @@ def add_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | 
 
 
 def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[str, MapEntry]:
-    """The same with what the records no longer have, where something that people typed needs it."""
+    """Restore entries that are no longer in the records but that the user's edits still refer to."""
     root = yaml.compose(format_map(entries.values()), Loader=YAML_LOADER)
     assert root is not None
     needed = [(section, node.value) for node, section in find_name_nodes(root)]
@@ -180,7 +182,7 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """What the program had written, if the trust in the map was its own whoever typed it."""
+    """Copy the edited map's ``trust`` into the merge base, so that it never counts as a user edit."""
     entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
     if "trust" in edited.entries:
         above = base.entries.get("trust", MapEntry()).above
@@ -189,14 +191,15 @@ def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
 
 
 def get_companion_path(path: Path, suffix: str) -> Path:
-    """Another map of the same branch, such as what the program wrote last (``fitted``)."""
+    """Return the path of a map's companion file, such as the previous fit (suffix ``fitted``)."""
     return get_generated_folder(path) / f"{path.stem}-{suffix}{path.suffix}"
 
 
 def read_last_fitted_map(path: Path) -> str | None:
-    """What the last fit wrote into a map; None where nobody knows.
+    """Return the text that the previous fit wrote for a map, or None if it is not available.
 
-    It lies beside the map, or beside the one of which this is a copy, as the data files do that both name.
+    The text is in the map's companion file. If the map is a copy, the original's companion file is found
+    through the data files that both refer to.
     """
     if not path.is_file():
         return None
@@ -210,7 +213,10 @@ def read_last_fitted_map(path: Path) -> str | None:
 
 
 def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChanges:
-    """What a map calls otherwise than the records, by their names; ``renamed_needs``: see `Log.renamed`."""
+    """Return the mapping from names in the records to the names that an existing map uses for them.
+
+    For ``renamed_needs``, see `Log.renamed`.
+    """
     if not path.is_file():
         return {}
     written, edited_text = read_last_fitted_map(path), path.read_text(encoding="utf-8-sig")
@@ -221,7 +227,7 @@ def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChange
 
 
 def _is_merge_base(base_text: str, edited_text: str) -> bool:
-    """Whether a map comes from this text: half of its measured numbers are still there."""
+    """Return whether an edited map derives from a base text: at least half its measured values remain."""
     measured = [entry.data for entry in _iter_leaves(parse_entries(base_text)) if _is_measured(entry)]
     return is_similar(measured, parse_entries(edited_text).data)
 
@@ -232,12 +238,12 @@ def _iter_leaves(entry: MapEntry) -> Iterator[MapEntry]:
 
 
 def _is_measured(entry: MapEntry) -> bool:
-    """Whether a comment says from how many customers a value comes, or how sure it is."""
+    """Return whether an entry is a measured value, as shown by a sample size or interval in its comment."""
     return any(letter.isdigit() for letter in entry.comment)
 
 
 def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """What the program had written, if all that a fit writes was its own."""
+    """Reconstruct a missing merge base by assuming that every key a fit writes was left unedited."""
     sections = {name: section.entries for name, section in edited.entries.items() if name in NAMED_SECTIONS}
     fitted_names = {
         name: {key for key, entry in entries.items() if any(map(_is_measured, _iter_leaves(entry)))}
@@ -264,7 +270,7 @@ def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """What the records say, with the rosters that people typed in another form: nobody counts twice."""
+    """Put rosters that the user rewrote in another form into the new fit, so staff are not counted twice."""
     staff, edited_staff, base_staff = (
         entry.entries.get("staff", MapEntry()) for entry in (fitted, edited, base)
     )
@@ -298,7 +304,7 @@ def _iter_comment_lines(entry: MapEntry) -> Iterator[str]:
 
 
 def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozenset[str]) -> MapEntry:
-    """The same without the program's comments above what people typed between them and their key."""
+    """Remove generated comments from above keys that the user inserted between a comment and its key."""
     entries = {
         key: _drop_generated_comments(entry, base.entries[key], generated)
         if key in base.entries
@@ -309,7 +315,7 @@ def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozen
 
 
 def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
-    """The same without what it says of some needs; they themselves are left to `_merge_mapping`."""
+    """Remove the given needs from all ``by_need`` entries; `_merge_mapping` removes the needs themselves."""
     return replace(
         entry,
         entries={
@@ -325,7 +331,7 @@ def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
 
 
 def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
-    """A usual day without those who came for some needs."""
+    """Reduce the typical day's arrival rates by the share of customers who came for the given needs."""
 
     def get_share(need: str) -> float:
         of_need = root.data["needs"].get(need, {}).get("share", 0)
@@ -348,7 +354,7 @@ def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
 
 
 def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str]) -> MapEntry:
-    """Shares that sum to 1: those that nobody typed fill what the others leave."""
+    """Rescale the unedited shares in a section so that all its shares sum to 1."""
     shares = {
         key: entry.entries["share"].data if "share" in entry.entries else entry.data.get("share")
         for key, entry in section.entries.items()
@@ -386,7 +392,7 @@ def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str])
 def _merge_mapping(
     base: MapEntry, edited: MapEntry, fitted: MapEntry, path: tuple[str, ...], merge: MapMerge
 ) -> dict[str, MapEntry]:
-    """Entries of a mapping; what is new stands behind the one that the records have before it."""
+    """Merge the entries of a mapping, inserting each new key after the key that precedes it in the fit."""
     new: dict[str, dict[str, MapEntry]] = {}
     before = ""
     for key, entry in fitted.entries.items():
@@ -406,7 +412,7 @@ def _merge_mapping(
 def _merge_entry(
     base: MapEntry | None, edited: MapEntry, fitted: MapEntry | None, path: tuple[str, ...], merge: MapMerge
 ) -> MapEntry | None:
-    """What becomes of an entry of a map; None: it goes."""
+    """Merge one entry of a map and return the result, or None if the entry is to be removed."""
     where = ".".join(path)
     is_named = len(path) == 2 and path[0] in NAMED_SECTIONS
     is_edited = base is None or base.data != edited.data
@@ -435,7 +441,10 @@ def _merge_entry(
 
 
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Services by need with the names that a map has: ``other`` is the rarest need, which may change."""
+    """Align a fit's ``by_need`` keys with the map's when a different need is now written as ``other``.
+
+    ``other`` represents the rarest need, which can change between fits.
+    """
     added, removed = (
         fitted.entries.keys() - edited.entries.keys(),
         edited.entries.keys() - fitted.entries.keys(),
@@ -454,7 +463,7 @@ def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
-    """A group or need that the records no longer have, with what people typed into it."""
+    """Set the unedited count or share to 0 in a group or need that is no longer in the records."""
     zero = {
         key: MapEntry(entry.key_text, entry.above, "0", data="0")
         for key, entry in edited.entries.items()
@@ -466,7 +475,7 @@ def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
 
 
 def _merge_comments(base: MapEntry | None, edited: MapEntry, fitted: MapEntry) -> dict[str, Any]:
-    """Comments at an entry: those of people, and the program's renewed."""
+    """Merge an entry's comments, preserving the user's and replacing the generated ones."""
     if base is None:
         return {"above": edited.above, "comment": edited.comment}
     own = [line for line in edited.above if line and line not in base.above]
@@ -477,7 +486,7 @@ def _merge_comments(base: MapEntry | None, edited: MapEntry, fitted: MapEntry) -
 
 
 def _abbreviate(entry: MapEntry) -> str:
-    """A value on one line, or its beginning."""
+    """Format an entry's value on one line, truncated if it is long."""
     lines = (line.strip() for inner in entry.entries.values() for line in inner.format_lines())
     text = " ".join([entry.value, *map(str.strip, entry.below), *lines]).strip()
     return text if len(text) <= _MAX_VALUE_CHARS else f"{text[:_MAX_VALUE_CHARS]}…"

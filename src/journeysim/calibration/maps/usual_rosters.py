@@ -1,4 +1,4 @@
-"""The usual roster of a branch: shifts with staggered breaks, inferred from who was seen on duty."""
+"""Inference of a branch's typical roster, as shifts with staggered breaks, from the observed staffing."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ from journeysim.language import _
 from journeysim.units import IntArray, format_end_time, format_time
 
 _MIN_HEADCOUNT_DIFFERENCE = 0.35
-"""People by which the mean roster of a weekday differs where it gets a line of its own."""
+"""Minimum difference in mean headcount for a weekday to get its own roster."""
 _MAX_ABSENCE_PERIODS = 5
-"""Stretches of dates on which people are absent; where fewer came more often, nobody was."""
+"""Maximum number of absence periods. More frequent shortfalls are treated as normal variation."""
 _MAX_BREAK_SLOTS = 4
 _MAX_SHIFT_SLOTS = 20
 _MAX_SLOTS_WITHOUT_BREAK = 12
-"""Half hours, as are all lengths here."""
+"""Longest shift without a break. All lengths in this module are in half hours."""
 
 
 @dataclass(frozen=True)
 class _InferredShift:
-    """People who work the same half hours; ``break_length`` and ``break_window`` are those of their breaks, 0 for none."""
+    """A shift worked by one or more people. ``break_length`` and ``break_window`` are 0 without a break."""
 
     people: int
     span: Span
@@ -42,17 +42,17 @@ class _InferredShift:
 def build_typical_rosters(
     presence: Presence, groups: Mapping[str, Sequence[str]], hours: Mapping[int, Span]
 ) -> dict[str, dict[str, str]]:
-    """The usual roster of each staff group, as a map writes it.
+    """Build the typical roster of each staff group, as YAML text for a map.
 
     Parameters
     ----------
-    groups : lines that each staff group serves.
-    hours : opening hours by weekday, minutes after midnight.
+    groups : the queues that each staff group serves.
+    hours : opening hours by weekday, in minutes after midnight.
 
     Returns
     -------
-    by group its keys, ``shifts`` unless nobody was ever there, and ``absent`` where single dates had fewer
-    people. Each value has a line break or a space before it.
+    For each group, its keys and their text: ``shifts`` (or ``count`` if the group was never staffed), and
+    ``absent`` if some dates had fewer staff. Each value starts with a line break or a space.
     """
     lines = [*groups.values()]
     counts: dict[tuple[int, ...], tuple[int, IntArray]] = {}
@@ -74,8 +74,8 @@ def build_typical_rosters(
 
 
 def _format_absences(presence: Presence, group: int, similar_days: Iterable[tuple[int, ...]]) -> str:
-    """How many fewer people of a group than usual came on a few dates, by date; empty for none."""
-    # Who was there for two hours was not all day at lunch.
+    """Format the dates on which a group had fewer staff than usual, or return an empty string."""
+    # Count the staff present for at least 2 hours of the day, so that lunch breaks are not absences.
     people = np.sort(presence.people[group], axis=1)[:, ::-1][:, : 7200 // STEP_S][:, -1].round()
     missing = {
         day: int(np.median(people[[other.weekday() in weekdays for other in presence.dates]]) - present)
@@ -88,14 +88,14 @@ def _format_absences(presence: Presence, group: int, similar_days: Iterable[tupl
     ]
     if len(stretches) > _MAX_ABSENCE_PERIODS:
         return ""
-    # A line each, so that those which people add stay when the map is made again.
+    # Write one line per period, so that lines added by the user survive a refit.
     return "".join(
         f"\n  {days[0]}{f'..{days[-1]}' if len(days) > 1 else ''}: {number}" for number, days in stretches
     )
 
 
 def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
-    """Key and value of a group's roster, from when the doors open and its counts by half hour."""
+    """Return the YAML key and value of a group's roster, given opening times and half-hourly headcounts."""
     worked: dict[tuple[str, str], list[int]] = {}
     for similar_days, (opened, counts) in by_weekday.items():
         for shift in infer_shifts(counts):
@@ -117,10 +117,10 @@ def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -
 
 
 def infer_shifts(counts: IntArray) -> list[_InferredShift]:
-    """The fewest shifts that give these counts by half hour, or nearly do.
+    """Return the fewest shifts that reproduce the half-hourly headcounts, exactly or nearly.
 
-    Fewer people in the middle of the day are at their breaks, if these come to no more than two hours each.
-    Else whoever comes and goes works a shift for each time.
+    A dip in the middle of the day is treated as breaks if it amounts to at most 2 hours per person.
+    Otherwise, each continuous period on duty becomes a separate shift.
     """
     before, after = np.maximum.accumulate(counts), np.maximum.accumulate(counts[::-1])[::-1]
     present = np.minimum(before, after)
@@ -152,13 +152,13 @@ def infer_shifts(counts: IntArray) -> list[_InferredShift]:
 
 
 def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
-    """Shifts that give these counts: the second person works while there are two or more."""
+    """Convert headcounts to shifts, where the nth person works whenever the headcount is at least n."""
     spans = Counter[Span]()
     for number in range(1, int(counts.max(initial=0)) + 1):
         for is_there, run in groupby(enumerate(counts >= number), lambda item: bool(item[1])):
             if is_there:
                 half_hours = [at for at, _ in run]
-                # Nobody works longer than ten hours.
+                # Split periods longer than 10 hours into several shifts.
                 parts = -(-len(half_hours) // _MAX_SHIFT_SLOTS)
                 edges = [half_hours[0] + len(half_hours) * part // parts for part in range(parts + 1)]
                 spans.update(pairwise(edges))
@@ -166,7 +166,7 @@ def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
 
 
 def _group_weekdays_by_staffing(presence: Presence, weekdays: Sequence[int]) -> Iterable[list[int]]:
-    """Weekdays of the same hours, those whose staff clearly differs apart."""
+    """Group weekdays that have the same hours, separating those whose staffing clearly differs."""
     on_duty = presence.people.sum(axis=0).mean(axis=1)
     weekday_of = np.array([day.weekday() for day in presence.dates])
     headcounts = on_duty[np.isin(weekday_of, weekdays)]
@@ -182,15 +182,15 @@ def _group_weekdays_by_staffing(presence: Presence, weekdays: Sequence[int]) -> 
 
 
 def ensure_lines_staffed(counts: IntArray, lines: Sequence[Sequence[str]]) -> IntArray:
-    """A roster in which every line has somebody at any time, with as few changes as that takes.
+    """Adjust a roster as little as possible so that every queue has a server at all times.
 
-    Where rounding left a line without anybody, one of the largest group is counted with a group that serves
-    the line; where nobody is left at all, one is added.
+    If rounding left a queue unstaffed, one person is moved from the largest group to a group that serves the
+    queue. If no one can be spared, one person is added.
 
     Parameters
     ----------
-    counts : shape (groups, half hours).
-    lines : lines that each group serves.
+    counts : headcounts, of shape (groups, half hours).
+    lines : the queues that each group serves.
     """
     result = counts.copy()
     for now in result.T:

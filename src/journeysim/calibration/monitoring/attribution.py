@@ -1,7 +1,7 @@
-"""Whether a branch got worse in a month, why, what that costs its customers a day, and what would help.
+"""Diagnosis of a change in a branch's monthly service level: its causes, their cost and what would help.
 
-The month is lived again without each cause, which tells its price. Where several share the difference, each
-counts with its Shapley value [1]_.
+The impact of each cause is measured by replaying the month without it. If several causes contribute, the
+difference is divided among them by their Shapley values [1]_.
 
 References
 ----------
@@ -37,27 +37,27 @@ from journeysim.calibration.monitoring.month_causes import (
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 _MODEL_RELATIVE_ERROR = 0.05
-"""Relative error of a month lived again, seen where the truth is known."""
+"""Relative error of a replayed month, as observed in cases where the true effect is known."""
 _MAX_CAUSES = 3
 _MIN_IMPACT_PER_DAY, _MIN_IMPACT_SHARE = 5.0, 0.04
-"""Customers a day, and their share of all, from which on a branch is said to be worse or better."""
+"""Minimum impact, in customers per day and as a share of all, for a branch to count as worse or better."""
 _INVESTIGATE_Z_THRESHOLD, _UNEXPLAINED_Z_THRESHOLD = 3.0, 3.7
-"""Standard errors from which on a month is looked into, and told though nobody sees why it is other."""
+"""The z-scores at which a month is investigated, and at which it is reported even without a known cause."""
 
 
 @dataclass(frozen=True)
 class CauseImpact:
-    """What a cause costs while it lasts, or brings."""
+    """The effect of one cause on the number of customers served within the target wait."""
 
     cause: Cause
-    lost_per_day: float  # customers who are no longer served in time; below 0: who now are
+    lost_per_day: float  # customers per day no longer served within the target; negative for a gain
     error: float  # standard error
-    service_level: ServiceLevelGap  # what the records alone say of these days
-    is_over: bool = False  # whether all is as before on the last days of the month
+    service_level: ServiceLevelGap  # the service level observed in the records on the same days
+    is_over: bool = False  # whether the cause had ended before the last days of the month
 
     @property
     def is_significant(self) -> bool:
-        """Whether it is so large that it is told."""
+        """Whether the impact is large and certain enough to report."""
         threshold = max(_MIN_IMPACT_PER_DAY, _MIN_IMPACT_SHARE * self.service_level.arrivals_per_day)
         z_score = self.service_level.z_score * math.copysign(1, self.lost_per_day)
         return (
@@ -69,21 +69,21 @@ class CauseImpact:
 
 @dataclass(frozen=True)
 class Diagnosis:
-    """A branch in a month beside the days before."""
+    """A comparison of a branch's month with the preceding days, and the causes of the difference."""
 
-    service_level: ServiceLevelGap  # customers served in time in the whole month
+    service_level: ServiceLevelGap  # service level over the whole month
     impacts: tuple[CauseImpact, ...] = ()
     extra_server_gain: float | None = (
-        None  # customers a day whom one more person would bring; None where nobody knows
+        None  # customers per day gained with one more server; None if not estimated
     )
 
     @property
     def ongoing_cause_dates(self) -> list[date]:
-        """Since when the branch is another for reasons that still hold."""
+        """The start dates of the significant causes that are still in effect."""
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
     def find_main_impact(self, sign: int = 1) -> CauseImpact | None:
-        """What costs customers most, or with ``sign`` -1 brings most; None: nobody can tell a difference."""
+        """Return the most harmful clear impact (most beneficial if ``sign`` is -1), or None."""
         significant = [
             impact for impact in self.impacts if impact.is_significant and sign * impact.lost_per_day > 0
         ]
@@ -102,12 +102,12 @@ class Diagnosis:
 def diagnose_month(
     tickets: pl.DataFrame, month: ReviewMonth, hours: Collection[ChangePoint] = (), since: date = date.min
 ) -> Diagnosis | None:
-    """Look for causes in a branch's records, with what each costs; None where the days are too few.
+    """Find the causes of a branch's change in service level and their impacts, or None if days are too few.
 
     Parameters
     ----------
     tickets, since : see `BranchHistory`.
-    hours : changes of when the branch opens or closes.
+    hours : changes in the branch's opening or closing time.
     """
     branch = BranchHistory(tickets, month, since)
     if not branch.has_enough_days:
@@ -118,7 +118,7 @@ def diagnose_month(
     pools = find_server_pools(branch)
     causes = [
         *chain.from_iterable(pool.causes for pool in pools),
-        # Where hours are shorter, fewer customers are no reason of their own.
+        # If the opening hours changed, a drop in demand is a consequence rather than a separate cause.
         *(cause for cause in detect_demand_cause(branch) if cause.size > 0 or not hours_changes),
     ]
     causes = sorted(causes, key=lambda cause: -cause.significance)[:_MAX_CAUSES]
@@ -133,7 +133,7 @@ def diagnose_month(
         rest = service_level.lost_per_day - sum(impact.lost_per_day for impact in impacts)
         impacts.append(CauseImpact(cause, rest, service_level.error, service_level))
     since = causes[0].since if causes and causes[0].until == last else month.first
-    # One more person undoes that one was missing all the time.
+    # Model one extra server as the removal of a cause in which one server was missing every day.
     full_days = {day: -1 for day in branch.dates if day.weekday() in branch.full_weekdays}
     missing = Cause(CauseKind.PEOPLE, month.first, last, pool=0, headcount_change=full_days)
     gain = replay.count_within_target([missing], since, last) - replay.count_within_target((), since, last)
@@ -157,7 +157,7 @@ def _attribute_impacts(
         error = math.hypot(
             float(per_day.std(ddof=1)), float(per_day.mean()) * math.hypot(size_error, _MODEL_RELATIVE_ERROR)
         )
-        # The last day may be a Saturday, with few people anyway.
+        # Allow one day, because the last day may be a Saturday, which has few staff anyway.
         is_over = (branch.dates[-1] - cause.until).days > 1
         yield CauseImpact(
             cause,
@@ -168,44 +168,43 @@ def _attribute_impacts(
         )
 
 
-# -- the month lived again -------------------------------------------------------------------------------
+# -- counterfactual replay of the month ------------------------------------------------------------------
 
 REPLAY_REPLICATIONS = 6
-"""Times that a month is lived again."""
+"""Number of replications when a month is replayed."""
 _BREAK_STEP_MIN = 5
 _BREAK_ACTIVITY_RATIO, _MIN_TYPICAL_STARTS = 0.2, 5
-"""Services begun at a time of the day over those at others, below which somebody has a break, and how many
-these have to be."""
+"""A time of day is a break if service starts fall below this ratio of a median of at least this many."""
 _REFERENCE_WEEKS = 4
-"""Latest days of a weekday that tell when people are on duty on it."""
+"""Number of recent days of each weekday that are used to establish when staff are normally on duty."""
 _NO_SHOW_MIN, _CHANGEOVER_MIN = 0.4, 0.15
-"""How long a called ticket takes that nobody answers, and the way from one customer to the next."""
+"""Minutes spent on a called ticket that nobody answers, and on the changeover between customers."""
 _MAX_PAUSE_MIN, _NEGLIGIBLE_WAIT_MIN = 2, 0.5
-"""Time between two services from which on somebody may have been away, and a wait that is none."""
+"""Gap between services above which a server may have been away, and the wait that counts as no wait."""
 _MIN_RENEGES = 10
-"""Customers who gave up from which on they tell how patient people are."""
+"""Minimum number of abandonments needed to estimate patience."""
 _WEIBULL_SHAPES, _WEIBULL_SCALES = (0.8, 1.0, 1.25, 1.6, 2.0, 2.5), np.geomspace(5, 400, 40).tolist()
-"""Of patience, among which the likeliest is taken."""
+"""Grid of Weibull shapes and scales (minutes) that is searched for the maximum likelihood patience."""
 _WAIT_FLOOR_MIN = 0.01
 
 Spans = tuple[tuple[float, float], ...]
-"""Times from when to when, minutes after midnight."""
+"""Time intervals as (start, end) pairs, in minutes after midnight."""
 
 
 @dataclass(frozen=True)
 class ObservedShift:
-    """Somebody on duty on a day."""
+    """One server's time on duty on one day."""
 
     name: str
-    spans: Spans  # when
-    pace: float = 1.0  # how long he takes over what is usual
+    spans: Spans  # periods on duty
+    pace: float = 1.0  # service time relative to the typical time
 
 
 ObservedShifts = Sequence[ObservedShift]
 
 
 class MonthReplay:
-    """A month that can be lived again."""
+    """A simulation of a recorded month that can be rerun with selected causes removed."""
 
     def __init__(self, branch: BranchHistory, pools: Sequence[ServerPool]) -> None:
         self._dates = [day for day in branch.dates if day >= branch.month.first]
@@ -213,11 +212,11 @@ class MonthReplay:
         self._pools = [_PoolReplay(branch, pool, self._dates) for pool in pools]
 
     def count_within_target(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
-        """Customers a day who are served in time between two days, each time that the month is lived.
+        """Return the mean customers per day served within the target between two dates, per replication.
 
         Parameters
         ----------
-        removed_causes : causes without which it is lived.
+        removed_causes : the causes to leave out of the replay.
         """
         days = [since <= day <= until for day in self._dates]
         pool_totals = [
@@ -229,7 +228,7 @@ class MonthReplay:
 
 
 class _PoolReplay:
-    """Customers of a month who are served by the same people."""
+    """The replay of one month for the customers of one pool of servers."""
 
     def __init__(self, branch: BranchHistory, pool: ServerPool, dates: Sequence[date]) -> None:
         self._month, self._pool, self._dates, tickets = branch.month, pool, dates, pool.tickets
@@ -240,7 +239,7 @@ class _PoolReplay:
         days = tickets.partition_by("date", as_dict=True)
 
         def infer_day_spans(day: date) -> dict[str, Spans]:
-            """When each person was on duty, without the breaks that nobody sees where nobody waits."""
+            """Infer each server's periods on duty, less usual breaks that a quiet day would hide."""
             spans = _infer_duty_spans(days[day,]) if (day,) in days else {}
             if day.weekday() not in branch.full_weekdays:
                 return spans
@@ -267,7 +266,7 @@ class _PoolReplay:
         self._patience = _fit_weibull_patience(tickets["wait"].to_numpy(), tickets["served"].to_numpy())
 
     def simulate(self, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Customers served in time, and all of them, without some causes; shape (2, times, days)."""
+        """Return the customers served within the target and all customers, shape (2, replications, days)."""
         causes = frozenset(map(id, removed_causes))
         if causes not in self._cache:
             times = [
@@ -278,12 +277,12 @@ class _PoolReplay:
         return self._cache[causes]
 
     def _simulate_once(self, streams: RandomStreams, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Customers served in time, and all of them, by day."""
+        """Simulate one replication and return the daily customers served within the target and in total."""
         day, wait, served, work = (
             self._customers[name].to_numpy() for name in ("day", "wait", "served", "work")
         )
         draw_ids = DrawId.of(np.arange(day.size), 0, day)
-        # Of each is known whether his patience was longer than his wait.
+        # Sample patience conditionally: the records show whether it was longer or shorter than the wait.
         (scale, shape), u = self._patience, streams.uniforms("patience", draw_ids)
         survival = np.exp(-((np.maximum(wait, _WAIT_FLOOR_MIN) / scale) ** shape))
         quantile = np.where(served, u * survival, survival + u * (1 - survival))
@@ -315,7 +314,7 @@ class _PoolReplay:
     def _build_counterfactual_shifts(
         self, at: int, removed_causes: Sequence[Cause], u: float
     ) -> ObservedShifts:
-        """Who is on duty on a day without some causes."""
+        """Return the shifts that would have been worked on a day without the given causes."""
         day, shifts = self._dates[at], self._shifts[at]
         for cause in removed_causes:
             if not cause.since <= day <= cause.until:
@@ -325,7 +324,7 @@ class _PoolReplay:
                 shifts = [
                     replace(shift, pace=pace) if shift.name in cause.servers else shift for shift in shifts
                 ]
-            # Of people only, by how many they were more.
+            # The change in headcount is non-zero only for staffing causes.
             by = cause.headcount_change.get(day, 0)
             for turn in range(-by):
                 who = cause.servers[turn : turn + 1]
@@ -336,14 +335,14 @@ class _PoolReplay:
         return shifts
 
     def _sample_reference_spans(self, day: date, who: Sequence[str], u: float) -> Spans:
-        """When one of some people, or of all, was on duty on such a weekday before."""
+        """Sample the duty periods of one of the given servers, or any, on this weekday in the past."""
         of_days = self._reference_spans[day.weekday()]
         spans = [own for of_day in of_days for name, own in of_day.items() if not who or name in who]
         return spans[int(u * len(spans))] if spans else ((0.0, 1440.0),)
 
 
 def _infer_breaks(services: pl.DataFrame) -> Spans:
-    """When somebody hardly ever begins one of his services on full days, though he is there."""
+    """Infer a server's usual breaks as the times at which they rarely start a service on full days."""
     edges = np.arange(0, 2 * 1440 + 1, _BREAK_STEP_MIN)
     begun = np.histogram((services["arrived"] + services["wait"]).to_numpy(), edges)[0]
     median = float(np.median(begun[begun > 0])) if begun.any() else 0.0
@@ -358,13 +357,13 @@ def _simulate_within_target(
     work_min: FloatArray,
     target_min: float,
 ) -> IntArray:
-    """How many are served in time, by day.
+    """Simulate the queue and return the number of customers served within the target on each day.
 
     Parameters
     ----------
-    customers : by ``day`` and time, ``arrived``.
-    days : who is on duty on each.
-    patience_min, work_min : of each customer; the work at the usual pace.
+    customers : with ``day`` and ``arrived``, sorted by both.
+    days : the shifts of each day.
+    patience_min, work_min : each customer's patience and service time at the normal pace.
     """
     all_shifts = [shift for of_day in days for shift in of_day]
     spans = np.array([span for shift in all_shifts for span in shift.spans]).reshape(-1, 2)
@@ -392,12 +391,12 @@ def _simulate_within_target(
 
 
 def _compute_offsets(parts: Sequence[Sequence[object]]) -> IntArray:
-    """Where each part begins if all stand in a row, and where the last one ends."""
+    """Return the start offset of each sequence when all are concatenated, followed by the total length."""
     return np.array([0, *accumulate(map(len, parts))], dtype=np.int64)
 
 
 def _fit_weibull_patience(wait: FloatArray, served: BoolArray) -> tuple[float, float]:
-    """Scale in minutes and shape of the likeliest Weibull, from who was still there when called."""
+    """Fit a Weibull patience, as (scale in minutes, shape), to whether customers were there when called."""
     if (~served).sum() < _MIN_RENEGES:
         return (1e6 if served.all() else 60.0), 1.0
     waited = np.maximum(wait, _WAIT_FLOOR_MIN)
@@ -411,7 +410,7 @@ def _fit_weibull_patience(wait: FloatArray, served: BoolArray) -> tuple[float, f
 
 
 def _merge_spans(times: FloatArray) -> Spans:
-    """Times that overlap as one; shape (times, 2)."""
+    """Merge overlapping time intervals, given as an array of shape (intervals, 2)."""
     spans: list[list[float]] = []
     for begin, end in sorted(times.tolist()):
         if spans and begin <= spans[-1][1]:
@@ -422,7 +421,7 @@ def _merge_spans(times: FloatArray) -> Spans:
 
 
 def _subtract_spans(spans: Spans, breaks: Spans) -> Spans:
-    """Times less some others."""
+    """Subtract break intervals from a set of time intervals."""
     for away, back in breaks:
         parts = (
             part
@@ -438,11 +437,11 @@ def _subtract_spans(spans: Spans, breaks: Spans) -> Spans:
 
 
 def _infer_duty_spans(day: pl.DataFrame) -> dict[str, Spans]:
-    """When each person was on duty on a day: not while he served nobody though somebody waited.
+    """Infer each server's periods on duty on one day, excluding idle time while customers were waiting.
 
     Parameters
     ----------
-    day : its customers; see `to_minute_columns`.
+    day : the day's customers; see `to_minute_columns`.
     """
     arrived, called = day["arrived"].to_numpy(), (day["arrived"] + day["wait"]).to_numpy()
     waited = np.stack([arrived + _NEGLIGIBLE_WAIT_MIN, called], 1)
@@ -461,7 +460,7 @@ def _infer_duty_spans(day: pl.DataFrame) -> dict[str, Spans]:
 def _infer_server_spans(
     services: Sequence[tuple[float, float]], waiting: Spans, opens: float, closes: float
 ) -> Spans:
-    """When somebody was on duty who had some services, by time."""
+    """Infer one server's periods on duty from their services, which must be sorted by time."""
     begins, stops = [begin for begin, _ in waiting], [end for _, end in waiting]
     spans, since = [], opens
     for (_, end), (start, _) in pairwise([(opens, opens), *services, (closes, closes)]):

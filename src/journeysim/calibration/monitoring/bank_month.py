@@ -1,4 +1,4 @@
-"""A month of a bank: what its customers got, which branches got worse, and all maps made again."""
+"""The monthly review of a bank: service figures, branches that got worse, and a refit of every map."""
 
 from __future__ import annotations
 
@@ -67,24 +67,24 @@ from journeysim.tables import CUSTOM_NAMES_FILE, BranchRows, DateOrder, QualityF
 
 T = TypeVar("T")
 _VALIDATION_REPLICATIONS = 5
-"""Of the days on which a map is tried: there are as many maps as branches."""
+"""Replications used to validate each map. The number is small because there is one map per branch."""
 
 
 @dataclass(frozen=True)
 class BranchFigures:
-    """What the customers of a branch, or of several, got in a month."""
+    """Monthly totals of customers, waits, abandonment and ratings for one or more branches."""
 
-    customers: int = 0  # who came
-    served: int = 0  # after a known wait
-    total_wait_min: float = 0.0  # sum of these waits
-    within_target: int = 0  # served within the target
-    abandoned: int = 0  # who gave up
+    customers: int = 0  # arrivals
+    served: int = 0  # served customers whose wait is known
+    total_wait_min: float = 0.0  # sum of their waits
+    within_target: int = 0  # customers served within the target wait
+    abandoned: int = 0  # customers who abandoned the queue
     rated: int = 0
-    satisfied: int = 0  # of those who rated
+    satisfied: int = 0  # satisfied customers among those who gave a rating
 
     @classmethod
     def from_visits(cls, customers: pl.DataFrame, month: ReviewMonth | None) -> BranchFigures:
-        """Add up some customers, see `to_visits`, who came in a month."""
+        """Compute a month's totals from a table with one row per customer; see `to_visits`."""
         if month is None:
             return cls()
         satisfies = classify_ratings(customers["rating"])
@@ -105,7 +105,7 @@ class BranchFigures:
 
     @property
     def with_known_outcome(self) -> int:
-        """Customers of whom is known what they got; none where the records have no waits."""
+        """The number of customers with a known wait or abandonment, or 0 if the records have no waits."""
         return self.served + self.abandoned if self.served else 0
 
     def __add__(self, other: BranchFigures) -> BranchFigures:
@@ -114,30 +114,30 @@ class BranchFigures:
 
 @dataclass(frozen=True)
 class BranchMonth:
-    """A branch in a month."""
+    """The results of the monthly review for one branch."""
 
-    name: str  # as the records have it
-    path: Path  # its map
+    name: str  # as it appears in the records
+    path: Path  # the branch's map file
     arrivals: Mapping[date, int] = field(default_factory=dict)  # customers by date
-    figures: BranchFigures = BranchFigures()  # of the month
-    previous_figures: BranchFigures = BranchFigures()  # of the month before
-    diagnosis: Diagnosis | None = None  # why it got worse or better; None where there are too few days
-    # first and last of the days from which its map is made; None where none could be made
+    figures: BranchFigures = BranchFigures()  # totals for this month
+    previous_figures: BranchFigures = BranchFigures()  # totals for the previous month
+    diagnosis: Diagnosis | None = None  # why the branch got worse or better; None if there are too few days
+    # first and last day to which the map was fitted; None if fitting failed
     dates: tuple[date, date] | None = None
-    trust: Trust | None = None  # how far the map can be trusted
-    # verdict on the map before, by the days that it had not seen; None where there are none
+    trust: Trust | None = None  # the map's trust rating
+    # verdict on the previous map, tested on days it was not fitted to; None if there are no such days
     verdict: AnyVerdict | None = None
-    changes: tuple[ChangePoint, ...] = ()  # what is other in it than a few weeks ago
-    merge: MapMerge | None = None  # what became of the map before; None where there was none
-    problem: str = ""  # why its map stays as it is; empty where it was made
+    changes: tuple[ChangePoint, ...] = ()  # lasting changes in the past few weeks
+    merge: MapMerge | None = None  # result of merging with the previous map; None if there was none
+    problem: str = ""  # why the map could not be refitted; empty on success
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
-    quality: tuple[QualityFinding, ...] = ()  # rules that changed or left out rows of its records
+    quality: tuple[QualityFinding, ...] = ()  # data quality rules that changed or dropped rows
 
 
 def read_branch_records(
     path: Path, files: Sequence[Path], read_options: LogReadOptions, language: Language | None
 ) -> CleanedRecords | str:
-    """Read a branch's records once for all that is made of them; or say why they cannot be read."""
+    """Read and clean a branch's records, or return the error message if they cannot be read."""
     try:
         return replace(read_records_for_map(path, files, language, **read_options), sources=(RECORDS_DIR,))
     except InputError as error:
@@ -145,7 +145,7 @@ def read_branch_records(
 
 
 def count_customers_by_date(records: CleanedRecords) -> dict[date, int]:
-    """Who came on all days, odd ones as well."""
+    """Count the arrivals on each date, including unusual days."""
     tickets = records.log.tickets
     arrivals = tickets.filter("begins") if "begins" in tickets.columns else tickets
     return dict(arrivals.group_by("date").len().sort("date").iter_rows())
@@ -159,16 +159,16 @@ def review_branch_month(
     since: date,
     language: Language | None,
 ) -> BranchMonth:
-    """Look at a branch's month, try its map on the days that it has not seen, and make it again.
+    """Review one branch's month, validate its map on days it was not fitted to, and refit the map.
 
     Parameters
     ----------
-    months : the one before, and this one; None where the records have too few days for one.
-    since : day from which on the branch is as the last change left it that was told in a month before.
+    months : the previous month and this month. Either is None if the records have too few days for it.
+    since : date of the last lasting change that was reported in an earlier month.
     """
     customers = add_missing_columns(to_visits(records.log.tickets), pl.String, ("rating",))
     if not records.log.tickets["wait_s"].count():
-        customers = customers.with_columns(wait_s=pl.lit(None, pl.Float64))  # unknown ones add up to 0
+        customers = customers.with_columns(wait_s=pl.lit(None, pl.Float64))  # unknown waits were summed to 0
     changes = records.log.changes
     before, figures = (BranchFigures.from_visits(customers, month) for month in months)
     diagnosis = None
@@ -214,10 +214,10 @@ def review_branch_month(
 def _validate_existing_map(
     path: Path, records: CleanedRecords
 ) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
-    """Judge a map by days later than those from which it was made, and tell how far the next can be trusted.
+    """Validate a branch's existing map on later days, and return the verdict and a basis for new trust.
 
-    None: nothing is known of the one or the other. A map of the same days is as it was judged; one that has
-    lost its data files cannot be tried, and is made again.
+    Either result is None if it is unknown. A map fitted to the same days keeps its trust rating. A map whose
+    data files are missing cannot be validated and is simply refitted.
     """
     try:
         journey = load_journey(path)
@@ -237,14 +237,14 @@ def _validate_existing_map(
 # -- all branches -----------------------------------------------------------------------------------------
 
 _REPORTING_WINDOW = timedelta(weeks=6)
-"""So long a change is news: it is told from two weeks on, and once a month."""
+"""How long a change stays in the report. Detection takes 2 weeks and reports are monthly."""
 
 _CHANGES_BY_CAUSE = {
     CauseKind.PEOPLE: (ChangePointKind.PEOPLE,),
     CauseKind.CUSTOMERS: (ChangePointKind.SHARE,),
     CauseKind.HOURS: (ChangePointKind.OPENING, ChangePointKind.CLOSING),
 }
-"""Changes that need no sentence where they are why a branch got worse or better."""
+"""Kinds of change that are not listed separately if they already explain why a branch was flagged."""
 
 
 @dataclass(frozen=True)
@@ -257,25 +257,25 @@ class FlaggedBranch:
 
 @dataclass(frozen=True)
 class BankMonth:
-    """A month of a bank."""
+    """The results of the monthly review for all the branches of a bank."""
 
     folder: Path
-    branches: tuple[BranchMonth, ...]  # by name
-    evaluations: tuple[ImplementedChange, ...] = ()  # of what was done in them
-    # what is wrong with questions about them that cannot be asked, by file
+    branches: tuple[BranchMonth, ...]  # sorted by name
+    evaluations: tuple[ImplementedChange, ...] = ()  # measured effects of implemented options
+    # problems with scenarios or settings that could not be used, by file
     problems: Mapping[str, str] = field(default_factory=dict)
-    # of the last weeks on which more or fewer came to most branches than usual: by how much
+    # recent days with unusual demand at most branches, and the size of the deviation
     unusual_days: Mapping[date, float] = field(default_factory=dict)
-    # since when more or fewer come to most branches; None: as many as before
+    # a lasting change in demand at most branches; None if there is none
     bank_wide_change: ChangePoint | None = None
     month: ReviewMonth | None = None  # None where no calendar month has enough recorded days
-    previous_month: ReviewMonth | None = None  # None where there are none before it
+    previous_month: ReviewMonth | None = None  # None if there is no earlier month
     settings: BankSettings = field(default_factory=BankSettings)
-    migrations: tuple[CustomerMigration, ...] = ()  # branches to which the customers of closed ones go
+    migrations: tuple[CustomerMigration, ...] = ()  # branches that gained the customers of closed ones
 
     @property
     def flagged_branches(self) -> list[FlaggedBranch]:
-        """Branches that got worse, or if none did, better: first those that still are, by customers."""
+        """The branches that got worse or, if none did, better: ongoing causes first, then by impact."""
         for sign in (1, -1):
             flagged = [
                 FlaggedBranch(branch, impact)
@@ -298,32 +298,32 @@ def review_bank_month(
     on_status: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] = lambda _done, _all: None,
 ) -> BankMonth:
-    """Make the map of every branch from the exports in a bank's folder; what people typed stays.
+    """Review the latest month in a bank folder and refit every branch's map, preserving manual edits.
 
     Parameters
     ----------
-    folder : with the exports in ``records/``.
+    folder : the bank folder, with the exports in ``records/``.
     columns, zone, date_order : see `read_log`.
-    language : of new maps; None: that of the records.
-    on_status : told what is being done.
-    progress : told with how many of how many branches that is done.
+    language : language of new maps. If None, the language of the records is used.
+    on_status : callback that receives status messages.
+    progress : callback that receives the number of branches finished and the total.
 
     Raises
     ------
     InputError
-        There are no exports, some cannot be read, or somebody else is making the maps.
+        There are no exports, some cannot be read, or another user is refitting the maps.
     """
     folder = Path(folder)
     with lock_bank_folder(folder), TemporaryDirectory() as temp_dir:
         settings = load_bank_settings(folder)
-        # The name that the map of a branch keeps, by the name in records since it moved.
+        # A branch that moved keeps its original map, so look up the original name by the new one.
         former = {new: old for old, new in settings.moved.items()}
         tables = read_files(
             list_exports(folder),
             zone,
             lambda files, _: split_by_branch(files, LOG_LAYOUTS, columns or {}, folder / RECORDS_DIR, former),
         )
-        # What somebody named holds for the branches that have it.
+        # A column named by the user applies to the branches whose exports have it.
         missing = [
             name
             for name in (columns or {}).values()
@@ -392,7 +392,7 @@ def review_bank_month(
 def _evaluate_implemented_options(
     folder: Path, branches: Sequence[BranchMonth], records: Mapping[str, CleanedRecords], executor: Executor
 ) -> tuple[list[ImplementedChange], dict[str, str]]:
-    """What came of options that were done, and what is wrong with questions that cannot be asked, by file."""
+    """Measure the effects of implemented options, and collect problems with their scenarios by file."""
     maps = {branch.path for branch in branches if branch.path.is_file()}
     implemented, problems = find_implemented_options(folder, maps)
     groups = {name for path in maps for name in read_document(path).data.get("staff", ())}
@@ -416,13 +416,13 @@ def _evaluate_implemented_options(
     for name, future in futures.items():
         try:
             evaluations += future.result()
-        except InputError as error:  # days before lack what a change of today names
+        except InputError as error:  # the earlier days lack something that the change refers to
             problems[name] = error.problems[0].sentence
     return evaluations, problems
 
 
 def _add_recent_changes(month: BankMonth) -> BankMonth:
-    """The month with what only a look at all branches tells, and no changes of long ago."""
+    """Add the changes found by comparing branches, and drop changes that are old or already reported."""
     arrivals = {branch.name: branch.arrivals for branch in month.branches if branch.arrivals}
     comparison = compare_with_peers(arrivals, {branch.name: branch.changes for branch in month.branches})
     since = (
@@ -457,7 +457,7 @@ def _add_recent_changes(month: BankMonth) -> BankMonth:
 
 
 def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list[Path]:
-    """The records of one branch as files of their own, in a folder with the names of their columns."""
+    """Write one branch's records to a folder of their own, together with any custom column names."""
     own = folder / str(number)
     own.mkdir()
     if branch.names:
@@ -468,28 +468,28 @@ def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list
     return files
 
 
-# -- what was said of a month, for whoever was not there --------------------------------------------------
+# -- the saved summary of a month, for later reports -----------------------------------------------------
 
 _SINCE_KEY = "since"
-"""Key under which the file has, by first day of a month, since when branches are another."""
+"""Key in ``month.json`` that holds, for the first day of each month, the dates of branches' changes."""
 
 
 @dataclass(frozen=True)
 class EffectSummary:
-    """What a change did to the customers served in time, in a hundred."""
+    """The measured effect of an implemented change on the service level, in percentage points."""
 
     name: str
     since: str
     low: float
     change: float
     high: float
-    promised: float | None  # None where nobody had asked
-    verdict: str  # beside what was promised, in words; empty where nothing was
+    promised: float | None  # the forecast effect; None if there was no forecast
+    verdict: str  # comparison with the forecast, in words; empty if there was no forecast
 
 
 @dataclass(frozen=True)
 class SummarySection:
-    """Sentences of one kind, such as ``changed``, with their heading."""
+    """A section of the monthly summary: a heading and the sentences of one kind, such as ``changed``."""
 
     kind: str
     heading: str
@@ -498,7 +498,7 @@ class SummarySection:
 
 @dataclass(frozen=True)
 class SummaryTable:
-    """What the customers of each branch got, in cells."""
+    """The monthly summary's table of figures by branch, as formatted text."""
 
     title: str
     head: tuple[str, ...]
@@ -507,21 +507,23 @@ class SummaryTable:
 
 @dataclass(frozen=True)
 class MonthSummary:
-    """A month in one language."""
+    """The text of a monthly summary in one language."""
 
     bank: str
     summary: str  # how many branches got worse, and which
-    effects: tuple[EffectSummary, ...]  # of what was done
-    sections: tuple[SummarySection, ...]  # the most urgent first
-    # why they did, and whom to call; empty where an earlier version told the month, as is what follows
+    effects: tuple[EffectSummary, ...]  # effects of implemented changes
+    sections: tuple[SummarySection, ...]  # most urgent first
+    # Why the branches got worse and whom to call. Summaries saved by earlier versions lack this field and the
+    # next.
     reasons: tuple[str, ...] = ()
     figures: SummaryTable | None = None
 
 
 def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummary]) -> None:
-    """Keep what ``build_summary`` says of a month, in every language, in place of the month before.
+    """Save the monthly summary from ``build_summary`` in every language, replacing the previous one.
 
-    Since when each branch is another is kept for all months, as the next one is held to the days since then.
+    The dates of lasting changes are saved for all months, because the next month is compared with the days
+    since the last change.
     """
     texts: dict[str, Any] = {}
     for language in LANGUAGES:
@@ -539,7 +541,7 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
 
 
 def load_change_dates(bank: Path, before: date) -> dict[str, date]:
-    """Since when branches are as the last change left them that was told before a month, by name."""
+    """Return the date of each branch's last lasting change that was reported before the given month."""
     since: dict[str, date] = {}
     for first, branches in sorted(_read_month_file(bank).get(_SINCE_KEY, {}).items()):
         if date.fromisoformat(first) < before:
@@ -548,12 +550,12 @@ def load_change_dates(bank: Path, before: date) -> dict[str, date]:
 
 
 def load_month_summary(bank: Path) -> MonthSummary:
-    """What was said of the last month, in the language that is spoken.
+    """Load the saved summary of the latest month in the current language.
 
     Raises
     ------
     InputError
-        Nothing was, or the file cannot be read.
+        No summary has been saved, or the file cannot be read.
     """
     try:
         return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[get_language()])
@@ -563,7 +565,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
 
 
 def load_change_messages(bank: Path) -> tuple[str, ...]:
-    """What the last month said of changes in the branches; nothing where none was made."""
+    """Return the latest monthly summary's sentences about changes in branches, if a summary exists."""
     try:
         month = load_month_summary(bank)
     except InputError:
@@ -575,7 +577,7 @@ def load_change_messages(bank: Path) -> tuple[str, ...]:
 
 
 def _read_month_file(bank: Path) -> dict[str, Any]:
-    """The file of the last month; empty where there is none that can be read."""
+    """Read a bank's ``month.json``, or return an empty dict if it is missing or unreadable."""
     try:
         saved = json.loads(_get_month_path(bank).read_text(encoding="utf-8"))
     except (OSError, ValueError):

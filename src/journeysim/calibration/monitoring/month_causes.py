@@ -1,4 +1,4 @@
-"""A branch's month beside the days before: how many were served in time, and what else is other in it."""
+"""Comparison of a branch's monthly service level with its baseline, and detection of possible causes."""
 
 from __future__ import annotations
 
@@ -17,47 +17,49 @@ from journeysim.journey import merge_overlapping_sets
 from journeysim.units import BoolArray, FloatArray
 
 MIN_REPORTED_DAYS = 5
-"""Days that something has to last before it is told."""
+"""Minimum number of days that an effect must last to be reported."""
 UNUSUAL_DAY_THRESHOLD = math.log(1.25)
-"""By so much more or fewer come to most branches on a day that is compared with no other."""
+"""Log ratio of bank-wide demand beyond which a day is unusual and is excluded from comparisons."""
 _BASELINE_PERIOD = timedelta(weeks=13)
-"""So long before a month days are compared with it: what was earlier is another season."""
+"""Length of the baseline period before a month. Earlier days belong to a different season."""
 _MIN_DAILY_CUSTOMERS = 5
-"""Customers of a day that counts as one."""
+"""Minimum number of customers for a day to be included."""
 _FULL_DAY_RATIO = 0.6
-"""Customers over those of the busiest weekday, from which on a weekday is no short one, as Saturdays are."""
+"""A weekday is a full day, unlike a typical Saturday, if it has this share of the busiest one's arrivals."""
 
 
 @dataclass(frozen=True)
 class ReviewMonth:
-    """A month in which branches are held to the days before."""
+    """The month under review, in which each branch is compared with its preceding days."""
 
     first: date
     last: date
-    target_min: float = 10.0  # within which customers are served in time
-    # how many more came to most branches on a day than on such weekdays before, as a logarithm
+    target_min: float = 10.0  # target wait for the service level
+    # by date, the log ratio of arrivals to earlier days on the same weekday, as a median across branches
     log_demand: Mapping[date, float] = field(default_factory=dict)
-    branch_count: int = 1  # that tell it
+    branch_count: int = 1  # number of branches behind ``log_demand``
 
 
 @dataclass(frozen=True)
 class ServiceLevelGap:
-    """Customers served in time on some days, beside what the days before let expect."""
+    """The observed service level on some days, compared with the level expected from the baseline."""
 
-    arrivals_per_day: float = 0.0  # customers a day
-    share: float = 0.0  # served in time
-    expected: float = 0.0  # the same, by the days before
-    error: float = 0.0  # standard error of ``lost``
-    z_score: float = 0.0  # standard errors by which it is worse
+    arrivals_per_day: float = 0.0  # mean customers per day
+    share: float = 0.0  # observed service level
+    expected: float = 0.0  # service level expected from the baseline
+    error: float = 0.0  # standard error of `lost_per_day`
+    z_score: float = 0.0  # positive if the service level is worse than expected
 
     @property
     def lost_per_day(self) -> float:
-        """Customers a day who would have been served in time before, and are not."""
+        """The number of customers per day who missed the target wait but would have met it before."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 
 def to_minute_columns(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Tickets as `BranchHistory` takes them: who waited until he was called, in vain or not.
+    """Convert tickets to the columns that `BranchHistory` needs, with times in minutes.
+
+    Each wait lasts until the customer was called, whether or not they were still there.
 
     Parameters
     ----------
@@ -76,12 +78,12 @@ def to_minute_columns(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 class BranchHistory:
-    """Days of a branch up to the end of a month, with those customers who tell something, as arrays by date.
+    """A branch's daily arrivals and service levels for a review month and the baseline period before it.
 
     Parameters
     ----------
     tickets : see `to_minute_columns`.
-    since : day from which on the branch is as the last change left it that was told.
+    since : date of the last reported lasting change. The baseline starts then if enough days follow.
     """
 
     def __init__(self, tickets: pl.DataFrame, month: ReviewMonth, since: date = date.min) -> None:
@@ -100,7 +102,7 @@ class BranchHistory:
             pl.col("date") < month.first,
             pl.col("date").dt.weekday(),
         )
-        # What weekday and other branches let expect, as a logarithm.
+        # Log of the arrivals expected from the weekday and the demand at other branches.
         known = pl.when(usual, before).then(pl.col("came").log() - pl.col("busy"))
         expected = pl.when(known.count().over(weekday) >= 2).then(known.mean().over(weekday) + pl.col("busy"))
         of_weekday = pl.col("came").mean().over(weekday)
@@ -120,11 +122,11 @@ class BranchHistory:
 
     @property
     def has_enough_days(self) -> bool:
-        """Whether there are enough days on both sides."""
+        """Whether both the baseline and the month have enough days for a comparison."""
         return bool(self.in_baseline.sum() >= MIN_STABLE_DAYS and self.in_month.sum() >= MIN_REPORTED_DAYS)
 
     def _fit_baseline(self) -> None:
-        """Foretell the share served in time by how many are expected, from the days before."""
+        """Regress the baseline's daily service level on arrivals, to predict it from expected demand."""
         full, before = self._is_full_day, self.in_baseline
         level = np.log(self.arrivals[before & full]).mean()
         columns = [np.ones(full.size), *([1.0 - full] if (before & ~full).sum() >= 2 else [])]
@@ -140,11 +142,11 @@ class BranchHistory:
         self._residual_sd = math.sqrt(float(squares) / (int(before.sum()) - known.shape[1]))
 
     def select_days(self, since: date, until: date) -> BoolArray:
-        """Which days lie between two."""
+        """Return a mask of the days from ``since`` to ``until``, inclusive."""
         return np.array([since <= day <= until for day in self.dates], dtype=np.bool_)
 
     def compare_service_level(self, since: date, until: date) -> ServiceLevelGap:
-        """Customers served in time on the days of the month between two."""
+        """Compare the service level between two dates of the month with the baseline's prediction."""
         days = self.in_month & self.select_days(since, until)
         if not days.any():
             return ServiceLevelGap()
@@ -152,7 +154,7 @@ class BranchHistory:
         residual, share = (
             float(np.average(of[days], weights=arrivals)) for of in (self._residuals, self._service_level)
         )
-        effective_days = arrivals.sum() ** 2 / (arrivals**2).sum()  # so many days of one size tell as much
+        effective_days = arrivals.sum() ** 2 / (arrivals**2).sum()  # Kish's effective sample size
         error = self._residual_sd * math.sqrt(1 / effective_days + 1 / before)
         significance = t_to_z_score(-residual / error, before - 3) if error else 0.0
         return ServiceLevelGap(
@@ -161,11 +163,11 @@ class BranchHistory:
 
 
 def t_to_z_score(t_value: float, dof: int) -> float:
-    """Standard errors that are as rare as some where the error itself comes from a few days.
+    """Convert a Student's t statistic to the z-score with the same tail probability.
 
     Parameters
     ----------
-    dof : degrees of freedom of Student's t.
+    dof : degrees of freedom of the t distribution.
     """
     from scipy.special import ndtri, stdtr
 
@@ -176,27 +178,27 @@ def t_to_z_score(t_value: float, dof: int) -> float:
 # -- causes ----------------------------------------------------------------------------------------------
 
 _SKILL_SHARE_THRESHOLD = 0.05
-"""Share of somebody's customers from which on he serves a need as others do."""
+"""Minimum share of a server's customers with a need for the server to count as serving that need."""
 _MIN_SERVED_ON_DUTY = 3
-"""Customers whom somebody served on a day on which he was on duty."""
+"""Minimum number of customers served in a day for a server to count as on duty."""
 _PRIOR_SERVICES = 10
-"""Services at the usual pace that count as seen of everybody, so that few make nobody quick or slow."""
+"""Prior weight, in services at the typical pace, that keeps small samples from looking fast or slow."""
 _MIN_EXPERIENCED_SERVICES = 100
-"""Services before the month from which on somebody is no new colleague."""
+"""Minimum number of services before the month for a server not to count as new."""
 _MIN_PACE_SERVICES = 60
-"""Services that tell a pace."""
+"""Minimum number of services needed to estimate a server's pace."""
 _MIN_PACE_CHANGE = math.log(1.12)
 _PACE_Z_THRESHOLD = 5.0
-"""Least change of somebody's pace, and its standard errors, from which on it counts: people are many."""
+"""Minimum z-score of a change in a server's pace. It is high because many servers are tested."""
 _MIN_DEMAND_CHANGE = math.log(1.06)
 _DEMAND_Z_THRESHOLD, _PARTIAL_MONTH_Z_THRESHOLD = 3.2, 4.0
-"""Likewise of the customers of the whole month, and of those since one of its days."""
+"""Minimum z-scores of a change in demand over the whole month, and of one that starts within the month."""
 _REPLACEMENT_WINDOW = timedelta(weeks=2)
-"""So long after somebody has left a new colleague takes his place."""
+"""A new server counts as a replacement if they start within this time after another server left."""
 
 
 class CauseKind(Enum):
-    """What a cause is about; ``UNKNOWN``: the records do not say."""
+    """The type of a cause: staffing, pace of service, demand, opening hours, or unknown."""
 
     PEOPLE = "people"
     PACE = "pace"
@@ -207,24 +209,24 @@ class CauseKind(Enum):
 
 @dataclass(frozen=True)
 class Cause:
-    """Something that is other on some days."""
+    """A change over a range of days that may explain a difference in a branch's service level."""
 
     kind: CauseKind
     since: date
     until: date
-    size: float = 0.0  # people more than before; length of services, or customers, over those before, less 1
+    size: float = 0.0  # change in headcount, or relative change in service time or demand
     error: float = 0.0  # standard error of ``size``
-    significance: float = 0.0  # by how much it is no chance
-    servers: tuple[str, ...] = ()  # as the records have them
-    is_new: bool = False  # whether they came in the month
-    pool: int | None = None  # place of the pool whose people it is about; None: all of them
-    headcount_change: Mapping[date, int] = field(default_factory=dict)  # people more than usual, by date
-    pace_before: float = 0.0  # logarithm
-    hours: ChangePoint | None = None  # of ``HOURS``, which
+    significance: float = 0.0  # strength of the evidence, used to rank causes
+    servers: tuple[str, ...] = ()  # the servers concerned, as named in the records
+    is_new: bool = False  # whether those servers joined during the month
+    pool: int | None = None  # index of the affected server pool; None for all pools
+    headcount_change: Mapping[date, int] = field(default_factory=dict)  # extra staff by date
+    pace_before: float = 0.0  # log of the earlier relative service time
+    hours: ChangePoint | None = None  # the change in hours, for a cause of kind ``HOURS``
 
 
 def find_server_pools(branch: BranchHistory) -> list[ServerPool]:
-    """Who stands in for whom, those with most customers first."""
+    """Find the pools of servers who cover for each other, busiest pool first."""
     tickets = branch.tickets
     served = tickets.filter("served", pl.col("server").is_not_null())
     share = pl.col("len") / pl.col("len").sum().over("server")
@@ -237,11 +239,11 @@ def find_server_pools(branch: BranchHistory) -> list[ServerPool]:
 
 
 def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> Iterator[Cause]:
-    """The longest time into the month with fewer people than on such weekdays before, and with more.
+    """Yield the periods, reaching into the month, with the clearest staff shortfall and surplus.
 
     Parameters
     ----------
-    tickets, pool : of one pool, and its place.
+    tickets, pool : the tickets of one pool, and the pool's index.
     """
     served = tickets.filter("served", pl.col("server").is_not_null()).group_by("date", "server").len()
     there = dict(
@@ -278,7 +280,7 @@ def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool:
 
 
 def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int, float]:
-    """Where people were apart most of the time, up to ``first`` or later; and how clearly."""
+    """Find the strongest run of positive deviations that reaches index ``first``, as (start, end, score)."""
     best, total, begin = (0, 0, 0.0), 0.0, 0
     for at, by in enumerate(deviations):
         if total < 0:
@@ -292,7 +294,7 @@ def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int
 def _find_changed_servers(
     present: Mapping[date, frozenset[str]], earlier: Sequence[date], days: Sequence[date], sign: int
 ) -> list[str]:
-    """Who is hardly there any more on some days, of those who were on such weekdays; or who is new."""
+    """Return the servers who were missing (``sign`` -1) or new (``sign`` 1) on the given days."""
 
     def count_expected_days(name: str) -> float:
         attendance = (
@@ -310,24 +312,24 @@ def _find_changed_servers(
 
 @dataclass(frozen=True)
 class ServerPool:
-    """Customers served by people who stand in for each other."""
+    """A pool of servers who cover for each other, with their customers and pace of service."""
 
     tickets: pl.DataFrame
-    # how long each of these people takes over what is usual for the same needs, in the month and before it;
-    # logarithms by name
+    # by server, the log of their service time relative to the typical time for the same needs, in the month
+    # and before it
     pace: Mapping[str, float]
     pace_before: Mapping[str, float]
-    causes: tuple[Cause, ...]  # who is missing or new, slower or quicker than before
+    causes: tuple[Cause, ...]  # servers who are missing, new, slower or faster than before
 
 
 def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> ServerPool:
-    """A pool with everybody's pace in the month and before, and whose has changed.
+    """Build a server pool, estimating each server's pace and detecting changes in pace and headcount.
 
-    A new colleague is held to whom he replaces, where one alone has left.
+    If exactly one server has just left, a new server is compared with that predecessor.
 
     Parameters
     ----------
-    tickets, pool : of one pool, and its place.
+    tickets, pool : the tickets of one pool, and the pool's index.
     """
     services = tickets.filter("served", pl.col("service") > 0, pl.col("server").is_not_null())
     services = services.with_columns(work=pl.col("service").log())
@@ -390,16 +392,16 @@ def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) 
 
 
 def detect_demand_cause(branch: BranchHistory) -> Iterator[Cause]:
-    """More or fewer customers than weekday and other branches let expect, since the day that fits best."""
+    """Yield the most significant change in demand, relative to the weekday and other branches, if any."""
     excess: FloatArray = np.log(branch.arrivals) - branch.log_expected
     before, month_days = branch.in_baseline, np.flatnonzero(branch.in_month)
     weight = np.minimum(
         branch.arrivals / branch.arrivals[before].mean(), 1.0
-    )  # days with few customers tell less
+    )  # quiet days carry less information
     days = int(before.sum())
     weekdays = len({day.weekday() for day, is_before in zip(branch.dates, before, strict=True) if is_before})
     variance = float(np.average(excess[before] ** 2, weights=weight[before])) * days / (days - weekdays)
-    # What the other branches let expect has its luck as well.
+    # The expectation from the other branches has sampling noise of its own.
     variance *= 1 + math.pi / 2 / branch.month.branch_count
     causes = []
     for at in range(month_days.size - MIN_REPORTED_DAYS + 1):

@@ -1,6 +1,6 @@
-"""Branches beside each other: what was busy everywhere, who alone lost customers, closed or lacks records.
+"""Comparisons across branches: bank-wide and local demand changes, closures and missing exports.
 
-All of it is told from how many customers came to each branch on each date.
+Everything here is derived from the number of arrivals at each branch on each date.
 """
 
 from __future__ import annotations
@@ -24,28 +24,28 @@ from journeysim.calibration.monitoring.month_causes import MIN_REPORTED_DAYS, Re
 from journeysim.tables import CLOSURE_THRESHOLD
 
 _MIN_OTHER_BRANCHES = 2
-"""Other branches beside which one is held: of two alone, nobody can tell which has changed."""
+"""Minimum number of peers for a comparison. With only two branches, either could be the one that changed."""
 _MIN_DAY_CHANGE = 0.25
-"""Change of the customers of a day from which on it is told."""
+"""Smallest relative change in one day's arrivals that is reported."""
 _MIN_LEVEL_CHANGE = 0.1
-"""Likewise of those of all days since a date."""
+"""Smallest lasting relative change in arrivals that is reported."""
 _SAME_CHANGE_WINDOW = timedelta(weeks=2)
-"""So near other hours or needs, these are why a branch has other customers, and no second reason."""
+"""A change in demand this close to a change in hours or needs is attributed to that change."""
 _BRANCH_AND_WEEKDAY = ("branch", pl.col("date").dt.weekday())
 
 ArrivalsByBranch = Mapping[str, Mapping[date, int]]
-"""Customers by branch and date."""
+"""Number of arrivals by branch and date."""
 
 
 def _tabulate_log_arrivals(arrivals: ArrivalsByBranch) -> pl.DataFrame:
-    """Customers of each branch and date, with their logarithm, ``level``."""
+    """Tabulate arrivals by branch and date, with their logarithm in ``level``."""
     rows = [(name, day, count) for name, of_branch in arrivals.items() for day, count in of_branch.items()]
     schema = {"branch": pl.String, "date": pl.Date, "customers": pl.Float64}
     return pl.DataFrame(rows, schema, orient="row").with_columns(level=(pl.col("customers") + 0.5).log())
 
 
 def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_BRANCHES) -> pl.DataFrame:
-    """Middle ``level`` of the branches that were open on each date, where they were several."""
+    """Return the median ``level`` across branches on each date on which enough branches were open."""
     by_date = levels.group_by("date").agg(pl.len().alias("open"), middle=pl.col("level").median())
     return by_date.filter(pl.col("open") >= min_branches).select("date", "middle").sort("date")
 
@@ -53,7 +53,10 @@ def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_B
 def find_review_month(
     arrivals: ArrivalsByBranch, target_min: float, before: date = date.max
 ) -> ReviewMonth | None:
-    """Return the last month with `MIN_REPORTED_DAYS` of records, and how busy most branches were; else None."""
+    """Return the latest month with enough recorded days, with its bank-wide demand, or None.
+
+    A month needs at least `MIN_REPORTED_DAYS` days of records.
+    """
     levels = _tabulate_log_arrivals(arrivals)
     months = levels.filter(pl.col("date") < before).group_by(first=pl.col("date").dt.month_start())
     recorded = months.agg(pl.col("date").n_unique().alias("days"), last=pl.col("date").max())
@@ -77,30 +80,30 @@ def find_review_month(
 
 @dataclass(frozen=True)
 class PeerComparison:
-    """What changed in most branches of a bank, and what in a single one."""
+    """Changes in demand across a whole bank and at individual branches."""
 
-    # on which more or fewer came to most than on other days of the weekday: by how much
+    # days with unusual demand at most branches, and the relative deviation from the weekday's typical demand
     unusual_days: Mapping[date, float]
-    bank_wide_change: ChangePoint | None  # since when more or fewer come to most; None: as many as before
-    branch_changes: Mapping[str, ChangePoint]  # the same of single branches, beside the others, by name
+    bank_wide_change: ChangePoint | None  # a lasting change in demand at most branches; None if there is none
+    branch_changes: Mapping[str, ChangePoint]  # changes in demand relative to the other branches, by branch
 
 
 def compare_with_peers(
     arrivals: ArrivalsByBranch, own_changes: Mapping[str, Sequence[ChangePoint]]
 ) -> PeerComparison:
-    """Hold the branches of a bank beside each other.
+    """Compare the arrivals at a bank's branches to separate bank-wide changes from local ones.
 
     Parameters
     ----------
-    own_changes : what else changed in each branch: those of whom it explains more or fewer customers are not
-        told again.
+    own_changes : the other changes detected in each branch. A change in demand that one of these explains is
+        not reported again.
     """
     levels = _tabulate_log_arrivals(arrivals)
     busy = _compute_daily_median(
         levels.with_columns(pl.col("level") - pl.col("level").median().over(_BRANCH_AND_WEEKDAY))
     )
     unusual = busy.filter(pl.col("middle").abs() > math.log1p(_MIN_DAY_CHANGE))
-    # The mean, as between few days with two levels the median jumps.
+    # Use the mean, because the median of a few days jumps when they lie at two different levels.
     deviations = pl.col("level") - pl.col("level").mean().over(_BRANCH_AND_WEEKDAY)
     levels = levels.join(unusual, on="date", how="anti").with_columns(deviations)
     bank_wide = _compute_daily_median(levels).with_columns(level="middle", middle=0.0)
@@ -117,7 +120,7 @@ def compare_with_peers(
 
 
 def _detect_branch_shifts(levels: pl.DataFrame, names: Sequence[str]) -> Iterable[tuple[str, ChangePoint]]:
-    """Branches whose customers became more or fewer beside those of the others, the clearest first."""
+    """Yield the branches whose demand changed relative to the other branches, largest change first."""
     rest = set(names)
     while True:
         changes = {}
@@ -129,14 +132,14 @@ def _detect_branch_shifts(levels: pl.DataFrame, names: Sequence[str]) -> Iterabl
                 changes[name] = change
         if not changes:
             return
-        # Where one loses its customers, others seem to gain some.
+        # When one branch loses customers, the others appear to gain, so remove the largest change and retest.
         largest = max(changes, key=lambda name: abs(math.log(changes[name].after / changes[name].before)))
         yield largest, changes[largest]
         rest.remove(largest)
 
 
 def _detect_level_shift(days: pl.DataFrame, kind: ChangePointKind) -> ChangePoint | None:
-    """Since when ``level`` is another beside ``middle``; None: it is what it was."""
+    """Detect a lasting shift in ``level`` relative to ``middle`` (the peer median), or return None."""
     days = days.sort("date")
     levels, customers = (days["level"] - days["middle"]).to_numpy(), days["customers"].to_numpy()
     at = find_change_point(levels, 1 / (customers + 0.5), MIN_STABLE_DAYS)
@@ -158,25 +161,25 @@ def _is_explanation(own: ChangePoint, change: ChangePoint) -> bool:
 # -- branches that closed ------------------------------------------------------------------------------------
 
 _CLOSURE_WINDOW = timedelta(weeks=8)
-"""Days on either side of a closing that are compared."""
+"""Period that is compared on each side of a closure."""
 _MIN_WINDOW_DAYS = 5
-"""Days on either side."""
+"""Minimum number of recorded days on each side of a closure."""
 _Z_THRESHOLD = 4.0
-"""Standard errors from which on more customers are no chance."""
+"""Minimum z-score for an increase in arrivals to count as significant."""
 
 
 @dataclass(frozen=True)
 class CustomerMigration:
-    """A branch with more customers since another closed."""
+    """An increase in a branch's arrivals that followed the closure of another branch."""
 
     branch: str
-    closed_branch: str  # the other
-    since: date  # first day after its last
-    extra_per_day: float  # customers a day
+    closed_branch: str  # the branch that closed
+    since: date  # the day after the closed branch's last recorded day
+    extra_per_day: float  # additional customers per day
 
 
 def detect_migrations(arrivals: ArrivalsByBranch) -> Iterator[CustomerMigration]:
-    """Find branches to which the customers of closed ones go."""
+    """Find the branches that gained customers after another branch closed."""
     last_days = {branch: max(days) for branch, days in arrivals.items() if days}
     for closed, last in last_days.items():
         if max(last_days.values()) - last <= CLOSURE_THRESHOLD:
@@ -184,7 +187,7 @@ def detect_migrations(arrivals: ArrivalsByBranch) -> Iterator[CustomerMigration]
         others = {name: arrivals[name] for name, day in last_days.items() if day - last > CLOSURE_THRESHOLD}
         levels = _compare_around_closure(others, last)
         for name, usual, now, error in levels.iter_rows():
-            # With one other branch nobody can tell its luck from that of all.
+            # A single other branch cannot show whether a change is its own noise or bank-wide.
             rest = levels.filter(pl.col("branch") != name)
             ratio = (rest["now"] / rest["usual"]).to_numpy()
             expected = usual * (float(np.median(ratio)) if ratio.size > 1 else 1.0)
@@ -193,7 +196,7 @@ def detect_migrations(arrivals: ArrivalsByBranch) -> Iterator[CustomerMigration]
 
 
 def _compare_around_closure(arrivals: ArrivalsByBranch, last: date) -> pl.DataFrame:
-    """Each ``branch`` with ``usual`` customers a day by weekdays up to a date, and those ``now``."""
+    """Return each branch's mean daily arrivals before (``usual``) and after (``now``) a closure date."""
     is_before = pl.col("date") <= last
     near = pl.col("date").is_between(last - _CLOSURE_WINDOW, last + _CLOSURE_WINDOW, closed="right")
     before = pl.when(is_before).then("customers")
@@ -203,7 +206,7 @@ def _compare_around_closure(arrivals: ArrivalsByBranch, last: date) -> pl.DataFr
         .with_columns(usual=before.mean().over(_BRANCH_AND_WEEKDAY), known=before)
     )
     days = days.with_columns(pl.col("known").count().over("branch")).filter(~is_before).drop_nulls("usual")
-    # Days differ by chance at least.
+    # The variation between days is at least the Poisson noise.
     spread = pl.max_horizontal(
         (pl.col("customers") - pl.col("usual")).std(ddof=0), pl.col("usual").mean().sqrt()
     )
@@ -215,30 +218,30 @@ def _compare_around_closure(arrivals: ArrivalsByBranch, last: date) -> pl.DataFr
     )
 
 
-# -- exports that are missing --------------------------------------------------------------------------------
+# -- missing exports -------------------------------------------------------------------------------------
 
 _MIN_GAP_DAYS, _MIN_UNCONFIRMED_GAP_DAYS = 5, 10
-"""Open days in a row without records that are no holiday: where most other branches have some, and else."""
+"""Shortest gap, in open days, that is not a holiday: if most other branches have records, and if not."""
 _MAJORITY_SHARE = 0.6
-"""Share of the other branches that are most of them; they are two at least."""
+"""Share of the other branches that counts as most of them. At least 2 branches are always required."""
 _GAP_REPORTING_WINDOW = timedelta(weeks=13)
-"""What has been missing for longer is known, and not asked about every month."""
+"""Gaps older than this are assumed to be known and are not reported again every month."""
 _RELOCATION_WINDOW = timedelta(weeks=3)
-"""So soon after a branch has closed it opens elsewhere."""
+"""A new branch that opens within this time after another closed may be the same branch relocated."""
 
 
 @dataclass(frozen=True)
 class ExportGap:
-    """Open days without records."""
+    """A period of normal opening days for which there are no records."""
 
-    branch: str  # empty: all branches
+    branch: str  # empty if all branches are affected
     since: date
-    until: date | None  # None: up to now
-    moved_to: str = ""  # the branch that has records since then, if it may be the same
+    until: date | None  # None if the gap continues to the end of the records
+    moved_to: str = ""  # a new branch that may be this one after a move
 
 
 def find_export_gaps(arrivals: ArrivalsByBranch) -> list[ExportGap]:
-    """Find long times without records: of all branches, then of each."""
+    """Find long gaps in the records, first those of the whole bank and then those of each branch."""
     days = {branch: sorted(by_date) for branch, by_date in arrivals.items() if by_date}
     branches_by_date = Counter(day for own in days.values() for day in own)
     if not branches_by_date:
@@ -264,13 +267,13 @@ def find_export_gaps(arrivals: ArrivalsByBranch) -> list[ExportGap]:
 def _find_branch_gaps(
     branch: str, own: Sequence[date], branches_by_date: Mapping[date, int], others: int
 ) -> Iterator[ExportGap]:
-    """Open days of a branch that have no records, unless they have been missing for long.
+    """Yield a branch's recent gaps: runs of normal opening days without records.
 
     Parameters
     ----------
-    own : dates with records, in order.
-    branches_by_date : how many branches have some, by date.
-    others : how many other branches there are.
+    own : the branch's recorded dates, sorted.
+    branches_by_date : number of branches with records on each date.
+    others : number of other branches.
     """
     opened, last, run = set(own), max(branches_by_date), list[date]()
     weekdays = Counter(day.weekday() for day in own)

@@ -1,8 +1,9 @@
-"""What runs promised of options, and what came of those that were done, as a bank's records tell it.
+"""Forecasts of options' effects, and measurement of the realised effects of implemented options.
 
-All that a change did not touch is as it was since then; what it touched is taken back and simulated. Of
-people, those who were added go again. Of needs, as many come for them as before, by the branch's other
-customers. Of anything else, whole days are as before, as busy as the branches that changed nothing.
+The effect is the recorded service level minus a simulated counterfactual, in which the change is undone and
+everything else stays as recorded. For a staffing change, the added staff are removed. For a change to needs,
+demand for those needs returns to its earlier ratio to the branch's other customers. For any other change,
+whole days are resampled from before the change and scaled to the demand at branches that changed nothing.
 """
 
 from __future__ import annotations
@@ -59,30 +60,30 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 @dataclass(frozen=True)
 class OptionForecast:
-    """What a run promised of an option."""
+    """A run's forecast of an option's service level, cost and revenue."""
 
     option: str
-    # today, share: served in time, without it and with it
+    # today, share: the service level without and with the option
     today: float
     share: float
-    # extra, by the wages and prices that were typed; a year with a market, else as ``span`` says
+    # extra cost at the wages and prices entered: per year with a market, otherwise per ``span``
     cost: float = 0.0
     span: str = "day"  # ``day`` or ``week``
     currency: str = ""
-    # with a market, what customers bring more over three years, in each of its worlds
+    # with a market, the extra income from customers over 3 years, in each replication
     earned: Sequence[float] = ()
-    spent: float = 0.0  # with a market, the cost of the same years
+    spent: float = 0.0  # with a market, the extra cost over the same 3 years
 
     @property
     def change(self) -> float:
-        """What the option was to do."""
+        """The forecast change in the service level."""
         return self.share - self.today
 
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
-        """Low end, mean and high end of what changes in who is served in time are worth over three years.
+        """Return the low, mean and high 3-year NPV implied by measured changes in the service level.
 
-        Customers bring as much for each of them as the question had reckoned. None without a market, or where
-        nearly as many were to be served in time as before.
+        Income is assumed to be proportional to the change, at the rate in the forecast. The result is None
+        without a market, or if the forecast change was close to 0.
         """
         if not self.earned or abs(self.change) < MIN_SHARE_CHANGE:
             return None
@@ -96,7 +97,7 @@ def _get_forecast_path(question: Path) -> Path:
 
 
 def save_forecasts(run: Run, question: Path) -> None:
-    """Keep what a run says of a question in a bank's folder, but not of options that are done."""
+    """Save a run's forecasts for a scenario in a bank folder, except for options already implemented."""
     if not is_bank_folder(question.parent):
         return
     forecasts = {forecast.option: forecast for forecast in load_forecasts(question)}
@@ -114,7 +115,7 @@ def save_forecasts(run: Run, question: Path) -> None:
 
 
 def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
-    """What a run says of each option but the baseline."""
+    """Yield a run's forecast for each option except the baseline."""
     shares = {
         option.name: option.metrics[SERVICE_LEVEL].mean
         for option in run.options
@@ -145,7 +146,7 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
 
 
 def load_forecasts(question: Path) -> list[OptionForecast]:
-    """What runs promised of a question's options; none where nobody asked, or the file is broken."""
+    """Load a scenario's saved forecasts, or return an empty list if the file is missing or invalid."""
     try:
         document = json.loads(_get_forecast_path(question).read_text(encoding="utf-8"))
         return [OptionForecast(**forecast) for forecast in document["promises"]]
@@ -153,20 +154,20 @@ def load_forecasts(question: Path) -> list[OptionForecast]:
         return []
 
 
-# -- what came of them -----------------------------------------------------------------------------------
+# -- implemented options ---------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
 class ImplementedChange:
-    """Options of a branch that were done, and what came of them."""
+    """Options that a branch implemented on one date, with their forecasts and measured effect."""
 
-    branch: str  # its name; empty as long as only their question was read
-    options: tuple[str, ...]  # their names; several that began together have one effect
-    since: date  # when they began
-    target_wait_min: float  # within which customers are to be served
-    effect: RealisedEffect | None  # None where it is too early to tell
-    forecasts: tuple[OptionForecast, ...]  # what runs had said of each; none where nobody asked
-    # since then; 0 where it is too early to tell, or others may come than before
+    branch: str  # the branch's name; empty until the options have been evaluated
+    options: tuple[str, ...]  # option names; options that began together share one effect
+    since: date  # the date on which they took effect
+    target_wait_min: float  # target wait for the service level
+    effect: RealisedEffect | None  # None if it is too early to tell
+    forecasts: tuple[OptionForecast, ...]  # the saved forecast of each option that has one
+    # mean since the change; 0 if it is too early to tell or the change may affect arrivals
     customers_per_day: float = 0.0
     changes: Mapping[str, Any] = field(default_factory=dict)  # what the options set, by path
 
@@ -174,11 +175,12 @@ class ImplementedChange:
 def find_implemented_options(
     folder: Path, maps: Collection[Path]
 ) -> tuple[dict[Path, list[ImplementedChange]], dict[str, str]]:
-    """Options with a ``since`` in the questions beside some maps.
+    """Find the options with a ``since`` date in the scenarios of a bank folder.
 
     Returns
     -------
-    The options by the map that they change, and what is wrong with questions that cannot be asked, by file.
+    The options, keyed by the map that they change, and the problems with unusable scenarios, keyed by file
+    name.
     """
     implemented, problems = dict[Path, list[ImplementedChange]](), dict[str, str]()
     for question in sorted({*folder.glob("*.yaml")}.difference(maps, [folder / SETTINGS_FILE])):
@@ -216,7 +218,7 @@ def find_implemented_options(
 
 
 def _has_implemented_option(question: Mapping[str, Any]) -> bool:
-    """Whether an option has a ``since``, in a question that nobody has checked."""
+    """Return whether any option in an unvalidated scenario has a ``since`` date."""
     options = question.get("options")
     return isinstance(options, dict) and any("since" in (option or ()) for option in options.values())
 
@@ -228,8 +230,11 @@ def evaluate_changes(
     options: Sequence[ImplementedChange],
     control_arrivals: Mapping[date, int],
 ) -> list[ImplementedChange]:
-    """Estimate what came of the options of a branch, see `find_implemented_options`; those that began together as one."""
-    # What happened on odd days happened as well.
+    """Estimate the realised effects of a branch's options, combining those that began on the same date.
+
+    The options come from `find_implemented_options`.
+    """
+    # Include unusual days, because they are part of what actually happened.
     rows = records.rows.with_columns(usual_day=pl.lit(value=True))
     days = sorted({option.since for option in options})
     evaluations = []
@@ -263,7 +268,7 @@ def evaluate_changes(
 
 
 def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
-    """A map of some days, with the names that the branch's map has."""
+    """Fit a map to the records of one period, using the same names as the branch's map."""
     language = load_journey(journey).spoken()
     fit = translate_fit_names(language, fit_branch(rows))
     write_map(path, fit, [], recorded=(fit.steps, fit.presence), language=language)
@@ -273,30 +278,30 @@ def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
     return load_journey(path)
 
 
-# -- what a change really did ----------------------------------------------------------------------------
+# -- counterfactual estimates ----------------------------------------------------------------------------
 
 _COUNTERFACTUAL_REPLICATIONS = 24
-"""Simulated months without the change: each has its own luck."""
+"""Number of independent replications of the period without the change."""
 _BIAS_REPLICATIONS = 4
-"""Simulations that say how far the model is off."""
+"""Number of replications used to estimate the model's bias."""
 _STEP_MIN = 5
 _SHORT_DAY_MARGIN_MIN = 90
-"""By so much the first customer of a day comes later, or the last one earlier, if it is a short one."""
+"""A day is short if its first customer arrives this much later, or its last this much earlier, than usual."""
 
 
 @dataclass(frozen=True)
 class RealisedEffect:
-    """Share served in time, recorded and as it would have been without a change."""
+    """The recorded service level, and the level that would have been achieved without a change."""
 
     recorded: float
     counterfactual: float
-    # low, high: ends of the interval that holds the true effect, recorded less without, 19 times in 20
+    # low, high: 95% confidence interval of the effect (recorded minus counterfactual)
     low: float
     high: float
 
     @property
     def change(self) -> float:
-        """What the change did."""
+        """The estimated effect of the change on the service level."""
         return self.recorded - self.counterfactual
 
 
@@ -307,27 +312,27 @@ def estimate_realised_effect(
     target_wait_min: float,
     control_arrivals: Mapping[date, float] | None = None,
 ) -> RealisedEffect:
-    """Estimate what a change did.
+    """Estimate a change's effect on the service level by simulating the same period without it.
 
     Parameters
     ----------
-    now, before : maps made from the days since the change and from those before it, with the same names.
-    changes : what the option sets, by path.
-    control_arrivals : customers by date of branches that changed nothing.
+    now, before : maps fitted to the days after and before the change, which must use the same names.
+    changes : the values that the option sets, by path.
+    control_arrivals : arrivals by date at the branches that changed nothing.
     """
     period_after, period_before = (
         _ReplayPeriod.from_journey(journey, target_wait_min) for journey in (now, before)
     )
     recorded, bias, inflation = period_after.recorded_service_level, 0.0, 1.0
     if {split_path(path)[0] for path in changes} == {"staff"}:
-        # The longer people had to wait, the more is known of their patience.
+        # Take patience from the period with the longer waits, which reveal more about it.
         known = before if period_before.recorded_service_level < recorded else now
         model = now.model_copy(update={"segments": known.segments})
         month = replace(period_after, rosters=_remove_added_staff(period_after, before, changes))
         counterfactual = [
             month.simulate_service_level(model, number) for number in range(_COUNTERFACTUAL_REPLICATIONS)
         ]
-        # How far these days are off when they are simulated as they were, they may be without the change.
+        # The model's error on the days as recorded may also apply to the counterfactual.
         bias = recorded - period_after.estimate_service_level(now)
     else:
         model, months = _build_counterfactual(
@@ -337,7 +342,7 @@ def estimate_realised_effect(
         counterfactual = [
             month.simulate_service_level(model, number) + correction for number, month in enumerate(months)
         ]
-        # All months are made of the same few days before the change, which had their luck as well.
+        # All replications resample the same few days before the change, which adds sampling error.
         inflation = math.sqrt(1 + period_after.day_count / period_before.day_count)
     mean, spread = (
         float(np.mean(counterfactual)),
@@ -348,17 +353,17 @@ def estimate_realised_effect(
 
 @dataclass(frozen=True)
 class _ReplayPeriod:
-    """Days that happened, or might have."""
+    """The customers and rosters of a recorded or counterfactual period, ready to be simulated."""
 
-    # with ``date``, ``minute``, ``segment``, ``need``, ``wait_min`` and ``outcome``, and by touchpoint
-    # how long they were served, as `RecordedArrivals` has it
+    # With ``date``, ``minute``, ``segment``, ``need``, ``wait_min``, ``outcome`` and a service time column
+    # for each touchpoint, as in `RecordedArrivals`.
     customers: pl.DataFrame
-    rosters: Mapping[str, Mapping[date, StepFunction]]  # who was on duty, by group and date
-    target_min: float  # within which customers are to be served
+    rosters: Mapping[str, Mapping[date, StepFunction]]  # headcount by group and date
+    target_min: float  # target wait for the service level
 
     @classmethod
     def from_journey(cls, journey: Journey, target_min: float) -> _ReplayPeriod:
-        """The recorded days of a map."""
+        """Create a period from the recorded days of a map."""
         recorded = build_journey(use_recorded_days(journey.document))
         arrivals = recorded.arrivals.recorded
         assert arrivals is not None
@@ -379,14 +384,14 @@ class _ReplayPeriod:
 
     @property
     def day_count(self) -> int:
-        """How many there are."""
+        """The number of days in the period."""
         return self.customers["date"].n_unique()
 
     @property
     def full_days(self) -> _ReplayPeriod:
-        """The days without short ones, such as New Year's Eve, into which no customers of a whole day fit.
+        """The period without short days, such as New Year's Eve, that cannot hold a full day's customers.
 
-        They begin later or end earlier than others of their weekday.
+        A short day starts later or ends earlier than others on the same weekday.
         """
         ends = self.customers.group_by("date").agg(first=pl.col("minute").min(), last=pl.col("minute").max())
         weekday = pl.col("date").dt.weekday()
@@ -400,13 +405,13 @@ class _ReplayPeriod:
 
     @property
     def recorded_service_level(self) -> float:
-        """Share who were served in time, of all whose wait was noted."""
+        """The share of customers served within the target, among those whose wait was recorded."""
         noted = self.customers.filter(pl.col("wait_min").is_not_nan())
         within_target = (pl.col("outcome") == "served") & (pl.col("wait_min") <= self.target_min)
         return float(noted.select(within_target.mean()).item())
 
     def simulate_service_level(self, journey: Journey, replication: int) -> float:
-        """Share served in time on these days by a map, simulated once."""
+        """Simulate one replication of the period with a map, and return the service level."""
         dates = self.customers["date"].unique().sort().to_list()
         service = {
             name: self.customers[name].to_numpy() for name in journey.touchpoints if name in self.customers
@@ -425,14 +430,14 @@ class _ReplayPeriod:
         )
 
     def estimate_service_level(self, journey: Journey) -> float:
-        """The same, the mean of a few."""
+        """Return the period's simulated service level, averaged over a few replications."""
         return float(
             np.mean([self.simulate_service_level(journey, number) for number in range(_BIAS_REPLICATIONS)])
         )
 
 
 def _plan_rosters(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, StepFunction]]:
-    """Who is on duty on some dates, by group."""
+    """Return a map's planned headcounts on the given dates, by staff group."""
 
     def to_steps(counts: ServerSchedule) -> StepFunction:
         return tuple(
@@ -449,7 +454,7 @@ def _plan_rosters(journey: Journey, dates: Iterable[date]) -> dict[str, dict[dat
 def _remove_added_staff(
     period_after: _ReplayPeriod, before: Journey, changes: Mapping[str, Any]
 ) -> dict[str, dict[date, StepFunction]]:
-    """Who was on duty, less the people whom a change adds to a usual day."""
+    """Return the recorded rosters minus the staff that a change adds to a typical day."""
     usual = build_journey(use_typical_days(before.document))
     dates = period_after.customers["date"].unique().to_list()
     baseline, with_change = _plan_rosters(usual, dates), _plan_rosters(usual.patched(changes), dates)
@@ -479,7 +484,7 @@ def _build_counterfactual(
     changes: Mapping[str, Any],
     control_arrivals: Mapping[date, float],
 ) -> tuple[Journey, Iterator[_ReplayPeriod]]:
-    """Months without a change of anything but people, and the map by which they are simulated."""
+    """Return the map and the resampled periods for the counterfactual of a change not limited to staff."""
     whole, sections = period_before.full_days, {split_path(path)[0] for path in changes}
     needs = {split_path(path)[1] for path in changes if path.startswith("needs.") and "hours" not in sections}
     months = (
@@ -502,14 +507,17 @@ def _resample_month(
     control_arrivals: Mapping[date, float],
     replication: int,
 ) -> _ReplayPeriod:
-    """The dates since a change with customers, or those for some needs, of like days before it."""
+    """Build a counterfactual period by resampling customers from the same weekdays before the change.
+
+    If ``needs`` is not empty, only the customers with those needs are resampled.
+    """
     is_affected = pl.col("need").is_in(needs) if needs else pl.lit(value=True)
     affected, rest = (period_before.customers.filter(which) for which in (is_affected, ~is_affected))
     unaffected = period_after.customers.filter(~is_affected)
     past = {day: part for (day,), part in affected.group_by("date", maintain_order=True)}
     level = dict(control_arrivals)
     if needs:
-        # The branch's own other customers tell how busy a day was.
+        # Use the branch's unaffected customers to measure how busy each day was.
         per_other = affected.height / max(rest.height, 1)
         level = {day: float(part.height) for day, part in past.items()}
         level |= {day: count * per_other for day, count in unaffected.group_by("date").len().iter_rows()}
@@ -532,7 +540,7 @@ def _resample_month(
             chance = _draw_uniforms(replication, f"customers of {day}, {turn}", past[other].height)
             parts.append(past[other].filter(pl.Series(chance < share)).with_columns(date=pl.lit(day)))
         for name, by_date in period_before.rosters.items():
-            # People whom the change did not touch are those who were there.
+            # If the change did not affect staffing, use the roster that was actually worked.
             rosters[name][day] = period_after.rosters[name][day] if needs else by_date[donor]
     customers = pl.concat(parts, how="diagonal").filter(pl.col("date").is_in([*next(iter(rosters.values()))]))
     return replace(
@@ -541,7 +549,7 @@ def _resample_month(
 
 
 def _draw_uniforms(replication: int, stream: str, size: int) -> FloatArray:
-    """Numbers between 0 and 1 for a month."""
+    """Draw uniform random numbers between 0 and 1 from a named stream of one replication."""
     return RandomStreams(1, replication).uniforms(
         stream, DrawId.of(np.arange(size), 0, np.zeros(size, dtype=np.int64))
     )

@@ -1,8 +1,8 @@
-"""From what a bank counts of its customers to a behaviour: who leaves in a year, and what its survey says.
+"""Estimation of annual churn and survey results from a bank's customer tables, for a behaviour file.
 
-A table by month has a row for each month (and segment): customers at its start and end, accounts closed and
-opened, the satisfied share or promoter score of a survey. Cohort tables and tables with one row per customer
-are read by `life_tables` and fitted by `retention_fit`.
+A monthly table has one row per month (and segment) with the customers at the start and end, the accounts
+closed and opened, and a survey's satisfied share or Net Promoter Score. Cohort tables and tables with one row
+per customer are read by `life_tables` and fitted by `tenure_fit`.
 """
 
 from __future__ import annotations
@@ -61,39 +61,39 @@ from journeysim.units import FloatArray
 _TOTAL_LABELS = ("total", "sum", "gesamt", "合计")
 _RATE_HEADING = re.compile("(?i)rate|quote|share|percent|%|率")
 _MAX_MONTHLY_CHURN = 0.2
-"""Share of its customers that no bank loses in a month; larger numbers are percentages."""
+"""Highest plausible monthly churn as a fraction. Larger values are read as percentages."""
 _BALANCE_TOLERANCE = 0.005
-"""Part of the customers by which the counts of a month may miss each other without a word."""
+"""Share of customers by which a month's counts can fail to balance without a warning."""
 _NUMERIC_COLUMNS = ("start", "end", "closed", "opened", "satisfied", "promoter_score")
-"""Columns of a table by month that hold numbers."""
+"""The numeric columns of a monthly table."""
 _Z_95 = 1.96
 ShareT = TypeVar("ShareT", float, FloatArray)
 
 
 @dataclass(frozen=True)
 class FittedParameter:
-    """A constant of a behaviour, from the bank's own counts."""
+    """A behaviour parameter estimated from the bank's own data."""
 
     path: str  # such as ``leaving.per_year``
-    value: float  # as the behaviour has it
-    source: str  # what it rests on, for the comment beside it
-    sentence: str  # the same for a reader
+    value: float  # the value to write to the behaviour
+    source: str  # the evidence, for the comment in the behaviour file
+    sentence: str  # the estimate and its evidence as a sentence for the user
 
 
 @dataclass(frozen=True, eq=False)
 class CustomerFit(Mapping[str, Any]):
-    """Parameters estimated from a bank's customers. Pass it as ``behaviour=`` to use them.
+    """Parameters estimated from a bank's customer data. Pass the object as ``behaviour=`` to use them.
 
-    As a mapping, it is what a scenario file would have under ``behaviour``. Printing it gives the estimates
-    and the notes in sentences.
+    As a mapping, it holds what a scenario file would have under ``behaviour``. Printing it describes the
+    estimates and notes in sentences.
 
     Attributes
     ----------
     found : the estimates, each with its ``path`` in the behaviour, its ``value`` and its ``source``.
     notes : inconsistencies in the tables, assumptions made in reading them, and whether the fit is poor.
-    survival : ``cohort``, ``tenure_months``, the ``observed`` and the ``fitted`` survival, and whether their
-        gap ``is_poor``. None if there were only tables by month.
-    base : the preset or file that has all other parameters.
+    survival : a table with ``cohort``, ``tenure_months``, the ``observed`` and ``fitted`` survival, and
+        ``is_poor`` for large gaps between the two. None if there were only monthly tables.
+    base : the preset or file that supplies all other parameters.
     """
 
     found: tuple[FittedParameter, ...]
@@ -108,7 +108,7 @@ class CustomerFit(Mapping[str, Any]):
 
     @property
     def is_poor(self) -> bool:
-        """Whether the fitted survival misses a cohort's by over 2 points, and by more than chance would."""
+        """Whether fitted and observed survival differ significantly and by over 2 percentage points."""
         return self.survival is not None and bool(self.survival["is_poor"].any())
 
     def _to_behaviour(self) -> dict[str, Any]:
@@ -130,18 +130,18 @@ class CustomerFit(Mapping[str, Any]):
 
 
 def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:
-    """Estimate churn, and the scale of surveys, from tables of customers.
+    """Estimate churn and survey results from tables of customer data.
 
-    A table by month gives ``leaving.per_year`` and the survey's results. A cohort table, or one row per
-    customer, gives ``leaving.per_year``, ``leaving.newcomer`` and ``leaving.spread`` together. With both
-    kinds, ``leaving.per_year`` comes from the months.
+    A monthly table gives ``leaving.per_year`` and the survey results. A cohort table, or a table with one row
+    per customer, gives ``leaving.per_year``, ``leaving.newcomer`` and ``leaving.spread`` together. If both
+    kinds are given, ``leaving.per_year`` comes from the monthly table.
 
     Parameters
     ----------
-    paths : a file, a pandas or polars DataFrame, or a list of them. One row per customer needs the columns
-        ``tenure_months`` (or ``tenure_years``, ``tenure_days``) and ``churned``, and ``entry`` if customers
-        were observed only from some tenure on.
-    behaviour : the preset or file that has all other parameters, such as the hazard of death.
+    paths : a file, a pandas or polars DataFrame, or a list of them. A table with one row per customer needs
+        the columns ``tenure_months`` (or ``tenure_years``, ``tenure_days``) and ``churned``, and also
+        ``entry`` if customers were observed only from a certain tenure onwards.
+    behaviour : the preset or file that supplies all other parameters, such as the hazard of death.
 
     Returns
     -------
@@ -150,7 +150,7 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
     Raises
     ------
     InputError
-        A file cannot be read, or holds none of these kinds of table.
+        A file cannot be read, or contains none of these kinds of table.
 
     Examples
     --------
@@ -191,17 +191,17 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
     survival = fit.compare_survival()
     by_tenure = {parameter.path: parameter for parameter in _describe_fit(fit, ", ".join(files))}
     notes += _assess_fit(fit, survival)
-    # Months count today's churn, whereas cohorts only imply it.
+    # Monthly tables take precedence: they measure current churn, whereas cohorts only imply it.
     return CustomerFit(tuple((by_tenure | by_month).values()), tuple(notes), survival, base)
 
 
 def _describe_source(source: Any) -> str:
-    """Return a file's path, or the type of anything else, for messages."""
+    """Return the path of a file source, or the type name of any other source, for use in messages."""
     return str(source) if isinstance(source, str | os.PathLike) else type(source).__name__
 
 
 def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedParameter], list[LifeTable]]:
-    """Return the estimates from the tables by month in a file or a DataFrame, and its life tables."""
+    """Read a file or DataFrame, and return the estimates from its monthly tables and its life tables."""
     estimates, tables, unrecognised = list[FittedParameter](), list[LifeTable](), []
     sheets = [
         sheet for sheet in _read_cells(source) if any(cell is not None for row in sheet for cell in row)
@@ -242,7 +242,7 @@ def _to_cell(value: object) -> Cell:
 
 
 def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
-    """Places of the columns of a table by month, told by their headings."""
+    """Identify the columns of a monthly table from their headings, and return their indices."""
     headings = [normalise_name(str(cell or "")) for cell in header]
     at: dict[str, int] = {}
     for name, words in get_known_names("customers").items():
@@ -255,16 +255,16 @@ def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
 
 
 def _find_monthly_header(sheet: Sheet) -> int | None:
-    """Place of the row with the headings of a table by month; None where there is none."""
+    """Return the index of a monthly table's header row, or None if the sheet has none."""
     columns = [_find_monthly_columns(row) for row in sheet[:MAX_HEADER_ROWS]]
     heads = [at for at, names in enumerate(columns) if "month" in names]
     return max(heads, key=lambda at: len(columns[at]), default=None)
 
 
 def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
-    """A table by month: ``month``, ``segment`` and `_NUMERIC_COLUMNS` of each row, null where it says nothing.
+    """Read a monthly table into ``month``, ``segment`` and `_NUMERIC_COLUMNS`, with null for blanks.
 
-    Where a column has the share of customers who left in place of their number, ``churn`` has it as well.
+    If the table gives a churn rate instead of the number of accounts closed, the rate is in ``churn``.
     """
     at, rows = _find_monthly_columns(sheet[header]), []
     month_at = infer_month_position(
@@ -300,7 +300,10 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
 
 
 def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[FittedParameter]:
-    """Constants of a table by month, see `_read_monthly_table`; whatever is odd in it is added to ``notes``."""
+    """Yield the parameters estimated from a monthly table, and append any inconsistencies to ``notes``.
+
+    The table comes from `_read_monthly_table`.
+    """
     months = months.sort(pl.int_range(pl.len()).min().over("segment"), "month", maintain_order=True)
     duplicates = months.filter(pl.struct("segment", "month").is_duplicated())
     if duplicates.height:
@@ -324,7 +327,7 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
 
 
 def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
-    """Months of which the customers at the start and the accounts closed are known, or follow from others."""
+    """Return the months whose starting customers and closed accounts are given or can be derived."""
     before = pl.col("month", "end").shift(1).over("segment").name.prefix("last_")
     follows = (pl.col("month") - pl.col("last_month")).dt.total_days() <= 31
     start = pl.coalesce("start", pl.when(follows).then("last_end"))
@@ -358,15 +361,15 @@ def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
 
 
 def _annualise(monthly: ShareT) -> ShareT:
-    """Share lost in a year at a constant share a month."""
+    """Convert a constant monthly churn rate to an annual rate."""
     return 1 - (1 - monthly) ** MONTHS_PER_YEAR
 
 
 def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter:
-    """Share lost in a year, by the customers at the ``start`` of each month and the accounts ``closed``."""
+    """Estimate annual churn from each month's customers at the ``start`` and accounts ``closed``."""
     start, lost = (by_month[name].to_numpy() for name in ("start", "closed"))
     monthly = ratio_of_means(lost, start)
-    # Few months may lie closer together than chance alone would have them.
+    # A few months can agree more closely than chance implies, so use the Poisson error as a minimum.
     poisson_half_width = _Z_95 * math.sqrt(max(float(lost.sum()), 1.0)) / float(start.sum())
     half = max(poisson_half_width, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
     share, low, high = (_annualise(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
@@ -381,14 +384,14 @@ def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter
 
 
 def _format_month_range(months: pl.Series) -> str:
-    """Say how many months, and which."""
+    """Describe a series of months by their number and their first and last month."""
     if len(months) == 1:
         return f"{months[0]:%Y-%m}"
     return lazy_format("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
 
 
 def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedParameter]:
-    """Yearly loss by monthly shares, satisfied share and promoter score: means over the months with them."""
+    """Yield annual churn, satisfied share and Net Promoter Score as means of their monthly values."""
     meanings = {
         "churn": ("leaving.per_year", gettext_noop("{:.1%} of the customers leave in a year")),
         "satisfied": ("survey.satisfied", gettext_noop("{:.1%} say that they are satisfied")),
@@ -425,7 +428,7 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
 
 
 def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
-    """Yield the parameters that a fit to life tables has estimated, with their confidence intervals."""
+    """Yield the parameters estimated from life tables, with their confidence intervals."""
     names = ", ".join(table.name for table in fit.tables)
     months = max(table.end.max() for table in fit.tables)
     source = f"{files}: {'' if names == files else f'cohorts {names}, '}{months:.0f} months"
@@ -466,7 +469,7 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
 
 
 def _assess_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
-    """Yield sentences on how well the fitted survival matches the observed one."""
+    """Yield sentences on how well the fitted survival curve matches the observed survival."""
     by_gap = survival.with_columns(gap=(pl.col("observed") - pl.col("fitted")).abs()).sort("is_poor", "gap")
     worst = by_gap.row(-1, named=True)
     if worst["is_poor"]:
@@ -496,14 +499,14 @@ preset: {DEFAULT_PRESET}
 
 
 def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
-    """Write a behaviour of what was found and the preset for the rest, and read it back.
+    """Write the fitted parameters to a behaviour file, and return the loaded behaviour.
 
-    A file that is there keeps whatever the counts do not say.
+    A new file takes all other parameters from the preset. An existing file keeps its other parameters.
 
     Raises
     ------
     InputError
-        The file that is there is no behaviour, or none that can be added to; it stays as it is.
+        The existing file is not a behaviour, or its layout cannot be edited. The file is left unchanged.
     """
     text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
     try:
@@ -518,7 +521,7 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
 
 
 def _set_parameter(text: str, parameter: FittedParameter) -> str:
-    """The text of a behaviour with a constant in the place of what it had, or added to its section."""
+    """Set a parameter in a behaviour's text, replacing its line or adding one to its section."""
     document, lines = parse_document(text, "behaviour"), text.splitlines()
     section, key = parameter.path.split(".")
     line = f"{f'  {key}: {parameter.value:g}':<33} # {parameter.source}"
@@ -534,7 +537,7 @@ def _set_parameter(text: str, parameter: FittedParameter) -> str:
 def customers_text(
     fit: CustomerFit, loaded: LoadedBehaviour, path: Path, language: Language | None = None
 ) -> str:
-    """The results in sentences, where they are written, and what is still assumed."""
+    """Describe the fitted parameters, the file they were written to, and the remaining assumptions."""
     with use_language(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]

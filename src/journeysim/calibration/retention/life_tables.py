@@ -1,4 +1,4 @@
-"""Read life tables from a cohort table, or from a table with one row per customer."""
+"""Reading of life tables from a cohort table or from a table with one row per customer."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.tables import BLANK_MARKERS, Cell, DataFileError, Sheet, format_
 from journeysim.units import BoolArray, FloatArray
 
 MAX_HEADER_ROWS = 20
-"""Rows among which the header of a table is looked for."""
+"""Number of rows at the top of a sheet that are searched for the header."""
 
 _PERIOD_HEADING = re.compile(
     r"(?i)(years?|months?|tenure)(\b|_)|(第几|开户|在网|在行|入行)?(年[数限]?|月数?)$"
@@ -36,14 +36,14 @@ _MAX_UNITLESS_YEARS = 15
 """Tenures without a unit are read as years if none is larger than this, and otherwise as months."""
 _MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
 _FULL_SHARE_VALUES = (1.0, 100.0)
-"""First value of a table of shares; anything else counts customers."""
+"""Starting values that mark a cohort as shares or percentages. Any other value is a customer count."""
 
 
 @dataclass(frozen=True)
 class LifeTable:
-    """How many of a group were at risk, and how many left, in consecutive periods since they joined."""
+    """The number of customers in a cohort who were at risk, and who churned, in each period of tenure."""
 
-    name: str  # of the cohort, or of the file
+    name: str  # name of the cohort or the file
     period_months: int
     at_risk: FloatArray  # shape (periods,), all above 0
     lost: FloatArray  # shape (periods,)
@@ -54,7 +54,7 @@ class LifeTable:
     def from_periods(
         cls, name: str, period_months: int, at_risk: FloatArray, lost: FloatArray, *, has_counts: bool = True
     ) -> LifeTable:
-        """Return the table of the periods, counted from tenure 0, in which anybody was observed."""
+        """Create a life table from per-period counts starting at tenure 0, dropping unobserved periods."""
         seen = (at_risk > 0) & ~np.isnan(lost)
         start = (np.flatnonzero(seen) * period_months).astype(np.float64)
         return cls(name, period_months, at_risk[seen], lost[seen], start, has_counts)
@@ -66,14 +66,14 @@ class LifeTable:
 
 
 def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable] | None:
-    """Return the life tables in a sheet; None if it has neither cohorts nor one row per customer.
+    """Return a sheet's life tables, or None if it has neither cohorts nor one row per customer.
 
-    Assumptions about the sheet, and rows that are left out, are added to ``notes``.
+    Notes on assumptions and skipped rows are appended to ``notes``.
 
     Raises
     ------
-    DataFault
-        The sheet is of one of these kinds, but has an impossible value.
+    DataFileError
+        The sheet has one of these layouts but contains an impossible value.
     """
     filled_rows = [row for row in rows if any(cell is not None for cell in row)]
     for at in range(min(MAX_HEADER_ROWS, len(rows))):
@@ -84,7 +84,7 @@ def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable
 
 
 def parse_number(cell: Cell) -> float | None:
-    """Return the number in a cell, NaN if it is empty, None if it holds something else; 84% is 0.84."""
+    """Parse a cell as a number (84% is 0.84), returning NaN if it is empty and None if it is not numeric."""
     if cell is None or str(cell).lower() in BLANK_MARKERS:
         return math.nan
     if isinstance(cell, int | float):
@@ -94,9 +94,10 @@ def parse_number(cell: Cell) -> float | None:
 
 
 def _find_cohorts(rows: Sheet) -> Sheet | None:
-    """Return the sheet with years or months from 0 down its first column; None if it has no cohorts.
+    """Return a cohort table with periods from 0 in its first column, or None if the sheet has no cohorts.
 
-    Cohorts may also be in rows, with the years or months across, perhaps after their sizes.
+    The sheet can also have one cohort per row, with the years or months across the top, optionally after a
+    column of cohort sizes.
     """
     if len(rows) < 2 or not rows[0]:
         return None
@@ -128,7 +129,7 @@ def _parse_period(cell: Cell) -> float | None:
 
 
 def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
-    """Return a life table for each column; a blank cell is a period that the cohort has not reached."""
+    """Return a life table for each cohort column, treating blank cells as periods not yet reached."""
     period = 1 if _MONTH_HEADING.search(str(rows[0][0])) else MONTHS_PER_YEAR
     tables = []
     for at, heading in enumerate(rows[0][1:], start=1):
@@ -154,7 +155,7 @@ def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
 
 
 def _parse_churned(cell: Cell) -> bool | None:
-    """Return whether a cell says that the customer has left; None if it says neither."""
+    """Return whether a cell says that the customer has churned, or None if it is not recognised."""
     text = (f"{cell:g}" if isinstance(cell, float) else str(cell)).strip().lower()
     if text in _YES or _CHURNED_STATUS.fullmatch(text):
         return True
@@ -162,7 +163,7 @@ def _parse_churned(cell: Cell) -> bool | None:
 
 
 def _find_customer_columns(rows: Sheet, header: int) -> tuple[int, int] | None:
-    """Return the columns with the tenure and with whether a customer left; None if there are none."""
+    """Return the indices of the tenure column and the churn flag column, or None if either is missing."""
     headings = [cell if isinstance(cell, str) else "" for cell in rows[header]]
 
     def sample_cells(at: int) -> list[Cell]:
@@ -203,7 +204,7 @@ def _find_customer_columns(rows: Sheet, header: int) -> tuple[int, int] | None:
 def _read_customers(
     rows: Sheet, header: int, columns: tuple[int, int], file: str, notes: list[str]
 ) -> LifeTable:
-    """Return the life table of one row per customer, with delayed entry if there is a column ``entry``."""
+    """Build a life table from one row per customer, with delayed entry if there is an ``entry`` column."""
     headings = [str(cell or "") for cell in rows[header]]
     entry_at = next((at for at, text in enumerate(headings) if _ENTRY_HEADING.fullmatch(text)), None)
     values, blank = [], 0
@@ -234,7 +235,7 @@ def _read_customers(
 
 
 def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) -> float:
-    """Return the months in one unit of tenure; a guess is added to ``notes``."""
+    """Return the number of months per unit of a tenure column, adding a note if the unit is guessed."""
     for words, months in _MONTHS_PER_UNIT.items():
         if re.search(words, heading, re.IGNORECASE):
             return months
@@ -249,11 +250,12 @@ def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) ->
 
 
 def _tabulate(name: str, unit: float, tenure: FloatArray, churned: BoolArray, entry: FloatArray) -> LifeTable:
-    """Count the customers at risk and the leavers of each period; ``unit`` is in months."""
+    """Count the customers at risk and churned in each period, given tenures in units of ``unit`` months."""
     is_whole = unit >= 1 and not (tenure % 1).any()
     period = int(unit) if is_whole else 1
     tenure, entry = (np.round(each * unit / period, 9) for each in (tenure, entry))
-    # A leaver's whole number is the period in which they left or, if any is 0, the periods completed.
+    # A churned customer's integer tenure is the period in which they left. If any such tenure is 0, it is the
+    # number of periods completed.
     counts_completed = is_whole and (tenure[churned] == 0).any()
     last = tenure + 1 if counts_completed else np.maximum(np.ceil(tenure), 1)
     end = np.where(churned, last, np.floor(tenure)).astype(np.int64)

@@ -1,4 +1,4 @@
-"""Fit the market's churn by tenure to life tables by maximum likelihood, and check the fit."""
+"""Maximum likelihood fit of the market's churn-by-tenure curve to life tables, with a check of the fit."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ from journeysim.market import MAX_SPREAD, TenureCurve
 from journeysim.units import FloatArray
 
 POOR_FIT_THRESHOLD = 0.02
-"""Gap between the fitted and the observed survival from which a fit is poor, unless chance explains it."""
+"""Gap between fitted and observed survival above which a fit is poor, unless chance explains the gap."""
 _Z_THRESHOLD = 3.0
 _Z_95 = 1.96
 _DIFFERENCE_STEP = 1e-5
 _PARAMETER_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0, MAX_SPREAD**2)])
-"""Of the parameters: the logarithms of the level and of the newcomer factor, and the variance."""
+"""Bounds on the fitted parameters: the log level, the log newcomer factor and the variance."""
 
 
 @dataclass(frozen=True)
 class RetentionFit:
-    """A `TenureCurve` that was fitted to life tables."""
+    """A churn-by-tenure curve (`TenureCurve`) fitted to life tables."""
 
     tables: Sequence[LifeTable]
-    shape: TenureCurve  # has what is not fitted
-    parameters: FloatArray  # the first one, two or three of `_PARAMETER_BOUNDS`
+    shape: TenureCurve  # supplies the parameters that are not fitted
+    parameters: FloatArray  # the first 1, 2 or 3 of the parameters in `_PARAMETER_BOUNDS`
 
     @property
     def curve(self) -> TenureCurve:
@@ -36,16 +36,16 @@ class RetentionFit:
 
     @property
     def has_newcomer(self) -> bool:
-        """Whether the tables reach far enough to estimate the newcomer factor."""
+        """Whether the tables cover enough periods to estimate the newcomer factor."""
         return self.parameters.size > 1
 
     @property
     def has_spread(self) -> bool:
-        """Whether the tables reach far enough to estimate the spread."""
+        """Whether the tables cover enough periods to estimate the spread of churn between customers."""
         return self.parameters.size > 2
 
     def compute_interval(self, quantity: Callable[[TenureCurve], float]) -> tuple[float, float] | None:
-        """Return a 95% confidence interval by the delta method; None for tables of shares."""
+        """Return a quantity's 95% confidence interval by the delta method, or None without counts."""
         if not all(table.has_counts for table in self.tables):
             return None
         at_risk = np.concatenate([table.at_risk for table in self.tables])
@@ -62,7 +62,10 @@ class RetentionFit:
         return np.asarray((values - quantity(self.curve)) / _DIFFERENCE_STEP)
 
     def compare_survival(self) -> pl.DataFrame:
-        """Return ``cohort``, ``tenure_months``, ``observed`` and ``fitted`` survival, and ``is_poor``."""
+        """Return a table of observed and fitted survival by cohort and tenure, flagging poor fits.
+
+        The columns are ``cohort``, ``tenure_months``, ``observed``, ``fitted`` and ``is_poor``.
+        """
         frames = []
         for table in self.tables:
             churn = _predict_churn(self.curve, [table])
@@ -76,14 +79,15 @@ class RetentionFit:
 
 
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
-    """Fit the level, the newcomer factor and the spread together, as far as the tables determine them.
+    """Fit the churn level, newcomer factor and spread jointly, as far as the life tables identify them.
 
-    The newcomer factor needs periods both within and after the newcomer months, and the spread a third.
+    The newcomer factor needs periods both within and after the newcomer months. The spread needs a third
+    period.
 
     Parameters
     ----------
-    tables : with at least one leaver.
-    shape : gives the newcomer months and the hazard of death and moving.
+    tables : life tables with at least one churned customer.
+    shape : supplies the newcomer months and the hazard of death and moving away.
     """
     from scipy.optimize import minimize
 
@@ -99,7 +103,7 @@ def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionF
         return -float(lost @ np.log(churn) + (at_risk - lost) @ np.log1p(-churn)) / float(lost.sum())
 
     level = np.clip(np.log(12 * lost.sum() / (at_risk @ (end - start))), *_PARAMETER_BOUNDS[0])
-    # The likelihood has a ridge along which a higher level makes up for a wider spread.
+    # Use two starting points, because the likelihood has a ridge where a higher level offsets a wider spread.
     starts = ([level, 0.0, 0.0], [level + 1, 0.0, 2.0])
     bounds = [(low, high) for low, high in _PARAMETER_BOUNDS[:count]]
     results = [
@@ -115,7 +119,7 @@ def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:
 
 
 def _predict_churn(curve: TenureCurve, tables: Sequence[LifeTable]) -> FloatArray:
-    """Return the probability of leaving in each period of the tables, for those who reach it."""
+    """Return the probability of churn in each period of the tables, conditional on reaching the period."""
     start, end = (np.concatenate([getattr(table, name) for table in tables]) for name in ("start", "end"))
     return np.asarray(
         np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, 1 - 1e-9)

@@ -1,8 +1,9 @@
-"""Days that happened, simulated again: who came and who was on duty from the log, all else from the map.
+"""Backtest of a map: recorded days are simulated with the logged arrivals and staffing.
 
-Everything is summed by date, hour of the day and need, so that every comparison is a ratio of sums and every
-interval one over days. Two rivals get the same calls and people: a stationary Erlang A for each hour, and the
-month before once more.
+All other inputs come from the map. Results are summed by date, hour and need, so every comparison is a ratio
+of sums and every confidence interval is computed across days. The map is also compared with two benchmarks: a
+stationary Erlang A model for each hour, with the same arrivals and staffing, and a repeat of the previous
+month.
 """
 
 from __future__ import annotations
@@ -50,9 +51,9 @@ from journeysim.tables import DateOrder
 from journeysim.units import FloatArray, IntArray, to_ticks
 
 CUSTOMERS, WAIT_S, GAVE_UP = range(3)
-"""First index of sums."""
+"""Indices along the first axis of an array of sums: customers, seconds waited and abandonments."""
 _OUT_OF_TURN = 3
-"""Likewise, where it is counted, who was called before others who had waited longer."""
+"""Index of an optional fourth sum: customers called ahead of others who had waited longer."""
 HOURS_PER_DAY = 24
 
 _MONTH_DAYS = 31
@@ -60,29 +61,33 @@ _MONTH_DAYS = 31
 
 @dataclass(frozen=True)
 class BackTest:
-    """Recorded days beside simulated ones.
+    """Observed and simulated waits and abandonment for a set of recorded days.
 
     Parameters
     ----------
-    dates, needs : names of the second and last index of sums.
-    came : shape (dates, hours, needs), customers.
-    observed, simulated : shape (3, dates, hours, needs): customers, seconds waited, and who gave up; those
-        simulated are means over replications. Of displays: hours for which they were read, and the people
-        waiting times hours.
-    erlang : shape (3, dates, hours), by a stationary Erlang A.
-    before : shape (3, hours), the month before; None where the log has none.
-    free : share of the waiting by customers who came while somebody was free; NaN where nobody knows.
-    service_level : length of services in the log over that in the map.
-    at_own_level : like ``simulated``, with services as long as in the log.
-    gives_up : whether the log says who gave up.
-    of_displays : whether the number waiting was observed, not single waits.
-    notes : what was left out, and why.
-    seen : days among them from which the map was made.
-    free_ratio : mean wait of who came while somebody was free over that of all others; see `IdleServerWaits`.
-    usual : what was other than on the map's usual day; None where nobody knows.
-    out_of_turn : share who were called before others who had waited longer: observed, then simulated.
-    changes : hours that are no longer those of the map.
-    roster_notes : how a roster file was read; see `Presence`.
+    dates, needs : labels of the second and last axes of the sums.
+    came : arrivals, of shape (dates, hours, needs).
+    observed, simulated : sums of customers, seconds waited and abandonments, of shape (3, dates, hours,
+        needs). Simulated sums are means over replications. For queue displays, the sums are the hours
+        observed and the customer-hours of waiting.
+    erlang : the same sums from a stationary Erlang A model, of shape (3, dates, hours).
+    before : the same sums for the previous month, of shape (3, hours), or None if the log does not cover it.
+    free : share of the total wait that is due to customers who arrived while a server was idle; NaN if
+        unknown.
+    service_level : ratio of the service times in the log to those in the map. This is not the share served
+        within a target wait.
+    at_own_level : like ``simulated``, but with service times scaled to match the log.
+    gives_up : whether the log records abandonment.
+    of_displays : whether queue lengths were observed rather than individual waits.
+    notes : what was excluded, and why.
+    seen : number of these days to which the map was fitted.
+    free_ratio : mean wait of customers who arrived while a server was idle, relative to that of all others;
+        see `IdleServerWaits`.
+    usual : how the days differed from the map's typical day; None if unknown.
+    out_of_turn : observed and simulated share of customers who were called ahead of others who had waited
+        longer.
+    changes : changes in opening hours that the map does not reflect.
+    roster_notes : notes on how a roster file was read; see `Presence`.
     """
 
     dates: tuple[date, ...]
@@ -108,16 +113,17 @@ class BackTest:
 
 @dataclass(frozen=True)
 class Replay:
-    """How the days of a log are simulated again.
+    """Settings for simulating the recorded days of a log in a backtest.
 
     Parameters
     ----------
-    first : first day to predict; None: that of the last calendar month, or of the last fifth of the cases.
-    roster : who worked when, in place of what the log tells; see `read_roster_presence`.
-    replications : of the map as it is; a quarter as many are made with services as long as in the log.
-    progress : told how many of how many replications are done.
-    date_order : order of day, month and year in the roster, where dates can be read in two ways.
-    rivals : whether anything but the map as it is gets simulated or computed, to compare it with.
+    first : first day to predict. If None, the test covers the last calendar month, or the last 20% of cases.
+    roster : a roster file to use instead of inferring staffing from the log; see `read_roster_presence`.
+    replications : number of replications of the unchanged map. Another 25% are run with service times scaled
+        to match the log.
+    progress : callback that receives the number of replications finished and the total.
+    date_order : order of day, month and year in the roster, for ambiguous dates.
+    rivals : whether to compute the benchmarks and the scaled simulation as well as the map itself.
     """
 
     first: date | None = None
@@ -131,17 +137,17 @@ class Replay:
 
 @dataclass(frozen=True)
 class CounterSetup:
-    """Where customers of a map wait for people, and how long they then take."""
+    """The staffed queue at which each need of a map waits, with the mean service times there."""
 
     line_by_need: Mapping[str, str]  # queue by need
-    # mean time that a customer occupies somebody, by segment and need
+    # mean time for which a customer occupies a server, by segment and need
     busy_s: Mapping[tuple[str, str], float]
-    service_s: Mapping[tuple[str, str], float]  # the same without work after the customer has gone
+    service_s: Mapping[tuple[str, str], float]  # the same, excluding wrap-up time
     groups: Mapping[str, frozenset[str]]  # queues that each staff group serves
 
     @classmethod
     def from_journey(cls, journey: Journey) -> CounterSetup:
-        """A need's counter is the touchpoint with a queue at which people spend most time on it."""
+        """Derive the setup from a map, using the staffed touchpoint at which each need takes longest."""
         groups = {
             name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
         }
@@ -175,17 +181,17 @@ class CounterSetup:
 
 
 def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Replay) -> BackTest:  # noqa: ARG001
-    """Simulate the days of a log from a date on, and hold them to what happened.
+    """Simulate the recorded days of a log from a given date, and compare them with the records.
 
     Parameters
     ----------
-    tickets : as `read_log` returns them; days before the first to predict serve as a rival only.
-    rule : not used; earlier versions had several, see `Rule`.
+    tickets : as returned by `read_log`. Days before the test period are used only as a benchmark.
+    rule : ignored, and accepted for backward compatibility; see `Rule`.
 
     Raises
     ------
     InputError
-        The log has no such days, or names needs or segments that the map does not have.
+        The log has no days in the test period, or has needs or segments that are not in the map.
     """
     counters = CounterSetup.from_journey(journey)
     known, notes = match_tickets_to_map(journey, tickets.filter("usual_day"), counters)
@@ -244,7 +250,7 @@ def _compute_out_of_turn_share(measured: FloatArray) -> float:
 
 
 def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
-    """Tickets with the ``group`` of people who take longer, where the map has such groups."""
+    """Add each ticket's staff ``group`` if the map has separate groups for slower staff."""
     slower = {name: group for name, group in journey.staff.items() if group.time_factor > 1}
     servers = compare_server_speeds(tickets) if slower else None
     if servers is None or not servers.slower:
@@ -263,9 +269,10 @@ def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame
 
 
 def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
-    """Rows from a date on, by default the first of the last calendar month, and those of the month before.
+    """Split rows into the test period, by default the last calendar month, and the month before it.
 
-    People validate month by month, so it is never more than one; `select_holdout_days` judges a new map by more.
+    The default is never more than one month, because users validate monthly. `select_holdout_days` can choose
+    a longer period to test a new map.
     """
     last = max(known["date"].to_list(), default=None)
     if last is None or (first is not None and last < first):
@@ -283,16 +290,19 @@ def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataF
 
 
 def get_opening_span(known: pl.DataFrame) -> tuple[int, int]:
-    """First opening and last closing of some dates, seconds after midnight; see `match_tickets_to_map`."""
+    """Return the earliest opening and latest closing time, in seconds after midnight.
+
+    The rows come from `match_tickets_to_map`.
+    """
     return 60 * min(known["opens"].to_list()), 60 * max(known["closes"].to_list())
 
 
 @dataclass(frozen=True)
 class DayReplayer:
-    """Recorded days to be simulated again."""
+    """A simulator that replays recorded arrivals and staffing through a map."""
 
     journey: Journey
-    # arrivals, presence: who came, and who was on duty
+    # arrivals, presence: the recorded customers and the staff on duty
     arrivals: RecordedArrivals
     presence: Presence
     replay: Replay
@@ -300,11 +310,11 @@ class DayReplayer:
     def simulate(
         self, measure: Callable[[pl.DataFrame], FloatArray], service_factor: float | None = None
     ) -> FloatArray:
-        """Mean over replications of what is measured in the table of steps.
+        """Simulate the days and return the mean over replications of ``measure`` applied to the steps.
 
         Parameters
         ----------
-        service_factor : by which services are longer than in the map; None: the map as it is.
+        service_factor : factor by which the map's service times are scaled. If None, they are unchanged.
         """
         replay, counts = self.replay, [self.replay.replications]
         counts += [max(counts[0] // 4, 1)] if replay.rivals else []
@@ -325,12 +335,12 @@ class DayReplayer:
 
 
 def rule_of(map_text: str) -> Rule:
-    """Rule by which an earlier version told who was on duty, as a map's comments say; see `Rule`."""
+    """Return the staffing `Rule` that an earlier version recorded in a map's comments."""
     return next((rule for rule in Rule if f'"{rule.value}"' in map_text), Rule.WAITING)
 
 
 def parse_last_fitted_day(map_text: str) -> date | None:
-    """Last day from which a map was made, as its comments say; None of other maps."""
+    """Return the last day of a map's data as stated in its header comment, or None if it is not stated."""
     if match := re.search(r" 至 (\d{4}-\d\d-\d\d)。$", map_text, re.MULTILINE):
         return date.fromisoformat(match[1])
     match = re.search(r" usual days, (?:.* to )?(\d+ \w+ \d{4})\.$", map_text, re.MULTILINE)
@@ -338,12 +348,12 @@ def parse_last_fitted_day(map_text: str) -> date | None:
 
 
 def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
-    """Customers, seconds waited, who gave up and who passed others, by date, hour of arrival and need.
+    """Sum customers, waits, abandonments and out-of-turn calls by date, hour of arrival and need.
 
     Parameters
     ----------
-    customers : with ``date``, ``hour``, ``need``, ``served`` and ``wait_s``; null where unknown, not counted.
-        Without ``passed`` the last sum is left out.
+    customers : with ``date``, ``hour``, ``need``, ``served`` and ``wait_s``. Rows with a null wait are not
+        counted. The out-of-turn sum is omitted if there is no ``passed`` column.
     """
     known = customers.filter(pl.col("wait_s").is_not_null())
     places = known.select(
@@ -362,14 +372,17 @@ def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Seque
 def match_tickets_to_map(
     journey: Journey, tickets: pl.DataFrame, counters: CounterSetup
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Tickets of `match_customers_to_map`, with the ``line`` in which they waited."""
+    """Select tickets as `match_customers_to_map` does, and add the queue (``line``) of each."""
     known, notes = match_customers_to_map(journey, tickets)
     line = pl.col("need").replace_strict(dict(counters.line_by_need), return_dtype=pl.String)
     return known.with_columns(line=line), notes
 
 
 def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Tickets that the map knows, with ``minute``, ``hour``, ``opens`` and ``closes``; what was left out."""
+    """Select the tickets that match the map's needs, segments and hours, with notes on the rest.
+
+    The columns ``minute``, ``hour``, ``opens`` and ``closes`` are added.
+    """
     problems, notes = [], []
     for column, names in (("need", [*journey.needs]), ("segment", [*journey.segments])):
         if len(names) == 1:
@@ -413,7 +426,7 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
 def build_recorded_arrivals(
     journey: Journey, customers: pl.DataFrame, dates: Sequence[date]
 ) -> RecordedArrivals:
-    """Customers whom the map knows, as its engine takes them."""
+    """Convert customers who have been matched to a map into the engine's `RecordedArrivals`."""
     names = {"date": dates, "segment": [*journey.segments], "need": [*journey.needs]}
     day, segment, need = (
         customers.select(encode_as_index(column, of_column).fill_null(0)).to_series().to_numpy()
@@ -423,7 +436,7 @@ def build_recorded_arrivals(
 
 
 def _build_rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
-    """Whole numbers of people by group and date, a step wherever they change."""
+    """Convert staffing to integer step functions by group and date."""
 
     def to_steps(counts: IntArray) -> StepFunction:
         changes = np.flatnonzero(np.append(True, np.diff(counts) != 0))
@@ -436,7 +449,7 @@ def _build_rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
 
 
 def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFrame:
-    """Simulated customers in the lines where those of the log waited, as `aggregate_waits` takes them."""
+    """Extract the simulated waits in the queues that the log covers, in the form for `aggregate_waits`."""
     lines = sorted(set(counters.line_by_need.values()))
     waited = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
     seconds = pl.duration(milliseconds=(pl.col("joined_min") * 60_000).cast(pl.Int64))
@@ -453,7 +466,7 @@ def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFr
 
 
 def _look_up_by_kind(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
-    """Value of each ticket by its segment and need."""
+    """Look up a value for each ticket by its segment and need."""
     rows = [(segment, need, number) for (segment, need), number in value.items()]
     table = pl.DataFrame(rows, schema=["segment", "need", "value"], orient="row")
     known = tickets.join(table, on=["segment", "need"], how="left", maintain_order="left")
@@ -468,11 +481,11 @@ def compute_hourly_erlang_a(
     counters: CounterSetup,
     simulated: FloatArray,
 ) -> FloatArray:
-    """Sums by date and hour as a stationary Erlang A has them, with the inputs of the simulation.
+    """Compute the backtest sums by date and hour from a stationary Erlang A model with the same inputs.
 
-    Lines that share people are one queue. The people on duty are a mean over the hour, so the two whole
-    numbers about it are weighted. Mean patience is time waited over the number who gave up, as the map has
-    them.
+    Queues that share staff are treated as one queue. The headcount is a mean over the hour, so results are
+    interpolated between the two nearest integers. Mean patience is the simulated total wait divided by the
+    simulated number of abandonments.
     """
     work = test.with_columns(
         wait_s=pl.Series(_look_up_by_kind(test, counters.busy_s)), served=pl.lit(value=True)
@@ -501,7 +514,10 @@ def compute_hourly_erlang_a(
 def _erlang_a_per_customer(
     per_hour: float, service_s: float, mean_servers: float, patience_min: float
 ) -> FloatArray:
-    """1, mean wait in seconds and share who give up."""
+    """Return one customer's Erlang A terms: (1, mean wait in seconds, abandonment probability).
+
+    A fractional number of servers is interpolated between the two nearest integers.
+    """
     low = max(math.floor(mean_servers), 1)
     above = min(max(mean_servers - low, 0.0), 1.0)
     measures = np.zeros(3)
@@ -512,30 +528,31 @@ def _erlang_a_per_customer(
     return measures
 
 
-# -- what was unusual ------------------------------------------------------------------------------------
+# -- deviations from the typical day ---------------------------------------------------------------------
 
 _QUARTER_MIN = 15
 _MIN_REPORTED_CHANGE = 0.03
-"""Change of the work or of the people from which on it is told."""
+"""Smallest relative change in workload or staffing that is reported."""
 _OVERDISPERSION_THRESHOLD = 0.2
-"""Excess of the variance over that of chance from which on it is told."""
+"""Smallest relative excess over the Poisson variance of arrivals that is reported."""
 _OVERDISPERSION_DIVISOR = 6
-"""So many times less than more work does such an excess lengthen waits, by Kingman's (1961) formula, where
-services have a cv of 0.8 and people serve for three quarters of their time."""
+"""How many times less overdispersion lengthens waits than the same relative increase in workload does. This
+follows from Kingman's (1961) formula with a service time cv of 0.8 and 75% utilisation.
+"""
 
 
 @dataclass(frozen=True)
 class TypicalDayDeviation:
-    """Recorded days over what a map expects of them, less 1."""
+    """The relative differences between some recorded days and the map's typical day."""
 
-    customers: float  # how many came
-    work: float  # how long services take that customers came for, by the map's own lengths
-    people: float  # time that people were on duty
-    bursts: float  # variance of arrivals by quarter hour, beyond that of chance
+    customers: float  # number of arrivals
+    work: float  # mean work per customer due to the mix of needs, at the map's service times
+    people: float  # staff time on duty
+    bursts: float  # variance of arrivals per quarter hour, relative to the Poisson variance
 
     @property
     def told(self) -> tuple[str, ...]:
-        """What differed clearly, in words; what lengthens waits most comes first."""
+        """Phrases that describe the clear deviations, in order of their effect on waits."""
         changes = [
             (self.customers, gettext_noop("{:.0%} more customers"), gettext_noop("{:.0%} fewer customers")),
             (
@@ -565,13 +582,13 @@ class TypicalDayDeviation:
 def compare_with_typical_day(
     journey: Journey, customers: pl.DataFrame, presence: Presence, busy_s: Mapping[tuple[str, str], float]
 ) -> TypicalDayDeviation:
-    """Hold recorded days to the rates, shares and rosters of a map.
+    """Compare recorded days with the arrival rates, need shares and rosters of a map's typical day.
 
     Parameters
     ----------
-    customers : who came on open days, with ``date``, ``minute``, ``segment`` and ``need``.
-    presence : who was on duty on these dates.
-    busy_s : how long a customer occupies somebody, by segment and need.
+    customers : the arrivals on open days, with ``date``, ``minute``, ``segment`` and ``need``.
+    presence : the staff on duty on those dates.
+    busy_s : the time for which a customer occupies a server, by segment and need.
     """
     minutes = dict(customers.group_by("date").agg("minute").iter_rows())
     arrivals = expected = present = rostered = squared_deviations = 0.0
@@ -606,5 +623,5 @@ def compare_with_typical_day(
 
 
 def _compute_relative_change(value: float, baseline: float) -> float:
-    """Value over the usual one, less 1; 0 where the map says nothing."""
+    """Return ``value / baseline - 1``, or 0 if there is no baseline."""
     return value / baseline - 1 if baseline > 0 else 0.0

@@ -1,8 +1,8 @@
-"""Cases that happened, simulated again: what they took, what was done again, and how long they lasted.
+"""Backtest of a map on a step log, comparing the activities, rework and duration of cases.
 
-For logs with a row a step. Everything is summed by the date on which a case began, so that every number is a
-ratio of sums and every interval one over days. Cases are simulated until the log ends, so that those which
-were still open then are open in both.
+Results are summed by the date on which each case began, so every measure is a ratio of sums and every
+confidence interval is computed across days. The simulation stops when the log ends, so recorded and simulated
+cases are censored in the same way.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ from journeysim.statistics import Estimate, finite_or_none
 from journeysim.units import FloatArray
 
 COUNT, TOTAL = range(2)
-"""First index of sums: of what a mean is taken, and what is added up."""
+"""Indices along the first axis of an array of sums: the denominator and the numerator of a mean."""
 CASE_MEASURES = {
     "activities": gettext_noop("activities per case"),
     "repeats": gettext_noop("of these, repeats"),
@@ -52,25 +52,26 @@ CASE_MEASURES = {
     "through_days": gettext_noop("days from start to end"),
     "wait_min": gettext_noop("minutes of waiting per activity"),
 }
-"""Measures that are compared, by their names in `CaseVerdict.document`, in words."""
+"""Labels of the compared measures, keyed by their names in `CaseVerdict.document`."""
 _HOLDOUT_SHARE = 0.2
-"""Share of the cases that are simulated where no date is given: the last ones."""
+"""Share of cases, the most recent ones, that are tested if no start date is given."""
 _MIN_ACTIVITY_SHARE = 0.005
-"""Share of all activities below which one is not shown by itself."""
+"""Minimum share of all steps for an activity to be reported separately."""
 
 
 @dataclass(frozen=True)
 class CaseTest:
-    """Recorded cases beside simulated ones.
+    """Observed and simulated totals for the cases of a step log.
 
     Parameters
     ----------
-    dates : on which the cases began.
-    activities : names, the most frequent first.
-    observed, simulated : shape (2, dates, measures and activities): `COUNT` and `TOTAL` of each of
-        `CASE_MEASURES`, then cases and how often each activity was done; simulated: means over replications.
-    before : the same, of the cases before; shape (2, earlier dates, measures and activities).
-    notes : what was left out, and why.
+    dates : the dates on which the cases began.
+    activities : activity names, most frequent first.
+    observed, simulated : sums of shape (2, dates, measures + activities). They hold the `COUNT` and `TOTAL`
+        of each of `CASE_MEASURES`, followed by the number of cases and of occurrences for each activity.
+        Simulated sums are means over replications.
+    before : the same sums for the preceding period, of shape (2, earlier dates, measures + activities).
+    notes : what was excluded, and why.
     free_ratio, seen, roster_notes : see `BackTest`.
     """
 
@@ -86,12 +87,12 @@ class CaseTest:
 
     @property
     def cases(self) -> int:
-        """How many began on these dates."""
+        """The number of cases that began in the test period."""
         return int(self.observed[COUNT, :, 0].sum())
 
 
 def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> CaseTest:
-    """Simulate the cases of a log that began from a date on, and hold them to what happened."""
+    """Simulate the cases of a log that began on or after a date, and compare them with the records."""
     steps = to_steps(steps)
     _check_activities(journey, steps)
     known, notes = match_customers_to_map(journey, steps.filter("begins"))
@@ -110,7 +111,7 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
     groups = {
         name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
     }
-    # Where people wait for staff, earlier cases that still go on keep it busy.
+    # If cases queue for staff, earlier cases that are still open add to the workload.
     replayed_cases = known if groups else known.filter(pl.col("date") >= first)
     worked = steps.filter(pl.col("date") >= replayed_cases["date"].min())
     presence = infer_presence(worked, groups, *get_opening_span(known))
@@ -146,7 +147,7 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
 def _aggregate_previous_period(
     steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]
 ) -> FloatArray:
-    """Sums of cases that began as long before as the test lasts, as if the log had ended when it begins."""
+    """Sum the cases of an equally long period before the test, censored at the start of the test."""
     period = max(steps["date"].to_list()) - dates[0] + timedelta(days=1)
     earlier = steps.filter(pl.col("date") < dates[0])
     began = earlier.filter("begins", pl.col("date").is_between(dates[0] - period, dates[-1] - period))
@@ -154,7 +155,7 @@ def _aggregate_previous_period(
 
 
 def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
-    """Refuse a log of which half the steps are at no touchpoint of the map."""
+    """Reject a log in which most steps are at activities that are not touchpoints of the map."""
     is_known = steps["place"].is_in(list(journey.touchpoints))
     if is_known.sum() < steps.height / 2:
         examples = ", ".join(steps.filter(~is_known)["place"].unique().sort().head(3).to_list())
@@ -167,7 +168,7 @@ def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
 
 
 def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
-    """Sums over the cases that began on some dates, by date; see `CaseTest`."""
+    """Sum the case measures and activity counts by the date on which each case began; see `CaseTest`."""
     done = steps.filter(pl.col("served"), ~pl.col("place").is_in(list_translations(ENTRY_TOUCHPOINT)))
     days, cases = pl.col("date"), pl.lit(1)
     throughput_time = pl.coalesce("ended", "started").max() - pl.col("started").min()
@@ -192,7 +193,7 @@ def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequ
     return totals.to_numpy().reshape(len(dates), 2, len(pairs)).transpose(1, 0, 2)
 
 
-# -- what is said of it ----------------------------------------------------------------------------------
+# -- the verdict -----------------------------------------------------------------------------------------
 
 _REASON_TEMPLATES = {
     "activities": gettext_noop("{:+.0%} in activities"),
@@ -220,33 +221,34 @@ _WORK_MEASURES = frozenset({"activities", "repeats"})
 
 @dataclass(frozen=True)
 class CaseVerdict:
-    """Verdict of a back test on cases.
+    """The verdict on a map from a backtest on the cases of a step log.
 
-    A map is fit for the work that cases take if activities and repeats are off by a tenth at most, and for
-    the time if the delays between days of work, the time from first to last and waits for staff are.
+    A map is valid for workload if activities and repeats per case are within 10% of the records. It is valid
+    for duration if the delays between days of work, the time from start to end and the waits for staff are
+    all within 10%.
     """
 
     test: CaseTest
 
     def off_by(self, row: int) -> Estimate:
-        """Simulated over observed, less 1, of a measure or activity, with its 95% interval over days."""
+        """Return the relative error of a measure or activity, with its 95% confidence interval."""
         return jackknife_relative_error(self.test.simulated[:, :, row], self.test.observed[:, :, row])
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """Measures that the log tells, by their names in `document`, with their rows in sums."""
+        """The measures that the log supports, mapping their names in `document` to rows of the sums."""
         has_values = self.test.observed.sum(axis=1).all(axis=0)
         return {name: row for row, name in enumerate(CASE_MEASURES) if has_values[row]}
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Of the rows of sums, in words."""
+        """The display label of each row of the sums."""
         measures = map(lazy_format, CASE_MEASURES.values())
         return (*measures, *(lazy_format("{}, times per case", name) for name in self.test.activities))
 
     @cached_property
     def _large_errors(self) -> dict[str, Estimate]:
-        """By how much measures are off that decide and are off by more than a tenth: work, then time."""
+        """The relative errors above 10% among the deciding measures, with workload before duration."""
         errors = {
             name: self.off_by(self.measures[name]) for name in _REASON_TEMPLATES if name in self.measures
         }
@@ -254,28 +256,28 @@ class CaseVerdict:
 
     @property
     def standing(self) -> ValidityScope:
-        """Questions for which the map can be trusted."""
+        """The kinds of question for which the map is valid."""
         if _WORK_MEASURES.isdisjoint(self._large_errors):
             return ValidityScope.WORK if self._large_errors else ValidityScope.WORK_AND_TIME
         return ValidityScope.TIME if _WORK_MEASURES.issuperset(self._large_errors) else ValidityScope.NEITHER
 
-    def fits(self, *, again: bool = False) -> bool | None:  # noqa: ARG002 - no case foretells the next ones
-        """Whether the map is fit for all what-ifs; None: the days do not tell."""
+    def fits(self, *, again: bool = False) -> bool | None:  # noqa: ARG002 - refitting does not apply to cases
+        """Return whether the map is valid for all what-ifs, or None if the test is inconclusive."""
         return None if self._large_errors and self._is_inconclusive else not self._large_errors
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether the days are too few to tell that anything is off."""
+        """Whether none of the large errors is statistically significant."""
         return all(estimate.low < 0 < estimate.high for estimate in self._large_errors.values())
 
     @property
     def trust(self) -> Trust:
-        """How far the map can be trusted."""
+        """The trust rating that this test gives the map."""
         return classify_trust(self.fits(), self.test.free_ratio, math.nan)
 
     @property
     def sentence(self) -> str:
-        """The answer."""
+        """The verdict in one sentence."""
         differences = join_with_and(
             [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
@@ -286,7 +288,7 @@ class CaseVerdict:
 
     @property
     def advice(self) -> str:
-        """The one thing to change."""
+        """The most useful next step, as a sentence for the user."""
         if self.standing is ValidityScope.WORK:
             row = self.measures[next(iter(self._large_errors))]
         else:
@@ -311,12 +313,12 @@ class CaseVerdict:
         return {name: getattr(self.test, name) for name in ("observed", "simulated", "before")}
 
     def _compute_means(self, row: int) -> dict[str, float]:
-        """A measure or activity as it happened, was simulated, and was before."""
+        """Return the observed, simulated and previous-period mean of a measure or activity."""
         return {name: float(by_row(sums.sum(axis=1), TOTAL)[row]) for name, sums in self._sums.items()}
 
     @property
     def document(self) -> dict[str, Any]:
-        """Everything as plain data."""
+        """The full verdict as JSON-compatible data."""
         test = self.test
         return {
             "sentence": self.sentence,

@@ -1,4 +1,4 @@
-"""Displays of take-a-number machines, read every few minutes: a map from them, and their days again."""
+"""Fitting and backtesting of maps from snapshots of queue displays, taken every few minutes."""
 
 from __future__ import annotations
 
@@ -76,25 +76,25 @@ def read_snapshots(
     until: date | None = None,
     place: str | None = None,
 ) -> CleanRows:
-    """Read and clean what displays showed.
+    """Read and clean snapshots of a ticket system's queue displays.
 
     Parameters
     ----------
-    paths : CSV, Excel or Parquet files with one row a queue and reading.
-    columns : names of the files' columns by what they mean: ``at``, ``place``, ``queue``, ``waiting``,
-        ``build_counter_presence`` and ``ticket``.
+    paths : CSV, Excel or Parquet files with one row per queue and reading.
+    columns : mapping from column roles to the column names in the files. The roles are ``at``, ``place``,
+        ``queue``, ``waiting``, ``counters_open`` and ``ticket``.
     zone, date_order, until, place : see `read_log`.
 
     Returns
     -------
-    One row a reading of a queue, by queue and time, with ``at`` (local time), ``date``, ``place``, ``queue``
-    (text; "any" where the files name none), ``waiting`` (people), ``build_counter_presence`` and ``ticket``, the one
-    called last (whole numbers, null where unknown).
+    One row per reading of a queue, sorted by queue and time. The columns are ``at`` (local time), ``date``,
+    ``place`` and ``queue`` (text, "any" if the files name none), and the integers ``waiting``,
+    ``counters_open`` and ``ticket`` (the last number called), which are null if unknown.
 
     Raises
     ------
     InputError
-        With all that is wrong.
+        The files cannot be used. The error lists all the problems found.
     """
     read = read_files(
         paths,
@@ -127,7 +127,7 @@ def read_snapshots(
 
 
 def _note_unused_readings(cleaning: LogCleaner) -> None:
-    """Report the readings from which no customers are counted."""
+    """Add data quality findings for the readings that contribute no customers."""
     usable = _difference_readings(cleaning.rows)
     reading = pl.struct("file", "row")
     is_usable = reading.is_in(usable.select(reading).to_series().implode())
@@ -141,18 +141,18 @@ def _note_unused_readings(cleaning: LogCleaner) -> None:
 
 
 ASSUMED_GAMMA_SHAPE = 2.0
-"""Assumption: services at counters are gamma with a cv of 0.7; displays do not show single services."""
+"""Assumption: service times are gamma with a cv of 0.7, since displays do not show individual services."""
 _MAX_READING_GAP_S = 1800
-"""Readings further apart than this do not tell what happened in between."""
+"""Longest gap between readings over which queue activity is still inferred."""
 _MAX_CALLS_PER_MINUTE = 1
-"""Tickets that an open counter calls; where a display jumps by more, another roll of tickets began."""
+"""Maximum tickets that one open counter calls per minute. A larger jump means a new roll of tickets."""
 
 
 def infer_display_arrivals(snapshots: pl.DataFrame) -> pl.DataFrame:
-    """Customers who drew tickets, in the columns of `Log`; all but arrival and need is unknown.
+    """Infer arrivals from display snapshots, as `Log` tickets with only the arrival time and need known.
 
-    How many had drawn one is the number called last plus those who wait. Who came between two readings is
-    spread evenly over the time between them.
+    The number of tickets issued so far is the last number called plus the number waiting. Arrivals between
+    two readings are spread evenly over the interval.
     """
     readings = _difference_readings(snapshots).filter(pl.col("came") > 0)
     count = readings["came"].to_numpy()
@@ -171,10 +171,10 @@ def infer_display_arrivals(snapshots: pl.DataFrame) -> pl.DataFrame:
 
 
 def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
-    """Readings with what changed since the last one of the same queue and day: who came, and who was called.
+    """Add the arrivals and calls since the previous reading of the same queue and day to each reading.
 
-    Until the first ticket of a day is called, displays show none, or the last one of the day before. One that
-    goes back was reset: what it shows then is all that was called since.
+    Until the day's first ticket is called, a display shows either nothing or the previous day's last number.
+    If the number goes down, the display was reset, and the new number counts the calls since the reset.
     """
     day = ("queue", "date")
     last = snapshots.sort("at").group_by(day, maintain_order=True).agg(yesterday=pl.col("ticket").last())
@@ -201,10 +201,11 @@ def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
 
 
 def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
-    """Estimate what a map needs from the displays of one place.
+    """Estimate the parameters of a map from the queue displays of one branch.
 
-    Queues whose number of open counters is the same at all times are served by the same counters. While
-    somebody waits all of them are busy, so services last as long as counters are open for each ticket called.
+    Queues that always show the same number of open counters are assumed to share those counters. While
+    customers are waiting, all open counters are busy, so the mean service time is the open counter time per
+    ticket called.
     """
     customers = infer_display_arrivals(snapshots).with_columns(
         came="arrived", segment=pl.lit(DEFAULT_SEGMENT)
@@ -278,7 +279,7 @@ def _make_gamma_service(mean_s: IntervalEstimate) -> ServiceFit:
 
 
 def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ...]]:
-    """Queues by the counters that serve them, each named after its largest queue."""
+    """Group the queues that share counters, naming each group after its longest queue."""
     open_by_queue = (
         snapshots.sort("queue", "at")
         .group_by("queue")
@@ -290,7 +291,7 @@ def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ..
 
 
 def _estimate_service_mean(readings: pl.DataFrame) -> IntervalEstimate | None:
-    """Mean length of a service, seconds, at some counters; None where hardly anybody waited for them."""
+    """Estimate a counter group's mean service time in seconds, or return None if queues were rare."""
     spans = (
         readings.filter(pl.col("length_s").is_between(1, _MAX_READING_GAP_S))
         .group_by("date", "at")
@@ -303,7 +304,7 @@ def _estimate_service_mean(readings: pl.DataFrame) -> IntervalEstimate | None:
     if served.sum() < MIN_SAMPLE_SIZE:
         return None
     mean = float(work.sum() / served.sum())
-    # A ratio of sums over days: their residuals give its error.
+    # The mean is a ratio of sums over days, so its standard error comes from the daily residuals.
     dof = max(served.size - 1, 1)
     spread = math.sqrt(float(((work - mean * served) ** 2).sum()) / dof / served.size)
     return IntervalEstimate.about(mean, spread / float(served.mean()), int(served.sum()))
@@ -316,7 +317,7 @@ def build_counter_presence(
     open_s: int,
     close_s: int,
 ) -> Presence:
-    """Counters open on some dates: at each step what the last reading showed."""
+    """Return the number of open counters at each time step of each date, from the latest reading."""
     steps = np.arange(open_s, close_s, STEP_S) + STEP_S / 2
     people: FloatArray = np.zeros((len(groups), len(dates), steps.size))
     second = (pl.col("at") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds()
@@ -331,16 +332,16 @@ def build_counter_presence(
 
 
 _ASSUMED_PATIENCE_S = 8 * 3600.0
-"""Of the formula, which needs some where more people come than are served."""
+"""Patience used in the Erlang A benchmark, which needs a finite value when demand exceeds capacity."""
 
 
 def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay) -> BackTest:
-    """Simulate the days that displays showed from a date on, with the counters that were open.
+    """Backtest a map against queue displays, simulating each day with the counters that were open.
 
     Parameters
     ----------
-    snapshots : of one place; see `read_snapshots`.
-    replay : without a roster, as displays say themselves how many counters were open.
+    snapshots : the snapshots of one branch; see `read_snapshots`.
+    replay : backtest settings. The roster is ignored, because displays show how many counters were open.
     """
     counters = CounterSetup.from_journey(journey)
     known, notes = match_tickets_to_map(journey, infer_display_arrivals(snapshots), counters)
@@ -370,7 +371,7 @@ def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay)
     arrivals = aggregate_waits(test.with_columns(wait_s=pl.lit(0.0), served=pl.lit(value=True)), dates, needs)
     patient = np.array([0.0, _ASSUMED_PATIENCE_S, 0.0])
     erlang = compute_hourly_erlang_a(test, dates, needs, presence, counters, patient)
-    # By Little's law the seconds that arrivals of an hour wait are the people waiting in it, times 3600.
+    # By Little's law, the total wait of an hour's arrivals in seconds is 3600 times the mean queue length.
     of_displays = np.stack([observed[CUSTOMERS].sum(axis=2), erlang[WAIT_S] / 3600, erlang[WAIT_S] * 0])
     level = _estimate_service_ratio(
         snapshots.filter(pl.col("date").is_in(dates)), counters, arrivals[CUSTOMERS].sum(axis=(0, 1)), needs
@@ -395,11 +396,11 @@ def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay)
 def aggregate_queue_lengths(
     snapshots: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]
 ) -> FloatArray:
-    """Hours for which displays were read, and people waiting times hours, by date, hour and queue.
+    """Sum the hours observed and the customer-hours of waiting on displays, by date, hour and queue.
 
     Returns
     -------
-    shape (3, dates, hours, needs); the last of the three is 0.
+    An array of shape (3, dates, hours, needs). The third sum is always 0.
     """
     length = (pl.col("at").shift(-1).over("queue", "date") - pl.col("at")).dt.total_seconds()
     known = (
@@ -418,7 +419,7 @@ def aggregate_queue_lengths(
 
 
 def _sum_waiting_hours(steps: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
-    """People waiting times hours, by date, hour and need, in a table of steps."""
+    """Sum the customer-hours of waiting in a table of simulated steps, by date, hour and need."""
     rows = steps.filter(pl.col("queue_length_seen").is_not_null()).with_columns(
         pl.col("need").cast(pl.String)
     )
@@ -434,7 +435,7 @@ def _sum_waiting_hours(steps: pl.DataFrame, dates: Sequence[date], needs: Sequen
 def _estimate_service_ratio(
     snapshots: pl.DataFrame, counters: CounterSetup, customers: FloatArray, needs: Sequence[str]
 ) -> float:
-    """Length of services on these days over that in the map."""
+    """Return the ratio of the service times estimated from the snapshots to those in the map."""
     places = fit_displays(snapshots).places
     service_s: Mapping[str, float] = {
         need: places[need].service[ANY][ANY].fitted.mean_s.value for need in places

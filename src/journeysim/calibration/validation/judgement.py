@@ -1,9 +1,9 @@
-"""How close simulated days come to recorded ones, and whether the map can be trusted with what-ifs.
+"""Assessment of a backtest: how close the simulation came, and whether the map is valid for what-ifs.
 
-A map is fit if the mean wait is off by a tenth at most, and the waits by the hour by no more than a fifth or
-than chance explains. It is fit once it is made again if that holds with services as long as on these days: no
-window of the past foretells their length, and 5% of it is 20% of the wait. It is unfit only if neither is
-chance.
+A map is valid if its mean wait is within 10% of the records, and its hourly waits are within 20% or within
+what chance explains. It needs a refit if it meets these criteria only when service times are scaled to those
+of the test days. This case is separate because past data cannot predict drift in service times, and a 5%
+change in them changes waits by 20%. A map is invalid only if chance cannot explain the errors.
 """
 
 from __future__ import annotations
@@ -23,28 +23,28 @@ from journeysim.statistics import Estimate, ratio_of_means
 from journeysim.units import FloatArray
 
 MAX_RELATIVE_ERROR = 0.1
-"""Relative error of a mean up to which a map is close."""
+"""Largest relative error of a mean at which a map counts as accurate."""
 BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("repeating the month before"))
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:
-    """Mean wait or share who gave up in each row of some sums; NaN where nobody came."""
+    """Return the mean wait or abandonment rate for each row of an array of sums, or NaN without customers."""
     count = sums[CUSTOMERS]
     return np.asarray(np.divide(sums[which], count, out=np.full(count.shape, math.nan), where=count > 0))
 
 
 def over_days(sums: FloatArray, which: int) -> Estimate:
-    """Mean wait or share who gave up, with its interval over days, from sums of shape (3, days)."""
+    """Estimate the mean wait or abandonment rate and its confidence interval from sums of shape (3, days)."""
     has_arrivals = sums[CUSTOMERS] > 0
     return ratio_of_means(sums[which][has_arrivals], sums[CUSTOMERS][has_arrivals])
 
 
 def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Estimate:
-    """Ratio of two means, less 1, and its interval by leaving out each day in turn.
+    """Return the relative error of a simulated mean, with a jackknife confidence interval over days.
 
     Parameters
     ----------
-    simulated, observed : shape (2, days), customers and the sum over them.
+    simulated, observed : each day's number of customers and total of the measure, of shape (2, days).
 
     References
     ----------
@@ -55,7 +55,7 @@ def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Est
         return np.asarray(one[1] / one[0] / (other[1] / other[0]) - 1)
 
     days = observed.shape[1]
-    # What has no mean without one of the days has no interval.
+    # If leaving out a day makes the mean undefined, the interval is NaN.
     with np.errstate(divide="ignore", invalid="ignore"):
         mean = float(ratio(simulated.sum(axis=1), observed.sum(axis=1)))
         leave_one_out = ratio(*(sums.sum(axis=1, keepdims=True) - sums for sums in (simulated, observed)))
@@ -65,14 +65,14 @@ def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Est
 
 @dataclass(frozen=True)
 class Closeness:
-    """How close a map is to one recorded value: the mean wait, or the share who gave up.
+    """The accuracy of a map for one recorded measure: the mean wait or the abandonment rate.
 
     Parameters
     ----------
-    observed, simulated : over all days; seconds, or a share.
-    off_by : simulated over observed, less 1, with its 95% interval over days.
-    errors : mean absolute error by the hour, hours counting by their customers: of the map, then of each of
-        `BENCHMARK_NAMES`; NaN where there is no month before.
+    observed, simulated : the measure over all days, in seconds or as a share.
+    off_by : the relative error, with its 95% confidence interval over days.
+    errors : mean absolute hourly error, weighted by customers, of the map and then of each of
+        `BENCHMARK_NAMES`. The last is NaN if there is no previous month.
     """
 
     observed: float
@@ -82,7 +82,7 @@ class Closeness:
 
     @classmethod
     def of(cls, test: BackTest, which: int, simulated: FloatArray | None = None) -> Closeness:
-        """How close the back test comes in one of its sums; ``simulated`` may stand in for its own."""
+        """Compute the accuracy of one measure of a backtest, optionally using other ``simulated`` sums."""
         own = test.simulated if simulated is None else simulated
         predictions = (own.sum(axis=(1, 3)), test.erlang.sum(axis=1), test.before)
         truth, weight = (
@@ -104,47 +104,48 @@ class Closeness:
 
     @property
     def is_within(self) -> bool:
-        """Whether it is off by a tenth at most."""
+        """Whether the simulated value is within 10% of the observed value."""
         return abs(self.off_by.mean) <= MAX_RELATIVE_ERROR
 
     @property
     def closer_rivals(self) -> tuple[str, ...]:
-        """Rivals that come as close by the hour."""
+        """The names of the benchmarks whose hourly error is no larger than the map's."""
         own, *others = self.errors
         return tuple(name for name, error in zip(BENCHMARK_NAMES, others, strict=True) if error <= own)
 
 
 _MAX_HALF_WIDTH = 0.3
-"""Half-width of the 95% interval of the error up to which the days tell anything."""
+"""Largest half-width of the error's 95% confidence interval at which a test is informative."""
 _MAX_HOURLY_ERROR = 0.2
-"""Mean error of the waits by the hour, over the mean wait, up to which it decides nothing."""
+"""Mean hourly error, relative to the mean wait, that is always accepted."""
 _Z_THRESHOLD = 3
-"""Standard deviations from which on an error by the hour is beyond chance."""
+"""Minimum z-score at which the hourly errors are statistically significant."""
 _FIT_ERROR_FACTOR = math.sqrt(2)
-"""By so much an interval over days is too narrow: the map comes from days that had their luck as well."""
+"""Factor that widens an interval over days to include the sampling error of the days used in the fit."""
 _MULTIPLE_TESTING_FACTOR = 1.5
-"""From two standard deviations to three: a bank tests dozens of maps a month, and luck calls off none."""
+"""Widens a test from 2 to 3 standard deviations, so that none of a bank's many maps fails by chance."""
 _NO_QUEUE_THRESHOLD, _OTHER_WORK_THRESHOLD = 0.8, 0.3
-"""Ratios of waits (see `IdleServerWaits`) from which on they are no queue, and people do other work as well.
-Three hospitals have 0.83 to 1.05, other work 0.34 to 0.52, pauses and unplanned breaks 0.1 to 0.23.
+"""Idle-server wait ratios (see `IdleServerWaits`) that indicate no real queue, and other work by staff. Three
+hospitals gave 0.83 to 1.05, other work gave 0.34 to 0.52, and pauses and unplanned breaks gave 0.1 to
+0.23.
 """
 _MAX_SERVICE_DRIFT = 0.05
-"""Relative change of the length of services up to which a map of the days before and after it is right."""
+"""Largest relative change in service times at which a map fitted across the change is still accurate."""
 _OUT_OF_TURN_THRESHOLD = 0.05
-"""Difference in the share who are called before others from which on the order in the line is another one."""
+"""Difference in the share of out-of-turn calls above which the queue discipline differs from the map's."""
 _NEGLIGIBLE_WAIT_S = 1.0
-"""Mean wait below which hardly anybody waits, so that waits do not tell how many were on duty."""
+"""Mean wait below which there is almost no queueing, so that waits say nothing about staffing."""
 _MAX_LISTED_HOURS = 3
 
 
 def classify_trust(is_fit: bool | None, free_ratio: float, wait_s: float) -> Trust:
-    """How far a map can be trusted.
+    """Return a map's trust rating from its backtest result and the nature of its recorded waits.
 
     Parameters
     ----------
-    is_fit : whether it is fit for what-ifs, by days that it had not seen; None where these do not tell.
-    free_ratio : of recorded waits; see `IdleServerWaits`.
-    wait_s : recorded mean; NaN where nobody noted waits.
+    is_fit : whether the map proved valid for what-ifs on held-out days, or None if the test was inconclusive.
+    free_ratio : the idle-server wait ratio of the records; see `IdleServerWaits`.
+    wait_s : the recorded mean wait, or NaN if waits were not recorded.
     """
     if wait_s < _NEGLIGIBLE_WAIT_S:
         return "nobody-waited"
@@ -158,7 +159,7 @@ def classify_trust(is_fit: bool | None, free_ratio: float, wait_s: float) -> Tru
 
 
 class MapFitness(StrEnum):
-    """Whether a map can be trusted with what-ifs."""
+    """The result of a backtest: valid for what-ifs, valid after a refit, invalid, or inconclusive."""
 
     FIT = "what-ifs"
     AGAIN = "what-ifs once made again"
@@ -167,7 +168,7 @@ class MapFitness(StrEnum):
 
 
 class ValidityScope(StrEnum):
-    """Questions for which a map can be trusted."""
+    """The kinds of question for which a map is valid."""
 
     BOTH = "waits and giving up"
     WAITS = "waits"
@@ -181,28 +182,28 @@ class ValidityScope(StrEnum):
 
 @dataclass(frozen=True)
 class BacktestAssessment:
-    """What a back test on tickets or displays tells of the map; `Verdict` puts it into words."""
+    """The assessment of a map from a backtest on tickets or displays. `Verdict` adds the wording."""
 
     test: BackTest
 
     @cached_property
     def wait(self) -> Closeness:
-        """How close the mean wait is, seconds."""
+        """The accuracy of the mean wait, in seconds."""
         return Closeness.of(self.test, WAIT_S)
 
     @cached_property
     def gave_up(self) -> Closeness:
-        """How close the share who gave up is."""
+        """The accuracy of the abandonment rate."""
         return Closeness.of(self.test, GAVE_UP)
 
     @cached_property
     def _wait_at_observed_pace(self) -> Closeness:
-        """How close the mean wait would be with services as long as on these days."""
+        """The accuracy of the mean wait when service times are scaled to those of the test days."""
         return Closeness.of(self.test, WAIT_S, self.test.at_own_level)
 
     @cached_property
     def verdict(self) -> MapFitness:
-        """Whether the map can be trusted with what-ifs."""
+        """The conclusion on whether the map is valid for what-ifs."""
         if self._has_negligible_waits:
             return MapFitness.FIT
         if self._has_non_queue_waits:
@@ -210,7 +211,7 @@ class BacktestAssessment:
         if self.test.changes:
             return MapFitness.AGAIN
         error = self.wait.off_by
-        # Days that tell little of how far it is off may still tell that it is; a single one tells nothing.
+        # A wide interval can still show that the error is too large. A single day has no interval at all.
         if not (
             error.half_width <= _MAX_HALF_WIDTH
             or error.low > MAX_RELATIVE_ERROR
@@ -227,28 +228,28 @@ class BacktestAssessment:
 
     @property
     def _has_negligible_waits(self) -> bool:
-        """Whether hardly anybody waits, on these days and in the map."""
+        """Whether the mean wait is negligible both in the records and in the simulation."""
         return not self.test.of_displays and max(self.wait.observed, self.wait.simulated) < _NEGLIGIBLE_WAIT_S
 
     @property
     def _has_non_queue_waits(self) -> bool:
-        """Whether people waited just as long when somebody was free."""
+        """Whether customers waited just as long when a server was idle."""
         return self.test.free_ratio >= _NO_QUEUE_THRESHOLD
 
     @property
     def _is_out_of_turn(self) -> bool:
-        """Whether people are called in another order than in the map."""
+        """Whether customers were called in a different order than the map predicts."""
         observed, simulated = self.test.out_of_turn
         return abs(observed - simulated) > _OUT_OF_TURN_THRESHOLD
 
     def _is_close(self, wait: Closeness, simulated: FloatArray) -> bool:
-        """Whether simulated waits are near those that happened, over all days and by the hour."""
+        """Return whether simulated waits are close to the recorded waits, both overall and by hour."""
         by_hour = wait.errors[0] <= _MAX_HOURLY_ERROR * wait.observed
         return wait.is_within and (by_hour or not _is_hourly_error_significant(self.test.observed, simulated))
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether the days are too few to tell that the mean wait is off by more than a tenth."""
+        """Whether there are too few days to show that the error in the mean wait exceeds 10%."""
         error = self.wait.off_by
         return (
             abs(error.mean) - _MULTIPLE_TESTING_FACTOR * _FIT_ERROR_FACTOR * error.half_width
@@ -256,43 +257,46 @@ class BacktestAssessment:
         )
 
     def fits(self, *, again: bool = False) -> bool | None:
-        """Whether the map is fit for what-ifs, or is once it is made again; None: the days do not tell."""
+        """Return whether the map is valid for what-ifs, or None if the test is inconclusive.
+
+        If ``again`` is true, the answer is for the map after a refit that includes the test days.
+        """
         if self.verdict is MapFitness.TOO_FEW:
             return None
         if self.verdict is not MapFitness.AGAIN:
             return self.verdict is MapFitness.FIT
-        # Made of all days, it has about half of what these changed.
+        # A map refitted to all days reflects only about half of the change, so the drift must be small.
         is_fixed_by_refit = again and abs(self.test.service_level - 1) <= _MAX_SERVICE_DRIFT
         return is_fixed_by_refit or (None if self._is_inconclusive else False)
 
     @property
     def trust(self) -> Trust:
-        """How far the map can be trusted."""
+        """The trust rating that this test gives the map."""
         wait_s = math.nan if self.test.of_displays else self.wait.observed
         return classify_trust(self.fits(), self.test.free_ratio, wait_s)
 
     @cached_property
     def worst_hours(self) -> tuple[int, ...]:
-        """Hours of the day whose waits, over all days, add most to the error; the worst first."""
+        """The hours of the day that contribute most to the error in waits, worst first."""
         worst = np.argsort(-self._hourly_errors, kind="stable")[:_MAX_LISTED_HOURS]
         return tuple(int(hour) for hour in worst if self._hourly_errors[hour] > 0)
 
     @property
     def worst_share(self) -> float:
-        """Part of the error that these hours make up."""
+        """The share of the total error that falls in `worst_hours`."""
         return float(self._hourly_errors[list(self.worst_hours)].sum() / max(self._hourly_errors.sum(), 1e-9))
 
     @cached_property
     def _hourly_errors(self) -> FloatArray:
-        """Shape (hours,), by how much the total wait of all days is off."""
+        """The absolute error in the total wait over all days, by hour of the day, shape (hours,)."""
         error = self.test.simulated[WAIT_S] - self.test.observed[WAIT_S]
         return np.asarray(np.abs(error.sum(axis=(0, 2))))
 
 
 def _is_hourly_error_significant(observed: FloatArray, simulated: FloatArray) -> bool:
-    """Whether mean waits by the hour are further from those simulated than the spread of days explains.
+    """Return whether the errors in hourly mean waits are larger than day-to-day variation explains.
 
-    Assumption: errors of the hours are normal and independent, so that their mean size is known.
+    Assumption: the hourly errors are normal and independent, so their expected absolute size is known.
     """
     (count, waited), (_, simulated_wait) = (totals[:2].sum(axis=3) for totals in (observed, simulated))
     customers, days = count.sum(axis=0), count.shape[0]

@@ -1,4 +1,4 @@
-"""Records of any kind: tickets, steps of cases, or what a display showed."""
+"""Identification and reading of any kind of log: tickets, case steps or queue display snapshots."""
 
 from __future__ import annotations
 
@@ -22,14 +22,15 @@ from journeysim.calibration.validation.displays import (
 from journeysim.tables import TICKET_LAYOUT, match_columns_by_name, read_column_names
 
 LOG_LAYOUTS = (TICKET_LAYOUT, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
-"""Of all logs that can be read."""
+"""The layouts of all supported logs."""
 
 
 class LogKind(Enum):
-    """What one row of a log is, and which function reads it.
+    """The kind of a log, defined by what one row represents.
 
-    ``TICKETS``: a ticket or call, `read_log`. ``STEPS``: a step of a case, `read_cases`. ``DISPLAYS``: a
-    queue as a display showed it, `read_snapshots`.
+    ``TICKETS`` has one row per ticket or call and is read by `read_log`. ``STEPS`` has one row per step of a
+    case and is read by `read_cases`. ``DISPLAYS`` has one row per reading of a queue display and is read by
+    `read_snapshots`.
     """
 
     TICKETS = "tickets"
@@ -40,17 +41,17 @@ class LogKind(Enum):
 def kind_of_log(
     paths: str | Path | Iterable[str | Path], columns: Mapping[str, str] | None = None
 ) -> LogKind:
-    """Tell the kind of a log by its columns.
+    """Identify the kind of a log from its column names.
 
     Parameters
     ----------
-    paths : its files; the first one tells.
-    columns : names of columns by what they mean, as somebody gave them.
+    paths : the log's files. Only the first is examined.
+    columns : the user's mapping from column roles to column names.
 
     Raises
     ------
     InputError
-        It cannot be read.
+        The file cannot be read.
     """
     files = to_paths(paths)[:1]
     if _is_xes(files[0]) or is_exported_step_log(files):
@@ -60,7 +61,8 @@ def kind_of_log(
     if {"case", "activity"} <= set(match_columns_by_name(names, STEP_LAYOUT.aliases, named)):
         return LogKind.STEPS
     display_columns = set(match_columns_by_name(names, DISPLAY_LAYOUT.aliases, named))
-    # A ticket is served some time. A display may estimate one, and then says how many counters are open.
+    # Service times suggest a ticket log. A display can show an estimated service time too, but then it also
+    # shows the number of open counters.
     ticket_columns = {"started", "ended", "service"} & set(
         match_columns_by_name(names, TICKET_LAYOUT.aliases, named)
     )
@@ -71,7 +73,7 @@ def kind_of_log(
 
 
 def read_headings(paths: str | Path | Iterable[str | Path]) -> list[str]:
-    """Names of the columns of a log's first file; none where it has no columns."""
+    """Return the column names of a log's first file, or an empty list for an XES file."""
     first = to_paths(paths)[:1]
     if _is_xes(first[0]):
         return []
@@ -84,17 +86,17 @@ def _is_xes(path: Path) -> bool:
 
 @dataclass(frozen=True)
 class CleanedRecords:
-    """Records of any kind, cleaned."""
+    """A cleaned log of any kind, with the settings needed to fit a map to it."""
 
     kind: LogKind
-    rows: pl.DataFrame  # tickets, steps of cases or readings, by kind
-    log: Log  # how they were read; its tickets are those who drew one, where displays were read
-    sources: tuple[str, ...] = ()  # what a map says that it was made from
-    country: str = ""  # whose public holidays were told apart
-    by_speed: bool = False  # whether a fit puts slower people into groups of their own
+    rows: pl.DataFrame  # tickets, case steps or display readings, depending on ``kind``
+    log: Log  # the cleaning report; for displays, its tickets are the inferred arrivals
+    sources: tuple[str, ...] = ()  # source names to cite in the map's header
+    country: str = ""  # country whose public holidays were recognised
+    by_speed: bool = False  # whether a fit puts slower staff into separate groups
 
     def fit(self) -> BranchFit:
-        """Estimate all that a map needs; see `fit_branch` and `fit_displays`."""
+        """Estimate all the parameters of a map; see `fit_branch` and `fit_displays`."""
         if self.kind is LogKind.DISPLAYS:
             return fit_displays(self.rows, self.country)
         recurring = self.log.returning if self.kind is LogKind.TICKETS else None
@@ -104,7 +106,7 @@ class CleanedRecords:
 def read_records(
     paths: str | Path | Iterable[str | Path], *, country: str = "", **read_options: Unpack[LogReadOptions]
 ) -> CleanedRecords:
-    """Read and clean records of any kind; ``country`` is that of `read_log`."""
+    """Read and clean a log of any kind; see `read_log` for the options."""
     files = to_paths(paths)
     sources = tuple(file.name for file in files)
     kind = kind_of_log(files, read_options.get("columns"))

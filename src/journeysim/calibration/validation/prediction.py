@@ -1,6 +1,6 @@
-"""Recorded days simulated again with a map: for ``validate``, and for what ``fit`` says of its own.
+"""Entry points for backtesting a map, used by ``journeysim validate`` and by ``fit`` for its own check.
 
-Verdicts of either kind begin here, and are kept beside those of other months.
+This module also builds the verdict for either kind of backtest and saves it with those of earlier months.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ from journeysim.language import lazy_format
 from journeysim.tables import DateOrder
 
 AnyVerdict = Verdict | CaseVerdict
-"""Both have a ``sentence``, ``advice``, ``trust``, ``fits``, ``measures`` and a ``document`` for `--json`."""
+"""Either verdict. Both have ``sentence``, ``advice``, ``trust``, ``fits``, ``measures`` and ``document``."""
 _MAX_LISTED_MONTHS = 6
 _VERDICT_SYMBOLS = {
     MapFitness.UNFIT: "○",
@@ -55,25 +55,25 @@ _VERDICT_SYMBOLS = {
     ValidityScope.WORK: "◐",
     ValidityScope.TIME: "◐",
 }
-"""Marks of months by what the map could be trusted with; of all others ●."""
+"""Symbols for the verdicts in the monthly history. Any verdict not listed is shown as ●."""
 
 
 def build_verdict(test: BackTest | CaseTest) -> AnyVerdict:
-    """The verdict of a back test."""
+    """Return the verdict for a backtest on tickets, displays or cases."""
     return CaseVerdict(test) if isinstance(test, CaseTest) else Verdict(test)
 
 
 def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
-    """Keep a verdict beside those of other months, in place of earlier ones of the same days.
+    """Save a verdict in the file of monthly verdicts, replacing any that cover the same days.
 
     Returns
     -------
-    All that are kept, by date.
+    All the saved verdicts, in date order.
 
     Raises
     ------
     InputError
-        The file holds something else.
+        The file exists but does not contain verdicts.
     """
     document = verdict.document
     names = ("from", "until", "fit_for", "verdict", "sentence", *verdict.measures)
@@ -95,7 +95,7 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
-    """The last months that were validated, in one line: what to trust, and by how much the map was off."""
+    """Summarise the latest monthly verdicts in one line, each with a symbol and the map's relative error."""
     months = []
     for month in kept[-_MAX_LISTED_MONTHS:]:
         off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
@@ -119,20 +119,20 @@ def predict_days(
     seed: int = 1,
     progress: Callable[[int, int], None] | None = None,
 ) -> BackTest | CaseTest:
-    """Simulate recorded days with a map, and hold them to what happened.
+    """Simulate recorded days with a map, and compare the results with the records.
 
     Parameters
     ----------
-    path : the map, or its file.
-    logs, columns, zone, date_order : see `read_log`; logs of steps and what displays showed are read as well.
-    place : which branch, where the records have several.
-    all_days : whether to predict odd days and those with a surge, which a fit leaves out.
+    path : the map, or the path of its file.
+    logs, columns, zone, date_order : see `read_log`. Step logs and queue display snapshots are also accepted.
+    place : the branch to test, if the records cover several.
+    all_days : whether to include unusual days and days with a surge, which a fit excludes.
     roster, first, replications, seed, progress : see `Replay`.
 
     Raises
     ------
     InputError
-        The map or the records cannot be read, or do not go together.
+        The map or the records cannot be read, or they do not match.
     """
     journey = path if isinstance(path, Journey) else load_journey(path)
     replay = Replay(parse_date_argument("first", first), roster, replications, seed, progress, date_order)
@@ -147,11 +147,11 @@ def predict_days(
 def validate_map(
     records: CleanedRecords, journey: Journey, replay: Replay, last_fitted_day: date | None
 ) -> BackTest | CaseTest:
-    """Hold a map to records; see `predict_days`.
+    """Backtest a map against cleaned records; see `predict_days`.
 
     Parameters
     ----------
-    last_fitted_day : day from which the map was made; None where nobody knows.
+    last_fitted_day : the last day to which the map was fitted, or None if it is unknown.
     """
     names = find_map_renames(Path(journey.file), records.log.renamed)
     records = replace(records, rows=apply_map_names(records.rows, names))
@@ -166,19 +166,19 @@ def validate_map(
 
 
 def get_fitted_days(journey: Journey) -> tuple[date, ...]:
-    """Days from which a map was made, or at least the last of them; none where nobody knows."""
+    """Return the days to which a map was fitted: all of them, only the last, or none if unknown."""
     if has_recorded_days(journey.document):
         journey = build_journey(use_recorded_days(journey.document))
     if journey.arrivals.recorded is not None:
         return journey.arrivals.recorded.dates
-    # Maps of versions that did not keep the recorded days say it in a comment.
+    # Maps from versions that did not store the recorded days give the last day in a comment.
     file = Path(journey.file)
     last = parse_last_fitted_day(file.read_text(encoding="utf-8")) if file.is_file() else None
     return () if last is None else (last,)
 
 
 def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> BackTest | CaseTest:
-    """Simulate the days of some records; see `predict_days`."""
+    """Run the backtest that suits the kind of records; see `predict_days`."""
     if records.kind is LogKind.STEPS:
         return backtest_cases(journey, records.rows, replay)
     if records.kind is LogKind.DISPLAYS:
@@ -187,28 +187,28 @@ def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> B
 
 
 _MAX_TRAINING_DAYS = 250
-"""Days from which a map is made that predicts those after them: a year tells enough."""
+"""Maximum number of days in the training set for holdout validation. One year is enough."""
 
 
 def choose_replication_count(visits: int) -> int:
-    """Return how often to simulate some recorded visits: few of them, once, leave too much to chance."""
+    """Return the number of replications for a set of recorded visits, using more for small samples."""
     return min(max(30_000 // visits, 1), 20)
 
 
 def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay) -> AnyVerdict | None:
-    """Predict the last days with a map of up to `_MAX_TRAINING_DAYS` days before.
+    """Validate a fit by predicting its last days from up to `_MAX_TRAINING_DAYS` earlier days.
 
     Parameters
     ----------
-    fit : of all days; tells the opening hours.
+    fit : the fit to all days, which supplies the opening hours.
 
     Returns
     -------
-    None where the days before are too few, or others served other needs.
+    The verdict, or None if the earlier days are too few or had different staff groups or needs.
     """
     first = select_holdout_days(fit.dates)[0]
     training_dates = fit.dates[: fit.dates.index(first)][-_MAX_TRAINING_DAYS:]
-    # Of cases that go on later all steps count, or they would seem to end.
+    # Select by the start of the visit, so that cases that continue later do not appear to end early.
     began = pl.col("came").dt.date() if "came" in records.rows.columns else pl.col("date")
     earlier = records.rows.filter(began >= min(training_dates, default=first), began < first)
     holdout = records
@@ -225,11 +225,11 @@ def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay)
 
 
 def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
-    """How far to trust a map that was made from some records.
+    """Return the trust rating for a newly fitted map.
 
     Parameters
     ----------
-    verdict : of its last days, predicted from those before; None where these were too few.
+    verdict : the holdout verdict on the last days, or None if there were too few earlier days.
     """
     is_fit = None if verdict is None else verdict.fits(again=True)
     waits = fit.steps["wait_s"].drop_nulls()
@@ -241,9 +241,9 @@ def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
 
 
 def select_holdout_days(dates: Sequence[date]) -> list[date]:
-    """Days by which a new map is judged: the last calendar month, or ten days if it has fewer.
+    """Select the days on which a new map is tested: the last calendar month, but at least 10 days.
 
-    They are half of all at most. `split_test_period` are those of which somebody asks who validates every month.
+    At most half of all days are held out. Monthly validation uses `split_test_period` instead.
     """
     month = [day for day in dates if (day.year, day.month) == (dates[-1].year, dates[-1].month)]
     return list(dates[len(dates) - max(min(max(len(month), 10), len(dates) // 2), 1) :])

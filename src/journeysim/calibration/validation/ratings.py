@@ -1,4 +1,4 @@
-"""Ratings that customers tapped when they had been served, beside what the model would have them say."""
+"""Comparison of customers' ratings at the counter with the satisfaction that the model predicts."""
 
 from __future__ import annotations
 
@@ -18,38 +18,39 @@ from journeysim.market import default_behaviour
 from journeysim.tables import get_known_names, normalise_name
 
 _WAIT_BANDS_MIN = (0, 5, 15, 30)
-"""Waits from which on satisfaction is compared by itself."""
+"""Lower bounds, in minutes, of the wait bands in which satisfaction is compared."""
 _NOT_RATED, _MAX_SHORT_SCALE = 0, 5
-"""Machines write 0 for no rating; only scales longer than that begin with it."""
+"""On scales up to 5, machines record 0 for no rating. Only longer scales use 0 as a real rating."""
 
 
 @dataclass(frozen=True)
 class SatisfiedShare:
-    """Satisfied customers among some who were served."""
+    """The recorded and simulated share of satisfied customers for one touchpoint or wait band."""
 
-    touchpoint: str  # "": all
-    wait_min: tuple[float, float] | None  # from when to when they had waited, minutes; None: any time
-    recorded: IntervalEstimate  # of those who rated
-    simulated: float  # of all in the model
+    touchpoint: str  # empty for all touchpoints
+    wait_min: tuple[float, float] | None  # lower and upper bound of the wait; None for all waits
+    recorded: IntervalEstimate  # among the customers who gave a rating
+    simulated: float  # among all simulated customers
 
 
 @dataclass(frozen=True)
 class RatingComparison:
-    """Ratings of a log, held against the model."""
+    """A comparison of the ratings in a log with the model's predicted satisfaction."""
 
-    # served, rated: how many customers
+    # served, rated: number of customers who were served, and who gave a rating
     served: int
     rated: int
-    satisfied: tuple[str, ...]  # ratings that count as satisfied, as the log has them
-    # of all, then by touchpoint and by wait, as far as enough rated; none where all did alike
+    satisfied: tuple[str, ...]  # the rating values that count as satisfied, as written in the log
+    # Overall, then by touchpoint and by wait band where enough customers gave a rating. Empty if all ratings
+    # were the same.
     shares: tuple[SatisfiedShare, ...]
 
 
 def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
-    """Whether each rating of a log is that of a satisfied customer; those that are none are left out.
+    """Map each rating value in a log to whether it means satisfied, omitting values that are not ratings.
 
-    Of numbers the better half satisfies, and the better end is the one that most people chose: at a counter
-    most are satisfied.
+    On a numeric scale, the better half counts as satisfied. The better end is the one nearer the most common
+    rating, because most customers at a counter are satisfied.
     """
     texts = ratings.drop_nulls().value_counts(sort=True)[ratings.name].to_list()
     known = get_known_names("ratings")
@@ -71,7 +72,7 @@ def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
 
 
 def estimate_satisfied_share(customers: pl.DataFrame) -> IntervalEstimate | None:
-    """Satisfied share by the branch's own ratings; None where too few rated, or all did alike."""
+    """Estimate the satisfied share from a log's ratings, or return None if they are too few or identical."""
     if "rating" not in customers.columns:
         return None
     ratings = customers.filter("served")["rating"]
@@ -85,12 +86,12 @@ def estimate_satisfied_share(customers: pl.DataFrame) -> IntervalEstimate | None
 
 
 def compare_ratings(journey: Journey, customers: pl.DataFrame) -> RatingComparison | None:
-    """Hold the ratings of a log against scores of its days in the model; None where nobody rated.
+    """Compare a log's ratings with the model's scores for the same days, or return None without ratings.
 
     Parameters
     ----------
     journey : a map with recorded days.
-    customers : of these days, with ``place``, ``wait_s``, ``served`` and ``rating``.
+    customers : the customers of those days, with ``place``, ``wait_s``, ``served`` and ``rating``.
     """
     if "rating" not in customers.columns or customers["rating"].null_count() == customers.height:
         return None
@@ -113,7 +114,7 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> RatingComparis
 
 
 def _simulate_ratings(journey: Journey, visits: int) -> pl.DataFrame:
-    """Served customers of the recorded days as the model has them, in the columns of those who rated."""
+    """Simulate the recorded days and return each served customer's touchpoint, wait and satisfaction."""
     recorded_journey = build_journey(use_recorded_days(journey.document))
     days = list_open_days(recorded_journey, recorded_journey.open_dates[0])
     tables = []
@@ -139,7 +140,7 @@ def _simulate_ratings(journey: Journey, visits: int) -> pl.DataFrame:
 
 
 def _compare_shares(rated: pl.DataFrame, simulated: pl.DataFrame) -> Iterator[SatisfiedShare]:
-    """Satisfied shares of all, by touchpoint and by wait."""
+    """Yield recorded and simulated satisfied shares: overall, by touchpoint and by wait band."""
 
     def compare_subset(
         touchpoint: str, wait_min: tuple[float, float] | None, which: pl.Expr

@@ -1,4 +1,4 @@
-"""What is said of a map that was held to tickets or displays, in words and as plain data."""
+"""The verdict of a backtest on tickets or queue displays, as sentences and as JSON-compatible data."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ _ADVICE = {
 
 
 class Verdict(BacktestAssessment):
-    """Verdict of a back test on tickets or displays."""
+    """The verdict on a map from a backtest on tickets or queue displays."""
 
     @property
     def sentence(self) -> str:
-        """The answer."""
+        """The verdict as a short answer for the user."""
         test, days = self.test, len(self.test.dates)
         if self._has_negligible_waits:
             return lazy_format("Hardly anybody waits, neither on these days nor in the map.")
@@ -77,7 +77,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def _fit_template(self) -> str:
-        """That the map is fit, and whether the days tell little: it was made from them, or they are few."""
+        """The message for a valid map, with a caveat if the test days are few or were used in the fit."""
         if self.test.seen:
             return gettext_noop("The map is fit for what-ifs, judged by the days from which it was made.")
         if self.wait.off_by.half_width > MAX_RELATIVE_ERROR:
@@ -86,7 +86,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def cause(self) -> str:
-        """Why simulated waits are not those that happened, as far as the records tell; else empty."""
+        """The reason why simulated waits differ from the records, or an empty string if none is known."""
         test = self.test
         if self._has_non_queue_waits:
             return lazy_format("people waited just as long when somebody was free")
@@ -108,7 +108,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def advice(self) -> str:
-        """The one thing to change."""
+        """The most useful next step, as a sentence for the user."""
         if self.test.seen:
             return lazy_format(
                 "First test it on later days: the map was made from {} of these.", self.test.seen
@@ -121,25 +121,25 @@ class Verdict(BacktestAssessment):
 
     @property
     def wait_unit(self) -> str:
-        """Unit in which people speak of such waits: ``s``, ``min`` or, of displays, ``people``."""
+        """The unit in which waits are shown: ``s``, ``min`` or, for queue displays, ``people``."""
         if self.test.of_displays:
             return "people"
         return "min" if self.wait.observed >= _MINUTES_THRESHOLD_S else "s"
 
     def wait_text(self, wait: float) -> str:
-        """A mean wait as people say it; of displays, the number waiting."""
+        """Format a mean wait with its unit or, for queue displays, a mean queue length."""
         if self.wait_unit == "min":
             return lazy_format("{:.1f} min", wait / 60)
         return f"{wait:.1f}" if self.test.of_displays else lazy_format("{:.0f} s", wait)
 
     @property
     def hours_text(self) -> list[str]:
-        """The worst hours of the day as people write them, in order."""
+        """The hours with the largest errors, formatted as ranges such as 09–10, in time order."""
         return [f"{hour:02}–{hour + 1:02}" for hour in sorted(self.worst_hours)]
 
     @property
     def standing(self) -> ValidityScope:
-        """Questions for which the map can be trusted."""
+        """The kinds of question for which the map is valid."""
         abandonment_matches = self.test.gives_up and self.gave_up.is_within
         if self.verdict is not MapFitness.FIT:
             return ValidityScope.GIVING_UP if abandonment_matches else ValidityScope.NEITHER
@@ -149,17 +149,17 @@ class Verdict(BacktestAssessment):
 
     @property
     def fit_for(self) -> str:
-        """`standing` as it stands in `document`."""
+        """The value of `standing` as the string that appears in `document`."""
         return str(self.standing)
 
     @property
     def against_waits(self) -> tuple[str, ...]:
-        """Why the map is not to be trusted with waits; empty: it is."""
+        """The reasons why the map is not valid for waits, or an empty tuple if it is valid."""
         return () if self.verdict is MapFitness.FIT else (self.sentence,)
 
     @property
     def against_giving_up(self) -> tuple[str, ...]:
-        """What the map has of giving up that did not happen so; it decides nothing."""
+        """A note if simulated abandonment differs from the records. It does not affect the verdict."""
         if not self.test.gives_up or self.gave_up.is_within:
             return ()
         return (
@@ -168,13 +168,13 @@ class Verdict(BacktestAssessment):
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """Measures that are compared, by their names in `document`, with their index in sums."""
+        """The compared measures, mapping their names in `document` to indices of the sums."""
         wait = "waiting_mean" if self.test.of_displays else "wait_mean_s"
         return {wait: WAIT_S} | ({"gave_up_fraction": GAVE_UP} if self.test.gives_up else {})
 
     @property
     def document(self) -> dict[str, Any]:
-        """Everything as plain data."""
+        """The full verdict as JSON-compatible data."""
         test = self.test
         at_observed_pace = {
             name: Closeness.of(test, which, test.at_own_level).simulated
@@ -211,7 +211,7 @@ class Verdict(BacktestAssessment):
     def _build_rows(
         self, key: str, names: Sequence[Any], arrivals: FloatArray, sums: dict[str, FloatArray]
     ) -> list[dict[str, Any]]:
-        """Customers of each hour or need, and each measure as observed, simulated and by Erlang A."""
+        """Build a row per hour or need with its customers and observed, simulated and Erlang A means."""
         means = {
             name: {source: by_row(totals, which) for source, totals in sums.items()}
             for name, which in self.measures.items()
