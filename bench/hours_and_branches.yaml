@@ -1,4 +1,4 @@
-# Options that change who comes, for `python -m bench.precision`.
+# Options that change which customers arrive, for `python -m bench.precision`.
 scenario: Hours and branches
 journey: city-branch
 first_day: 2027-01-04

@@ -1,4 +1,4 @@
-# Model A of the benchmark: M/M/5 at load 0.9, around the clock.
+# Benchmark model A: an M/M/5 queue at 90% utilisation, open 24 hours a day.
 journey: Five tellers around the clock
 hours:
   open: 00:00

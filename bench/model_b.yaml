@@ -1,4 +1,4 @@
-# Model B of the benchmark: a branch with two classes of customers who give up waiting, about 1,000 a day.
+# Benchmark model B: a branch with 2 customer classes, abandonment and about 1,000 arrivals a day.
 journey: Greeter, kiosks, tellers and advisers
 hours:
   open: 09:00

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# A walk-in branch of a retail bank in a city. It is not one real branch: no public log says, customer by
-# customer, when people came to a branch, waited and left. Where a number comes from is said beside it:
-#   model       measured with the prototype of the whole model (12,000 customers, 252 branch days a year);
-#               measured-branch.yaml has the branch of those measurements and nothing else
+# A walk-in branch of a retail bank in a city. It is synthetic, because no public log records when individual
+# customers arrived at a branch, waited and left. A comment on each number gives its source:
+#   model       measured with a prototype of the full model (12,000 customers, 252 opening days a year);
+#               measured-branch.yaml contains only the branch used in those measurements
 #   Warsaw      ticket numbers at public offices in Warsaw, 2019-20; see data/README.md
 #   FMSI        1,500 appointments at 160 bank branches in North America, February 2017
 #   survey      tolerable waits in Chinese branches: 1,553 customers, 2007
-#   assumption  chosen by us to be plausible; change it to your own
-# README.md beside this file says how the branch comes out.
+#   assumption  a plausible value chosen by us; replace it with your own
+# README.md in this folder describes the results for this branch.
 
 journey: City branch
 description: >-
@@ -16,22 +16,22 @@ description: >-
   where VIPs are called first and a supervisor approves, advisers with and without appointments, a VIP window
   and a complaint room.
 currency: CNY
-assumed: [margin_per_year, arrivals, service]     # nobody's own: a market draws them anew in each replication
+assumed: [margin_per_year, arrivals, service]     # not measured: sampled in each replication of a market
 
 hours:
   open: 09:00
   close: 17:00
-  at_close: serve                 # who is inside at closing is served
+  at_close: serve                 # customers who are inside at closing time are served
 
 segments:
   regular:
     share: 0.9                    # model
     priority: 2
-    patience:                     # survey: mean 21 min, 47% wait longer than 20; the shape is an assumption
+    patience:                     # survey: mean 21 min, 47% would wait over 20 min; the shape is assumed
       lognormal:
         median: 19.4 min
         sigma: 0.4
-    acceptable_wait:              # assumption: shorter than what is tolerated
+    acceptable_wait:              # assumption: shorter than the longest wait that customers tolerate
       lognormal:
         median: 15 min
         sigma: 0.4
@@ -39,37 +39,37 @@ segments:
   vip:
     share: 0.1                    # model
     priority: 1
-    # No patience: VIPs never give up (model). They are called first and seldom wait long.
-    acceptable_wait:              # assumption: they expect to be called at once
+    # No patience is set: VIPs never abandon the queue (model). They are called first and rarely wait long.
+    acceptable_wait:              # assumption: VIPs expect to be called immediately
       lognormal:
         median: 5 min
         sigma: 0.4
-    margin_per_year: 9000         # assumption: ten times a regular customer
-    encounter_weight: 1.5         # assumption: they come for personal service
+    margin_per_year: 9000         # assumption: 10 times the margin of a regular customer
+    encounter_weight: 1.5         # assumption: VIPs value personal service
 
 needs:
-  cash:                           # pay in, draw, send money
-    share:                        # model: .7 and .4 of those who do not come to complain
+  cash:                           # deposits, withdrawals and transfers
+    share:                        # model: 0.7 and 0.4 of the customers who do not come to complain
       regular: 0.692
       vip: 0.395
     start: welcome
-  advice:                         # open an account, invest, borrow
+  advice:                         # new accounts, investments and loans
     share:
       regular: 0.296
       vip: 0.593
     start: welcome
-  booked_advice:                  # only by appointment
+  booked_advice:                  # by appointment only
     share: 0
     start: welcome
   complaint:
-    # One in ten of the dissatisfied complains to the bank (service training's rule of thumb), and 12% of
+    # 10% of dissatisfied customers complain to the bank (a rule of thumb from service training), and 12% of
     # visits were bad (model).
     share: 0.012
     start: welcome
 
 arrivals:
-  # Warsaw: the shape of an office that is open eight hours, as this branch is; its first hour is ours. With
-  # those who come by appointment 316 a day, as in the model.
+  # Warsaw: the daily profile of an office that is also open for 8 hours; the first hour is our assumption.
+  # Including appointments, there are 316 customers a day, as in the model.
   per_hour:
     09:00: 37.1
     10:00: 32.2
@@ -79,68 +79,68 @@ arrivals:
     14:00: 42.2
     15:00: 37.9
     16:00: 18.1
-  day_of_week:                    # assumption: open Monday to Friday, all alike
+  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
     sat: 0
     sun: 0
   appointments:
-    # 16 a day, most of them at 10:00, 11:00, 15:00 and 16:00 (FMSI: 10:00, 11:00 and 16:00 are liked best).
+    # 16 a day, mostly at 10:00, 11:00, 15:00 and 16:00 (FMSI: 10:00, 11:00 and 16:00 are most popular).
     file: data/city-appointments.csv
     time: slot
     segment: segment
     need: need
-    # 1,500 patients of an outpatient clinic in Maryland, 2013: 91% came early, 24 minutes on average, and
-    # 7.7% late. A normal with that mean and that share; that customers of a bank do alike is an assumption.
+    # Of 1,500 outpatients in Maryland (2013), 91% arrived early, by 24 minutes on average, and 7.7% late.
+    # This normal distribution matches that mean and share. Assumption: bank customers behave similarly.
     lateness:
       normal:
         mean: -20 min
         sd: 15 min
-    no_show: 0.045                # FMSI: 4% of all booked, 12% cancel before
+    no_show: 0.045                # FMSI: 4% of all bookings; another 12% are cancelled in advance
 
 staff:
   greeters:
-    count: 1                      # model; one in the morning, another in the afternoon
+    count: 1                      # model; one works in the morning, another in the afternoon
     serves: [door]
-    cost_per_hour: 40             # assumption, as all costs below
-    attentive: 0.8                # model: as at the counter
+    cost_per_hour: 40             # assumption, like all costs below
+    attentive: 0.8                # model: the same as at the counter
   machines:
     count: 3                      # model
     serves: [kiosk_line]
     kind: machine
     cost_per_hour: 12
   tellers:
-    shifts:                       # model: four at the windows all day, whoever is at lunch
+    shifts:                       # model: 4 windows are staffed all day, including lunchtime
       full day:
         people: 4
         on: mon-fri
         hours: 09:00-17:00
-        break: 30 min             # one after the other
+        break: 30 min             # taken in turn
         between: 12:00-14:00
       lunch help:
         people: 1
         on: mon-fri
         hours: 12:00-14:00
-    serves:                       # every window calls VIPs first, others when no VIP waits
+    serves:                       # every window calls VIPs first, and others if no VIP is waiting
       - vip_line
       - counter_line
     cost_per_hour: 60
     attentive: 0.8                # model
-  supervisor:                     # back office; approves what is beyond a teller's limit
-    count: 1                      # assumption; a deputy signs at lunch
+  supervisor:                     # back office; approves transactions above a teller's limit
+    count: 1                      # assumption; a deputy covers the lunch break
     serves: [approval_line]
     cost_per_hour: 80
   advisers:
-    shifts:                       # model: three advisers, of whom one sits at the VIP window
+    shifts:                       # model: 3 advisers, one of whom works at the VIP window
       full day:
         people: 2
         on: mon-fri
         hours: 09:00-17:00
         break: 30 min
         between: 12:30-13:30
-      manager:                    # the branch manager takes the desk of whoever is at lunch
+      manager:                    # the branch manager covers the advisers' lunch breaks
         people: 1
         on: mon-fri
         hours: 12:30-13:30
-    serves:                       # who complains first, then who has an appointment
+    serves:                       # complaints first, then appointments
       - complaint_line
       - booked_line
       - adviser_line
@@ -148,9 +148,9 @@ staff:
     cost_per_hour: 90
     attentive: 0.9                # assumption
   vip_window:
-    # The third adviser: VIPs first, other advice when no VIP waits; no appointments. So advice has three
-    # advisers, as in the model, and the counter has its four windows. Nobody does counter business here
-    # today, however long the counter line is: opening the window to all is an option in
+    # The third adviser serves VIPs first, then other customers who need advice, and takes no appointments. So
+    # there are 3 advisers, as in the model, and 4 counter windows. Today this window handles no counter
+    # business, however long the counter queue is. Opening it to all customers is an option in
     # scenarios/lunch-hour.yaml.
     shifts:
       full day:
@@ -173,16 +173,16 @@ queues:                           # all conditions are assumptions
   door: {}
   kiosk_line: {}
   counter_line:
-    conditions: [seated, informed]            # tickets and a display
+    conditions: [seated, informed]            # numbered tickets and a display
   vip_line:
     conditions: [seated, informed]
   adviser_line:
-    conditions: [seated, explained]           # the teller says who will come, and why it takes a while
+    conditions: [seated, explained]           # the teller explains who is coming and why there is a wait
   vip_adviser_line:
     conditions: [seated, explained, comfortable]
   booked_line:
     conditions: [seated, informed, comfortable]
-  approval_line:                  # the customer stands at the window, and the teller waits as well
+  approval_line:                  # the customer stays at the window, and the teller also waits
     patience: none
     conditions: [explained]
   complaint_line:
@@ -195,7 +195,7 @@ touchpoints:
     service:                      # model
       exponential:
         mean: 0.5 min
-    kano: attractive              # a greeting delights, its absence is not missed
+    kano: attractive              # a greeting delights customers, but they do not miss it
     reason: staff
     moment_of_truth: true         # the first impression
     next:
@@ -208,7 +208,7 @@ touchpoints:
       - to: vip_counter
         when:
           segment: vip
-      - name: cash                # model: six in ten can be won for the machines
+      - name: cash                # model: 60% can be persuaded to use a machine
         to:
           kiosk: 0.6
           counter: 0.4
@@ -224,9 +224,9 @@ touchpoints:
       gamma:
         mean: 3 min
         cv: 0.7
-    fails: 0.08                   # model: card not read, amount too large, paper run out
+    fails: 0.08                   # model: unreadable card, amount too large or no paper
     if_failed: counter
-    kano: must_be                 # nobody is glad of a machine that works
+    kano: must_be                 # a working machine is taken for granted
     reason: product
 
   counter:
@@ -246,25 +246,25 @@ touchpoints:
     reason: staff
     moment_of_truth: true
     next:
-      - name: cash_approval       # assumption: one in seven goes beyond the teller's limit. The teller waits
+      - name: cash_approval       # assumption: 15% exceed the teller's limit; the teller waits
         to: approval
         when:
           need: cash
         probability: 0.15
         keep_server: true
-      - name: account_approval    # assumption: two in five open an account
+      - name: account_approval    # assumption: 40% open an account
         to: approval
         when:
           need: advice
         probability: 0.4
         keep_server: true
-      - to: adviser               # model: half of those who come for advice go on to an adviser
+      - to: adviser               # model: 50% of the customers who need advice go on to an adviser
         when:
           need: advice
         probability: 0.5
       - to: leave
 
-  vip_counter:                    # the same windows and the same work; only the line is the VIPs' own
+  vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
     channel: counter
     queue: vip_line
@@ -299,7 +299,7 @@ touchpoints:
         probability: 0.5
       - to: leave
 
-  approval:                       # the supervisor looks at the screen and the form, and signs
+  approval:                       # the supervisor checks the screen and the form, then signs
     stage: Transact
     lane: back
     queue: approval_line
@@ -309,7 +309,7 @@ touchpoints:
         cv: 0.5
     kano: must_be
     reason: product
-    next:                         # and on as from the counter
+    next:                         # the same routing as after the counter
       - to: vip_adviser
         when:
           segment: vip
@@ -347,7 +347,7 @@ touchpoints:
     next:
       - to: form_check
 
-  appointment:                    # the same advisers, with time set aside
+  appointment:                    # the same advisers, with reserved time
     stage: Advise
     channel: desk
     queue: booked_line
@@ -368,12 +368,12 @@ touchpoints:
       gamma:
         mean: 15 min
         cv: 0.6
-    kano: must_be                 # to be heard is the least that is expected
+    kano: must_be                 # customers expect to be heard, as a minimum
     reason: staff
     moment_of_truth: true
 
-  form_check:                     # assumption: not in the model. Head office checks the signed form while the
-    stage: Leave                  # customer waits; it has no line in the branch and changes no wait in one
+  form_check:                     # assumption, not in the model: head office checks the signed form while the
+    stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     lane: back
     service:
       lognormal:

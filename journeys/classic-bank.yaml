@@ -1,20 +1,20 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# The textbook bank: the "bank office" that simulation courses build as a first process model, known from the
-# tutorial of AnyLogic. Half the customers go to a cash machine; the other half to one line in front of four
-# tellers, whose service is triangular between 2.5 and 11 minutes with the mode at 6; at most 20 wait there.
-# Numbers marked "assumption" are ours; the others are the textbook's.
+# The textbook "bank office" that simulation courses use as a first process model, as in the AnyLogic
+# tutorial. Half of the customers use a cash machine. The others join a single queue, with room for 20, in
+# front of 4 tellers. Teller service times are triangular, from 2.5 to 11 minutes with a mode of 6. Numbers
+# marked "assumption" are ours; the others come from the textbook.
 
 journey: Classic bank
 description: The textbook bank, with four tellers, one cash machine and a limit to the line.
 
-hours:                            # assumption: the textbook's clock has no closing time
+hours:                            # assumption: the textbook model has no closing time
   open: 09:00
   close: 17:00
   at_close: serve
 
 segments:
-  customer:                       # one kind of customer, who never gives up
+  customer:                       # a single segment, whose customers never abandon the queue
     share: 1
 
 needs:
@@ -26,7 +26,7 @@ needs:
     start: teller
 
 arrivals:
-  per_hour: 45                    # assumption: three in four minutes
+  per_hour: 45                    # assumption: 3 customers every 4 minutes
 
 staff:
   machines:
@@ -41,7 +41,7 @@ queues:
   machine_line:
     capacity: 15                  # assumption
   teller_line:
-    capacity: 20                  # who finds it full leaves
+    capacity: 20                  # customers leave if the queue is full
 
 touchpoints:
   machine:

@@ -1,19 +1,19 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# Four tellers and one line: the branch of the game "Who eats at noon?" (journeysim demo who-eats-at-noon).
-# It is the counter of city-branch.yaml on its own. Who comes and how long they wait are those of that map,
-# where 65% of all who walk in end up at the counter; what they want there takes as long as cash does. Sources
-# are named in city-branch.yaml. Numbers marked "assumption" are ours.
+# A single queue with 4 tellers, used in the game "Who eats at noon?" (journeysim demo who-eats-at-noon). It
+# is the counter of city-branch.yaml on its own, with the same arrivals and patience. In that map, 65% of
+# walk-in customers reach the counter. Here, all of them have the service time for cash. Sources are listed in
+# city-branch.yaml. Numbers marked "assumption" are ours.
 
 journey: Four tellers
 description: Four windows, one line, first come, first served.
 currency: CNY
-assumed: [arrivals, service]      # nobody's own: a market draws them anew in each replication
+assumed: [arrivals, service]      # not measured: sampled in each replication of a market
 
 hours:
   open: 09:00
   close: 17:00
-  at_close: serve                 # who is inside at closing is served
+  at_close: serve                 # customers who are inside at closing time are served
 
 segments:
   customer:
@@ -33,7 +33,7 @@ needs:
     start: counter
 
 arrivals:
-  scale: 0.65                     # of those who walk into the city branch
+  scale: 0.65                     # the share of the city branch's walk-ins who reach the counter
   per_hour:
     09:00: 37.1
     10:00: 32.2
@@ -43,19 +43,19 @@ arrivals:
     14:00: 42.2
     15:00: 37.9
     16:00: 18.1
-  day_of_week:                    # assumption: open Monday to Friday, all alike
+  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
     sat: 0
     sun: 0
 
 staff:
   tellers:
-    count: 4                      # nobody eats yet: that is what the game asks
+    count: 4                      # no lunch breaks yet: planning them is the task in the game
     serves: [line]
     attentive: 0.8
 
 queues:
   line:
-    conditions: [seated, informed]            # assumption: tickets and a display
+    conditions: [seated, informed]            # assumption: numbered tickets and a display
 
 touchpoints:
   counter:

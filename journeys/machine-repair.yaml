@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# The repair problem of the textbooks: ten machines run until they break, and two mechanics mend them. With
-# exponential times it is the queue M/M/2//10. Theory says that 76% of the machines run on average, and that a
-# broken one waits 35 minutes for a mechanic.
+# The textbook machine repair problem: 10 machines run until they break down, and 2 mechanics repair them.
+# With exponential times, this is the M/M/2//10 queue. In theory, 76% of the machines are running on average,
+# and a broken machine waits 35 minutes for a mechanic.
 
 journey: Machine repair
 description: Ten machines that break, are mended and break again, and two mechanics.
 
-hours:                            # never closes: a machine that is broken at midnight still is at 00:01
+hours:                            # never closes, so broken machines carry over to the next day
   open: 00:00
   close: 24:00
 
@@ -21,9 +21,9 @@ needs:
     start: workshop
 
 arrivals:
-  population:                     # a fixed number who come again and again
+  population:                     # a fixed number of machines that keep returning for repair
     count: 10
-    back_after:                   # how long a machine runs until it breaks again
+    back_after:                   # time until a repaired machine breaks down again
       exponential:
         mean: 5 h
 

@@ -1,15 +1,15 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# The branch that was measured: a walk-in branch with the parameters of a prototype of the whole model, so
-# that what comes out can be held to what the prototype gave. city-branch.yaml goes on from here. Neither is
-# one real branch: no public log says, customer by customer, when people came to a branch, waited and left.
-# Where a number comes from is said beside it:
-#   model       measured with the prototype of the whole model (12,000 customers, 252 branch days a year)
+# A walk-in branch with the same parameters as a prototype of the full model, so that its results can be
+# tested against the prototype's. city-branch.yaml extends it. Both are synthetic, because no public log
+# records when individual customers arrived at a branch, waited and left.
+# A comment on each number gives its source:
+#   model       measured with a prototype of the full model (12,000 customers, 252 opening days a year)
 #   survey      tolerable waits in Chinese branches: 1,553 customers, 2007
-#   assumption  chosen by us to be plausible; change it to your own
+#   assumption  a plausible value chosen by us; replace it with your own
 #
-# What the model gave, and what this map gives:
-# 316 visits a day; a wait for a counter of 4.1 minutes over the day and 8.5 at lunch; 3.9% give up.
+# Results of both the prototype and this map:
+# 316 visits a day; a mean counter wait of 4.1 minutes (8.5 at lunchtime); an abandonment rate of 3.9%.
 
 journey: Measured branch
 description: >-
@@ -20,17 +20,17 @@ currency: CNY
 hours:
   open: 09:00
   close: 17:00
-  at_close: serve                 # who is inside at closing is served
+  at_close: serve                 # customers who are inside at closing time are served
 
 segments:
   regular:
     share: 0.9                    # model
     priority: 2
-    patience:                     # survey: mean 21 min, 47% wait longer than 20; the shape is an assumption
+    patience:                     # survey: mean 21 min, 47% would wait over 20 min; the shape is assumed
       lognormal:
         median: 19.4 min
         sigma: 0.4
-    acceptable_wait:              # assumption: shorter than what is tolerated
+    acceptable_wait:              # assumption: shorter than the longest wait that customers tolerate
       lognormal:
         median: 15 min
         sigma: 0.4
@@ -38,20 +38,20 @@ segments:
   vip:
     share: 0.1                    # model
     priority: 1
-    # No patience: VIPs never give up (model). They are called first and seldom wait long.
-    acceptable_wait:              # assumption: they expect to be called at once
+    # No patience is set: VIPs never abandon the queue (model). They are called first and rarely wait long.
+    acceptable_wait:              # assumption: VIPs expect to be called immediately
       lognormal:
         median: 5 min
         sigma: 0.4
-    margin_per_year: 9000         # assumption: ten times a regular customer
+    margin_per_year: 9000         # assumption: 10 times the margin of a regular customer
 
 needs:
-  cash:                           # pay in, draw, send money
+  cash:                           # deposits, withdrawals and transfers
     share:                        # model
       regular: 0.7
       vip: 0.4
     start: welcome
-  advice:                         # open an account, invest, borrow
+  advice:                         # new accounts, investments and loans
     share:
       regular: 0.3
       vip: 0.6
@@ -63,7 +63,7 @@ arrivals:
     10:00: 34
     11:30: 62
     13:30: 34
-  day_of_week:                    # assumption: open Monday to Friday, all alike
+  day_of_week:                    # assumption: open Monday to Friday, with equal demand each day
     sat: 0
     sun: 0
 
@@ -71,34 +71,34 @@ staff:
   greeters:
     count: 1                      # model
     serves: [door]
-    cost_per_hour: 40             # assumption, as all costs below
-    attentive: 0.8                # model: as at the counter
+    cost_per_hour: 40             # assumption, like all costs below
+    attentive: 0.8                # model: the same as at the counter
   machines:
     count: 3                      # model
     serves: [kiosk_line]
     kind: machine
     cost_per_hour: 12
   tellers:
-    count:                        # model: four all day. In parts, so that an option can change one
+    count:                        # model: 4 all day, split into periods so that an option can change one
       09:00: 4
       11:30: 4
       13:30: 4
-    serves:                       # every window calls VIPs first, others when no VIP waits
+    serves:                       # every window calls VIPs first, and others if no VIP is waiting
       - vip_line
       - counter_line
     cost_per_hour: 60
     attentive: 0.8                # model
   advisers:
-    count: 2                      # model: three advisers, of whom one sits at the VIP window
+    count: 2                      # model: 3 advisers, one of whom works at the VIP window
     serves:
       - adviser_line
       - vip_adviser_line
     cost_per_hour: 90
     attentive: 0.9                # assumption
   vip_window:
-    # The third adviser: VIPs first, other advice when no VIP waits. So advice has three advisers, as in the
-    # model, and the counter has its four windows. Nobody does counter business here today, however long the
-    # counter line is.
+    # The third adviser serves VIPs first, then other customers who need advice. So there are 3 advisers, as
+    # in the model, and 4 counter windows. Today this window handles no counter business, however long the
+    # counter queue is.
     count: 1
     serves:
       - vip_adviser_line
@@ -110,11 +110,11 @@ queues:                           # all conditions are assumptions
   door: {}
   kiosk_line: {}
   counter_line:
-    conditions: [seated, informed]            # tickets and a display
+    conditions: [seated, informed]            # numbered tickets and a display
   vip_line:
     conditions: [seated, informed]
   adviser_line:
-    conditions: [seated, explained]           # the teller says who will come, and why it takes a while
+    conditions: [seated, explained]           # the teller explains who is coming and why there is a wait
   vip_adviser_line:
     conditions: [seated, explained, comfortable]
 
@@ -125,14 +125,14 @@ touchpoints:
     service:                      # model
       exponential:
         mean: 0.5 min
-    kano: attractive              # a greeting delights, its absence is not missed
+    kano: attractive              # a greeting delights customers, but they do not miss it
     reason: staff
     moment_of_truth: true         # the first impression
     next:
       - to: vip_counter
         when:
           segment: vip
-      - name: cash                # model: six in ten can be won for the machines
+      - name: cash                # model: 60% can be persuaded to use a machine
         to:
           kiosk: 0.6
           counter: 0.4
@@ -148,9 +148,9 @@ touchpoints:
       gamma:
         mean: 3 min
         cv: 0.7
-    fails: 0.08                   # model: card not read, amount too large, paper run out
+    fails: 0.08                   # model: unreadable card, amount too large or no paper
     if_failed: counter
-    kano: must_be                 # nobody is glad of a machine that works
+    kano: must_be                 # a working machine is taken for granted
     reason: product
 
   counter:
@@ -170,13 +170,13 @@ touchpoints:
     reason: staff
     moment_of_truth: true
     next:
-      - to: adviser               # model: half of those who come for advice go on to an adviser
+      - to: adviser               # model: 50% of the customers who need advice go on to an adviser
         when:
           need: advice
         probability: 0.5
       - to: leave
 
-  vip_counter:                    # the same windows and the same work; only the line is the VIPs' own
+  vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
     channel: counter
     queue: vip_line
@@ -225,8 +225,8 @@ touchpoints:
     next:
       - to: form_check
 
-  form_check:                     # assumption: not in the model. Head office checks the signed form while the
-    stage: Leave                  # customer waits; it has no line in the branch and changes no wait in one
+  form_check:                     # assumption, not in the model: head office checks the signed form while the
+    stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     lane: back
     service:
       lognormal:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# A mortgage across three channels: the application in the app, advice and the credit decision by phone, and
-# the signature in the branch. A case takes about a month, and customers withdraw while they wait.
+# A mortgage across 3 channels: application in the app, advice and the credit decision by phone, and signing
+# in the branch. A case takes about a month, and some customers withdraw while they wait.
 #   journeysim run scenarios/decide-in-a-week.yaml
 #
 # Every number is an assumption; replace it with your own. docs/how-to/journeys-of-several-visits.md explains
@@ -15,12 +15,12 @@ hours:
   mon-fri: 09:00-17:00
 
 arrivals:
-  per_hour: 2.5                   # 20 new applications a day; later contacts follow from them
+  per_hour: 2.5                   # 20 new applications a day, which generate the later contacts
 
 segments:
   applicants:
     share: 1
-    patience:                     # in a queue, on the phone or in the branch
+    patience:                     # applies to queues, both on the phone and in the branch
       exponential:
         mean: 20 min
     acceptable_wait:
@@ -62,13 +62,13 @@ staff:
 queues:
   advice_line:
     conditions: [informed]
-  credit_files:                   # files and outgoing calls never give up
+  credit_files:                   # files and outgoing calls never abandon the queue
     patience: none
   call_list:
     patience: none
     conditions: [occupied]
   signing_desk:
-    patience: none                # nobody walks out of a signing
+    patience: none                # customers do not walk out before signing
     conditions: [seated, informed]
 
 touchpoints:
@@ -112,7 +112,7 @@ touchpoints:
       - name: decision
         to: credit_check
         after: 15 working days
-        patience:                 # other banks make offers meanwhile
+        patience:                 # other banks make competing offers in the meantime
           exponential:
             mean: 60 days
         acceptable_wait:

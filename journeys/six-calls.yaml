@@ -1,35 +1,35 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# "One mortgage took me six phone calls": a paper was missing, the copy got lost, and the reminder came when
-# it was too late. This map follows a mortgage over weeks, contact by contact, at a mortgage centre. Two
-# numbers matter more here than minutes in a line: contacts per case, and days until the case is resolved.
+# "One mortgage took me six phone calls": a document was missing, a copy was lost and the reminder came too
+# late. This map follows each mortgage application at a mortgage centre over several weeks. The key metrics
+# are not waits, but the contacts per case and the days until a case is resolved.
 #   journeysim run scenarios/fewer-calls.yaml
-# shows them for today and for five remedies, over 250 days. Nobody withdraws during a delay in this map, so
-# nearly every case ends with a signature; mortgage.yaml has applicants who do.
+# shows both for today and for 5 improvements, over 250 days. In this map, customers never withdraw during a
+# delay, so nearly every case ends with a signature. For withdrawals, see mortgage.yaml.
 #
-# A visit is one contact on one day: the customer rings, or papers come in and the bank rings. Where a number
-# comes from is said beside it:
+# A visit is one contact on one day: the customer calls, or documents arrive and the bank calls. A comment on
+# each number gives its source:
 #   log         measured in the log of 30,276 loan applications at a Dutch bank, 2016
-#               (a loan log: no log of mortgages is public; data/README.md says what was counted and how)
-#   call log    the phone records behind call-centre.yaml
-#   assumption  chosen by us to be plausible; change it to your own
+#               (no mortgage log is public; data/README.md explains what was counted and how)
+#   call log    the phone records used for call-centre.yaml
+#   assumption  a plausible value chosen by us; replace it with your own
 
 journey: Six calls to a mortgage
 description: >-
   A mortgage from the application to the signature: papers that are missing, copies that get lost, reminders
   that come too late, the valuation of the house.
 currency: EUR
-assumed: [margin_per_year, arrivals, service]     # nobody's own: a market draws them anew in each replication
+assumed: [margin_per_year, arrivals, service]     # not measured: sampled in each replication of a market
 
 hours:
   open: 08:00
   close: 18:00
-  at_close: serve                 # who is in the line, and every file in the tray, is served
+  at_close: serve                 # all waiting callers and files are still handled after closing time
 
 segments:
   employed:
-    share: 0.8                    # assumption, and so the other one
-    patience:                     # call log: regular calls, answered ones censored
+    share: 0.8                    # assumption, as is the other segment's share
+    patience:                     # call log: regular calls, treating answered calls as censored
       lognormal:
         median: 450 s
         sigma: 1.997
@@ -38,7 +38,7 @@ segments:
         median: 3 min
         sigma: 0.5
     margin_per_year: 900          # assumption
-  self_employed:                  # more papers: accounts of three years in place of a payslip
+  self_employed:                  # more documents: 3 years of accounts instead of a payslip
     share: 0.2
     patience:
       lognormal:
@@ -51,22 +51,22 @@ segments:
     margin_per_year: 900
 
 needs:
-  purchase:                       # buys a house
-    share: 0.6                    # assumption, and so the other one
+  purchase:                       # buying a house
+    share: 0.6                    # assumption, as is the other need's share
     start: application
-  refinance:                      # moves a mortgage from another bank
+  refinance:                      # transferring a mortgage from another bank
     share: 0.4
     start: application
 
-outcomes:                         # no values: the log has none, and margin_per_year stands for the mortgage
+outcomes:                         # no values: the log has none, and margin_per_year covers the mortgage
   signed:
     kind: success
   never got through:
     kind: loss
 
 arrivals:
-  # New applications; all later contacts follow from them. 30 on a mean day (assumption: a centre of this
-  # size), spread over the day and the week as the first work on a case in the log.
+  # New applications, which generate all later contacts. The mean of 30 a day is an assumption for a centre of
+  # this size. The daily and weekly profile follows the first activity of each case in the log.
   per_hour:
     08:00: 3.4
     12:00: 3.7
@@ -80,35 +80,35 @@ arrivals:
     sat: 0.53
     sun: 0
 
-staff:                            # assumption: as many as keep waits on the phone short
-  advisers:                       # applications, what the valuation means, and signatures
+staff:                            # assumption: enough staff to keep waits on the phone short
+  advisers:                       # handle applications, valuation results and signing
     count:
       08:00: 4
       15:00: 3
     serves:
       - application_line
       - adviser_list
-    cost_per_hour: 55             # assumption, as all costs
+    cost_per_hour: 55             # assumption, like all costs
     attentive: 0.9                # assumption
-  agents:                         # the phone: who rings in comes before whom the bank wants to ring
+  agents:                         # phone agents: incoming calls take priority over outgoing calls
     count: 2
     serves:
       - help_line
       - call_list
     cost_per_hour: 35
-    attentive: 0.8                # assumption: as at the counters of city-branch.yaml
-  file_checkers:                  # nobody sees them, and everything waits for them
+    attentive: 0.8                # assumption: the same as at the counters of city-branch.yaml
+  file_checkers:                  # back-office staff, on whom every case depends
     count: 2
     serves: [file_tray]
     cost_per_hour: 40
 
 queues:                           # all conditions are assumptions
   application_line:
-    conditions: [alone, informed]             # music, and the place in the line
+    conditions: [alone, informed]             # hold music and an announced queue position
   help_line:
-    patience: none                # assumption: who is in the middle of a mortgage stays on the line
+    patience: none                # assumption: customers with an open application stay on the line
     conditions: [alone, anxious]
-  adviser_list:                   # calls that the bank makes: nobody waits on the phone for them
+  adviser_list:                   # outgoing calls, so no customer waits on the phone
     patience: none
     conditions: [occupied]
   call_list:
@@ -127,33 +127,33 @@ touchpoints:
     channel: phone
     queue: application_line
     if_reneged: dials_again
-    service:                      # log: first contact, offer and all
+    service:                      # log: first contact, including the offer
       gamma:
         mean: 11.9 min
         cv: 0.87
     reason: staff
     moment_of_truth: true
     next:
-      - name: question            # log: 26% talk with the bank a second time before papers come in
+      - name: question            # log: 26% talk to the bank again before their documents arrive
         to: asks_about_offer
         probability: 0.264
-        after:                    # log: first contact to second
+        after:                    # log: time from the first contact to the second
           lognormal:
             median: 1.61 days
             sigma: 1.04
       - to: file_check
-        after:                    # log: first contact to papers
+        after:                    # log: time from the first contact until documents arrive
           lognormal:
             median: 7.42 days
             sigma: 0.69
 
-  dials_again:                    # hung up before anybody answered
+  dials_again:                    # the customer hung up before the call was answered
     stage: Apply
     channel: phone
     service:
       constant: 10 s
     next:
-      - to: application           # assumption: seven in ten try once more the next day; the others are lost
+      - to: application           # assumption: 70% try again the next day; the others are lost
         probability: 0.7
         after: 1 day
       - to: leave
@@ -163,26 +163,26 @@ touchpoints:
     stage: Apply
     channel: phone
     queue: help_line
-    service:                      # log: talk on a later day
+    service:                      # log: a call on a later day
       lognormal:
         mean: 6.8 min
         cv: 1.33
     reason: product
     next:
       - to: file_check
-        after:                    # log: last of several contacts to papers
+        after:                    # log: time from the last of several contacts until documents arrive
           lognormal:
             median: 5.70 days
             sigma: 0.98
 
-  # Papers have come in. The file is checked unseen; then the customer is told what is missing, or that all
-  # is there. Check and call are one contact.
+  # The documents have arrived. The back office checks the file, and then the customer is told whether
+  # anything is missing. The check and the call count as one contact.
 
   file_check:
     stage: Papers
     lane: back
     queue: file_tray
-    service:                      # log: check
+    service:                      # log: file check
       gamma:
         mean: 11.4 min
         cv: 1.28
@@ -190,12 +190,12 @@ touchpoints:
     reason: product
     next:
       - name: incomplete_self_employed
-        to: missing_call          # assumption: eight in ten, where the log has 64.6% of all
+        to: missing_call          # assumption: 80%, compared with 64.6% of all customers in the log
         when:
           segment: self_employed
         probability: 0.8
       - name: incomplete
-        to: missing_call          # log: 64.6% of first checks; 60.8% of these makes that of all
+        to: missing_call          # log: 64.6% of first checks overall, which implies 60.8% for this segment
         when:
           segment: employed
         probability: 0.608
@@ -205,31 +205,31 @@ touchpoints:
     stage: Papers
     channel: phone
     queue: call_list
-    service:                      # log: missing call
+    service:                      # log: call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
-    wrap_up:                      # assumption: writes the letter that lists what is missing
+    wrap_up:                      # assumption: writing the letter that lists the missing documents
       constant: 2 min
     reason: product
     moment_of_truth: true
     next:
-      - name: reminder_too_late   # log: 26% of incomplete checks take more than one call. Here: the customer
-        to: late_reminder_call    # rings when the reminder has come, and asks what to do now
+      - name: reminder_too_late   # log: 26% of incomplete checks need more than one call. Here, the customer
+        to: late_reminder_call    # calls after receiving the reminder to ask what to do.
         probability: 0.263
-        after:                    # log: missing call to the next
+        after:                    # log: time between calls about missing documents
           lognormal:
             median: 2.14 days
             sigma: 1.30
-      - name: copy_lost           # assumption: one copy in five is lost on its way into the file
+      - name: copy_lost           # assumption: 20% of copies are lost before they reach the file
         to: lost_copy_call
         probability: 0.2
-        after:                    # assumption: a week of silence, then the customer rings
+        after:                    # assumption: the customer calls after a week without news
           gamma:
             mean: 7 days
             cv: 0.4
       - to: recheck
-        after:                    # log: last missing call to check
+        after:                    # log: time from the last call about missing documents to the next check
           lognormal:
             median: 0.79 days
             sigma: 1.37
@@ -238,13 +238,13 @@ touchpoints:
     stage: Papers
     channel: phone
     queue: help_line
-    service:                      # log: missing call
+    service:                      # log: call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
     reason: staff
     next:
-      - name: and_again           # log: 1.40 calls for one incomplete check
+      - name: and_again           # log: 1.40 calls per incomplete check
         to: late_reminder_call
         probability: 0.34
         after:
@@ -257,11 +257,11 @@ touchpoints:
             median: 0.79 days
             sigma: 1.37
 
-  lost_copy_call:                 # "I sent it a week ago." Sends it again
+  lost_copy_call:                 # "I sent it a week ago." The customer sends the copy again
     stage: Papers
     channel: phone
     queue: help_line
-    service:                      # assumption: as a missing call
+    service:                      # assumption: the same as a call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
@@ -278,7 +278,7 @@ touchpoints:
     stage: Papers
     lane: back
     queue: file_tray
-    service:                      # log: check
+    service:                      # log: file check
       gamma:
         mean: 11.4 min
         cv: 1.28
@@ -290,7 +290,7 @@ touchpoints:
         probability: 0.415
       - to: complete_call
 
-  # All papers are there: the house is valued, and the contract signed. Nothing of it is in a loan log.
+  # The file is complete: the house is valued and the contract is signed. The loan log has neither step.
 
   complete_call:
     stage: Decide
@@ -302,7 +302,7 @@ touchpoints:
         cv: 0.5
     reason: staff
     next:
-      - name: no_valuation        # assumption: the other bank's valuation is taken for three in ten
+      - name: no_valuation        # assumption: the other bank's valuation is accepted in 30% of cases
         to: signature
         when:
           need: refinance
@@ -312,7 +312,7 @@ touchpoints:
             mean: 7 days
             cv: 0.4
       - to: valuation_call
-        after:                    # assumption: the valuer goes and writes
+        after:                    # assumption: time for the valuer's visit and report
           gamma:
             mean: 8 days
             cv: 0.4
@@ -321,11 +321,11 @@ touchpoints:
     stage: Decide
     channel: phone
     queue: adviser_list
-    service:                      # log: talk on a later day
+    service:                      # log: a call on a later day
       lognormal:
         mean: 6.8 min
         cv: 1.33
-    fails: 0.1                    # assumption: the house is worth less than was asked for
+    fails: 0.1                    # assumption: the house is worth less than the amount requested
     if_failed: lower_offer
     reason: product
     next:
@@ -339,7 +339,7 @@ touchpoints:
     stage: Decide
     channel: phone
     queue: adviser_list
-    service:                      # assumption: as long as the first offer
+    service:                      # assumption: takes as long as the first offer
       gamma:
         mean: 11.9 min
         cv: 0.87

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Influenza: for one month the branch has two tellers fewer. How much of what that costs comes after it, by
-# word of mouth? The echo is a difference of differences: what the bad month does where people talk, less what
-# it does where nobody tells anybody. (Silence alone is no measure: the baseline is found with talk.)
+# A flu outbreak leaves the branch 2 tellers short for a month. How much of the cost comes later, through word
+# of mouth? This echo is a difference in differences: the effect of the bad month with word of mouth, minus
+# its effect without. (Switching word of mouth off is not enough: the baseline is calibrated with it.)
 #   journeysim run scenarios/bad-month.yaml
 
 scenario: Bad month

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# A bank with many small branches in one city, where word gets around between them. Each branch has days of
-# its own for the customers who live near it: the city branch, made smaller (assumption: its customers come
-# as often as those of the large one). `count` is the number to raise: 10 branches belong to a city of
-# 100,000 people, 100 to a million.
+# A bank with many small branches in one city, where word of mouth spreads between them. Each branch is
+# simulated separately for its local customers, as a scaled-down city branch (assumption: its customers visit
+# as often as those of the large branch). Raise `count` for a larger city: 10 branches correspond to 100,000
+# people, and 100 branches to 1 million.
 #   journeysim run scenarios/city.yaml
 #   journeysim run scenarios/city.yaml --set market.branches.Branch.count=100
 
@@ -23,7 +23,7 @@ market:
       customers: 3500
 
 set:
-  arrivals.scale: 0.29            # 3,500 customers, where the map has 12,000
+  arrivals.scale: 0.29            # 3,500 customers instead of the map's 12,000
   staff.machines.count: 1
   staff.tellers.count:
     09:00: 1

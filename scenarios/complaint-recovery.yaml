@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# One in ten of those who had a bad visit complains to the bank, the others only to their circle. What is it
-# worth to answer those who do, and to answer them at once?
+# After a bad visit, 10% of customers complain to the bank, while the others only tell people they know. Does
+# it pay off to answer complaints, and to answer them immediately?
 #   journeysim run scenarios/complaint-recovery.yaml
 
 scenario: Complaint recovery
@@ -31,6 +31,6 @@ options:
 
   Answered at once:
     description: Resolved at the counter or on the same day; every teller may make it good.
-    cost_per_year: 45000          # assumption: the same clerk, and what is paid to make it good
+    cost_per_year: 45000          # assumption: the same clerk, plus compensation payments
     set:
       behaviour.complaints.recovery: fast

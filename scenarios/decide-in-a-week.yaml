@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# The credit decision takes three weeks, and three in ten applicants withdraw meanwhile. Is a faster one
-# worth its cost? Add --details to see the funnel of each option.
+# The credit decision takes 3 weeks, during which 30% of applicants withdraw. Is a faster decision worth its
+# cost? Add --details to see the funnel for each option.
 #   journeysim run scenarios/decide-in-a-week.yaml
 
 scenario: Decide in a week
@@ -18,7 +18,7 @@ options:
 
   Decide in a week:
     description: Express valuations and a third underwriter.
-    # Assumption: both are needed to decide within five working days.
+    # Assumption: both changes are needed to decide within 5 working days.
     set:
       touchpoints.advice.next.decision.after: 5 working days
       touchpoints.credit_check.cost: 220

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Six contacts for one mortgage: which of them could be spared? Look at contacts_per_case and
-# days_to_resolution_mean first. A case counts on the day of its last contact.
+# One mortgage takes 6 contacts. Which of them could be avoided? Look first at contacts_per_case and
+# days_to_resolution_mean. A case is counted on the day of its last contact.
 
 scenario: Fewer calls
 description: Which remedy spares most contacts, and which most days?
 journey: ../journeys/six-calls.yaml
 
 first_day: 2027-01-04
-days: 250                         # nearly ten months: Monday to Saturday
+days: 250                         # nearly 10 months, open Monday to Saturday
 replications: 5
 seed: 7
 target_wait: 3 min
@@ -18,7 +18,7 @@ options:
 
   Checklist with the offer:
     description: A list of papers, made for this customer; half as many files come in incomplete.
-    # Assumption: halves what is missing at the first check, and does nothing for later ones.
+    # Assumption: this halves the incomplete files at the first check and has no effect on later checks.
     set:
       touchpoints.file_check.next.incomplete_self_employed.probability: 0.4
       touchpoints.file_check.next.incomplete.probability: 0.304
@@ -30,7 +30,7 @@ options:
 
   Reminder in time:
     description: A reminder before the date, not after it.
-    # Assumption: one in five of those who come back today still does.
+    # Assumption: calls caused by a late reminder fall to 20% of today's level.
     set:
       touchpoints.missing_call.next.reminder_too_late.probability: 0.053
 
@@ -42,6 +42,6 @@ options:
       touchpoints.missing_call.next.reminder_too_late.probability: 0.053
 
   Third file checker:
-    # Shortens the wait in the tray by minutes; what takes weeks is elsewhere.
+    # This shortens the wait for a file check by minutes, but the delays of weeks arise elsewhere.
     set:
       staff.file_checkers.count: 3

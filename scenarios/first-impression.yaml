@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# The first impression decides: a greeting, and the first visit of a new customer. What is a good greeter
-# worth, and how much of it is the first visit's?
+# First impressions matter: the greeting in each visit, and a new customer's first visit. What is a good
+# greeter worth, and how much of that value comes from first visits?
 #   journeysim run scenarios/first-impression.yaml
 
 scenario: First impression
@@ -33,7 +33,7 @@ options:
 
   Any visit counts the same:
     compare_only: true
-    # A thought experiment on people rather than on the branch: no first impression.
+    # A thought experiment that changes customer behaviour, not the branch: first visits are not special.
     description: As today, but a first visit moves opinions no more than any other.
     set:
       behaviour.satisfaction.first_visit: 0.3

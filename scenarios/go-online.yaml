@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Business moves online where that is easier. Four in ten of those who come for cash business could do it in
-# an app. What does that do to the branch and to the customers, and how often may the app fail?
+# Customers move online when that is easier. An app could serve 40% of the customers who come for cash
+# transactions. How would that affect the branch and its customers, and what failure rate is acceptable?
 #   journeysim run scenarios/go-online.yaml
 
 scenario: Go online
@@ -17,7 +17,7 @@ market:
   months: 12
 
 set:
-  # In every option: who needs cash business looks at home first. Today one in twenty uses the app.
+  # Applies to every option: cash customers first choose a channel at home. Today, 5% use the app.
   needs.cash.start: at_home
   touchpoints.at_home:
     stage: At home
@@ -25,7 +25,7 @@ set:
       constant: 1 s
     kano: must_be
     reason: product
-    lane: back                    # nobody meets the bank yet
+    lane: back                    # no contact with the bank yet
     next:
       - name: app
         to: app
@@ -48,7 +48,7 @@ options:
 
   App:
     description: Four in ten do it in the app; one time in fifty it fails, and they come to the branch.
-    cost_per_year: 40000          # assumption: the branch's part of what the app costs
+    cost_per_year: 40000          # assumption: the branch's share of the cost of the app
     set:
       touchpoints.at_home.next.app.probability: 0.4
 

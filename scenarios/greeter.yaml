@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# The greeter is the first impression, and also the one who wins customers for the machines: time spent at the
-# door against time in the counter line.
+# The greeter makes the first impression and also persuades customers to use the machines. The trade-off is
+# between time spent at the door and time spent in the counter queue.
 
 scenario: Greeter
 description: What does the greeter do for the lines behind?
@@ -23,8 +23,8 @@ options:
         14:00: 1
 
   Greeter explains machines:
-    # Assumption: taking twice as long over each customer brings three in four to a machine. Then one greeter
-    # is busy three quarters of the lunch hours, and the line moves from the counter to the door.
+    # Assumption: spending twice as long with each customer directs 75% to a machine. The greeter's
+    # utilisation at lunchtime is then 75%, and the queue moves from the counter to the door.
     set:
       touchpoints.welcome.service:
         exponential:
@@ -47,7 +47,7 @@ options:
         counter: 0.25
 
   Sign instead of a greeter:
-    # Assumption: people read it in 15 seconds, do not queue for it, and only one in three goes to a machine.
+    # Assumption: customers read the sign in 15 seconds without queueing, and only 1 in 3 uses a machine.
     set:
       touchpoints.welcome.service:
         constant: 15 s

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Service training says that 68% of the customers who leave do so because somebody was indifferent to them.
-# What is it worth to train the staff so that nine encounters in ten are attentive, not eight, and whom to
-# train first?
+# A rule of thumb from service training says that 68% of lost customers leave because staff were indifferent.
+# Does it pay off to train staff so that 90% of encounters are attentive instead of 80%, and which staff
+# should be trained first?
 #   journeysim run scenarios/indifferent-staff.yaml
 
 scenario: Indifferent staff
@@ -23,7 +23,7 @@ options:
 
   Tellers trained:
     description: A day of training a year and a coach at the counters.
-    # Assumption, as all costs here: 1,500 a year for each of the four tellers on duty.
+    # Assumption, like all costs here: 1,500 a year for each of the 4 tellers on duty.
     cost_per_year: 6000
     set:
       staff.tellers.attentive: 0.9
@@ -43,7 +43,7 @@ options:
 
   Everybody indifferent:
     compare_only: true
-    # What is lost where nobody cares any more: the other end of the scale.
+    # The opposite extreme, for comparison: the loss if staff stop caring.
     description: Half of all encounters are indifferent.
     set:
       staff.tellers.attentive: 0.5

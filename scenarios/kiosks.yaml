@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Machines help the counter only as far as customers use them and they work. A machine more is one lever;
-# winning customers for the machines that are there, and failing less often, are two others.
+# Machines relieve the counter only if customers use them and they work. There are 3 levers: adding a machine,
+# persuading more customers to use the existing ones, and reducing their failure rate.
 
 scenario: Machines
 description: More machines, or better use of those that are there?
@@ -20,19 +20,19 @@ options:
       staff.machines.count: 4
 
   One machine fewer:
-    # Tells how much room there is.
+    # Shows how much spare capacity there is.
     set:
       staff.machines.count: 2
 
   More use of the machines:
-    # Three in four customers with cash business use a machine, in place of three in five.
+    # 75% of cash customers use a machine, instead of 60%.
     set:
       touchpoints.welcome.next.cash.to:
         kiosk: 0.75
         counter: 0.25
 
   Fewer failures:
-    # One in fifty in place of one in twelve: fewer come to the counter as a second stop.
+    # The failure rate falls from 8% to 2%, so fewer customers have to go on to the counter.
     set:
       touchpoints.kiosk.fails: 0.02
     cost_per_year: 15000          # assumption: a better service contract

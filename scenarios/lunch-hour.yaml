@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# The main what-if. From noon on four tellers can just do what comes to the counter, those minutes included in
-# which they wait for the supervisor, and the wait is three times that of the morning. Three remedies, beside
-# today, and what they are worth: who stays, who is told what, and money. After two years that is settled.
+# The main example. From noon, 4 tellers can only just handle the counter's workload, including their waits
+# for the supervisor, and customers wait 3 times as long as in the morning. Three improvements are compared
+# with today in terms of retention, word of mouth and NPV. The effects level off within 2 years.
 #   journeysim run scenarios/lunch-hour.yaml
 
 scenario: Lunch-hour relief
@@ -11,17 +11,17 @@ journey: ../journeys/city-branch.yaml
 
 first_day: 2027-01-04
 seed: 7
-target_wait: 10 min               # surveyed customers grow irritated beyond it
+target_wait: 10 min               # in surveys, customers become irritated after this time
 
 market:
   customers: 12000                # model
   months: 24
-  # Who knows whom, and the rivals, are the defaults, written out:
+  # The social network and the rivals have their default values, which are written out here:
   network:
     small_world:
       ties: 16
       rewire: 0.25
-  rivals:                         # their visits score as ours do today
+  rivals:                         # their visits score the same as ours do today
     Rival A:
       share: 0.4
     Rival B:
@@ -39,7 +39,7 @@ options:
         14:00: 4
 
   VIP window opened to all:
-    # Costs nothing. The adviser there takes counter business when nobody waits for advice; VIPs stay first.
+    # This costs nothing. The adviser takes counter business if nobody needs advice; VIPs still come first.
     description: The adviser at the VIP window helps the counter when nobody waits for advice.
     set:
       staff.vip_window.serves:
@@ -48,8 +48,8 @@ options:
         - counter_line
 
   One more machine:
-    # Nobody waits for a machine today, so a fourth one is expected to change nothing: what holds customers at
-    # the counter is their need, not a lack of machines. scenarios/kiosks.yaml looks further.
+    # Customers do not wait for machines today, so a fourth is not expected to help. They use the counter
+    # because of their need, not for lack of machines. See scenarios/kiosks.yaml for other levers.
     description: A fourth machine.
     set:
       staff.machines.count: 4

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# In April a new bank opens across the street, better staffed than any here, with a campaign that people have
-# heard of. Whom does it take, and what helps?
+# In April, a new bank opens across the street, with more staff than any local bank and a well-known
+# advertising campaign. Which customers does it take, and which response helps?
 #   journeysim run scenarios/rival-opens.yaml
 
 scenario: A rival opens
@@ -20,11 +20,11 @@ market:
       share: 0.4
     Rival B:
       share: 0.25
-    New bank:                     # no share, no date: not there in the options that do not name one
-      score:                      # assumption: better than what our visits score on average
+    New bank:                     # no share or date, so it exists only in options that set one
+      score:                      # assumption: higher than the mean score of our visits
         mean: 0.5
         sd: 0.4
-      heard: 0.4                  # assumption: what its campaign has made of it before anybody was there
+      heard: 0.4                  # assumption: the reputation that its campaign creates before it opens
 
 options:
   A rival opens:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# "One mortgage took me six phone calls." What do six contacts do to the customer, beside one?
-# fewer-calls.yaml asks what spares contacts; here is what they cost in customers.
+# "One mortgage took me six phone calls." How do 6 contacts affect a customer, compared with 1?
+# fewer-calls.yaml looks at how to avoid contacts; this scenario shows how many customers they cost.
 #   journeysim run scenarios/six-calls.yaml
 
 scenario: Six contacts against one talk
@@ -16,7 +16,7 @@ market:
   # Assumption: 30 applications a day come from 20,000 households who borrow, move or refinance.
   customers: 20000
   months: 12
-  # People come once in three years or so: what they think takes that long to settle.
+  # Customers visit about once in 3 years, so their opinions need that long to reach a steady state.
   burn_in_months: 36
 
 options:
@@ -24,8 +24,8 @@ options:
     description: As today.
 
   One long talk:
-    # Assumption: nine in ten bring all papers to one long talk, of 45 minutes; the others go on as today. The
-    # phone and the file check keep their people: mortgages begun before go on as they were for months.
+    # Assumption: 90% bring all documents to one 45-minute meeting; the others proceed as today. Phone and
+    # file-check staffing is unchanged, because earlier applications continue in the old way for months.
     description: Everything in one long talk with all papers on the table.
     set:
       staff.advisers.count:

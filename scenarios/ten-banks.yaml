@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# Ten banks of a town, as a survey of service preference found them: so many in a hundred thought that each
-# serves best, and 8.52 were undecided. We are the first. Their reputations at the start give these:
-# with a logit of strength 6 among the ten and nothing, heard = ln(preferred / undecided) / 6. Their shares of
-# the market are the same numbers (assumption: the survey does not say who banks where).
+# Ten banks in a town, from a survey that asked which bank gives the best service; 8.52% were undecided. Our
+# bank is the first. The initial reputations reproduce the survey's percentages in a logit model of strength 6
+# with an "undecided" alternative: heard = ln(preferred / undecided) / 6. The market shares use the same
+# percentages (assumption: the survey did not ask where people bank).
 #   journeysim run scenarios/ten-banks.yaml
 
 scenario: Ten banks

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/scenario.json
 #
-# What VIPs gain from being put first, and what it costs the others. Today every window calls VIPs first, and
-# one adviser sits at the VIP window. Look at the waits by segment and by touchpoint, not only at the average.
+# What do VIPs gain from priority, and what does it cost other customers? Today, every window calls VIPs first
+# and one adviser works at the VIP window. Compare the waits by segment and touchpoint, not only the mean.
 
 scenario: VIP window
 description: How should VIPs be served, and who waits longer for it?
@@ -10,13 +10,13 @@ journey: ../journeys/city-branch.yaml
 first_day: 2027-01-04
 replications: 30
 seed: 7
-target_wait: 5 min                # what half the VIPs accept
+target_wait: 5 min                # the wait that 50% of VIPs find acceptable
 
 options:
   VIPs first everywhere: {}
 
   Window only for VIPs:
-    # A quarter of the tellers for a tenth of the customers: the window stands idle while others wait.
+    # This reserves 25% of the tellers for 10% of the customers, so the window is idle while others wait.
     description: Of the four tellers one serves VIPs and nobody else.
     set:
       staff.tellers.count: 3
