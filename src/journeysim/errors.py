@@ -110,7 +110,9 @@ class InputError(JourneySimError):
         omitted = {problem for problems in overflow.values() for problem in problems}
         lines = [problem for problem in self.problems if problem not in omitted]
         for first, others in overflow.items():
-            summary = lazy_format("{}, {} more times from here on", lazy_format(first.problem), len(others))
+            summary = lazy_format(
+                "{} ({} more occurrences from here on)", lazy_format(first.problem), len(others)
+            )
             lines.append(replace(first, path="", problem=summary, found="", hint=""))
         return "\n".join(problem.in_language(language) for problem in lines)
 
@@ -171,7 +173,7 @@ class StoppedEarly(JourneySimError):
         super().__init__(message)
 
 
-OUT_OF_MEMORY_MESSAGE = gettext_noop("the memory ran out: use fewer --jobs, or raise the limit (ulimit -v)")
+OUT_OF_MEMORY_MESSAGE = gettext_noop("out of memory: use fewer --jobs, or raise the memory limit (ulimit -v)")
 
 
 class RouteError(JourneySimError):

@@ -162,13 +162,13 @@ def check_writable_file(path: Path) -> None:
     if not _exists(folder):
         raise _make_path_error(
             path,
-            "a folder that exists is required",
+            "the output folder must already exist",
             lazy_format("no folder {}", folder),
-            "make the folder first",
+            "create the folder first",
         )
     if _exists(path) and not path.is_file():
-        obstacle = lazy_format("a folder") if path.is_dir() else lazy_format("something that is no file")
-        raise _make_path_error(path, "the name of a file is required", obstacle, "give the file another name")
+        obstacle = lazy_format("a folder") if path.is_dir() else lazy_format("a special file")
+        raise _make_path_error(path, "a file name is required", obstacle, "choose another file name")
     if _IS_WINDOWS and path.is_file():
         _check_not_locked(path)
     _probe_write(path, folder, _make_temp_path(path).name)
@@ -178,9 +178,9 @@ def _check_not_locked(path: Path) -> None:
     try:
         _retry_while_locked(lambda: path.open("rb+").close())
     except OSError as error:
-        problem, hint = "a file that can be replaced is required", "close it there, or give another name"
+        problem, hint = "the existing file cannot be replaced", "close the file, or choose another name"
         is_open = isinstance(error, PermissionError) and os.access(path, os.W_OK)
-        cause = lazy_format("it is open in another program") if is_open else describe_os_error(error)
+        cause = lazy_format("that it is open in another program") if is_open else describe_os_error(error)
         raise _make_path_error(path, problem, cause, hint) from None
 
 
@@ -205,7 +205,7 @@ def _probe_write(path: Path, folder: Path, name: str) -> None:
     """Check a folder by writing a test file, since permissions do not reveal a full or read-only disk."""
     if not folder.is_dir():
         raise _make_path_error(
-            path, "a folder is required", lazy_format("a file, {}", folder), "give another place"
+            path, "a folder is required", lazy_format("a file, {}", folder), "choose another location"
         )
     probe = folder / name
     try:
@@ -213,9 +213,9 @@ def _probe_write(path: Path, folder: Path, name: str) -> None:
             path.lstat()  # raises if the name is too long
         probe.write_bytes(b"?")
     except OSError as error:
-        problem = "a place that can be written to is required"
+        problem = "a writable location is required"
         cause = lazy_format("{}: {}", folder, describe_os_error(error))
-        raise _make_path_error(path, problem, cause, "give another place") from None
+        raise _make_path_error(path, problem, cause, "choose another location") from None
     finally:
         with contextlib.suppress(OSError):
             delete_file(probe)

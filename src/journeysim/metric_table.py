@@ -54,7 +54,7 @@ class MetricDict(dict[str, T]):
 
     def __missing__(self, metric: object) -> T:
         hint = suggest_metric(str(metric), self)
-        raise KeyError(f"{metric}: no metric has this name here" + (f"; {hint}" if hint else ""))
+        raise KeyError(f"{metric}: unknown metric" + (f"; {hint}" if hint else ""))
 
 
 @dataclass(frozen=True)
@@ -120,7 +120,7 @@ def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> 
     known = list_metric_names(in_market=in_market)
     if metric in known:
         return []
-    return [Problem(file, 0, 0, path, "no metric has this name here", metric, suggest_metric(metric, known))]
+    return [Problem(file, 0, 0, path, "unknown metric", metric, suggest_metric(metric, known))]
 
 
 def suggest_metric(name: str, available: Iterable[str]) -> str:
@@ -147,5 +147,5 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
     has_market = any(METRICS[each].about != "visits" for each in known if each in METRICS)
     if metric in known or METRICS[metric].about == "visits" or has_market:
         return hint
-    add_market = lazy_format("give the scenario a market, for example {customers: 12000}")
-    return lazy_format("{} It needs a market: {}", hint, add_market) if hint else add_market
+    add_market = lazy_format("add a market to the scenario, for example {customers: 12000}")
+    return lazy_format("{} That metric needs a market: {}", hint, add_market) if hint else add_market

@@ -73,7 +73,7 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     warnings = [
         (
             lazy_format(
-                "the rows of the team {} belong to {}, so they are not counted here",
+                "the rows of team {} belong to {}, so they are not counted here",
                 team,
                 groups_by_team[team][0],
             ),
@@ -85,12 +85,13 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
     if unmatched and own and len(readers) > 1:
         excluded |= {*unmatched}
         problem = lazy_format(
-            "rows of these teams are in no staff group; to count them here, list all its teams under team"
+            "these teams match no staff group; to count their rows here, list all of this group's teams "
+            "under team"
         )
         warnings.append((problem, join_with_commas(unmatched)))
     elif unmatched:
         problem = lazy_format(
-            "rows of these teams are all counted as {}; to choose teams, list them under team", group_name
+            "the rows of these teams are all counted as {}; to select teams, list them under team", group_name
         )
         warnings.append((problem, join_with_commas(unmatched)))
     return TeamAssignment(own, frozenset(excluded), tuple(warnings))

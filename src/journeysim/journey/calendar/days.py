@@ -46,7 +46,7 @@ DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 def _validate_day_key(value: object) -> object:
     if isinstance(value, int) and 1 <= value <= 31:
         raise make_value_error(
-            "this is neither a day nor a name under days",
+            "this is not a recognised day or a name defined under days",
             lazy_format("write {} for the day of the month", format_ordinal(value)),
         )
     return value
@@ -391,7 +391,7 @@ _CLOSED_WORDS = ("closed", "Closed", "不营业", "休息", "停业", "关门")
 _SPAN = re.compile(r"([0-9]{2}:[0-9]{2})\s*-\s*([0-9]{2}:[0-9]{2})", re.ASCII)
 
 
-_SPAN_REQUIRED_MESSAGE = gettext_noop("a start and an end are required, as HH:MM-HH:MM")
+_SPAN_REQUIRED_MESSAGE = gettext_noop("a start and end time are required, in the form HH:MM-HH:MM")
 
 
 def parse_span(value: object) -> Span:
@@ -410,10 +410,10 @@ def parse_span(value: object) -> Span:
         )
     begin, until = parse_time(match[1]), parse_time(match[2])
     if begin in (until, until + MINUTES_PER_DAY):
-        raise make_value_error("a start and an end are required", "write closed, or 00:00-24:00")
+        raise make_value_error("a start and end time are required", "write closed, or 00:00-24:00")
     if begin == MINUTES_PER_DAY:
         raise make_value_error(
-            "a start and an end are required", lazy_format("write {}", format_span((0, until)))
+            "a start and end time are required", lazy_format("write {}", format_span((0, until)))
         )
     return begin, until if until > begin else until + MINUTES_PER_DAY
 
@@ -466,7 +466,7 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
     by_clock = sorted(written)
     next_opening = by_clock[0][0] + MINUTES_PER_DAY
     if any(opens < closes for (_, closes), (opens, _) in pairwise([*by_clock, (next_opening, next_opening)])):
-        raise make_value_error("hours that overlap")
+        raise make_value_error("these time ranges overlap")
     rest = spans[0][0] + MINUTES_PER_DAY - spans[-1][1]
     over_midnight = [
         opens - closes for (_, closes), (opens, _) in pairwise(spans) if closes <= MINUTES_PER_DAY <= opens
@@ -475,7 +475,8 @@ def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> No
     # the morning was simply listed last.
     if rest < 0 or any(pause >= rest for pause in over_midnight):
         raise make_value_error(
-            "these hours are not in order", lazy_format("write {}", ", ".join(map(format_span, by_clock)))
+            "these time ranges are out of order",
+            lazy_format("write {}", ", ".join(map(format_span, by_clock))),
         )
 
 
@@ -582,8 +583,8 @@ _OPEN_FIELD = Field(None, description="Opening time.", examples=["09:00"])
 _CLOSE_FIELD = Field(None, description="Closing time; 24:00 is midnight.", examples=["17:00"])
 _AT_CLOSE_FIELD = Field(
     None,
-    description="`serve` (default): whoever is inside at closing is served; `leave`: whoever is "
-    "still waiting goes home.",
+    description="What happens at closing time. `serve` (default): customers who are already inside are "
+    "served. `leave`: customers who are still waiting leave unserved.",
     examples=["serve"],
 )
 
@@ -601,7 +602,7 @@ class DayHours(StrictModel):
 
 HoursOfDay = Annotated[
     Annotated[Spans, union_tag("text")] | Annotated[DayHours, union_tag("mapping")],
-    discriminate_by_shape("opening hours or closed are required", "for example 08:30-17:30"),
+    discriminate_by_shape("opening hours or the word closed are required", "for example 08:30-17:30"),
 ]
 
 
@@ -619,8 +620,8 @@ class Hours(StrictModel):
         line = next(iter(self.__pydantic_extra__), None)
         yield FieldConstraint(
             line is not None and not (self.open is None and self.close is None),
-            "write hours for every day or hours by weekday, not both",
-            lazy_format("change them by day here, such as hours.{}: 09:00-16:00", line),
+            "give either the same hours for every day or hours by day, not both",
+            lazy_format("this map lists its hours by day, so write for example hours.{}: 09:00-16:00", line),
         )
         if self.open is not None and self.close is not None:
             yield _check_closing_time(self.open, self.close)
@@ -668,5 +669,5 @@ def _check_closing_time(opening: int, closing: int) -> FieldConstraint:
     return FieldConstraint(
         opening >= closing,
         "the closing time must be after the opening time",
-        "a day ends at 24:00 at the latest; for a night write 22:00-06:00",
+        "the latest closing time is 24:00; for overnight hours, write 22:00-06:00",
     )

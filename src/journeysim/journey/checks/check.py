@@ -97,8 +97,11 @@ def check_journey(
         if journey.empties_at_midnight:
             checker.warn(
                 ("hours",),
-                gettext_noop("each day begins with nobody inside, because customers come back on later days"),
-                hint=gettext_noop("waits just after midnight are therefore too short"),
+                gettext_noop(
+                    "each simulated day starts with no customers inside, because the map has customers who "
+                    "return on later days"
+                ),
+                hint=gettext_noop("waits just after midnight are therefore underestimated"),
             )
         if journey.trust is None:  # a fitted map has the branch's actual staffing
             _check_loads(checker)
@@ -116,13 +119,9 @@ def _check_shares(checker: MapChecker) -> None:
     """Check that the segment shares sum to 1, and likewise the need shares within each segment."""
     segments, needs = checker.journey.segments, checker.journey.needs.values()
     sums = {
-        "segments": {
-            gettext_noop("the shares of the segments"): [part.share or 0.0 for part in segments.values()]
-        },
+        "segments": {gettext_noop("the segment shares"): [part.share or 0.0 for part in segments.values()]},
         "needs": {
-            lazy_format("the shares of the needs of segment {}", segment): [
-                need.share_for(segment) for need in needs
-            ]
+            lazy_format("the need shares of segment {}", segment): [need.share_for(segment) for need in needs]
             for segment in segments
         },
     }
@@ -149,8 +148,10 @@ def _check_measured(checker: MapChecker) -> None:
         checker.check_defined(loc, name, "touchpoints", key=True)
         if name in points and points[name].queue is None:
             waits = join_with_commas(point for point in points if points[point].queue is not None)
-            hint = lazy_format("people wait at {}", waits) if waits else ""
-            checker.error(loc, "nobody waits there, as it has no queue", hint=hint, key=True)
+            hint = lazy_format("touchpoints with a queue: {}", waits) if waits else ""
+            checker.error(
+                loc, "this touchpoint has no queue, so it has no wait to measure", hint=hint, key=True
+            )
 
 
 def _is_always_in_files(journey: Journey, key: str) -> bool:
@@ -197,14 +198,14 @@ def _check_references(checker: MapChecker) -> None:
             if lines and queue not in checker.list_names("queues"):
                 checker.error(
                     loc,
-                    "a staff group serves queues, not a line group",
+                    "serves must list queues, not a line group",
                     queue,
-                    lazy_format("name its queues: {}", ", ".join(lines)),
+                    lazy_format("list the group's queues instead: {}", ", ".join(lines)),
                 )
             else:
                 checker.check_defined(loc, queue, "queues")
             if queue in group.serves[:number]:
-                checker.error(loc, "the same queue twice", queue)
+                checker.error(loc, "this queue is listed twice", queue)
     for name, touchpoint in journey.touchpoints.items():
         if touchpoint.queue is not None:
             loc = ("touchpoints", name, "queue")
@@ -221,7 +222,7 @@ def _check_rules(checker: MapChecker) -> None:
         named = Counter(rule.name for rule in rules if rule.name is not None)
         for number, rule in enumerate(rules):
             if rule.name is not None and named[rule.name] > 1:
-                checker.error((*loc, number, "name"), "two rules of the same name", rule.name)
+                checker.error((*loc, number, "name"), "two rules have the same name", rule.name)
         runs = list(_find_share_like_runs(rules))
         if rules and not rules[-1].unconditional:
             hint = (
@@ -229,13 +230,18 @@ def _check_rules(checker: MapChecker) -> None:
                 if len(rules) in {end for _, end in runs}
                 else gettext_noop("add - {to: leave}")
             )
-            checker.error((*loc, len(rules) - 1), "the last rule must take everybody", hint=hint, key=True)
+            checker.error(
+                (*loc, len(rules) - 1),
+                "the last rule must apply to all remaining customers",
+                hint=hint,
+                key=True,
+            )
         for start, end in runs:
             checker.warn(
                 (*loc, start),
                 gettext_noop(
-                    "these probabilities look like shares, but each applies only to customers whom "
-                    "the rules above leave"
+                    "these probabilities look like shares, but each one applies only to the customers not "
+                    "matched by the rules above it"
                 ),
                 ", ".join(f"{rule.probability:g}" for rule in rules[start:end]),
                 gettext_noop("for shares, write {to: {a: 0.3, b: 0.7}}"),
@@ -243,7 +249,10 @@ def _check_rules(checker: MapChecker) -> None:
         ends = [number for number, rule in enumerate(rules[:-1], 1) if rule.unconditional]
         if ends:
             checker.warn(
-                (*loc, ends[0]), gettext_noop("nobody gets to this rule: the one above takes everybody")
+                (*loc, ends[0]),
+                gettext_noop(
+                    "this rule is never reached, because the rule above it applies to all customers"
+                ),
             )
 
 
@@ -272,7 +281,7 @@ def _check_distributions(checker: MapChecker) -> None:
                     checker.error(
                         (*loc, key),
                         lazy_format(problem, join_with_commas(missing)),
-                        hint="add it, or add other for all that are not named",
+                        hint="add a distribution for it, or use the key other for all that are not listed",
                         key=True,
                     )
 
@@ -285,7 +294,7 @@ def _reject_if_too_large(checker: MapChecker) -> bool:
         checker.error(
             ("touchpoints",),
             lazy_format(
-                "at most {} combinations of segment, need and touchpoint are possible", MAX_COMBINATIONS
+                "at most {} combinations of segment, need and touchpoint are allowed", MAX_COMBINATIONS
             ),
             str(count),
             key=True,
@@ -316,8 +325,8 @@ def _check_reachability(checker: MapChecker) -> None:
         if name not in reached:
             checker.error(
                 ("touchpoints", name),
-                "nobody comes to this touchpoint",
-                hint="let a rule, an if_… or the start of a need lead to it",
+                "no route leads to this touchpoint",
+                hint="refer to it in a next rule, an if_… key or the start of a need",
                 key=True,
                 force=True,
             )
@@ -336,17 +345,18 @@ def _check_routes(checker: MapChecker) -> None:
     for name in checker.journey.touchpoints:
         if name not in routes.reached:
             checker.warn(
-                ("touchpoints", name), gettext_noop("nobody comes to this touchpoint: the probability is 0")
+                ("touchpoints", name),
+                gettext_noop("no customers reach this touchpoint, because its probability is 0"),
             )
     for loop in routes.loops:
         problem = "customers on this route never leave"
         hint = (
-            "let one of these touchpoints lead to leave, or to another that does; "
-            "for a fixed number of customers who come again and again, use arrivals.population"
+            "route one of these touchpoints to leave, or to a touchpoint that leads there; for a fixed "
+            "group of customers who keep returning, use arrivals.population"
         )
         if loop.survival < 0.999999:
             problem = lazy_format(
-                "customers return too often on this route: {} steps in one visit have a chance of {}",
+                "customers repeat this route too often: a visit reaches {} steps with a probability of {}",
                 MAX_STEPS,
                 f"{loop.survival:.1g}",
             )
@@ -355,9 +365,9 @@ def _check_routes(checker: MapChecker) -> None:
     for names in routes.endless_loops:
         checker.error(
             ("touchpoints", names[0]),
-            "a case that never ends: each contact leads to another",
+            "this case never ends, because every contact leads to another",
             ", ".join(names[:MAX_TOUCHPOINTS_SHOWN]),
-            "let one of these touchpoints lead to leave with a probability above 0",
+            "route one of these touchpoints to leave with a probability above 0",
             key=True,
         )
 
@@ -377,10 +387,11 @@ def _check_loads(checker: MapChecker) -> None:
         checker.warn(
             ("touchpoints", overload.touchpoints[0]),
             lazy_format(
-                "more work than the staff can do at {places}", places=join_with_commas(overload.touchpoints)
+                "the workload exceeds staff capacity at {places}",
+                places=join_with_commas(overload.touchpoints),
             ),
             extent,
-            gettext_noop("customers will queue up"),
+            gettext_noop("queues will build up"),
         )
 
 
@@ -409,13 +420,13 @@ def _check_queues(checker: MapChecker) -> None:
         if name not in served and served_known:
             checker.error(
                 loc,
-                "a queue that no staff group serves",
-                hint=lazy_format("add {} to the serves of a staff group", name),
+                "no staff group serves this queue",
+                hint=lazy_format("list {} under serves in a staff group", name),
                 key=True,
                 force=True,
             )
         elif name not in used:
-            checker.warn(loc, gettext_noop("a queue that no touchpoint uses"))
+            checker.warn(loc, gettext_noop("no touchpoint uses this queue"))
         if queue.balk is not None:
             _check_balk(checker, (*loc, "balk"), queue.balk, queue.capacity)
         if queue.start_with is not None and queue.start_with.touchpoint in journey.touchpoints:
@@ -436,13 +447,13 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
         checker.error(
             (*loc, "expected_wait"),
             "no segment has an acceptable wait",
-            hint="give segments an acceptable_wait",
+            hint="add acceptable_wait to the segments",
             key=True,
         )
     if balk.at_length is not None and capacity is not None and balk.at_length >= capacity:
         checker.warn(
             (*loc, "at_length"),
-            lazy_format("nobody ever balks: {n} people fill the queue", n=capacity),
+            lazy_format("customers never balk, because the queue's capacity is only {n}", n=capacity),
             f"{balk.at_length}",
         )
 
@@ -456,13 +467,19 @@ def _check_overflow_windows(checker: MapChecker) -> None:
                 continue
             loc: Loc = ("staff", name, "serves", *inner, "from_length")
             if name in journey.groups_always_serving([queue]):
-                message = lazy_format("nobody serves {queue} until so many people wait there", queue=queue)
-                checker.warn(loc, message, f"{length}", gettext_noop("let another staff group serve it, too"))
+                message = lazy_format(
+                    "{queue} is not served until the queue reaches this length", queue=queue
+                )
+                checker.warn(
+                    loc, message, f"{length}", gettext_noop("add another staff group that serves this queue")
+                )
             capacity = journey.queues[queue].capacity
             if capacity is not None and capacity < length:
                 checker.warn(
                     loc,
-                    lazy_format("this window never opens: {n} people fill the queue", n=capacity),
+                    lazy_format(
+                        "this window never opens, because the queue's capacity is only {n}", n=capacity
+                    ),
                     f"{length}",
                 )
 
@@ -471,27 +488,34 @@ def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -
     """Check that a line group has several queues, all with the same patience and balking probability."""
     if len(lines) == 1 and not checker.has_invalid("queues", "line_group"):
         checker.warn(
-            ("queues", lines[0], "line_group"), gettext_noop("this line group has only one line"), group
+            ("queues", lines[0], "line_group"), gettext_noop("this line group has only one queue"), group
         )
     first = checker.journey.queues[lines[0]]
-    hint = lazy_format("write the same as for {}, the first line of the group", lines[0])
+    hint = lazy_format("use the same value as in {}, the first queue of the group", lines[0])
     for name in lines:
         line, loc = checker.journey.queues[name], ("queues", name)
         if group in checker.list_names("queues"):
             checker.error(
-                (*loc, "line_group"), "a line group with the name of a queue", group, "choose another name"
+                (*loc, "line_group"),
+                "this line group has the same name as a queue",
+                group,
+                "choose another name",
             )
         if line.patience_form != first.patience_form and checker.is_valid("queues", lines[0], "patience"):
             patience = get_nested(checker.document.data, (*loc, "patience"))
             shown = lazy_format("none given") if patience is None else preview_value(patience)
             checker.error(
-                (*loc, "patience"), "all lines of a group need the same patience", shown, hint, key=True
+                (*loc, "patience"),
+                "all queues in a line group must have the same patience",
+                shown,
+                hint,
+                key=True,
             )
         probability = _get_balk_probability(line)
         if probability != _get_balk_probability(first) and checker.is_valid("queues", lines[0], "balk"):
             checker.error(
                 (*loc, "balk"),
-                "all lines of a group need the same probability of balking",
+                "all queues in a line group must have the same balking probability",
                 f"{probability:g}",
                 hint,
                 key=True,
@@ -518,7 +542,8 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
         checker.warn(
             (*loc, "count"),
             lazy_format(
-                "only {n} people fit into the queue: whoever else is not served at once has to leave",
+                "the queue's capacity is only {n}, so any further customers leave unless they are served "
+                "immediately",
                 n=capacity,
             ),
             f"{start.count}",
@@ -528,9 +553,13 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
 MIN_UPTIME_MIN = 1.0
 """Minimum mean time between machine breakdowns, in minutes. Below this, a day consists only of breakdowns."""
 _KIND_SPECIFIC_KEYS = {
-    "people": ("person", gettext_noop("only people have names"), ""),
-    "sick": ("person", gettext_noop("only people are ill"), gettext_noop("use breakdown")),
-    "breakdown": ("machine", gettext_noop("only machines break down"), gettext_noop("add kind: machine")),
+    "people": ("person", gettext_noop("only staff can have names, not machines"), ""),
+    "sick": (
+        "person",
+        gettext_noop("only staff can be off sick, not machines"),
+        gettext_noop("use breakdown"),
+    ),
+    "breakdown": ("machine", gettext_noop("only machines can break down"), gettext_noop("add kind: machine")),
 }
 """Staff group keys that apply only to people or only to machines, as (kind, error message, hint)."""
 
@@ -550,7 +579,7 @@ def _check_servers(checker: MapChecker) -> None:
         elif group.kind == "person" and re.search(r"machine|kiosk|\batms?\b|自助|机$", name.lower()):
             checker.warn(
                 loc,
-                gettext_noop("this group is named like machines, but counts as people"),
+                gettext_noop("the name of this group suggests machines, but it is treated as staff"),
                 hint=gettext_noop("add kind: machine"),
             )
 
@@ -593,31 +622,38 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
             _require_queue(
                 checker,
                 ("touchpoints", name, "wrap_up"),
-                gettext_noop("nobody serves at a touchpoint without a queue, so nobody can wrap up"),
+                gettext_noop(
+                    "wrap_up needs a server, but this touchpoint has no queue and therefore no staff"
+                ),
             )
     for loc, rule in journey.parts_of(RoutingRule):
         if rule.keep_server:
             _require_queue(
                 checker,
                 (*loc, "keep_server"),
-                gettext_noop("nobody serves at a touchpoint without a queue, so nobody can be kept"),
+                gettext_noop(
+                    "keep_server needs a server, but this touchpoint has no queue and therefore no staff"
+                ),
             )
         if rule.after is not None:
             _require_touchpoint_target(
-                checker, loc, rule, gettext_noop("after needs a touchpoint to which the customer comes back")
+                checker,
+                loc,
+                rule,
+                gettext_noop("a rule with after must lead to a touchpoint that the customer returns to"),
             )
             if journey.arrivals.population is not None:
                 checker.error(
                     (*loc, "after"),
-                    "with a population, customers cannot come back on a later day",
-                    hint="remove after or arrivals.population",
+                    "returns on a later day cannot be combined with a population",
+                    hint="remove either after or arrivals.population",
                     key=True,
                 )
             if rule.keep_server:
                 checker.error(
                     (*loc, "keep_server"),
-                    "staff cannot wait for a customer until a later day",
-                    hint="remove after or keep_server",
+                    "a server cannot be held for a customer who returns on a later day",
+                    hint="remove either after or keep_server",
                     key=True,
                 )
         elif rule.keep_server:
@@ -625,7 +661,7 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
                 checker,
                 loc,
                 rule,
-                gettext_noop("keep_server needs a touchpoint to which the customer goes next"),
+                gettext_noop("a rule with keep_server must lead to the customer's next touchpoint"),
             )
     _check_blocking(checker)
 
@@ -634,7 +670,7 @@ def _require_queue(checker: MapChecker, loc: Loc, problem: str) -> None:
     """Report an error if a key that needs a server is used at a touchpoint without a queue."""
     touchpoint = checker.journey.touchpoints[str(loc[1])]
     if touchpoint.queue is None and checker.is_valid(*loc[:2], "queue"):
-        checker.error(loc, problem, hint="give it a queue", key=True)
+        checker.error(loc, problem, hint="add a queue to this touchpoint", key=True)
 
 
 def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule, problem: str) -> None:
@@ -645,7 +681,7 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
             place,
             problem,
             LEAVE,
-            "write a rule with a probability and a touchpoint above the one that leads to leave",
+            "use two rules: first one with a probability and a touchpoint, then one that leads to leave",
             key=isinstance(rule.to, dict),
         )
 
@@ -676,12 +712,13 @@ def _check_blocking(checker: MapChecker) -> None:
         checker.warn(
             (*loc, "keep_server"),
             gettext_noop(
-                "staff wait here for customers whom only the same staff can serve: once all of them "
-                "wait, nobody is left to serve"
+                "possible deadlock: staff are held here for customers whom only the same staff can serve, "
+                "so service stops once all of them are held"
             ),
             names,
             gettext_noop(
-                "let another staff group serve there, or write lane: back if colleagues do it meanwhile"
+                "have another staff group serve the next touchpoint, or write lane: back if colleagues do "
+                "this work in the meantime"
             ),
         )
 
@@ -693,7 +730,11 @@ def _check_population(checker: MapChecker) -> None:
         loc: Loc = ("arrivals", "population", "back_after", *inner)
         if part.by_need is not None:
             checker.error(
-                (*loc, "by_need"), "customers who are away have no need yet", hint="use by_segment", key=True
+                (*loc, "by_need"),
+                "the time between visits cannot depend on the need, which is not known until the "
+                "customer arrives",
+                hint="use by_segment",
+                key=True,
             )
         elif not any(part.children()):
             _check_minimum_mean(checker, loc, part, arrivals.total_scale or 1)

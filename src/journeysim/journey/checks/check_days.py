@@ -90,9 +90,9 @@ def _check_day_keys(checker: MapChecker) -> bool:
     if journey.country and not is_supported_country(journey.country):
         checker.error(
             ("country",),
-            "a country whose public holidays are known is required",
+            "no public holiday data is available for this country",
             journey.country,
-            "write its two letters, such as CN",
+            "use a two-letter country code, such as CN",
         )
         return False
     for name in checker.list_names("days"):
@@ -105,7 +105,9 @@ def _check_day_keys(checker: MapChecker) -> bool:
     for name, keys in journey.days.items():
         loc: Loc = ("days", name)
         if earlier_names.is_known(name) or "," in name:
-            checker.error(loc, "this name already has another meaning", name, "choose another name", key=True)
+            checker.error(
+                loc, "this name is reserved or already in use", name, "choose another name", key=True
+            )
         for key in to_day_keys(keys):
             _check_day_key(checker, loc, key, country_calendar, key_is_value=True)
         earlier_names.names[name] = ()
@@ -126,7 +128,7 @@ def _check_day_key(
             others = ("open", "close", "at_close") if loc[0] == "hours" else ()
             checker.error(
                 loc,
-                "this is neither a day nor a name under days",
+                "this is not a recognised day or a name defined under days",
                 preview_value(term),
                 _build_days_hint(term, [*calendar.names, *others], checker.journey.country),
                 key=not key_is_value,
@@ -141,10 +143,10 @@ _DAY_WORD_TERMS = {"工作日": "周一至周五"} | {
 }
 """Common words for days that are not reserved, so a map can define them, with their equivalent day keys."""
 _DAY_TERM_HINTS = {
-    r"\d{1,2}[:.]\d{2}": gettext_noop("write times below a day, such as every day: {09:00: 3}"),
+    r"\d{1,2}[:.]\d{2}": gettext_noop("put times under a day, such as every day: {09:00: 3}"),
     "last (working|business|bank|open|week) ?day( of the month)?": gettext_noop(
-        "write last day or before: the last day of the month, or the working day before if "
-        "the branch is closed"
+        "write last day or before, which means the last day of the month, or the previous working day if "
+        "the branch is closed then"
     ),
 }
 """Hints for unrecognised day terms that need an explanation and not just another spelling, by pattern."""
@@ -165,13 +167,13 @@ def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
     if (close_name := find_closest_name(named, known, cutoff=0.7)) is not None:
         return lazy_format("did you mean {}{}?", term.removesuffix(named), close_name)
     if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
-        return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name under days")
+        return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name defined under days")
     return (
         lazy_format(
-            "add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07", named
+            "add country: CN, or list the dates under days, such as {}: 2027-10-01..2027-10-07", named
         )
         if named in COUNTRY_DAY_TERMS
-        else lazy_format("write its dates under days, such as {}: 2027-10-01..2027-10-07", named)
+        else lazy_format("list its dates under days, such as {}: 2027-10-01..2027-10-07", named)
     )
 
 
@@ -214,12 +216,12 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
             checker.warn(
                 ("hours",),
                 lazy_format(
-                    "{day} opens at {opens}, but the night before lasts until {ends}",
+                    "the branch opens at {opens} on {day}, but the previous night's hours last until {ends}",
                     day=weekday,
                     opens=opens,
                     ends=ends,
                 ),
-                hint=gettext_noop("customers and staff of the hours in between count twice"),
+                hint=gettext_noop("customers and staff are counted twice during the overlap"),
             )
             return
 
@@ -240,9 +242,12 @@ def _check_weekends(checker: MapChecker) -> None:
         week = f"{start}..{start + timedelta(days=length - 1)}"
         checker.warn(
             ("hours", key),
-            lazy_format("it also opens on {}, when it is closed otherwise", describe_weekdays(closed)),
+            lazy_format(
+                "this date range also opens the branch on {}, when it is normally closed",
+                describe_weekdays(closed),
+            ),
             hint=lazy_format(
-                "write it for each week, such as {}; or in an option, change hours.{} for a period",
+                "list each week separately, such as {}, or use an option that changes hours.{} for a period",
                 week,
                 format_weekdays_key(sorted(open_weekdays)),
             ),
@@ -276,10 +281,10 @@ def _check_roster_times(checker: MapChecker) -> None:
             if outside and loc[-1] == "count":
                 checker.warn(
                     (*loc, *key, outside[0]),
-                    gettext_noop("a time outside the hours"),
+                    gettext_noop("this time is outside the opening hours"),
                     ", ".join(outside),
                     lazy_format(
-                        "the hours are {hours}",
+                        "the opening hours are {hours}",
                         hours=lazy_format("{} to {}", format_time(opening), format_end_time(closing)),
                     ),
                 )
@@ -297,7 +302,9 @@ def _check_day_coverage(checker: MapChecker) -> None:
             if missing := [day for day in dates if get_value_for_date(value, calendar, day) is None]:
                 weekday, weekdays = WEEKDAYS[missing[0].weekday()], sorted({day.weekday() for day in missing})
                 problem = lazy_format(
-                    "no line for {} {}, although the branch is open", lazy_format(weekday), missing[0]
+                    "there is no entry for {} {}, although the branch is open",
+                    lazy_format(weekday),
+                    missing[0],
                 )
                 lines = format_weekdays_key(weekdays).replace(",", ": 0,")
                 checker.error(loc, problem, hint=lazy_format("add {}: 0", lines), key=True)
@@ -308,9 +315,10 @@ def _check_day_coverage(checker: MapChecker) -> None:
                 checker.warn(
                     (*loc, key),
                     lazy_format(
-                        "this line is never used: {line} below it covers the same days", line=below[0]
+                        "this entry is never used, because {line} below it covers the same days",
+                        line=below[0],
                     ),
-                    hint=gettext_noop("put lines for special days below those for usual days"),
+                    hint=gettext_noop("put entries for special days below the entries for typical days"),
                 )
 
 
@@ -335,9 +343,11 @@ def _check_shifts(checker: MapChecker) -> None:
                     weekday = lazy_format(WEEKDAY_NAMES[day.weekday()])
                     checker.warn(
                         (*loc, "hours"),
-                        lazy_format("a shift outside the opening hours of {weekday}", weekday=weekday),
+                        lazy_format("this shift is outside the opening hours on {weekday}", weekday=weekday),
                         format_span(shift.hours),
-                        lazy_format("the hours are {hours}", hours=", ".join(map(format_span, hours.spans))),
+                        lazy_format(
+                            "the opening hours are {hours}", hours=", ".join(map(format_span, hours.spans))
+                        ),
                     )
                     break
 
@@ -351,9 +361,9 @@ def _check_staff_names(checker: MapChecker) -> None:
             if groups_of.setdefault(name, group_name) != group_name:
                 checker.error(
                     ("staff", group_name, "people", name),
-                    lazy_format("somebody of {} has the same name", groups_of[name]),
+                    lazy_format("another employee in {} has the same name", groups_of[name]),
                     name,
-                    lazy_format("write {} B., for example", name),
+                    lazy_format("use a different name, such as {} B.", name),
                     key=True,
                 )
     # Read names from the raw document, so that an employee with an invalid entry is still known.
@@ -377,7 +387,7 @@ def _check_staff_names(checker: MapChecker) -> None:
         for name in people:
             if name not in names:
                 hint = suggest_name(name, names) or lazy_format("add {} under people", name)
-                checker.error(loc, "nobody has this name", preview_value(name), hint)
+                checker.error(loc, "no employee has this name", preview_value(name), hint)
 
 
 def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
@@ -387,7 +397,7 @@ def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
     if shift.between is None:
         checker.error(
             (*loc, "break"),
-            "the times between which the break is taken are missing",
+            "this break has no time window",
             hint="add between: 11:30-14:30",
             key=True,
         )
@@ -398,10 +408,14 @@ def _check_break(checker: MapChecker, loc: Loc, shift: Shift) -> None:
                 (*loc, "between"),
                 "the break is outside the shift",
                 between,
-                lazy_format("within {}", format_span(shift.hours)),
+                lazy_format("choose times within {}", format_span(shift.hours)),
             )
         elif not 1 <= shift.break_min <= end - start:
-            checker.error((*loc, "between"), "the break does not fit between these hours", between)
+            checker.error(
+                (*loc, "between"),
+                "the break is too long for this time window, or shorter than 1 min",
+                between,
+            )
 
 
 _LONG_GAP_THRESHOLD_MIN = 60
@@ -449,7 +463,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
             every = recorded is None and sum(day.weekday() in weekdays for day in dates) == len(days)
             when = describe_weekdays(weekdays) if every else str(days[0])
             texts = {"days": when, "start": format_time(begin), "end": format_end_time(end)}
-            problem = lazy_format("nobody serves it on {days} from {start} to {end}", **texts)
+            problem = lazy_format("this queue is unstaffed on {days} from {start} to {end}", **texts)
             if len(gap_days) == 2:
                 problem = lazy_format("{gap}, and at 1 other time", gap=problem)
             elif len(gap_days) > 2:
@@ -458,11 +472,13 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
                 ""
                 if end - begin < _LONG_GAP_THRESHOLD_MIN
                 else gettext_noop(
-                    "nobody can join it then; if_rejected at its touchpoints can send customers elsewhere"
+                    "customers cannot join it during that time; use if_rejected at its touchpoints to send "
+                    "them elsewhere"
                 )
                 if end == journey.hours_of(days[:1])[days[0]].close_min
                 else lazy_format(
-                    "customers who come then wait until {end}; with {setting} they leave at once",
+                    "customers who arrive during that time wait until {end}; with {setting} they leave "
+                    "immediately",
                     end=format_time(end),
                     setting="balk: {expected_wait: true}",
                 )
@@ -535,36 +551,36 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
             dates,
             grid.counts,
             gettext_noop("the table has no counts for some weekdays on which the branch is open"),
-            gettext_noop("add a column, or close these days"),
+            gettext_noop("add a column for these days, or mark them as closed"),
         )
         for table_warning in grid.doubts:
             checker.warn(loc, *table_warning)
     if arrivals.day_factor is not None and arrivals.day_of_week is not None:
         checker.error(
             ("arrivals", "day_of_week"),
-            "write day_factor or day_of_week, not both",
-            hint="they are two names of one key",
+            "use either day_factor or day_of_week, not both",
+            hint="they are two names for the same key",
             key=True,
         )
     peak = max((rate for day in dates for _, rate in journey.per_hour_on(day)), default=0.0)
     if peak > MAX_PER_HOUR:
         checker.error(
             ("arrivals",),
-            lazy_format("more than {} arrivals an hour", MAX_PER_HOUR),
-            lazy_format("{:.6g}, with scale and the factor of the day", peak),
+            lazy_format("the arrival rate exceeds {} an hour", MAX_PER_HOUR),
+            lazy_format("{:.6g}, including scale and the day factor", peak),
         )
     has_pauses = any(len(hours.spans) > 1 for hours in journey.hours_of(dates).values())
     if arrivals.population is not None and has_pauses:
         checker.error(
             ("arrivals", "population"),
-            "with a population, the branch cannot close during the day",
-            hint="let the staff take the break: count: {12:00: 0, 13:00: 2}",
+            "a branch with a population cannot close during the day",
+            hint="model the closure as a staff break instead: count: {12:00: 0, 13:00: 2}",
             key=True,
         )
     if 0 < arrivals.day_cv < MIN_CV:
         checker.error(
             ("arrivals", "day_cv"),
-            lazy_format("0, or a number of {:g} or more, is required", MIN_CV),
+            lazy_format("either 0 or a number of at least {:g} is required", MIN_CV),
             f"{arrivals.day_cv:g}",
         )
     if not has_invalid:
@@ -598,7 +614,7 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     journey, arrivals = checker.journey, checker.journey.arrivals
     waiting = any(queue.start_with is not None for queue in journey.queues.values())
     others = waiting or arrivals.from_log is not None or arrivals.appointments is not None
-    problem = gettext_noop("nobody ever comes")
+    problem = gettext_noop("no customers ever arrive")
     if (
         arrivals.scale == 0
         and not others
@@ -615,7 +631,7 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
             checker.warn(
                 ("arrivals", "per_hour"),
                 problem,
-                hint=gettext_noop("write a number above 0 for times within the opening hours"),
+                hint=gettext_noop("give a rate above 0 for a time within the opening hours"),
             )
 
 
@@ -626,8 +642,8 @@ def _check_arrival_files(checker: MapChecker) -> None:
     for warning in arrivals.doubts:
         checker.warn(("arrivals", "from_log"), warning)
     if recorded is not None:
-        all_outside = gettext_noop("no recorded arrival falls into the opening hours")
-        some_outside = gettext_noop("recorded arrivals outside the opening hours are left out")
+        all_outside = gettext_noop("no recorded arrival is within the opening hours")
+        some_outside = gettext_noop("recorded arrivals outside the opening hours are ignored")
         outside = _count_outside_hours(checker.journey, recorded)
         _report_outside_hours(
             checker, ("arrivals", "from_log"), outside, len(recorded.minute), all_outside, some_outside
@@ -641,11 +657,11 @@ def _check_arrival_files(checker: MapChecker) -> None:
             if lost:
                 checker.warn(
                     loc,
-                    gettext_noop("appointments on dates without recorded arrivals are left out"),
+                    gettext_noop("appointments on dates without recorded arrivals are ignored"),
                     lazy_format("{} of {}", lost, rows),
                 )
-        all_outside = gettext_noop("no appointment falls into the opening hours")
-        some_outside = gettext_noop("appointments outside the opening hours")
+        all_outside = gettext_noop("no appointment is within the opening hours")
+        some_outside = gettext_noop("some appointments are outside the opening hours")
         _report_outside_hours(
             checker, loc, _count_outside_hours(checker.journey, booked), rows, all_outside, some_outside
         )
@@ -692,7 +708,7 @@ def _check_roster(checker: MapChecker, loc: Loc, table: RosterTable, widest: Ope
             if count > 0:
                 on_duty += 1
                 idle += day_hours is None or start >= day_hours.close_min or end <= day_hours.open_min
-    all_idle = gettext_noop("nobody in the roster is on duty during the opening hours")
+    all_idle = gettext_noop("the roster has no staff on duty during the opening hours")
     some_idle = gettext_noop("some counts in the roster are for times outside the opening hours")
     # On recorded days, staff really did arrive early or stay late, so no warning is needed.
     if on_duty and (idle == on_duty or journey.arrivals.recorded is None):
@@ -712,8 +728,8 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
             checker.error(
                 loc,
                 "the roster has no counts for some dates of the recorded arrivals",
-                lazy_format("{} of {}, the first {}", len(missing), len(dates), missing[0].isoformat()),
-                "write a count of 0 if nobody is on duty",
+                lazy_format("{} of {}, starting with {}", len(missing), len(dates), missing[0].isoformat()),
+                "enter a count of 0 if no staff are on duty",
                 key=True,
             )
     elif journey.arrivals.from_log is None:
@@ -723,7 +739,7 @@ def _check_roster_dates(checker: MapChecker, loc: Loc, table: RosterTable) -> No
             journey.open_dates,
             table.by_date,
             gettext_noop("the roster has no counts for some weekdays on which the branch is open"),
-            gettext_noop("if nobody is on duty then, add such a date with a count of 0"),
+            gettext_noop("if no staff are on duty on that weekday, add one such date with a count of 0"),
         )
 
 
@@ -735,7 +751,7 @@ def warn_of_unused_day_names(journey: Journey, first: date, last: date) -> list[
         make_problem(
             journey.document,
             ("days", name),
-            lazy_format("none of these days is in this run ({} to {})", first, last),
+            lazy_format("none of these days is in the simulated period ({} to {})", first, last),
             hint="simulate more days",
             key=True,
         )

@@ -88,7 +88,7 @@ _DAY_TERM_DESCRIPTIONS = {
     "holiday": gettext_noop("public holidays"),
     "before holiday": gettext_noop("the working day before a public holiday"),
     "after holiday": gettext_noop("the working day after a public holiday"),
-    "working weekend": gettext_noop("weekend days that are worked for a public holiday"),
+    "working weekend": gettext_noop("weekend days worked in exchange for a public holiday"),
 }
 
 
@@ -191,7 +191,9 @@ def format_calendar(journey: Journey, first: date) -> str:
     days = [first + timedelta(days=number) for number in range(CALENDAR_DAYS)]
     notes = list_holiday_notes(journey, days)
     if journey.country and not has_bank_holiday_data(journey.country):
-        notes.append(_("{country}: public holidays; days on which only banks are shut are not known"))
+        notes.append(
+            _("{country}: only public holidays are included; there is no data on additional bank holidays")
+        )
     return "\n".join([*lines, *(f"  {note.format(country=journey.country)}" for note in notes)])
 
 
@@ -204,13 +206,20 @@ def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:
     for day in days:
         name = get_holiday_name(country, day)
         if name and not mentions_holidays and journey.hours_on(day) is not None:
-            question = _("{day} is {name}: is the branch open? If not, write holiday: closed under hours")
+            question = _(
+                "{day} is {name}. If the branch is closed that day, write holiday: closed under hours"
+            )
             notes.append(question.format(day=day, name=name))
         if journey.hours_on(day) is not None and (regions := find_regions_on_holiday(country, day)):
-            text = _("{day} is a holiday in {regions} alone: name the region, such as country: {region}")
+            text = _(
+                "{day} is a holiday only in {regions}. To include it, specify the region, such as country: "
+                "{region}"
+            )
             notes.append(text.format(day=day, regions=_(", ").join(regions[:5]), region=regions[0]))
     notes += [
-        _("{country} has not said yet which weekends it works in {year}").format(country=country, year=year)
+        _("{country} has not yet announced its make-up working weekends for {year}").format(
+            country=country, year=year
+        )
         for year in sorted({day.year for day in days})
         if is_weekend_schedule_missing(country, year)
     ]

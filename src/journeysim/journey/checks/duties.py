@@ -357,15 +357,15 @@ def _check_rest_periods(journey: Journey, day: date, work_by_date: WorkByName) -
 
 
 _VIOLATION_MESSAGES = {
-    "on duty": gettext_noop("{day} at {times}: nobody is left for {where}."),
+    "on duty": gettext_noop("{day} at {times}: no staff are available for {where}."),
     "open and close": gettext_noop(
-        "{day} at {times}: two people have to open and close, and one of them is missing."
+        "{day} at {times}: opening and closing need 2 employees, and too few are on duty."
     ),
-    "keys": gettext_noop("{day} at {times}: nobody is there who may open the safe."),
-    "second key": gettext_noop("{day} at {times}: too few are there who may open the safe."),
+    "keys": gettext_noop("{day} at {times}: no keyholder for the safe is on duty."),
+    "second key": gettext_noop("{day} at {times}: too few keyholders for the safe are on duty."),
     "rest": gettext_noop("{where}: only {rest} h of rest before {day}."),
-    "when": gettext_noop("{where}: planned on {day} at a time at which they cannot come."),
-    "hours": gettext_noop("Fewer hours than agreed: {where}."),
+    "when": gettext_noop("{where}: rostered on {day} outside their available hours."),
+    "hours": gettext_noop("Hours short of contract: {where}."),
 }
 
 

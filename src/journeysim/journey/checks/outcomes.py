@@ -105,13 +105,17 @@ def check_working_days(checker: MapChecker) -> None:
     if delays and not any(map(checker.journey.calendar.is_bank_day, year_dates)):
         for loc in delays:
             checker.error(
-                (*loc, "after"), "the map is open on no working day", hint="write the delay in days"
+                (*loc, "after"),
+                "this delay is in working days, but the branch is never open on a working day",
+                hint="give the delay in calendar days instead",
             )
 
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
     """Return a note for each delay that has neither ``patience`` nor ``acceptable_wait``."""
-    note = gettext_noop("this delay costs nothing, since it has neither patience nor acceptable_wait")
+    note = gettext_noop(
+        "this delay has no effect on customers, because it has neither patience nor acceptable_wait"
+    )
     return [
         make_problem(journey.document, (*loc, "after"), note, key=True)
         for loc, rule in journey.parts_of(RoutingRule)
@@ -128,7 +132,7 @@ def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
     used = {rule.outcome for _, rule in journey.parts_of(RoutingRule)}
     for name, outcome in journey.outcomes.items():
         if name not in used:
-            hint = gettext_noop("name it as the outcome of a rule that leads to leave")
+            hint = gettext_noop("use it as the outcome of a rule that leads to leave")
             checker.warn(("outcomes", name), gettext_noop("no rule ends with this outcome"), hint=hint)
         elif outcome.kind is None:
             checker.warn(
@@ -140,5 +144,5 @@ def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
         checker.warn(
             ("outcomes",),
             gettext_noop("no outcome is a success, so the success rate is always 0"),
-            hint=gettext_noop("name the ending of a completed case too, with kind: success"),
+            hint=gettext_noop("add an outcome with kind: success for completed cases"),
         )

@@ -224,13 +224,13 @@ class Overload:
         """The size and time of the overload, as text for a warning."""
         start, end = format_time(self.span[0]), format_end_time(self.span[1])
         if self.load == math.inf:
-            return lazy_format("nobody on duty from {start} to {end}", start=start, end=end)
+            return lazy_format("no staff on duty from {start} to {end}", start=start, end=end)
         load = f"{self.load:.2f}"
         if self.varies:
             load = lazy_format("up to {load}", load=load)
         if self.is_whole_day:
-            return lazy_format("{load} times as much over the whole day", load=load)
-        return lazy_format("{load} times as much from {start} to {end}", load=load, start=start, end=end)
+            return lazy_format("{load} times capacity over the whole day", load=load)
+        return lazy_format("{load} times capacity from {start} to {end}", load=load, start=start, end=end)
 
 
 def find_overloads(journey: Journey) -> list[Overload]:

@@ -106,7 +106,9 @@ NeedShare = Annotated[
     Annotated[Share, union_tag("number")]
     | Annotated[dict[Name, Share], Field(min_length=1), union_tag("mapping")],
     discriminate_by_shape(
-        "a share, or shares by segment, are required", "for example {regular: 0.7, vip: 0.4}", words=NO_WORDS
+        "either one share or a share for each segment is required",
+        "for example {regular: 0.7, vip: 0.4}",
+        words=NO_WORDS,
     ),
 ]
 
@@ -114,9 +116,14 @@ NeedShare = Annotated[
 class ObservedColumns(StrictModel):
     """Log columns with each customer's observed wait and outcome, for comparison with the simulation."""
 
-    wait: Text | None = Field(None, description="Column with the wait in minutes.", examples=["wait_min"])
+    wait: Text | None = Field(
+        None, description="Column with the observed wait, in minutes.", examples=["wait_min"]
+    )
     outcome: Text | None = Field(
-        None, description="Column with the outcome, in the words of the steps table.", examples=["outcome"]
+        None,
+        description="Column with the observed outcome, using the values of the steps table (`served`, "
+        "`reneged`, …).",
+        examples=["outcome"],
     )
 
 
@@ -125,7 +132,7 @@ class ArrivalLogFile(StrictModel):
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/day.csv"])
     time: Text = Field(
-        description="Column with the date and time of arrival, or with the time alone if `day` has the date.",
+        description="Column with the date and time of arrival, or only the time if `day` gives the date.",
         examples=["arrived_at"],
     )
     day: Text | None = Field(
@@ -133,34 +140,40 @@ class ArrivalLogFile(StrictModel):
     )
     date_order: DateOrder | None = Field(
         None,
-        description="`dmy`, `mdy` or `ymd`: order of day, month and year, if dates can be read in two ways.",
+        description="Order of day, month and year (`dmy`, `mdy` or `ymd`). Needed only if the dates are "
+        "ambiguous.",
         examples=["dmy"],
     )
     segment: Text | None = Field(
-        None, description="Column with the segment; without it the shares decide.", examples=["segment"]
+        None,
+        description="Column with the customer's segment. By default, segments are sampled from their shares.",
+        examples=["segment"],
     )
     need: Text | None = Field(
-        None, description="Column with the need; without it the shares decide.", examples=["need"]
+        None,
+        description="Column with the customer's need. By default, needs are sampled from their shares.",
+        examples=["need"],
     )
     service: dict[Name, Text] | None = Field(
         None,
-        description="By touchpoint, the column with the length of the customer's first service there, as the "
-        "share of services that are shorter: 0.5 is the usual length. Empty cells are drawn.",
+        description="For each touchpoint, the column with the duration of the customer's first service "
+        "there, as a quantile of the service-time distribution (0.5 is the median). Durations in empty "
+        "cells are sampled.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
-        description="Shares of a need's customers who come for another need than on record. An option "
-        "with other shares of needs writes this itself.",
+        description="For each recorded need, the shares of its customers who are reassigned to other needs. "
+        "This is set automatically when an option changes the shares of the needs.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
-        None, description="Which branch, if the file has several.", examples=["High Street"]
+        None, description="The branch to use, if the file covers several.", examples=["High Street"]
     )
     observed: ObservedColumns | None = Field(
         None,
-        description="Columns with the wait in minutes and the outcome (`served`, `reneged`, …), to show "
-        "beside the simulation; empty if unknown.",
+        description="Columns with the observed wait in minutes and the observed outcome (`served`, "
+        "`reneged`, …), for comparison with the simulation. Cells can be empty if the value is unknown.",
         examples=[{"wait": "wait_min", "outcome": "outcome"}],
     )
 
@@ -175,47 +188,55 @@ class Appointments(StrictModel):
     )
     time: Text | None = Field(
         None,
-        description="Column with the booked date and time; times without dates are booked every day.",
+        description="Column with the date and time of the appointment. Times without a date repeat every "
+        "day.",
         examples=["slot"],
     )
     day: Text | None = Field(
         None, description="Column with the date, if `time` has only the time of day.", examples=["date"]
     )
     segment: Text | None = Field(
-        None, description="Column with the segment; without it the shares decide.", examples=["segment"]
+        None,
+        description="Column with the customer's segment. By default, segments are sampled from their shares.",
+        examples=["segment"],
     )
     need: Text | None = Field(
         None,
-        description="Column with the need, or with `every` the need itself; without it the shares decide.",
+        description="Column with the customer's need or, with `every`, the name of the need. By default, "
+        "needs are sampled from their shares.",
         examples=["need"],
     )
     every_min: Annotated[PositiveDuration, Field(ge=1)] | None = Field(
         None,
         alias="every",
-        description="In place of a file: from opening on, a slot this often for each server on duty at "
-        "the first queue of those who book, after any greeting.",
+        description="Interval between appointment slots, as an alternative to a file. Starting at opening "
+        "time, each server on duty at the booked customers' first queue (after any greeting) has one slot "
+        "per interval.",
         examples=["1 h"],
     )
     taken: Share = Field(1.0, description="Share of the slots that are booked.", examples=[0.85])
     lateness: LatenessDistribution | None = Field(
         None,
-        description="How late people come, early if negative; by default on time. Normal, not truncated.",
+        description="How late customers arrive for their appointment; negative values are early. This is a "
+        "normal distribution without truncation. By default, customers are on time.",
         examples=[{"normal": {"mean": "-2 min", "sd": "5 min"}}],
     )
-    no_show: Share = Field(0.0, description="Share who never come.", examples=[0.1])
+    no_show: Share = Field(
+        0.0, description="Share of the booked customers who do not turn up.", examples=[0.1]
+    )
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         has_file = self.file is not None
         return (
             FieldConstraint(
                 has_file != (self.every_min is None),
-                "either a file or every is required",
+                "exactly one of the keys file and every is required",
                 "for example every: 1 h",
             ),
             FieldConstraint(
                 has_file != (self.time is not None),
-                "file and time are only used together",
-                "time: the name of the column with the times",
+                "the keys file and time must be used together",
+                "set time to the name of the column with the appointment times",
             ),
         )
 
@@ -229,7 +250,7 @@ class LatenessDistribution(DistributionBase):
     """The distribution of how late customers arrive for their appointments."""
 
     normal: Lateness = Field(
-        description="Normal, not truncated.", examples=[{"mean": "-2 min", "sd": "5 min"}]
+        description="Normal distribution without truncation.", examples=[{"mean": "-2 min", "sd": "5 min"}]
     )
 
 
@@ -237,10 +258,11 @@ class Population(StrictModel):
     """A fixed population of customers who keep returning, such as machines that need repeated repair."""
 
     count: Annotated[PositiveCount, Field(le=1000)] = Field(
-        description="How many there are, here and away.", examples=[10]
+        description="Size of the population, counting customers both in the branch and away.", examples=[10]
     )
     back_after: Distribution = Field(
-        description="Opening time from leaving until being back.", examples=[{"exponential": {"mean": "5 h"}}]
+        description="Time from leaving until the next visit, counting opening hours only.",
+        examples=[{"exponential": {"mean": "5 h"}}],
     )
 
 
@@ -248,14 +270,19 @@ _NUMBERS_HINT = gettext_noop("for example {09:00: 24, 12:00: 55}")
 PerHourOfDay = Annotated[
     Annotated[NonNegative, union_tag("number")]
     | Annotated[dict[TimeOfDay, NonNegative], union_tag("mapping")],
-    discriminate_by_shape("a number or numbers by time of day are required", _NUMBERS_HINT, words=NO_WORDS),
+    discriminate_by_shape(
+        "either one number or a number for each time of day is required", _NUMBERS_HINT, words=NO_WORDS
+    ),
 ]
 PerHour = Annotated[
     Annotated[NonNegative, union_tag("number")]
     | Annotated[dict[TimeOfDay, NonNegative], union_tag("mapping")]
     | Annotated[dict[DayKey, PerHourOfDay], union_tag("days")],
     discriminate_by_shape(
-        "a number or numbers by time of day are required", _NUMBERS_HINT, by_day=True, words=NO_WORDS
+        "either one number or a number for each time of day is required",
+        _NUMBERS_HINT,
+        by_day=True,
+        words=NO_WORDS,
     ),
 ]
 DayFactors = dict[DayKey, NonNegative]
@@ -265,13 +292,14 @@ class CountsFile(StrictModel):
     """A table of arrival counts by time and day, such as an export from a ticket machine."""
 
     file: Text = Field(
-        description="Excel or CSV file: times of day down and weekdays or dates across, or the other way "
-        "round.",
+        description="Excel or CSV file with times of day in the rows and weekdays or dates in the columns, "
+        "or vice versa.",
         examples=["tickets.xlsx"],
     )
     sheet: Text | None = Field(
         None,
-        description="Sheet of a workbook; by default the first with a table, and those with further dates.",
+        description="Workbook sheet to read. By default, the first sheet with a table, plus any sheets with "
+        "further dates.",
         examples=["February"],
     )
     _grid: CountGrid | None = PrivateAttr(None)
@@ -287,63 +315,69 @@ class Arrivals(StrictModel):
 
     per_hour: PerHour | None = Field(
         None,
-        description="Arrivals an hour, of all segments together; also by time and by day. Those of closed "
-        "hours say how many would come.",
+        description="Arrival rate in customers per hour, for all segments together. It can vary by time of "
+        "day and by day. Rates outside the opening hours describe the demand if the branch were open.",
         examples=[40, {"09:00": 24, "12:00": 55, "14:00": 30}, {"mon-fri": {"09:00": 24}, "sat": 12}],
     )
     counts: CountsFile | None = Field(
         None,
-        description="A table of counted arrivals in place of `per_hour`. Its dates have their own "
-        "counts, other days the mean of their weekday.",
+        description="A table of arrival counts, as an alternative to `per_hour`. Dates in the table use "
+        "their own counts, and other dates use the mean for their weekday.",
         examples=[{"file": "tickets.xlsx"}],
     )
     scale: NonNegative = Field(
         1.0,
-        description="Factor on all arrivals. On record, 1.1 adds another customer beside every tenth, "
-        "some minutes apart.",
+        description="Multiplier on all arrivals. With recorded arrivals, 1.1 adds an extra customer a few "
+        "minutes from every 10th recorded one.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
-        description="Factor on how often the same customers walk in. Unlike a `scale` below 1, it takes "
-        "nobody's branch away in a market.",
+        description="Multiplier on how often the same customers visit without an appointment. In a market "
+        "simulation, a `scale` below 1 means that some customers lose their branch, whereas this key "
+        "only makes their visits less frequent.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(
         None,
-        description="Factor on the rates by day; all that fit a date multiply, and 0 closes.",
+        description="Multipliers on the arrival rate, by day. All factors that match a date are multiplied "
+        "together, and 0 closes the branch.",
         examples=[{"mon": 1.2, "sat, sun": 0.6, "10th or before": 2}],
     )
     day_of_week: DayFactors | None = Field(
-        None, description="Another name of `day_factor`.", examples=[{"sat": 0.6}]
+        None, description="Alias for `day_factor`.", examples=[{"sat": 0.6}]
     )
     day_cv: NonNegative = Field(
         0.0,
         le=2,
-        description="How much days differ beyond chance: standard deviation ÷ mean of their rates.",
+        description="Day-to-day variation in the arrival rate, in addition to Poisson variation, as a "
+        "coefficient of variation (standard deviation ÷ mean).",
         examples=[0.15],
     )
     steadiness: Annotated[PositiveCount, Field(le=100)] = Field(
         1,
-        description="For doors that let people in one by one: gaps between arrivals have a cv of 1 ÷ √4, "
-        "half of that by chance. Not in a market.",
+        description="Regularity of arrivals, for example when a door admits customers one at a time. With 4, "
+        "interarrival times have a coefficient of variation of 1 ÷ √4, half that of Poisson arrivals. "
+        "Not supported in a market simulation.",
         examples=[4],
     )
     from_log: ArrivalLogFile | None = Field(
         None,
-        description="Recorded arrivals in place of rates, from a file with a row for each.",
+        description="Recorded arrivals to replay instead of using rates, from a file with one row per "
+        "arrival.",
         examples=[{"file": "data/day.csv", "time": "arrived_at", "need": "need"}],
     )
     appointments: Appointments | None = Field(
         None,
-        description="Customers with an appointment, beside the others: from a file with a row for each, or "
-        "by slots.",
+        description="Customers with appointments, in addition to other arrivals, from a file with one row "
+        "per appointment or from regular slots.",
         examples=[{"file": "data/booked.csv", "time": "slot"}],
     )
     population: Population | None = Field(
         None,
-        description="A fixed number who come again and again, beside the others, such as machines to be "
-        "mended; `back_after` is the opening time until they are back.",
+        description="A fixed population of customers who keep returning, in addition to other arrivals, "
+        "such as machines that need repair. `back_after` is the time until they return, counting opening "
+        "hours only.",
         examples=[{"count": 10, "back_after": {"exponential": {"mean": "5 h"}}}],
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)

@@ -55,7 +55,7 @@ class _TwoParameterFamily(StrictModel):
         )
 
 
-_MEAN_FIELD = Field(None, description="Mean.", examples=["6 min"])
+_MEAN_FIELD = Field(None, description="Mean duration.", examples=["6 min"])
 
 _CV_DESCRIPTION = "Coefficient of variation: standard deviation ÷ mean."
 _CV_FIELD = Field(None, ge=0.001, le=10, description=_CV_DESCRIPTION, examples=[0.7])
@@ -64,15 +64,15 @@ _CV_FIELD = Field(None, ge=0.001, le=10, description=_CV_DESCRIPTION, examples=[
 class Exponential(StrictModel):
     """Exponential distribution: memoryless, with many short durations and a few very long ones."""
 
-    mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["21 min"])
+    mean_min: PositiveDuration = Field(alias="mean", description="Mean duration.", examples=["21 min"])
 
 
 class Uniform(_TwoParameterFamily):
     """Uniform distribution: all durations between two bounds are equally likely."""
 
     pairs = (("low", "high"), ("mean", "cv"))
-    low: Duration | None = Field(None, description="Shortest.", examples=["1 min"])
-    high: PositiveDuration | None = Field(None, description="Longest.", examples=["3 min"])
+    low: Duration | None = Field(None, description="Shortest duration.", examples=["1 min"])
+    high: PositiveDuration | None = Field(None, description="Longest duration.", examples=["3 min"])
     mean: PositiveDuration | None = _MEAN_FIELD
     # The upper limit of cv is checked in `_list_constraints`, which gives a clearer error message.
     cv: Positive | None = Field(None, ge=0.001, description=_CV_DESCRIPTION, examples=[0.3])
@@ -82,8 +82,8 @@ class Uniform(_TwoParameterFamily):
             *super()._list_constraints(),
             FieldConstraint(
                 self.low_min < -1e-12,
-                "this uniform distribution starts below 0",
-                lazy_format("cv is at most {:.3f}", 1 / math.sqrt(3)),
+                "this uniform distribution includes negative durations",
+                lazy_format("cv can be at most {:.3f}", 1 / math.sqrt(3)),
             ),
             FieldConstraint(self.low_min >= self.high_min, "low must be below high"),
         )
@@ -107,13 +107,15 @@ class Uniform(_TwoParameterFamily):
 class Triangular(StrictModel):
     """Triangular distribution, given by the shortest, most likely and longest duration."""
 
-    low_min: Duration = Field(alias="low", description="Shortest.", examples=["2.5 min"])
-    mode_min: Duration = Field(alias="mode", description="Most likely.", examples=["6 min"])
-    high_min: PositiveDuration = Field(alias="high", description="Longest.", examples=["11 min"])
+    low_min: Duration = Field(alias="low", description="Shortest duration.", examples=["2.5 min"])
+    mode_min: Duration = Field(alias="mode", description="Most likely duration.", examples=["6 min"])
+    high_min: PositiveDuration = Field(alias="high", description="Longest duration.", examples=["11 min"])
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
         is_ordered = self.low_min <= self.mode_min <= self.high_min and self.low_min < self.high_min
-        return (FieldConstraint(not is_ordered, "low ≤ mode ≤ high, with low below high, is required"),)
+        return (
+            FieldConstraint(not is_ordered, "the values must satisfy low ≤ mode ≤ high, with low below high"),
+        )
 
     @property
     def mean_min(self) -> float:
@@ -125,7 +127,7 @@ class Normal(_TwoParameterFamily):
     """Normal distribution truncated at 0, so the actual mean is slightly above ``mean``."""
 
     pairs = (("mean", "sd"), ("mean", "cv"))
-    mean: PositiveDuration = Field(description="Mean.", examples=["6 min"])
+    mean: PositiveDuration = Field(description="Mean duration.", examples=["6 min"])
     sd: PositiveDuration | None = Field(None, description="Standard deviation.", examples=["2 min"])
     cv: Positive | None = _CV_FIELD
 
@@ -156,7 +158,9 @@ class Normal(_TwoParameterFamily):
 class Lateness(StrictModel):
     """Normal distribution of lateness for an appointment, without truncation. Negative values are early."""
 
-    mean_min: AnyDuration = Field(alias="mean", description="Mean; negative is early.", examples=["-2 min"])
+    mean_min: AnyDuration = Field(
+        alias="mean", description="Mean lateness. A negative value means early.", examples=["-2 min"]
+    )
     sd_min: PositiveDuration = Field(alias="sd", description="Standard deviation.", examples=["5 min"])
 
 
@@ -166,7 +170,7 @@ class Lognormal(_TwoParameterFamily):
     pairs = (("mean", "cv"), ("median", "sigma"), ("mean", "sigma"))
     mean: PositiveDuration | None = _MEAN_FIELD
     cv: Positive | None = _CV_FIELD
-    median: PositiveDuration | None = Field(None, description="Median.", examples=["15 min"])
+    median: PositiveDuration | None = Field(None, description="Median duration.", examples=["15 min"])
     sigma: Positive | None = Field(
         None, ge=0.001, le=5, description="Standard deviation of the logarithm.", examples=[0.4]
     )
@@ -195,8 +199,18 @@ class Gamma(_TwoParameterFamily):
     pairs = (("mean", "cv"), ("shape", "scale"), ("mean", "shape"))
     mean: PositiveDuration | None = _MEAN_FIELD
     cv: Positive | None = _CV_FIELD
-    shape: Positive | None = Field(None, ge=0.01, le=1e6, description="Gamma: 1 ÷ cv².", examples=[2.0])
-    scale: PositiveDuration | None = Field(None, description="Gamma: mean ÷ shape.", examples=["3 min"])
+    shape: Positive | None = Field(
+        None,
+        ge=0.01,
+        le=1e6,
+        description="Shape parameter of the gamma distribution, equal to 1 ÷ cv².",
+        examples=[2.0],
+    )
+    scale: PositiveDuration | None = Field(
+        None,
+        description="Scale parameter of the gamma distribution, equal to mean ÷ shape.",
+        examples=["3 min"],
+    )
 
     @property
     def shape_value(self) -> float:
@@ -217,8 +231,10 @@ class Gamma(_TwoParameterFamily):
 class Erlang(StrictModel):
     """Erlang distribution: the sum of k exponential phases, with cv = 1 ÷ √k."""
 
-    mean_min: PositiveDuration = Field(alias="mean", description="Mean.", examples=["20 min"])
-    k: Annotated[PositiveCount, Field(le=10_000)] = Field(description="Number of parts.", examples=[3])
+    mean_min: PositiveDuration = Field(alias="mean", description="Mean duration.", examples=["20 min"])
+    k: Annotated[PositiveCount, Field(le=10_000)] = Field(
+        description="Number of exponential phases.", examples=[3]
+    )
 
     @property
     def shape_value(self) -> float:
@@ -238,10 +254,17 @@ class Weibull(_TwoParameterFamily):
     mean: PositiveDuration | None = _MEAN_FIELD
     cv: Positive | None = _CV_FIELD
     shape: Positive | None = Field(
-        None, ge=0.1, le=2000, description="Weibull: how fast patience runs out.", examples=[1.2]
+        None,
+        ge=0.1,
+        le=2000,
+        description="Shape parameter of the Weibull distribution. The hazard rate rises over time above 1 "
+        "and falls below 1.",
+        examples=[1.2],
     )
     scale: PositiveDuration | None = Field(
-        None, description="Weibull: 63% are shorter than this.", examples=["8 min"]
+        None,
+        description="Scale parameter of the Weibull distribution. 63% of durations are shorter than this.",
+        examples=["8 min"],
     )
 
     @property
@@ -284,7 +307,9 @@ class Empirical(StrictModel):
         description="CSV, Excel or Parquet file.",
         examples=["data/service.csv"],
     )
-    column: Text | None = Field(None, description="Column of the file.", examples=["secs"])
+    column: Text | None = Field(
+        None, description="Column of the file that contains the values.", examples=["secs"]
+    )
     unit: Literal["s", "min", "h"] = Field(description="Unit of the values.", examples=["min"])
     _from_file: tuple[float, ...] | None = PrivateAttr(None)
 
@@ -293,13 +318,14 @@ class Empirical(StrictModel):
         values = self.values or (0,)
         return (
             FieldConstraint(
-                (self.values is None) == (self.file is None), "either values or a file is required"
+                (self.values is None) == (self.file is None),
+                "exactly one of the keys values and file is required",
             ),
             FieldConstraint(
-                (self.file is None) != (self.column is None), "file and column are only used together"
+                (self.file is None) != (self.column is None), "the keys file and column must be used together"
             ),
-            FieldConstraint(min(values) < 0, "observed durations of 0 or more are required"),
-            FieldConstraint(max(values) > longest, "observed durations of at most ten years are required"),
+            FieldConstraint(min(values) < 0, "observed durations cannot be negative"),
+            FieldConstraint(max(values) > longest, "observed durations cannot exceed 10 years"),
         )
 
     @property
@@ -321,7 +347,7 @@ class Empirical(StrictModel):
             factor = MINUTES_PER_DATA_UNIT[self.unit]
             return tuple(float(value) * factor for value in self.values)
         if self._from_file is None:
-            raise ValueError("the values' file was not read")
+            raise ValueError("the file with the values has not been read")
         return self._from_file
 
     @property
@@ -376,76 +402,87 @@ def _format_inline(value: Any) -> str:
 class MixtureComponent(StrictModel):
     """One component of a mixture distribution."""
 
-    share: Share = Field(description="Share of this part; all parts sum to 1.", examples=[0.9])
-    of: Distribution = Field(description="Its distribution.", examples=[{"constant": "4 min"}])
+    share: Share = Field(
+        description="Probability of this component. The shares of all components must sum to 1.",
+        examples=[0.9],
+    )
+    of: Distribution = Field(description="Distribution of this component.", examples=[{"constant": "4 min"}])
 
 
 class Distribution(DistributionBase):
     """A distribution of durations: exactly one family, or a separate distribution per need or segment."""
 
-    constant: Duration | None = Field(None, description="Always the same duration.", examples=["5 min"])
+    constant: Duration | None = Field(None, description="A fixed duration.", examples=["5 min"])
     exponential: Exponential | None = Field(
         None,
-        description="Many short, a few very long, whatever has passed already.",
+        description="Exponential distribution: memoryless, with many short durations and a few very long "
+        "ones.",
         examples=[{"mean": "21 min"}],
     )
     uniform: Uniform | None = Field(
         None,
-        description="All durations between two bounds are equally likely: {low, high} or {mean, cv}.",
+        description="Uniform distribution, in which all durations between two bounds are equally likely: "
+        "{low, high} or {mean, cv}.",
         examples=[{"low": "1 min", "high": "3 min"}],
     )
     triangular: Triangular | None = Field(
         None,
-        description="Shortest, most likely and longest: {low, mode, high}.",
+        description="Triangular distribution, given by the shortest, most likely and longest duration: "
+        "{low, mode, high}.",
         examples=[{"low": "2.5 min", "mode": "6 min", "high": "11 min"}],
     )
     normal: Normal | None = Field(
         None,
-        description="Normal, drawn again if below 0, so the true mean is a little above `mean`: {mean, "
-        "sd} or {mean, cv}.",
+        description="Normal distribution truncated at 0, so the actual mean is slightly above `mean`: "
+        "{mean, sd} or {mean, cv}.",
         examples=[{"mean": "6 min", "sd": "2 min"}],
     )
     lognormal: Lognormal | None = Field(
         None,
-        description="The usual shape of service times: {mean, cv}, {mean, sigma} or {median, sigma}.",
+        description="Lognormal distribution, the usual choice for service times: {mean, cv}, {mean, sigma} "
+        "or {median, sigma}.",
         examples=[{"mean": "3 min", "cv": 0.6}],
     )
     gamma: Gamma | None = Field(
         None,
-        description="A sum of exponential parts: {mean, cv}, {mean, shape} or {shape, scale}.",
+        description="Gamma distribution: {mean, cv}, {mean, shape} or {shape, scale}.",
         examples=[{"mean": "7 min", "cv": 0.6}],
     )
     erlang: Erlang | None = Field(
         None,
-        description="k exponential parts in a row, so cv = 1 ÷ √k: {mean, k}.",
+        description="Erlang distribution, the sum of k exponential phases, with cv = 1 ÷ √k: {mean, k}.",
         examples=[{"mean": "20 min", "k": 3}],
     )
     weibull: Weibull | None = Field(
         None,
-        description="Patience that runs out faster and faster (shape above 1) or ever more slowly (below "
-        "1): {mean, shape}, {scale, shape} or {mean, cv}.",
+        description="Weibull distribution, often used for patience. The hazard rate rises over time if the "
+        "shape is above 1 and falls if it is below 1: {mean, shape}, {scale, shape} or {mean, cv}.",
         examples=[{"mean": "8 min", "shape": 1.2}],
     )
     empirical: Empirical | None = Field(
         None,
-        description="Observed values, all equally likely: {values, unit} or {file, column, unit}.",
+        description="Empirical distribution of equally likely observed values: {values, unit} or {file, "
+        "column, unit}.",
         examples=[{"values": [2, 3, 7.5], "unit": "min"}],
     )
     mixture: Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=20)] | None = Field(
         None,
-        description="Parts, each with its share of the cases; they sum to 1.",
+        description="Mixture of several distributions, each with its probability (`share`). The shares must "
+        "sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
     )
     by_need: dict[Name, Distribution] | None = Field(
         None,
         min_length=1,
-        description="One distribution per need; `other` for all not named.",
+        description="A separate distribution for each need. The key `other` covers all needs that are not "
+        "listed.",
         examples=[{"cash": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
     by_segment: dict[Name, Distribution] | None = Field(
         None,
         min_length=1,
-        description="One distribution per segment; `other` for all not named.",
+        description="A separate distribution for each segment. The key `other` covers all segments that are "
+        "not listed.",
         examples=[{"vip": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
 

@@ -76,46 +76,49 @@ class Segment(StrictModel):
 
     share: Share | None = Field(
         None,
-        description="Share of the arrivals; all segments sum to 1. Needed unless files name each "
-        "customer's segment.",
+        description="This segment's share of the arrivals. The shares of all segments must sum to 1. "
+        "Required unless data files give each customer's segment.",
         examples=[0.9],
     )
     priority: Priority = Field(
-        1, description="Rank in queues with `discipline: priority`; the lowest is served first.", examples=[2]
+        1,
+        description="Rank in queues with `discipline: priority`. The lowest number is served first.",
+        examples=[2],
     )
     patience: Distribution | None = Field(
         None,
-        description="How long they wait before giving up; without it they never do.",
+        description="Time that a customer waits before abandoning the queue. By default, customers never "
+        "abandon it.",
         examples=[{"exponential": {"mean": "21 min"}}],
     )
     acceptable_wait: Distribution | None = Field(
         None,
-        description="The wait in a visit that they find acceptable.",
+        description="Total wait per visit that a customer finds acceptable.",
         examples=[{"lognormal": {"median": "15 min", "sigma": 0.4}}],
     )
-    margin_per_year: Number | None = Field(
-        None, description="Margin that one customer brings in a year.", examples=[900]
-    )
+    margin_per_year: Number | None = Field(None, description="Annual margin per customer.", examples=[900])
     sold: Positive = Field(
         1.0,
-        description="How much they buy, compared with today; more `margin_per_year` would be a higher price.",
+        description="Sales volume per customer, relative to today. To model a higher price instead, raise "
+        "`margin_per_year`.",
         examples=[1.1],
     )
     sold_if_satisfied: Positive = Field(
         1.0,
-        description="How much satisfied customers buy for each 1 that the others do. `margin_per_year` is "
-        "the mean of all today.",
+        description="Sales to a satisfied customer, as a multiple of sales to other customers. "
+        "`margin_per_year` is today's mean over both.",
         examples=[1.2],
     )
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
         1.0,
-        description="How much encounters count beside waits in what they remember; above 1 for those who "
-        "come for personal service.",
+        description="Weight of service encounters, relative to waits, in how a customer remembers a visit. "
+        "Use a value above 1 for customers who value personal service.",
         examples=[1.5],
     )
     head_start: Duration | None = Field(
         None,
-        description="They count as having joined every queue so much earlier.",
+        description="Head start in every queue: customers are ranked as if they had joined this much "
+        "earlier.",
         examples=["90 s"],
     )
 
@@ -125,14 +128,14 @@ class Need(StrictModel):
 
     share: NeedShare | None = Field(
         None,
-        description="Share of all customers, or by segment; the needs of a segment sum to 1. Needed "
-        "unless files name each customer's need.",
+        description="Share of customers who have this need, overall or by segment. The need shares of each "
+        "segment must sum to 1. Required unless data files give each customer's need.",
         examples=[0.7, {"regular": 0.7, "vip": 0.4}],
     )
     start: Name = Field(description="Touchpoint where the visit starts.", examples=["welcome"])
     priority: Priority | None = Field(
         None,
-        description="Rank in queues with `discipline: priority`, in place of the segment's.",
+        description="Rank in queues with `discipline: priority`. Overrides the segment's priority.",
         examples=[1],
     )
 
@@ -147,7 +150,8 @@ class RecordedArrivalsSection(StrictModel):
     """The arrivals on the recorded days."""
 
     from_log: ArrivalLogFile = Field(
-        description="As under `arrivals`.", examples=[{"file": "data/day.csv", "time": "arrived_at"}]
+        description="Arrival log, with the same keys as under `arrivals`.",
+        examples=[{"file": "data/day.csv", "time": "arrived_at"}],
     )
 
 
@@ -155,18 +159,18 @@ class RecordedRosterSection(StrictModel):
     """The roster of one staff group on the recorded days."""
 
     count: Roster = Field(
-        description="As under `staff`.",
+        description="Recorded roster, in the same format as `count` under `staff`.",
         examples=[{"file": "data/agents.csv", "day": "date", "time": "from", "count": "agents"}],
     )
     usual: Roster | None = Field(
         None,
-        description="The usual count that was made of these days. If `staff` now has another one, that "
-        "holds on the recorded days, too.",
+        description="The typical count that was fitted to these days. If `staff` now has a different count, "
+        "that count also applies on the recorded days.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The usual shifts that were made of these days, in place of `usual`.",
+        description="The typical shifts that were fitted to these days, as an alternative to `usual`.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
 
@@ -175,11 +179,13 @@ class RecordedDays(StrictModel):
     """The actual arrivals and rosters to which a map was fitted, for replay instead of a typical day."""
 
     arrivals: RecordedArrivalsSection = Field(
-        description="Who came.", examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}]
+        description="The recorded arrivals.",
+        examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}],
     )
     staff: dict[Id, RecordedRosterSection] = Field(
         {},
-        description="Who was on duty; groups that are not named are there as on a usual day.",
+        description="The recorded rosters, by staff group. Groups that are not listed use their typical "
+        "roster.",
         examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
     )
 
@@ -187,9 +193,9 @@ class RecordedDays(StrictModel):
 class ServedWithin(StrictModel):
     """A service level: the share of customers who were served within a given wait."""
 
-    share: Share = Field(description="Of all who came there to wait.", examples=[0.85])
+    share: Share = Field(description="Share of all customers who came to the queue.", examples=[0.85])
     within_min: PositiveDuration = Field(
-        alias="within", description="The wait up to which they were in time.", examples=["10 min"]
+        alias="within", description="Target wait for the service level.", examples=["10 min"]
     )
 
 
@@ -199,16 +205,20 @@ class TouchpointMeasurements(StrictModel):
     wait_min: Duration | None = Field(
         None,
         alias="wait",
-        description="Mean wait, including those who did not have to wait.",
+        description="Mean wait, including customers who were served immediately.",
         examples=["7 min"],
     )
     served: ServedWithin | None = Field(
         None,
-        description="Share served in time, of all who came there.",
+        description="Service level: the share of all customers at this touchpoint who were served within a "
+        "target wait.",
         examples=[{"share": 0.85, "within": "10 min"}],
     )
     gave_up: Share | None = Field(
-        None, description="Share who gave up waiting, of all who came there.", examples=[0.05]
+        None,
+        description="Abandonment rate: the share of all customers at this touchpoint who abandoned the "
+        "queue.",
+        examples=[0.05],
     )
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
@@ -225,60 +235,64 @@ class Journey(StrictModel):
         alias="journey", description="Name of the branch or journey.", examples=["City branch"]
     )
     description: Text = Field(
-        "", description="What it describes.", examples=["A walk-in branch with counters and advisers."]
+        "",
+        description="A short description of the map.",
+        examples=["A walk-in branch with counters and advisers."],
     )
     currency: Text = Field("", description="Currency of all amounts.", examples=["CNY"])
     language: Language = Field(
-        "en", description="Language of the printed answer, the report and the drawing.", examples=["zh"]
+        "en", description="Language of the printed answer, the report and the diagram.", examples=["zh"]
     )
     country: Text = Field(
         "",
-        description="Country, or a region such as `DE-BY`: `holiday` stands for its public holidays and for "
-        "the days on which only banks are shut, where they are known; `working weekend` for the weekends "
-        "worked for them.",
+        description="Country code, or a region such as `DE-BY`. It defines the day keys `holiday` (public "
+        "holidays and, where known, additional bank holidays) and `working weekend` (weekend days worked in "
+        "exchange for a holiday).",
         examples=["CN", "DE-BY"],
     )
     days: dict[DayName, DayKeys] = Field(
         {},
         max_length=200,
-        description="Names for kinds of days, for use wherever a value may differ by day.",
+        description="Custom names for sets of days, which can be used wherever a value can vary by day.",
         examples=[{"pay day": ["10th or before", "25th or before"], "holiday": ["2027-01-01"]}],
     )
     hours: HoursByDay = Field(
-        description="Opening hours, the same every day or by day; days without a line are closed.",
+        description="Opening hours, either the same every day or listed by day. Days that are not listed "
+        "are closed.",
         examples=["09:00-17:00", {"mon-fri": "08:30-17:30", "sat": "09:00-13:00"}],
     )
     segments: dict[Id, Segment] = Field(
         min_length=1,
         max_length=MAX_KINDS,
-        description="Kinds of customers.",
+        description="Customer segments.",
         examples=[{"regular": {"share": 0.9}, "vip": {"share": 0.1}}],
     )
     needs: dict[Id, Need] = Field(
         min_length=1,
         max_length=MAX_KINDS,
-        description="What customers come for.",
+        description="Customer needs: the reasons for a visit.",
         examples=[{"cash": {"share": 1, "start": "welcome"}}],
     )
     arrivals: Arrivals = Field(
-        description="How many customers come and when.", examples=[{"per_hour": {"09:00": 24, "12:00": 55}}]
+        description="How many customers arrive, and when.",
+        examples=[{"per_hour": {"09:00": 24, "12:00": 55}}],
     )
     staff: dict[Id, StaffGroup] = Field(
         {},
         max_length=500,
-        description="Groups of interchangeable servers, people or machines.",
+        description="Groups of interchangeable servers (employees or machines).",
         examples=[{"tellers": {"count": 3, "serves": ["line"]}}],
     )
     rules: WorkRules = Field(
-        WorkRules(), description="What holds for everybody with a name.", examples=[{"rest": "12 h"}]
+        WorkRules(), description="Working-time rules for all named employees.", examples=[{"rest": "12 h"}]
     )
     queues: dict[Id, Queue] = Field(
-        {}, max_length=500, description="Lines of people waiting.", examples=[{"counter_line": {}}]
+        {}, max_length=500, description="Queues in which customers wait.", examples=[{"counter_line": {}}]
     )
     touchpoints: dict[Id, Touchpoint] = Field(
         min_length=1,
         max_length=500,
-        description="Places where the customer and the bank meet.",
+        description="The steps of the journey at which customers interact with the bank.",
         examples=[{"counter": {"stage": "Transact", "service": {"constant": "5 min"}}}],
     )
     outcomes: dict[Id, CaseOutcome] = Field(
@@ -289,37 +303,39 @@ class Journey(StrictModel):
     )
     recorded: RecordedDays | None = Field(
         None,
-        description="The recorded days from which the map was made. A run takes them, unless it asks for "
-        "what they cannot hold, such as longer hours.",
+        description="The recorded days to which the map was fitted. A run replays them, unless it includes "
+        "a change that they cannot represent, such as longer opening hours.",
         examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
     )
     assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
         ("arrivals", "service"),
-        description="Numbers that nobody entered or measured: each replication of a market draws them "
-        "anew around what the map says. By default service times, and arrivals unless they were counted.",
+        description="Inputs that are assumptions, not entered or measured values. Each replication of a "
+        "market simulation samples them around the map's values. By default, these are the service times "
+        "and, unless they were counted, the arrivals.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(
         None,
-        description="How far the map can be trusted; every answer repeats it. `journeysim fit` writes it.",
+        description="How far the map can be trusted, which is stated in every answer. Written by "
+        "`journeysim fit`.",
         examples=["today"],
     )
     limitations: tuple[Limitation, ...] = Field(
         (),
-        description="Structures in the records that the map cannot represent; every answer names the results "
-        "that they affect. `journeysim fit` writes them.",
+        description="Features of the records that the map cannot represent. Every answer lists the results "
+        "that they affect. Written by `journeysim fit`.",
         examples=[["shared-servers"]],
     )
     rating: Share | None = Field(
         None,
-        description="Satisfied share by the branch's own ratings, which answers show beside the simulated "
-        "one. `journeysim fit` writes it.",
+        description="Share of satisfied customers in the branch's own ratings, which answers compare with "
+        "the simulated share. Written by `journeysim fit`.",
         examples=[0.96],
     )
     measured: dict[Id, TouchpointMeasurements] = Field(
         {},
-        description="What was measured at touchpoints. `check` and `run` say how far the map is from it, and "
-        "which number would have to be wrong.",
+        description="Real measurements at touchpoints. `check` and `run` report how far the simulation "
+        "differs from them, and which parameter could explain the difference.",
         examples=[{"counter": {"wait": "7 min"}}],
     )
     _document: Document = PrivateAttr(default_factory=lambda: Document({}, ""))

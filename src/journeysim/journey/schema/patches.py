@@ -110,9 +110,11 @@ def parse_setting(setting: str) -> Patch:
     match = re.fullmatch(r'((?:"[^"]*"|[^"=])*)=(.*)', setting, re.DOTALL)
     file = f"--set {preview_value(setting)}".encode("utf-8", "replace").decode("utf-8")
     if not match:
-        raise InputError.at(file, "PATH=VALUE is required", hint="for example staff.tellers.count=5")
+        raise InputError.at(
+            file, "a setting must have the form PATH=VALUE", hint="for example staff.tellers.count=5"
+        )
     if not match.group(2).strip():
-        raise InputError.at(file, "nothing follows the =", hint="write a value, or {} for none")
+        raise InputError.at(file, "the value after = is missing", hint="add a value, or {} for an empty one")
     path, text = match.group(1).strip(), match.group(2).strip()
     written = re.sub(r"(?<=[:\s])\+\d+(?=\s*[,}])", r'"\g<0>"', text) if path.endswith(".count") else text
     value = text if _INCREMENT.fullmatch(text) else parse_document(written, file).data
@@ -234,9 +236,9 @@ class _Patcher:
                 raise _PathError("there is nothing to remove")
             if not isinstance(section, dict | list):
                 raise _PathError(
-                    lazy_format("there is nothing below {} here", format_loc(loc)),
+                    lazy_format("{} is a single value and has no keys", format_loc(loc)),
                     preview_value(section),
-                    "set it as a whole",
+                    "set the whole value instead",
                 )
         key = _resolve_path_part(section, kind, parts[-1], loc, last=True)
         loc = (*loc, key)
@@ -362,7 +364,7 @@ def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
         return f"{float(match[1]) * factor:.10g}{match[2]}"
     if isinstance(old, bool) or not isinstance(old, int | float):
         raise _PathError(
-            "there is no number here that could change by a percentage",
+            "a percentage change needs an existing number",
             lazy_format("nothing") if old is None else preview_value(old),
             "give the path of a number",
         )
@@ -377,7 +379,7 @@ def _add_to_value(old: Any, amount: float) -> Any:
         return {**old, "more": old.get("more", 0) + amount}
     if isinstance(old, bool) or not isinstance(old, int | float):
         problem = (
-            gettext_noop("there is no number to take from")
+            gettext_noop("there is no number to subtract from")
             if amount < 0
             else gettext_noop("there is no number to add to")
         )
@@ -457,7 +459,8 @@ def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing:
     """Convert the value of ``key`` to a mapping by day, so that an entry for ``day`` can be set."""
     if key == "count" and section.keys() & {"shifts", "people"} and not section["count"]:
         raise _PathError(
-            "this group has shifts, not a count", hint="set count as a whole, or write +1 for one more"
+            "this group has shifts instead of a count",
+            hint="set the whole count, or write +1 to add one employee",
         )
     if not removing:
         section[key] = _to_value_by_day(section[key], day)
@@ -486,9 +489,9 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
         raise _PathError("unknown path", part, suggest_name(part, keys))
     if not last:
         replace_all = (
-            lazy_format("set {} as a whole, such as 08:30-18:00", part)
+            lazy_format("set the whole of {}, such as 08:30-18:00", part)
             if loc == ("hours",)
-            else lazy_format("set {} as a whole", part)
+            else lazy_format("set the whole of {}", part)
         )
         raise _PathError(
             "unknown path",
@@ -502,7 +505,9 @@ def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
     """Return the index of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
     if loc[-1] != "next":
         raise _PathError(
-            lazy_format("entries of {} have no names", format_loc(loc)), part, "set the list as a whole"
+            lazy_format("the entries of {} have no names", format_loc(loc)),
+            part,
+            "set the whole list instead",
         )
     entries = [rule if isinstance(rule, dict) else {} for rule in rules]
     for key in ("name", "to", "outcome"):
@@ -510,13 +515,15 @@ def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
         if len(positions) == 1:
             return positions[0]
         if positions:
-            raise _PathError("several rules match", part, "give the rule a name, and write that name here")
+            raise _PathError(
+                "several rules match", part, "give the rule a name and use that name in the path"
+            )
     names = [str(rule.get("name") or rule.get("outcome") or rule.get("to")) for rule in entries]
     known = [name for rule, name in zip(entries, names, strict=True) if isinstance(rule.get("to"), str)]
     hint = (
-        "write the name of the rule, or its `to`, instead of a number"
+        "use the rule's name or its `to` instead of a number"
         if part.isdigit()
-        else suggest_name(part, known) or "give the rule a name, and write that name here"
+        else suggest_name(part, known) or "give the rule a name and use that name in the path"
     )
     raise _PathError("unknown rule", part, hint)
 
@@ -530,14 +537,14 @@ def to_plain_data(value: Any, depth: int = 0) -> Any:
         If the value contains an unsupported type or is nested too deeply.
     """
     if depth > MAX_DEPTH:
-        raise ValueError(lazy_format("nested deeper than {} levels", MAX_DEPTH))
+        raise ValueError(lazy_format("the value is nested more than {} levels deep", MAX_DEPTH))
     if isinstance(value, str):
         if any("\ud800" <= char <= "\udfff" for char in value):
-            raise ValueError(gettext_noop("this text has an incomplete character"))
+            raise ValueError(gettext_noop("this text contains an invalid Unicode character"))
         return normalise_text(value)
     if isinstance(value, int | float):
         if not abs(value) <= 2**63:
-            raise ValueError(gettext_noop("a usable, finite number is required"))
+            raise ValueError(gettext_noop("a finite number of a reasonable size is required"))
         return value
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) and key for key in value):
@@ -566,9 +573,12 @@ def _convert_object(value: Any, depth: int) -> Any:
         return to_plain_data(as_list(), depth + 1)
     if hasattr(value, "rvs"):
         raise ValueError(
-            gettext_noop("a SciPy distribution is not supported; draw from it in OwnRules.service_min")
+            gettext_noop(
+                "SciPy distributions are not supported in a map; sample from the distribution in "
+                "OwnRules.service_min"
+            )
         )
-    raise ValueError(lazy_format("a {} cannot stand in a map", type(value).__name__))
+    raise ValueError(lazy_format("a value of type {} cannot be used in a map", type(value).__name__))
 
 
 def _convert_time_series(value: Any) -> dict[str, Any] | None:

@@ -157,9 +157,9 @@ class MapChecker:
         if abs(total - 1) > SHARES_TOLERANCE:
             gap = f"{abs(1 - total):.6g}"
             hint = (
-                lazy_format("{} is missing: change another share, too", gap)
+                lazy_format("the total is {} too low, so adjust another share as well", gap)
                 if total < 1
-                else lazy_format("{} is too much: change another share, too", gap)
+                else lazy_format("the total is {} too high, so adjust another share as well", gap)
             )
             self.error(
                 loc,
@@ -237,7 +237,7 @@ def _convert_error_detail(
             free if find_closest_name(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
         )
         is_change = "set" in free and "." in name
-        hint = "put changes of the map under set" if is_change else suggest_name(name, known)
+        hint = "put changes to the map under set" if is_change else suggest_name(name, known)
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
@@ -257,7 +257,7 @@ def _convert_error_detail(
         )
         hint = lazy_format("did you mean {}?", closest_word) if closest_word else ""
     if kind == "dict_type" and isinstance(value, list):
-        hint = "leave out the - before each name"
+        hint = "remove the - before each name"
     if kind == "tuple_type" and isinstance(value, str):
         hint = lazy_format("write [{}]", value)
     return make_problem(
@@ -285,9 +285,9 @@ _REQUIREMENT_MESSAGES = {
     "too_long": gettext_noop("at most {max_length} entries are allowed"),
     "string_type": gettext_noop("text is required"),
     "string_too_short": gettext_noop("text is required"),
-    "string_too_long": gettext_noop("a text has at most {max_length} characters"),
-    "dict_type": gettext_noop("lines such as name: value are required"),
-    "model_type": gettext_noop("lines such as key: value are required"),
+    "string_too_long": gettext_noop("the text can have at most {max_length} characters"),
+    "dict_type": gettext_noop("entries of the form name: value are required"),
+    "model_type": gettext_noop("entries of the form key: value are required"),
     "tuple_type": gettext_noop("a list is required"),
     "finite_number": gettext_noop("a finite number is required"),
     "int_from_float": gettext_noop("a whole number is required"),
@@ -305,7 +305,7 @@ def describe_requirement(detail: Any) -> str:
         problem: str = context["problem"]
         return problem
     if kind == "less_than_equal" and context["le"] >= _GENERIC_UPPER_BOUND:
-        return lazy_format("a number this large cannot be used")
+        return lazy_format("this number is too large")
     context = {key: _format_bound(value) for key, value in context.items()}
     if kind == "too_short" and context["min_length"] == 1:
         kind = "empty"

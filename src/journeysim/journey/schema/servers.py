@@ -113,32 +113,42 @@ class RosterFile(StrictModel):
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
     sheet: Text | None = Field(
-        None, description="Sheet of a workbook; by default the first with a table.", examples=["February"]
+        None,
+        description="Workbook sheet to read. By default, the first sheet with a table.",
+        examples=["February"],
     )
     team: Names | None = Field(
         None,
-        description="Teams in the file whose rows count; by default the one named like the staff group.",
+        description="Teams in the file whose rows belong to this group. By default, the team with the staff "
+        "group's name.",
         examples=[["Counter", "Trainees"]],
     )
     day: Text | None = Field(
-        None, description="Column with the date; without it all days are alike.", examples=["date"]
+        None,
+        description="Column with the date. By default, the roster is the same every day.",
+        examples=["date"],
     )
     time: Text | None = Field(
         None,
-        description="Column with the time from which the count holds; without it the file is a table "
-        "with days across.",
+        description="Column with the time from which each count applies. By default, the file is read as a "
+        "table with one column per day.",
         examples=["from"],
     )
     count: Text | None = Field(
-        None, description="Column with the count; goes with `time`.", examples=["agents"]
+        None,
+        description="Column with the number of staff on duty. Used together with `time`.",
+        examples=["agents"],
     )
     more: Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)] = Field(
-        0, description="So many more people than in the file at any time; below 0: fewer.", examples=[1]
+        0,
+        description="Number of staff to add to the file's count at all times. A negative number removes "
+        "staff.",
+        examples=[1],
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Shifts that the file replaces. The group's own shifts then add only what they have "
-        "beyond these.",
+        description="Shifts that the file replaces. Only the difference between the group's own shifts and "
+        "these is then added to the file's roster.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)
@@ -147,14 +157,14 @@ class RosterFile(StrictModel):
         return (
             FieldConstraint(
                 (self.time is None) != (self.count is None),
-                "time and count are only used together",
-                "write both if the file has one row for each time, and neither if dates or "
-                "weekdays stand across",
+                "the keys time and count must be used together",
+                "use both if the file has one row per time, and neither if it has one column per date or "
+                "weekday",
             ),
             FieldConstraint(
                 self.team is not None and self.count is not None,
-                "team is not used together with time and count",
-                "name the column of the team under count",
+                "team cannot be combined with time and count",
+                "set count to the name of the team's column",
             ),
         )
 
@@ -183,7 +193,7 @@ class RosterFile(StrictModel):
             If the file has not been read. `load_journey` reads it; validation alone does not.
         """
         if self._table is None:
-            raise ValueError("the roster's file was not read")
+            raise ValueError("the roster file has not been read")
         steps = self._table.on(day)
         if not self.more or self.names_people:
             return steps
@@ -194,10 +204,12 @@ class Breakdown(StrictModel):
     """Times between machine breakdowns and times to repair. Both carry over from one day to the next."""
 
     uptime: Distribution = Field(
-        description="Opening time until a machine breaks down.", examples=[{"exponential": {"mean": "20 h"}}]
+        description="Time until a machine breaks down, counting opening hours only.",
+        examples=[{"exponential": {"mean": "20 h"}}],
     )
     repair: Distribution = Field(
-        description="Opening time until it is up again.", examples=[{"constant": "30 min"}]
+        description="Time to repair a machine, counting opening hours only.",
+        examples=[{"constant": "30 min"}],
     )
 
 
@@ -214,7 +226,7 @@ RosterOfDay = Annotated[
     Annotated[Count, union_tag("number")]
     | Annotated[dict[TimeOfDay, Count], Field(min_length=1), union_tag("mapping")],
     discriminate_by_shape(
-        "a whole number or numbers by time of day are required", _ROSTER_HINT, words=NO_WORDS
+        "either one whole number or a number for each time of day is required", _ROSTER_HINT, words=NO_WORDS
     ),
 ]
 Roster = Annotated[
@@ -223,7 +235,7 @@ Roster = Annotated[
     | Annotated[dict[DayKey, RosterOfDay], union_tag("days")]
     | Annotated[RosterFile, union_tag("file")],
     discriminate_by_shape(
-        "a whole number or numbers by time of day are required",
+        "either one whole number or a number for each time of day is required",
         _ROSTER_HINT,
         by_day=True,
         file_form=True,
@@ -236,7 +248,9 @@ class QueueThreshold(StrictModel):
     """The queue length at which a staff group starts to help with a queue."""
 
     from_length: PositiveCount = Field(
-        description="Serves it from when so many wait until nobody does.", examples=[6]
+        description="Queue length at which the group starts to serve the queue. It continues until the "
+        "queue is empty.",
+        examples=[6],
     )
 
 
@@ -256,18 +270,19 @@ class StaffGroup(StrictModel):
 
     count: Roster | None = Field(
         None,
-        description="How many are on duty; also by time (0 before the first), by day, or from a file.",
+        description="Number of servers on duty. It can vary by time of day (0 before the first time) and by "
+        "day, or come from a file.",
         examples=[3, {"09:00": 3, "11:30": 4, "14:00": 3}, {"mon-fri": 3, "sat": 2}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Who works when, in place of `count` or beside it.",
+        description="Shifts worked by the group, instead of or in addition to `count`.",
         examples=[{"full day": {"people": 4, "on": "mon-fri", "hours": "08:30-17:30"}}],
     )
     people: Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Who belongs to the group, with hours a week. Without `count` and `shifts` they work "
-        "by contract.",
+        description="The group's employees by name, with their contracted hours per week. Without `count` "
+        "and `shifts`, their shifts are derived from their contracts.",
         examples=[{"Anna": 37.5, "Eva": {"hours": 20, "on": "mon-thu"}}],
     )
     more: (
@@ -280,51 +295,55 @@ class StaffGroup(StrictModel):
         | None
     ) = Field(
         None,
-        description="How many more there are (below 0: fewer), with the hours and the break of most "
-        "others on the day. Lines for days add up.",
+        description="Number of extra staff (negative for fewer), who work the most common hours and break "
+        "of that day. Entries that match the same date are added together.",
         examples=[{"mon": 1}],
     )
     absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
         None,
-        description="How many are away, or who, by day; they are paid.",
+        description="Absent staff by day, as a number or as names. Absent staff are still paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
     )
     sick: Share | None = Field(
         None,
-        description="Chance that each of them is ill on a day, beside `absent`; they are paid.",
+        description="Probability that an employee is off sick on any given day, in addition to `absent`. "
+        "Sick staff are still paid.",
         examples=[0.05],
     )
     served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
         alias="serves",
-        description="Queues that the group serves, in order of preference. With `from_length` it helps "
-        "once so many wait, until nobody does.",
+        description="Queues that the group serves, in order of preference. With `from_length`, the group "
+        "helps once the queue reaches that length and continues until it is empty.",
         examples=[["vip_line", "counter_line"], ["advice_line", {"counter_line": {"from_length": 6}}]],
     )
     takes: Literal["by_preference", "longest_wait"] = Field(
         "by_preference",
-        description="`by_preference` (default): from the first queue in `serves` in which anybody waits; "
-        "`longest_wait`: whoever has waited longest in any of them.",
+        description="How a server picks the next customer. `by_preference` (default): from the first "
+        "non-empty queue in `serves`. `longest_wait`: the customer who has waited longest in any of those "
+        "queues.",
         examples=["longest_wait"],
     )
     kind: Literal["person", "machine"] = Field(
         "person", description="`person` (default) or `machine`.", examples=["machine"]
     )
     cost_per_hour: NonNegative = Field(
-        0.0, description="Cost of one server for an hour on the roster.", examples=[60]
+        0.0, description="Cost of one server per rostered hour.", examples=[60]
     )
     time_factor: Factor = Field(
         1.0,
-        description="How many times as long services and wrap-up take them; 1.4: 40% longer.",
+        description="Multiplier on this group's service and wrap-up times. For example, 1.4 means 40% "
+        "longer.",
         examples=[1.4],
     )
     attentive: Share | None = Field(
         None,
-        description="Chance that an encounter is attentive, not indifferent; by default the behaviour's.",
+        description="Probability that a service encounter is attentive rather than indifferent. By default, "
+        "the value in the behaviour parameters.",
         examples=[0.8],
     )
     breakdown: Breakdown | None = Field(
         None,
-        description="Opening time until a machine breaks down, and until it is up again.",
+        description="Time until a machine breaks down and time to repair it, counting opening hours only.",
         examples=[{"uptime": {"exponential": {"mean": "20 h"}}, "repair": {"constant": "30 min"}}],
     )
 
@@ -566,7 +585,7 @@ class StaffGroup(StrictModel):
         if isinstance(self.count, int):
             return [(0, self.count)]
         if self.count is None or isinstance(self.count, RosterFile) or is_by_day(self.count):
-            raise TypeError("a roster that may differ by day is asked for by date")
+            raise TypeError("this roster can differ by day, so it must be requested for a specific date")
         return sorted((int(minute), int(str(count))) for minute, count in self.count.items())
 
 

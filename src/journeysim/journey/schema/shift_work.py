@@ -73,7 +73,7 @@ def _parse_availability(value: object) -> object:
     if not isinstance(value, str):
         if isinstance(value, tuple):
             return value
-        raise make_value_error("from when to when is required", _AVAILABILITY_HINT)
+        raise make_value_error("a time range is required", _AVAILABILITY_HINT)
     if value in _AVAILABILITY_WORDS:
         return _AVAILABILITY_WORDS[value]
     if match := re.fullmatch(r"(until|到|至) ?(.+)", value):
@@ -81,7 +81,7 @@ def _parse_availability(value: object) -> object:
     if match := re.fullmatch(r"(from|从) ?(.+?)起?", value):
         return parse_time(match[2]), _ALL_DAY[1]
     if not re.search(r"\d", value):
-        raise make_value_error("from when to when is required", _AVAILABILITY_HINT)
+        raise make_value_error("a time range is required", _AVAILABILITY_HINT)
     return parse_span(value)
 
 
@@ -101,12 +101,12 @@ class WorkRules(StrictModel):
     """Working-time rules that apply to all named employees."""
 
     rest: PositiveDuration = Field(
-        660.0, description="Least time between two days of work; 11 h by default.", examples=["12 h"]
+        660.0, description="Minimum rest between two working days. The default is 11 h.", examples=["12 h"]
     )
     keys: PositiveCount | None = Field(
         None,
-        description="How many with `keys` open, and how many close. By default two if there can be two "
-        "every day, else one.",
+        description="Number of keyholders (employees with `keys`) who must be present at opening and at "
+        "closing. The default is 2 if that is possible every day, and otherwise 1.",
         examples=[1],
     )
 
@@ -114,17 +114,21 @@ class WorkRules(StrictModel):
 class Employee(StrictModel):
     """A named employee's contracted hours, availability and additional roles."""
 
-    hours: WeekHours = Field(description="Paid hours a week.", examples=[37.5])
+    hours: WeekHours = Field(description="Paid hours per week.", examples=[37.5])
     on: DaysOfWork = Field(
         "every day",
-        description="Days on which they can work, if not all; also from when to when. Days that are not "
-        "named are off.",
+        description="Days on which the employee is available, optionally with times. Days that are not "
+        "listed are days off. By default, every day.",
         examples=["mon-thu", {"mon-tue": "until 15:00", "wed": "09:00-13:00", "thu": "all day"}],
     )
     also: Names | None = Field(
-        None, description="Other staff groups in which they can work.", examples=["advisers"]
+        None, description="Other staff groups in which the employee can work.", examples=["advisers"]
     )
-    keys: YesOrNo = Field(False, description="Whether they may open and close the safe.", examples=[True])
+    keys: YesOrNo = Field(
+        False,
+        description="Whether the employee is a keyholder who is authorised to open and close the safe.",
+        examples=[True],
+    )
 
     def can_work_on(self, calendar: Calendar, day: date) -> bool:
         """Return whether the employee is available on a date, ignoring leave."""
@@ -154,14 +158,16 @@ def to_day_keys(keys: str | Iterable[str]) -> tuple[str, ...]:
 
 def _expand_contract(value: object) -> object:
     if isinstance(value, str) and not re.match(r"\d", value):
-        raise make_value_error("hours a week are required", "for example {hours: 20, on: mon-thu}")
+        raise make_value_error("the hours per week are required", "for example {hours: 20, on: mon-thu}")
     return {"hours": value} if isinstance(value, int | float | str) else value
 
 
 Contract = Annotated[Employee, BeforeValidator(_expand_contract), ShortFormSchema({"type": "number"})]
 """An `Employee`, or only the weekly hours as a short form."""
 
-COUNT_OR_NAMES = discriminate_by_shape("a whole number or names are required", "for example [Anna, Ben]")
+COUNT_OR_NAMES = discriminate_by_shape(
+    "a whole number or a list of names is required", "for example [Anna, Ben]"
+)
 ShiftStaff = Annotated[
     Annotated[PositiveCount, union_tag("number")]
     | Annotated[Names, union_tag("text")]
@@ -174,22 +180,30 @@ ShiftStaff = Annotated[
 class Shift(StrictModel):
     """A shift: staff who work the same hours on the same days and take their breaks in turn."""
 
-    people: ShiftStaff = Field(description="How many people, or who.", examples=[4, ["Anna", "Ben"]])
-    on: DayKeys = Field(description="Their days.", examples=["mon-fri", ["sat", "last day"]])
+    people: ShiftStaff = Field(
+        description="Number of staff in the shift, or their names.", examples=[4, ["Anna", "Ben"]]
+    )
+    on: DayKeys = Field(
+        description="Days on which the shift is worked.", examples=["mon-fri", ["sat", "last day"]]
+    )
     not_on: DayKeys = Field(
         (),
         alias="except",
-        description="Days taken out of these.",
+        description="Days that are excluded from `on`.",
         examples=["2027-02-01..2027-02-07"],
     )
     hours: TimeSpan | None = Field(
-        None, description="From when to when; by default while the branch is open.", examples=["08:30-17:30"]
+        None,
+        description="Start and end time of the shift. By default, the opening hours.",
+        examples=["08:30-17:30"],
     )
     break_min: PositiveDuration | None = Field(
-        None, alias="break", description="Length of each person's break.", examples=["1 h"]
+        None, alias="break", description="Length of each employee's break.", examples=["1 h"]
     )
     between: TimeSpan | None = Field(
-        None, description="When breaks are taken, in turn.", examples=["11:30-14:30"]
+        None,
+        description="Time window in which the employees take their breaks in turn.",
+        examples=["11:30-14:30"],
     )
 
     @classmethod

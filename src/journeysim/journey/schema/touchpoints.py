@@ -45,27 +45,32 @@ class Balk(StrictModel):
     """Conditions under which a customer balks, that is, sees the queue and decides not to join it."""
 
     at_length: Count | None = Field(
-        None, description="Does not join if so many or more are waiting.", examples=[6]
+        None, description="Customers balk if at least this many are already waiting.", examples=[6]
     )
     expected_wait: Boolean = Field(
         False,
-        description="Does not join if the wait to be expected is longer than acceptable.",
+        description="Whether customers balk if the expected wait is longer than their acceptable wait.",
         examples=[True],
     )
-    probability: Share = Field(1.0, description="How likely that is when there is a reason.", examples=[0.5])
+    probability: Share = Field(
+        1.0, description="Probability of balking when a condition is met.", examples=[0.5]
+    )
 
 
 class InitialQueue(StrictModel):
     """Customers who are already queueing at opening time. Their segments and needs follow the shares."""
 
-    touchpoint: Name = Field(description="Touchpoint they wait for, in this queue.", examples=["till"])
-    count: PositiveCount = Field(description="How many wait.", examples=[3])
+    touchpoint: Name = Field(
+        description="Touchpoint that these customers are waiting for. It must use this queue.",
+        examples=["till"],
+    )
+    count: PositiveCount = Field(description="Number of customers waiting.", examples=[3])
 
 
 QueuePatience = Annotated[
     Annotated[Literal["none"], union_tag("text")] | Annotated[Distribution, union_tag("mapping")],
     discriminate_by_shape(
-        "none or a distribution is required",
+        "either the word none or a distribution is required",
         "for example {exponential: {mean: 21 min}}",
         words=frozenset({"none"}),
     ),
@@ -77,37 +82,43 @@ class Queue(StrictModel):
 
     discipline: Literal["fifo", "priority", "shortest_service"] = Field(
         "fifo",
-        description="`fifo` (default): whoever joined first; `priority`: the lowest rank first; "
-        "`shortest_service`: the shortest mean service first. Equals go by joining.",
+        description="Order of service. `fifo` (default): first come, first served. `priority`: lowest rank "
+        "first. `shortest_service`: shortest mean service time first. Ties are served in order of joining.",
         examples=["priority"],
     )
     capacity: Count | None = Field(
-        None, description="Most who can wait, besides those being served.", examples=[10]
+        None,
+        description="Maximum number of waiting customers, not counting those being served.",
+        examples=[10],
     )
     balk: Balk | None = Field(
         None,
-        description="When customers who see the queue do not join it.",
+        description="Conditions under which customers balk, that is, see the queue and decide not to join "
+        "it.",
         examples=[{"at_length": 6, "probability": 0.5}],
     )
     patience_form: QueuePatience | None = Field(
         None,
         alias="patience",
-        description="Patience of all who wait here, in place of their segment's; `none`: nobody gives up.",
+        description="Time that customers wait in this queue before abandoning it. Overrides the segment's "
+        "patience. With `none`, customers never abandon this queue.",
         examples=["none", {"exponential": {"mean": "21 min"}}],
     )
     conditions: tuple[WaitingCondition, ...] = Field(
-        (), description="What waiting here is like.", examples=[["seated", "informed"]]
+        (),
+        description="Waiting conditions that affect how customers perceive the wait.",
+        examples=[["seated", "informed"]],
     )
     line_group: Id | None = Field(
         None,
-        description="Name that several lines share. At a touchpoint with this name as its `queue`, "
-        "people join the shortest, counting those being served.",
+        description="Name of a group of parallel queues. At a touchpoint whose `queue` is this name, "
+        "customers join the shortest queue, counting the customers being served.",
         examples=["tills"],
     )
     start_with: InitialQueue | None = Field(
         None,
-        description="How many wait here when the doors open, and for what; segments and needs follow the "
-        "shares.",
+        description="Customers who are already waiting here at opening time, and their touchpoint. Their "
+        "segments and needs are sampled from the shares.",
         examples=[{"touchpoint": "till", "count": 3}],
     )
 
@@ -126,11 +137,13 @@ class RuleCondition(StrictModel):
     """The conditions of a routing rule. A customer must meet all conditions that are given."""
 
     segment: Names | None = Field(
-        None, description="The customer's segment, or one of several.", examples=["vip"]
+        None,
+        description="The rule applies only to this segment, or to any segment in a list.",
+        examples=["vip"],
     )
     need: Names | None = Field(
         None,
-        description="The customer's need, or one of several.",
+        description="The rule applies only to this need, or to any need in a list.",
         examples=[["loan", "mortgage"]],
     )
     failed_before: Boolean | None = Field(
@@ -139,7 +152,7 @@ class RuleCondition(StrictModel):
     waited_over_min: Duration | None = Field(
         None,
         alias="waited_over",
-        description="The waits of the visit so far add up to more than this.",
+        description="The rule applies only if the total wait so far in the visit is longer than this.",
         examples=["15 min"],
     )
 
@@ -194,13 +207,13 @@ class CaseOutcome(StrictModel):
 
     kind: Literal["success", "loss"] | None = Field(
         None,
-        description="`success` or `loss`. Until it is given, the outcome counts as unnamed.",
+        description="`success` or `loss`. Without a kind, the outcome counts as unnamed.",
         examples=["success"],
     )
     value: Annotated[Number, Field(ge=-1e12, le=1e12)] = Field(
         0.0,
-        description="One-off present value of a case that ends this way; negative for a cost. Leave it out "
-        "of `margin_per_year`.",
+        description="One-off present value of a case with this outcome; negative for a cost. Do not also "
+        "include it in `margin_per_year`.",
         examples=[1800],
     )
 
@@ -223,26 +236,34 @@ class RoutingRule(StrictModel):
     """A routing rule in ``next``: where a customer goes after service, and under which conditions."""
 
     to: RouteTarget = Field(
-        description="A touchpoint, several with shares that sum to 1, or `leave` (not with `after` or "
-        "`keep_server`).",
+        description="Destination: a touchpoint, several touchpoints with shares that sum to 1, or `leave`. "
+        "`leave` cannot be combined with `after` or `keep_server`.",
         examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
     )
     when: RuleCondition | None = Field(
-        None, description="Conditions of the rule, which must all hold.", examples=[{"need": "cash"}]
+        None,
+        description="Conditions that a customer must all meet for the rule to apply.",
+        examples=[{"need": "cash"}],
     )
-    probability: Share = Field(1.0, description="Share of those whom no rule above took.", examples=[0.5])
+    probability: Share = Field(
+        1.0,
+        description="Probability that the rule applies to a customer who was not routed by an earlier rule.",
+        examples=[0.5],
+    )
     name: Id | None = Field(
-        None, description="Name by which a scenario finds the rule.", examples=["to advice"]
+        None, description="Name by which a scenario can refer to the rule.", examples=["to advice"]
     )
     after: ContactDelay | None = Field(
         None,
-        description="Ends the visit. The case goes on there so much later, rounded up to whole days and "
-        "moved to the next open day. Also in `working days`.",
+        description="Delay until the case's next contact. The visit ends, and the case continues at the "
+        "destination after this delay, rounded up to whole days and moved to the next open day. The unit "
+        "can be `working days`.",
         examples=["2 days", "10 working days", {"exponential": {"mean": "3 days"}}],
     )
     keep_server: Boolean = Field(
         False,
-        description="The server waits while the customer is at the next touchpoint, such as an approval.",
+        description="Whether the server is held (blocked) while the customer is at the next touchpoint, "
+        "such as an approval.",
         examples=[True],
     )
     outcome: Name | None = Field(
@@ -250,14 +271,14 @@ class RoutingRule(StrictModel):
     )
     patience: Distribution | None = Field(
         None,
-        description="With `after`: the customer withdraws if more calendar time passes before the next "
-        "contact. Requires `outcomes`.",
+        description="With `after`: the customer withdraws if the next contact takes longer than this, in "
+        "calendar time. Requires `outcomes`.",
         examples=[{"exponential": {"mean": "60 days"}}],
     )
     acceptable_wait: Distribution | None = Field(
         None,
-        description="With `after`: the delay that customers accept, in calendar time. A longer one lowers "
-        "the score of the next contact.",
+        description="With `after`: the delay that customers find acceptable, in calendar time. A longer "
+        "delay lowers the satisfaction score of the next contact.",
         examples=[{"lognormal": {"median": "10 days", "sigma": 0.5}}],
     )
     _in_working_days: bool = PrivateAttr(False)
@@ -283,12 +304,12 @@ class RoutingRule(StrictModel):
             FieldConstraint(
                 self.outcome is not None and LEAVE not in dict(self.targets),
                 "an outcome ends the case, so its rule must lead to leave",
-                "move outcome to the rule of the last step that has to: leave",
+                "move outcome to the last step's rule that has to: leave",
             ),
             FieldConstraint(
                 reacts_to_delay and self.after is None,
-                "patience and acceptable_wait on a rule apply to a delay, and this rule has none",
-                "add after, or move them to the segment for waits in a queue",
+                "patience and acceptable_wait in a rule apply to a delay, but this rule has no delay",
+                "add after, or move these keys to the segment if they are meant for waits in a queue",
             ),
         )
 
@@ -314,57 +335,67 @@ class Touchpoint(StrictModel):
     A customer leaves after the service unless a routing rule leads to another touchpoint.
     """
 
-    stage: Text = Field(description="Phase of the journey.", examples=["Transact"])
+    stage: Text = Field(
+        description="Stage of the customer journey to which the touchpoint belongs.", examples=["Transact"]
+    )
     lane: Literal["front", "back"] = Field(
         "front",
-        description="`front` (default): the customer sees it; `back`: unseen work.",
+        description="`front` (default): front-stage work that the customer sees. `back`: back-office work.",
         examples=["back"],
     )
-    channel: Text = Field("", description="Channel, for reports.", examples=["self-service"])
+    channel: Text = Field("", description="Service channel, as shown in reports.", examples=["self-service"])
     queue: Name | None = Field(
         None,
-        description="Queue or line group in which customers wait for it; without one it starts at once.",
+        description="Queue or line group in which customers wait for this touchpoint. Without one, service "
+        "starts immediately.",
         examples=["door"],
     )
     service: Distribution = Field(
-        description="How long it takes.", examples=[{"gamma": {"mean": "7 min", "cv": 0.6}}]
+        description="Distribution of the service time.", examples=[{"gamma": {"mean": "7 min", "cv": 0.6}}]
     )
     cost: NonNegative = Field(
         0.0,
-        description="Paid whenever a service starts here, even one that fails; not for staff.",
+        description="Cost of each service that starts here, even if it fails, excluding staff costs.",
         examples=[350],
     )
     fails: Share = Field(0.0, description="Share of services that fail.", examples=[0.08])
-    if_failed: Name = Field(LEAVE, description="Where to go if the service fails.", examples=["counter"])
+    if_failed: Name = Field(LEAVE, description="Destination if the service fails.", examples=["counter"])
     if_balked: Name = Field(
-        LEAVE, description="Where to go instead of joining the queue.", examples=["counter"]
+        LEAVE,
+        description="Destination of customers who balk (decide not to join the queue).",
+        examples=["counter"],
     )
     if_reneged: RouteTarget = Field(
         LEAVE,
-        description="Where to go after giving up, also with shares.",
+        description="Destination of customers who abandon the queue, or several destinations with shares.",
         examples=["counter", {"call": 0.3, "leave": 0.7}],
     )
     if_rejected: Name = Field(
-        LEAVE, description="Where to go if there is no room in the queue.", examples=["counter"]
+        LEAVE, description="Destination of customers who find the queue full.", examples=["counter"]
     )
     kano: Literal["must_be", "linear", "attractive"] = Field(
-        "linear", description="How quality here turns into feeling.", examples=["attractive"]
+        "linear",
+        description="Kano category, which determines how service quality here affects satisfaction.",
+        examples=["attractive"],
     )
     reason: Literal["staff", "product"] | None = Field(
-        None, description="What a bad service is put down to: `staff` or `product`.", examples=["staff"]
+        None,
+        description="What customers blame for a bad service here: `staff` or `product`.",
+        examples=["staff"],
     )
     moment_of_truth: Boolean = Field(
-        False, description="Counts more than others in what is remembered.", examples=[True]
+        False,
+        description="Whether this touchpoint has extra weight in how customers remember the visit.",
+        examples=[True],
     )
     wrap_up: Distribution | None = Field(
         None,
-        description="How long the server stays busy after the customer has gone.",
+        description="Wrap-up time for which the server stays busy after the customer has left.",
         examples=[{"constant": "1 min"}],
     )
     next: Annotated[tuple[RoutingRule, ...], Field(max_length=1000)] = Field(
         (),
-        description="Where to go on to: rules, read from top to bottom. Where none leads on, the customer "
-        "leaves.",
+        description="Routing rules, evaluated from top to bottom. If no rule applies, the customer leaves.",
         examples=[[{"to": "adviser", "when": {"need": "advice"}, "probability": 0.5}, {"to": "leave"}]],
     )
 

@@ -102,7 +102,7 @@ def find_syntax_mistakes(lines: list[str], error: yaml.MarkedYAMLError) -> list[
     if line <= len(lines) and "\t" in _get_indent(lines[line - 1]):
         return [
             SyntaxMistake(
-                number, written.index("\t") + 1, "a tab in the indentation", "", "indent with spaces"
+                number, written.index("\t") + 1, "the indentation contains a tab", "", "indent with spaces"
             )
             for number, written in enumerate(lines, 1)
             if number >= line and "\t" in _get_indent(written)
@@ -145,11 +145,18 @@ def _find_missing_separator(
     wrong_line = lines[line - 1]
     if wrong_line.startswith("```"):
         return SyntaxMistake(
-            line, 1, "this mark is not part of the map", "```", "delete this line", fixed_line=""
+            line, 1, "this code fence is not part of the map", "```", "delete this line", fixed_line=""
         )
     if match := _BRACKET_IN_TEXT.fullmatch(_strip_comment(wrong_line)):
         fixed_line = f'{match[1]}"{match[2]}"'
-        return _make_mistake(lines, line, match.start(2), "a text that begins with a bracket", "", fixed_line)
+        return _make_mistake(
+            lines,
+            line,
+            match.start(2),
+            "text that starts with a bracket must be in quotation marks",
+            "",
+            fixed_line,
+        )
     above = next(
         (number for number in range(line - 1, 0, -1) if _strip_comment(lines[number - 1]).strip()), 0
     )
@@ -187,17 +194,21 @@ def _find_stray_character(
         if code.count("{") + code.count("[") == code.count("}") + code.count("]"):
             return _diagnose_missing_colon(lines, line)
         fixed_line = code[:column] + code[column + 1 :]
-        return _make_mistake(lines, line, column, "a bracket too many", code[column], fixed_line)
+        return _make_mistake(
+            lines, line, column, "there is an extra closing bracket", code[column], fixed_line
+        )
     if match := _CURLY_QUOTE.search(code):
         fixed_line = code.translate(_QUOTES)
-        return _make_mistake(lines, line, match.start(1), "a curly quotation mark", match[1], fixed_line)
+        return _make_mistake(
+            lines, line, match.start(1), "curly quotation marks are not valid in YAML", match[1], fixed_line
+        )
     if mistake := _find_two_keys(lines, line):
         return mistake
     if has_extra_colon and (match := _COLON_IN_TEXT.fullmatch(code)):
         text = match[2]
         hint = lazy_format("write {} if it is text, otherwise {}", f'"{text}"', f"{{{text}}}")
         fixed_line = f'{match[1]}"{text}"'
-        return SyntaxMistake(line, match.start(2) + 1, "a second colon in an entry", "", hint, fixed_line)
+        return SyntaxMistake(line, match.start(2) + 1, "this entry has a second colon", "", hint, fixed_line)
     return None
 
 
@@ -209,9 +220,9 @@ def _find_two_keys(lines: list[str], line: int) -> SyntaxMistake | None:
     return SyntaxMistake(
         line,
         match.start(2) + 1,
-        "two keys on a line",
+        "there are two keys on one line",
         "",
-        lazy_format("put {} on the next line, with more spaces before it than {} has", match[2], match[1]),
+        lazy_format("move {} to the next line and indent it more than {}", match[2], match[1]),
     )
 
 
@@ -228,11 +239,18 @@ def find_spacing_mistake(lines: list[str], line: int, *, in_brackets: bool = Fal
     mark = code[offset : offset + 1]
     if mark in _FULL_WIDTH:
         return _make_mistake(
-            lines, line, offset, "a full-width mark", f"{mark} (U+{ord(mark):04X})", corrected
+            lines,
+            line,
+            offset,
+            "full-width punctuation is not valid in YAML",
+            f"{mark} (U+{ord(mark):04X})",
+            corrected,
         )
     if mark == ";":
-        return _make_mistake(lines, line, offset, "a semicolon between entries", mark, corrected)
-    return _make_mistake(lines, line, offset - 1, "a colon without a space after it", "", corrected)
+        return _make_mistake(
+            lines, line, offset, "entries must be separated by commas, not semicolons", mark, corrected
+        )
+    return _make_mistake(lines, line, offset - 1, "a space is missing after the colon", "", corrected)
 
 
 def find_key_mistake(lines: list[str], line: int, key: str) -> SyntaxMistake | None:
@@ -307,12 +325,10 @@ def _has_key(line: str) -> bool:
 def _diagnose_missing_colon(lines: list[str], line: int) -> SyntaxMistake:
     """Describe the mistake on a line that has plain text where a ``key: value`` entry is expected."""
     code = _strip_comment(lines[line - 1])
-    offset, problem = len(_get_indent(code)), "a key without a colon"
+    offset, problem = len(_get_indent(code)), "a colon is missing after the key"
     if match := _VALUE_AFTER_KEY.fullmatch(code):
         return _make_mistake(lines, line, offset, problem, "", f"{match[1]}: {match[2]}")
-    hint = (
-        "write a colon and a space after the key; if it continues the text above, put more spaces before it"
-    )
+    hint = "add a colon and a space after the key, or indent the line further if it continues the text above"
     # This only guesses where the key ends, which is good enough to continue parsing.
     fixed_line = re.sub(r"^(\s*(?:- +)*\S+) +", r"\1: ", code)
     return SyntaxMistake(line, offset + 1, problem, code.strip(), hint, fixed_line)
@@ -330,10 +346,10 @@ def _diagnose_unclosed_bracket(lines: list[str], line: int, column: int) -> Synt
     below = next((written for written in lines[line:] if _strip_comment(written).strip()), "")
     if len(_get_indent(below)) > len(_get_indent(code)):
         return SyntaxMistake(
-            line, column + 1, "a bracket that is not closed", "", "close it after its last entry"
+            line, column + 1, "this bracket is not closed", "", "close it after its last entry"
         )
     fixed_line = code + "".join(reversed(closers))
-    return _make_mistake(lines, line, column, "a bracket that is not closed", "", fixed_line)
+    return _make_mistake(lines, line, column, "this bracket is not closed", "", fixed_line)
 
 
 def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
@@ -341,7 +357,7 @@ def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
     for number in range(min(line, len(lines)), 0, -1):
         if match := _OPEN_QUOTE.fullmatch(code := _strip_comment(lines[number - 1])):
             return _make_mistake(
-                lines, number, match.start(2), "a quotation mark that is not closed", "", code + match[2]
+                lines, number, match.start(2), "this quotation mark is not closed", "", code + match[2]
             )
     return None
 
@@ -364,9 +380,9 @@ def _find_bad_indentation(lines: list[str], line: int) -> SyntaxMistake | None:
     problem = "this line is indented differently from the others at its level"
     spaces = lazy_format("1 space") if indent == 1 else lazy_format("{} spaces", indent)
     hint = (
-        lazy_format("write {} spaces before it, as in line {}", nearest, open_blocks[nearest])
+        lazy_format("indent it by {} spaces, as in line {}", nearest, open_blocks[nearest])
         if nearest
-        else lazy_format("write no spaces before it, as in line {}", open_blocks[nearest])
+        else lazy_format("remove the indentation, as in line {}", open_blocks[nearest])
     )
     return SyntaxMistake(line, indent + 1, problem, spaces, hint, " " * nearest + lines[line - 1].lstrip())
 

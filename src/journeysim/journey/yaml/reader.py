@@ -248,9 +248,9 @@ def parse_scalar(text: str) -> str | int | float | bool:
     for pattern, read in _NUMBER_PARSERS:
         if pattern.fullmatch(text):
             if len(text) > MAX_NUMBER_LENGTH:
-                raise ValueError(lazy_format("a number has at most {} characters", MAX_NUMBER_LENGTH))
+                raise ValueError(lazy_format("a number can have at most {} characters", MAX_NUMBER_LENGTH))
             if abs(number := read(text)) > 2**63:
-                raise ValueError(gettext_noop("a number this large cannot be used"))
+                raise ValueError(gettext_noop("this number is too large"))
             return number
     return text
 
@@ -264,7 +264,7 @@ def _decode_text(text: str | bytes, file_name: str) -> str:
     if bad := _UNPRINTABLE.search(text):
         display_text = f"U+{ord(bad.group()):04X}"
         raise _make_character_error(
-            file_name, text[: bad.start()], "a character that text cannot hold", display_text
+            file_name, text[: bad.start()], "the file contains a non-printable character", display_text
         )
     return text
 
@@ -273,8 +273,8 @@ def _decode_bytes(raw: bytes, file_name: str) -> str:
     if raw.startswith(_WORKBOOK_SIGNATURES):
         raise InputError.at(
             file_name,
-            "this is a spreadsheet, and no map or scenario",
-            hint="to make a map of records, use journeysim fit",
+            "this file is a spreadsheet, not a map or scenario",
+            hint="to build a map from records, use journeysim fit",
         )
     try:
         # Windows writes UTF-16 when a command's output is redirected to a file.
@@ -379,7 +379,9 @@ class _YamlReader:
             if isinstance(event, yaml.DocumentStartEvent):
                 documents += 1
                 if documents > 1:
-                    self._fail(event, (), "a file can hold only one document", lazy_format("a second one"))
+                    self._fail(
+                        event, (), "a file can contain only one YAML document", lazy_format("a second one")
+                    )
                 if event.version or event.tags:
                     self._add_problem(event, (), "directives (%) are not allowed")
                 self._read_value(self._next_event(()), (), partial(setattr, self, "root"))
@@ -392,7 +394,7 @@ class _YamlReader:
         event = next(self._events)
         if isinstance(event, yaml.AliasEvent):
             self._add_problem(
-                event, loc, "aliases (*) are not allowed", f"*{event.anchor}", "write the value out"
+                event, loc, "aliases (*) are not allowed", f"*{event.anchor}", "write out the value in full"
             )
         if not isinstance(event, yaml.ScalarEvent | yaml.CollectionStartEvent):
             return event
@@ -401,25 +403,25 @@ class _YamlReader:
             self._fail(
                 event,
                 loc,
-                lazy_format("more than {} values in one file", MAX_NODES),
-                hint="put long lists into a data file",
+                lazy_format("the file contains more than {} values", MAX_NODES),
+                hint="move long lists to a data file",
             )
         if len(loc) >= MAX_DEPTH:
-            self._fail(event, loc, lazy_format("nested deeper than {} levels", MAX_DEPTH))
+            self._fail(event, loc, lazy_format("the value is nested more than {} levels deep", MAX_DEPTH))
         if event.anchor is not None:
             self._add_problem(
                 event,
                 loc,
                 "anchors (&) are not allowed",
                 f"&{event.anchor}",
-                "write the value out where needed",
+                "write out the value in full wherever it is needed",
             )
         if event.tag is not None:
             self._add_problem(event, loc, "tags (!) are not allowed", event.tag, "remove it")
         if isinstance(event, yaml.ScalarEvent):
             event.value = normalise_text(event.value)
             if not event.value.isascii() and any("\ud800" <= char <= "\udfff" for char in event.value):
-                self._fail(event, loc, "this text has an incomplete character")
+                self._fail(event, loc, "this text contains an invalid Unicode character")
         return event
 
     def _read_value(self, event: Any, loc: Loc, put: Callable[[Any], None] | None) -> None:
@@ -457,13 +459,13 @@ class _YamlReader:
             if not loc:
                 self._fail(event, loc, "the file is empty")
             if isinstance(loc[-1], int):
-                self._add_problem(event, loc, "an empty list entry", "", "remove it")
+                self._add_problem(event, loc, "this list entry is empty", "", "remove it")
             return None
         self._record_spacing_mistakes(event, loc)
         try:
             return text if _is_increment(text, loc[:-1]) else parse_scalar(text)
         except ValueError as error:
-            hint = "leave the key out" if text in _NULL else ""
+            hint = "remove the key" if text in _NULL else ""
             self._add_problem(event, loc, error.args[0], text[:40], hint)
             return None
 
@@ -494,7 +496,7 @@ class _YamlReader:
                     event,
                     loc,
                     "a key must be text",
-                    lazy_format("a list, or keys with values"),
+                    lazy_format("a list or mapping"),
                     "put it in quotation marks if it is text",
                 )
             key = event.value
@@ -528,19 +530,19 @@ class _YamlReader:
             find_spacing_mistake(self.lines, place.line) if _KEY_WITH_VALUE.search(key) and is_plain else None
         )
         if key == "":
-            self._add_problem(event, loc, "a key without a name")
+            self._add_problem(event, loc, "this key is empty")
         elif mistake is not None:
             self.problems.append(self.to_problem(mistake))
             self.refused.add((*loc[:-1], to_half_width(key).partition(":")[0]))
         elif is_plain and key == "<<":
-            self._add_problem(event, loc, "merge keys (<<) are not allowed", "", "write the keys out")
+            self._add_problem(event, loc, "merge keys (<<) are not allowed", "", "write out the keys in full")
         elif existing is not None and existing.key is not None:
             self._add_problem(
                 event,
                 loc,
-                "the same key twice",
+                "duplicate key",
                 key,
-                lazy_format("line {} already has it", existing.key.line),
+                lazy_format("it already appears on line {}", existing.key.line),
             )
         else:
             self.marks[loc] = NodePosition(place, place)
@@ -562,9 +564,9 @@ class _YamlReader:
             problem = self._make_problem(
                 place,
                 (*loc, key),
-                "nothing follows this key",
+                "this key has no value",
                 "",
-                "write its value, or leave the key out; after a name without values, write {}",
+                "add a value or remove the key; for an entry that needs no settings, write {}",
             )
             self.refused |= {(*loc, entry.partition(":")[0]) for entry in to_half_width(key).split(", ")}
             latest = _RawEntry(key, "," if after_comma else "")

@@ -132,12 +132,15 @@ def parse_duration(value: object) -> float:
         raise make_value_error("a duration is required", "for example 6 min")
     if as_calendar_days(value):
         raise make_value_error(
-            "only after can count working days", "write calendar days: 5 working days are 7 days"
+            "working days can be used only with the key after",
+            "use calendar days, for example 7 days for 5 working days",
         )
     match, normalised = _DURATION.fullmatch(str(value)), normalise_duration(value)
     if match is None and isinstance(value, str):
         if normalised != value:
-            raise make_value_error("a number with a decimal comma", lazy_format("write {}", normalised))
+            raise make_value_error(
+                "decimals must be written with a point, not a comma", lazy_format("write {}", normalised)
+            )
         raise make_value_error(
             "a duration is required", "write a number and a unit: 90 s, 6 min, 2 h, 3 days"
         )
@@ -145,10 +148,12 @@ def parse_duration(value: object) -> float:
         raise make_value_error("the unit is missing", lazy_format("write {} (or s, h, days)", normalised))
     unit_min = MINUTES_PER_UNIT.get(match[2].lower())
     if unit_min is None:
-        raise make_value_error(lazy_format("unknown unit {}", match[2]), "units are s, min, h, days")
+        raise make_value_error(
+            lazy_format("unknown unit {}", match[2]), "the valid units are s, min, h and days"
+        )
     minutes = float(match[1]) * unit_min if unit_min >= 1 else float(match[1]) / 60
     if abs(minutes) > MAX_DURATION_MIN:
-        raise make_value_error("a duration of at most ten years is required")
+        raise make_value_error("a duration cannot exceed 10 years")
     return minutes
 
 
@@ -189,7 +194,7 @@ def parse_time(value: object) -> int:
         return int(match.group(1)) * 60 + int(match.group(2)) if match.group(1) else 1440
     normalised = parse_time_of_day(str(value)) if isinstance(value, str | float | int) else None
     hint = "for example 09:00" if normalised is None else lazy_format("write {}", format_end_time(normalised))
-    raise make_value_error("a time of day HH:MM is required", hint)
+    raise make_value_error("a time of day in the form HH:MM is required", hint)
 
 
 def is_time_like(key: str) -> bool:
@@ -232,9 +237,9 @@ def check_name(value: str) -> str:
     if not value or value != value.strip():
         raise make_value_error("a name must not start or end with a space")
     if len(value) > MAX_NAME_LENGTH:
-        raise make_value_error(lazy_format("a name has at most {} characters", MAX_NAME_LENGTH))
+        raise make_value_error(lazy_format("a name can have at most {} characters", MAX_NAME_LENGTH))
     if '"' in value or not value.isprintable():
-        raise make_value_error("a name must not hold quotes, line breaks or control characters")
+        raise make_value_error("a name must not contain quotation marks, line breaks or control characters")
     return value
 
 
@@ -436,7 +441,7 @@ def _parse_date(value: object) -> date:
         with contextlib.suppress(ValueError):
             day = date.fromisoformat(value)
     if day is None:
-        raise make_value_error("a date YYYY-MM-DD is required", "for example 2027-01-04")
+        raise make_value_error("a date in the form YYYY-MM-DD is required", "for example 2027-01-04")
     if not 1900 <= day.year < 2200:
         raise make_value_error("a date from 1900 to 2199 is required")
     return day
@@ -450,7 +455,8 @@ DateText = Annotated[
 MapOrFile = Annotated[
     Annotated[Text, union_tag("text")] | Annotated[dict[str, Any], union_tag("mapping")],
     discriminate_by_shape(
-        "a map's file, or the map itself, is required", "for example ../journeys/city-branch.yaml"
+        "either the file name of a map or the map itself is required",
+        "for example ../journeys/city-branch.yaml",
     ),
 ]
 
@@ -458,20 +464,24 @@ MapOrFile = Annotated[
 Trust = Literal["what-ifs", "today", "no-queue", "other-work", "nobody-waited", "too-few-days"]
 
 TRUST_TEXTS: Mapping[Trust, str] = {
-    "what-ifs": gettext_noop("the map is fit for what-ifs"),
+    "what-ifs": gettext_noop("the map is reliable enough for what-if analysis"),
     "today": gettext_noop(
-        "the map shows the branch as it is, but is not fit for what-ifs: it was too far off on "
-        "the days kept for a test"
+        "the map describes the branch as it is today, but is not reliable enough for what-if analysis: its "
+        "errors on the held-out test days were too large"
     ),
     "no-queue": gettext_noop(
-        "another roster would not change these waits: people waited just as long when somebody was free"
+        "a different roster would not change these waits: customers waited just as long when a server was "
+        "free"
     ),
     "other-work": gettext_noop(
-        "taking one person away looks two to three times worse than it is, because staff also do other work"
+        "the effect of removing one employee is overestimated by a factor of 2 to 3, because staff also do "
+        "other work"
     ),
     "nobody-waited": gettext_noop(
-        "nobody ever waited, so more people may have been on duty than the map has"
+        "no customer ever waited, so more staff may have been on duty than the map shows"
     ),
-    "too-few-days": gettext_noop("the records have too few days to tell whether the map is fit for what-ifs"),
+    "too-few-days": gettext_noop(
+        "the records cover too few days to tell whether the map is reliable enough for what-if analysis"
+    ),
 }
 """The description of each trust level, as a clause without a full stop."""
