@@ -95,7 +95,7 @@ def _load_entries() -> dict[str, MetricEntry]:
             meaning=entry["meaning"],
             better=entry.get("better", ""),
         )
-        for name, entry in yaml.load(text, Loader=loader).items()  # noqa: S506 -- safe, in C where there is one
+        for name, entry in yaml.load(text, Loader=loader).items()  # noqa: S506 -- a safe loader
     }
 
 

@@ -380,7 +380,7 @@ def get_entry_type(annotation: Any, part: str | int) -> Any:
         if isinstance(origin := getattr(inner, "__origin__", None), type) and issubclass(origin, containers)
     )
     # There can be several types, because values by time of day and values by day are both mappings.
-    return Union[entries] if entries else None  # noqa: UP007 -- of a tuple
+    return Union[entries] if entries else None  # noqa: UP007 -- | cannot unpack a tuple of types
 
 
 def iter_model_types(annotation: Any) -> Iterable[type[BaseModel]]:
