@@ -113,7 +113,7 @@ class FittedMaps:
         if not (unreachable := [name for name in fit.places if name not in reachable]):
             return self.log.quality
         rows = int(fit.steps["place"].is_in(unreachable).sum())
-        rule = gettext_noop("an activity that no route in the map leads to")
+        rule = gettext_noop("an activity that cannot be reached by any route in the map")
         return (
             *self.log.quality,
             QualityFinding(rule, rows, gettext_noop("left out"), join_with_commas(unreachable)),
@@ -198,7 +198,7 @@ def maps_from_log(
     language = choose_channel_wording(
         records.log, detect_map_language(records.log, out) if language is None else language
     )
-    say(render_message(language, lazy_format("estimating from {:,} rows", records.rows.height)))
+    say(render_message(language, lazy_format("fitting to {:,} rows", records.rows.height)))
     fit = translate_fit_names(language, records.fit())
     if records.country:
         days = replace(fit.days, on_holidays=not is_closed_on_holidays(dates, records.country))
@@ -208,7 +208,7 @@ def maps_from_log(
         fit = replace(fit, presence=presence, told_by_services=False)
     verdict, trust = (None, tested) if isinstance(tested, str) else (tested, None)
     if fit.lines and tested is None:
-        say(render_message(language, lazy_format("predicting the last days from those before")))
+        say(render_message(language, lazy_format("predicting the last days from the earlier days")))
         replay = Replay(roster=roster, date_order=date_order, progress=progress)
         verdict = validate_on_holdout(fit, records, replay)
     if fit.lines and trust is None:
@@ -252,7 +252,7 @@ def read_records_for_map(
     """Read and clean a branch's records, using the country and language of its map; see `maps_from_log`."""
     # Before the log is read, its column names are the only clue to its language.
     log_language = language or detect_language_from_names(out, read_headings(paths))
-    on_status(render_message(log_language, lazy_format("reading and cleaning")))
+    on_status(render_message(log_language, lazy_format("reading and cleaning the records")))
     with use_language(log_language):
         return read_records(
             paths, country=_infer_country(out, read_options.get("zone"), log_language), **read_options
@@ -327,19 +327,22 @@ def _install_map(
         journey = load_journey(fitted_path)
     except InputError as error:
         problem, first = (
-            "the records lead to a map that cannot be used, so none was written",
+            "the records produce an invalid map, so no map was written",
             error.problems[0],
         )
         if merge is not None:
             problem = (
-                "the new map would not run with what was typed into the old one, so the old one was kept"
+                "the new map would not run with your manual edits, so the existing map was left unchanged"
             )
         reason = lazy_format("{path}: {problem}", path=first.path, problem=first.sentence)
         raise InputError.at(str(out), problem, reason) from None
     make_folder(get_generated_folder(out))
     if existing_text != _read_existing_map(out):
         raise InputError.at(
-            str(out), "somebody has just saved this map, so it was not changed", "", "run the command again"
+            str(out),
+            "someone else has just saved this map, so it was not changed",
+            "",
+            "run the command again",
         )
     if backup is not None:
         write_atomically(backup, out.read_bytes())

@@ -42,7 +42,7 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
     result = pl.col(CASE_OUTCOME)
     last = result.drop_nulls().last().over(case, order_by=order)
     cleaning.flag_rows(
-        "a result that a later row of the same case replaces", result != last, "the last one is used"
+        "a result that is replaced by a later row of the same case", result != last, "the last one is used"
     )
     cleaning.rows = cleaning.rows.with_columns(rename_built_in(last))
     names = cleaning.rows[CASE_OUTCOME].drop_nulls().unique(maintain_order=True)

@@ -68,19 +68,22 @@ class ChangePointKind(Enum):
 
 _CHANGE_TEMPLATES = {
     ChangePointKind.OPENING: (
-        gettext_noop("nobody comes before {}"),
-        gettext_noop("customers come from {} on"),
+        gettext_noop("no customers arrive before {}"),
+        gettext_noop("customers arrive from {} onwards"),
     ),
-    ChangePointKind.CLOSING: (gettext_noop("customers come until {}"), gettext_noop("nobody comes after {}")),
-    ChangePointKind.WEEKDAY: (gettext_noop("customers come as well"), gettext_noop("nobody comes")),
-    ChangePointKind.PEOPLE: (gettext_noop("{} people serve, not {}"),) * 2,
+    ChangePointKind.CLOSING: (
+        gettext_noop("customers arrive until {}"),
+        gettext_noop("no customers arrive after {}"),
+    ),
+    ChangePointKind.WEEKDAY: (gettext_noop("the branch is also open"), gettext_noop("no customers arrive")),
+    ChangePointKind.PEOPLE: (gettext_noop("{} employees are serving instead of {}"),) * 2,
     ChangePointKind.NEED: (
         gettext_noop("{:.0%} more customers come for {}"),
         gettext_noop("{:.0%} fewer customers come for {}"),
     ),
     ChangePointKind.CUSTOMERS: (
-        gettext_noop("{:.0%} more customers come"),
-        gettext_noop("{:.0%} fewer customers come"),
+        gettext_noop("{:.0%} more customers arrive"),
+        gettext_noop("{:.0%} fewer customers arrive"),
     ),
 }
 """Message templates for each kind of change: one for an increase or a later time, one for the opposite."""
@@ -123,20 +126,20 @@ class ChangePoint:
         }
         text = lazy_format(more if self.after > self.before else less, *values.get(what, (relative_change,)))
         if what is ChangePointKind.PEOPLE and self.after == 1:
-            text = lazy_format("one person serves, not {1}", *values[what])
+            text = lazy_format("1 employee is serving instead of {1}", *values[what])
         if what is ChangePointKind.NEED and min(self.before, self.after) < 1:
             sentence = (
-                gettext_noop("customers come for {} as well")
+                gettext_noop("customers now also come for {}")
                 if self.after > self.before
-                else gettext_noop("nobody comes for {}")
+                else gettext_noop("no customers come for {}")
             )
             text = lazy_format(sentence, self.need)
         if self.what is ChangePointKind.SHARE:
-            text = lazy_format("{}, unlike in other branches", text)
+            text = lazy_format("{}, unlike at other branches", text)
         return (
             text
             if self.weekday is None
-            else lazy_format("on {} {}", lazy_format(WEEKDAY_PLURALS[self.weekday]), text)
+            else lazy_format("on {}, {}", lazy_format(WEEKDAY_PLURALS[self.weekday]), text)
         )
 
 

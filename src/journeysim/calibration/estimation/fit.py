@@ -75,7 +75,7 @@ class TouchpointFit:
 
     @property
     def has_service_times(self) -> bool:
-        """Whether the service time was measured here, rather than assumed."""
+        """Whether this touchpoint's service time was measured rather than assumed."""
         return any(part.fitted.mean_s.n for of_need in self.service.values() for part in of_need.values())
 
 
@@ -205,22 +205,31 @@ def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
     """Build the error for a log with too few services, with a hint on what to export."""
-    problem = lazy_format("at least {} services with a start and an end are required", MIN_SAMPLE_SIZE)
+    problem = lazy_format(
+        "at least {} services with a start time and an end time are required", MIN_SAMPLE_SIZE
+    )
     missing = next((key for key in ("started", "ended") if tickets[key].null_count() == tickets.height), None)
     if "visit" in tickets.columns:
-        hint = "export both when each step began and when it ended" if services == 0 else "take more cases"
+        hint = (
+            "export both the start time and the end time of each step"
+            if services == 0
+            else "export more cases"
+        )
     elif missing is None:
-        hint = "take more days" if services else "export when services began and when they ended"
+        hint = "export more days" if services else "export the start time and the end time of each service"
     else:
         hint = lazy_format(
-            "export when services {}, or if a column has it, add --column {}=NAME", missing, missing
+            "export the times when services {}, or add --column {}=NAME if a column already has them",
+            missing,
+            missing,
         )
     if missing == "started":
         counts_hint = lazy_format(
-            "if you only know how many came, count them by date and half hour and use journeysim new --from"
+            "if you only know the number of arrivals, count them by date and half hour and use journeysim "
+            "new --from"
         )
         hint = join_messages((lazy_format(hint), counts_hint))
-    return InputError.at("", problem, lazy_format("{} on usual days", services), hint)
+    return InputError.at("", problem, lazy_format("{} on typical days", services), hint)
 
 
 def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
@@ -295,7 +304,7 @@ def _estimate_abandonment(waited: pl.DataFrame) -> IntervalEstimate:
 
 
 def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add the columns of `add_next_steps`; a ticket with a recorded result is a case of one step."""
+    """Add the columns of `add_next_steps`, treating a ticket with a recorded result as a one-step case."""
     if "visit" in steps.columns:
         return add_next_steps(steps)
     if CASE_OUTCOME not in steps.columns:

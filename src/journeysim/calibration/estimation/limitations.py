@@ -53,7 +53,7 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
         )
     if has_cases and (places := [*_find_history_dependence(steps)]):
         limitations["route-history"] = lazy_format(
-            "earlier steps decide where cases go after {}", join_with_and(places)
+            "the route after {} depends on a case's earlier steps", join_with_and(places)
         )
     return limitations
 

@@ -84,7 +84,7 @@ TICKET_COLUMNS: Mapping[str, Any] = {
     "usual_day": pl.Boolean,
 }
 """Names and types of the columns of `Log.tickets`."""
-COLUMN_HINT = gettext_noop("say which column it is: --column {}=NAME")
+COLUMN_HINT = gettext_noop("specify the column with --column {}=NAME")
 OTHER_CATEGORY = "Other"
 """Name under which needs or segments that are too rare to model separately are pooled."""
 
@@ -176,7 +176,7 @@ def read_log(
     known = [*TICKET_ROLES, "wait", "service", CASE_OUTCOME]
     unknown = [key for key in columns or () if key not in known]
     if unknown:
-        problem = "no column of a log has this meaning"
+        problem = "this is not a known column role"
         raise InputError(
             [Problem("", 0, 0, f"columns.{key}", problem, "", suggest_name(key, known)) for key in unknown]
         )
@@ -227,7 +227,7 @@ def to_paths(paths: str | Path | Iterable[str | Path] | DataFrameLike) -> list[P
     if several and all(isinstance(path, str | Path) for path in several):
         return [Path(path) for path in several]
     type_name = type(paths if hasattr(paths, "columns") or not several else several[0]).__name__
-    hint = "write the table to a file, such as log.csv"
+    hint = "save the table to a file, such as log.csv"
     raise InputError.at("", "the name of a log file is required", type_name, hint)
 
 
@@ -293,8 +293,8 @@ def _list_log_problems(error: UnusableLogError) -> list[Problem]:
         problem, found, hint = fault.parts
         if isinstance(fault, AmbiguousDatesError):
             hint = lazy_format(
-                "add --date-order dmy if {} begins with the day, --date-order mdy if it begins "
-                "with the month",
+                "add --date-order dmy if {} starts with the day, or --date-order mdy if it starts with the "
+                "month",
                 fault.example,
             )
         elif isinstance(fault, MissingDatesError):
@@ -315,7 +315,13 @@ def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         problem, found, hint = fault.parts
         problems = [
             Problem(
-                "--place", 0, 0, "", problem, found, hint or "if a column has it, add --column place=NAME"
+                "--place",
+                0,
+                0,
+                "",
+                problem,
+                found,
+                hint or "if a column has the branch, add --column place=NAME",
             )
         ]
         raise (
@@ -349,9 +355,9 @@ def _clean_tickets(
     cleaning.findings += read.findings
     if rows["need"].count():
         cleaning.fix_rows(
-            "no need",
+            "no need recorded",
             pl.col("need").is_null(),
-            lazy_format("taken as {}", OTHER_CATEGORY),
+            lazy_format("treated as {}", OTHER_CATEGORY),
             need=pl.lit(OTHER_CATEGORY),
         )
     for key in ("need", "segment"):
@@ -363,11 +369,15 @@ def _clean_tickets(
     outcome = clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
     if step_s > 1:
         written = lazy_format("whole minutes") if step_s == 60 else lazy_format("steps of {} s", step_s)
-        done = "kept, so waits and services are no more exact than that"
-        cleaning.flag_rows(lazy_format("times in {}", written), pl.col("arrived").is_not_null(), done)
+        done = "kept, so waits and service times are only this precise"
+        cleaning.flag_rows(
+            lazy_format("times recorded in {}", written), pl.col("arrived").is_not_null(), done
+        )
     if "wait" in log_columns:
         differs = (pl.col("wait") - pl.col("wait_s")).abs() > 60
-        cleaning.flag_rows("a recorded wait that its times contradict", differs, "computed from the times")
+        cleaning.flag_rows(
+            "a recorded wait that does not match the timestamps", differs, "recalculated from the timestamps"
+        )
     rows = cleaning.rows.with_columns(
         pl.col("need").fill_null(ANY_NEED),
         called=pl.coalesce("called", "started"),
@@ -377,8 +387,8 @@ def _clean_tickets(
     reading += cutoff_notes
     if renamed := detect_renamed_needs(rows):
         rows = rows.with_columns(pl.col("need").replace(renamed))
-        names = join_messages([lazy_format("{} is {} today", old, new) for old, new in renamed.items()])
-        reading.append(lazy_format("new names for the same services: {}", names))
+        names = join_messages([lazy_format("{} is now {}", old, new) for old, new in renamed.items()])
+        reading.append(lazy_format("renamed services: {}", names))
     changes = detect_changes(rows)
     recurring = find_recurring_days(dict(rows.group_by("date").len().iter_rows()), country)
     recurring_dates = [day for kind in recurring for day in kind.dates]
@@ -412,7 +422,7 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
         hint = lazy_format("the records begin on {}", rows.select(day.min()).item())
         raise InputError.at("--until", "a date within the log is required", str(until), hint)
     return retained, [
-        lazy_format("up to {}: {:,} later rows are not used", until, rows.height - retained.height)
+        lazy_format("up to {}: {:,} later rows were not used", until, rows.height - retained.height)
     ]
 
 
@@ -479,12 +489,12 @@ def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) 
     if len(names) > max_names:
         rare = pl.col(key).is_in(names[max_names - 1 :].implode())
         rule = lazy_format(
-            "a {} beyond the {} most frequent",
+            "a {} that is not among the {} most frequent",
             key if key != "activity" else lazy_format("step"),
             max_names - 1,
         )
         cleaning.fix_rows(
-            rule, rare, lazy_format("taken as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)}
+            rule, rare, lazy_format("treated as {}", OTHER_CATEGORY), **{key: pl.lit(OTHER_CATEGORY)}
         )
 
 
@@ -550,11 +560,15 @@ def _find_unusual_days(
     for rule, days, written in (
         (gettext_noop("a public holiday"), unusual.filter(is_holiday), _label_holidays(holidays, country)),
         (gettext_noop("a weekend day worked in exchange for a public holiday"), worked, day),
-        (gettext_noop("a day unlike others of its weekday"), unusual.filter(~is_holiday), day),
-        (gettext_noop("a day with a surge in half an hour"), surges, moment),
+        (
+            gettext_noop("a day with unusually many or few customers for its weekday"),
+            unusual.filter(~is_holiday),
+            day,
+        ),
+        (gettext_noop("a day with a half-hour surge in arrivals"), surges, moment),
     ):
         if days.height:
-            against = pl.format("{} ({} against {})", written, "arrivals", median.round().cast(pl.Int64))
+            against = pl.format("{} ({} vs {})", written, "arrivals", median.round().cast(pl.Int64))
             example = ", ".join(
                 days.head(_MAX_LISTED_DAYS).select(written if days is worked else against).to_series()
             )

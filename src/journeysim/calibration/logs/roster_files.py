@@ -46,9 +46,11 @@ ROSTER_LAYOUT = LogLayout(
     {**get_known_names("rosters"), **get_known_names("team column")},
     ("from", "to"),
     "from",
-    gettext_noop("the time when somebody starts work"),
+    gettext_noop("the start time of each shift"),
 )
-_COLUMNS_HINT = gettext_noop("a roster has columns date, person, from and to, or date, from and people")
+_COLUMNS_HINT = gettext_noop(
+    "a roster needs the columns date, person, from and to, or the columns date, from and people"
+)
 _PLAIN_HOUR = re.compile(r"([01]?\d|2[0-4])(:\d\d)?")
 
 
@@ -85,7 +87,7 @@ def read_roster_presence(
         return replace(inferred, notes=(lazy_format("roster: not used, because the map has no staff"),))
     parts, notes = _read_parts(path, inferred, date_order)
     if not any(part.people.any() for part in parts):
-        raise InputError.at("--roster", "the roster has nobody on the days of the log")
+        raise InputError.at("--roster", "the roster has no staff on duty on the days of the log")
     group_of: Mapping[str, str] = {}
     if any(part.names for part in parts):
         group_of = assign_server_groups(steps, {name: frozenset(lines) for name, lines in groups.items()})
@@ -108,14 +110,15 @@ def read_roster_presence(
     if ignored:
         notes.append(
             lazy_format(
-                "roster: left out, as no staff group or server of the log matches: {}",
+                "roster: left out because they match no staff group or server in the log: {}",
                 join_with_commas(ignored),
             )
         )
     elif len(unmatched) > 1:
         notes.append(
             lazy_format(
-                "roster: no team matches a staff group, so all are counted: {}", join_with_commas(unmatched)
+                "roster: no team matches a staff group, so all teams are counted: {}",
+                join_with_commas(unmatched),
             )
         )
     return replace(inferred, people=people, known=None, notes=tuple(notes))
@@ -173,10 +176,10 @@ def _read_parts(
         parts, used = _read_counts(path, rows, inferred)
     else:
         raise InputError.at(
-            str(path), "a column that says who works, or how many, is required", "", _COLUMNS_HINT
+            str(path), "a column with employee names or the number of staff is required", "", _COLUMNS_HINT
         )
     unused = lazy_format(
-        "roster: {:,} rows without complete times or numbers are left out", rows.height - used
+        "roster: {:,} rows with incomplete times or numbers were left out", rows.height - used
     )
     return parts, [unused] if used < rows.height else []
 
@@ -206,7 +209,7 @@ def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[li
     """Read rows that give a team's headcount from a given time, and count the usable rows."""
     people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
-        raise InputError.at(str(path), "a number of people is required", preview_value(wrong[0]))
+        raise InputError.at(str(path), "a number of employees is required", preview_value(wrong[0]))
     usable = rows.select("team", "from", people).drop_nulls()
     changes: dict[str, dict[date, dict[int, float]]] = {}
     for team, moment, count in usable.iter_rows():

@@ -58,7 +58,7 @@ STEP_LAYOUT = LogLayout(
     get_known_names("steps"),
     ("queued", "start", "end"),
     "start",
-    gettext_noop("the start of each step"),
+    gettext_noop("the start time of each step"),
     fallback_roles=("end",),
 )
 EVENT_LAYOUT = LogLayout(
@@ -131,24 +131,22 @@ def read_step_log(
             paths, zone, lambda files, zone: _read_tables(files, step_columns, zone, date_order)
         )
     cleaning = LogCleaner(_filter_branch(read.rows, place), read.sources)
-    cleaning.drop_rows("more cells than the table has headings", pl.col("ragged"))
+    cleaning.drop_rows("more cells than the table has columns", pl.col("ragged"))
     undated = pl.all_horizontal(
         pl.col(key).is_null() for key in (*_TIME_COLUMNS, "at") if key in cleaning.rows
     )
     cleaning.drop_rows(UNREADABLE_TIME, pl.col("unread") & undated)
     cleaning.flag_rows(UNREADABLE_TIME, pl.col("unread"), "not used")
-    cleaning.drop_rows("no time at all, as in totals, titles and empty rows", undated)
+    cleaning.drop_rows("no timestamp, as in totals, titles and empty rows", undated)
     if "start" not in cleaning.rows.columns:
         if "lifecycle" in cleaning.rows.columns:
             is_used = _TRANSITION.is_in([*_OPENING_TRANSITIONS, *_ABORTING_TRANSITIONS])
-            cleaning.flag_rows(
-                "an event that neither starts nor ends a step", ~is_used, "its time is not used"
-            )
+            cleaning.flag_rows("an event that neither starts nor ends a step", ~is_used, "time not used")
         cleaning.rows = _pair_events(cleaning.rows)
     elif {"activity", "end"} <= {*cleaning.rows.columns}:
         is_automatic = (pl.col("start").is_null().all() & pl.col("end").is_not_null().all()).over("activity")
-        rule = "automatic steps, which have an end and no start"
-        cleaning.fix_rows(rule, is_automatic, "taken to last no time", start=pl.col("end"))
+        rule = "automatic steps, which have an end time but no start time"
+        cleaning.fix_rows(rule, is_automatic, "treated as taking no time", start=pl.col("end"))
     _clean_steps(cleaning)
     if cleaning.rows.is_empty():
         raise InputError.at(str(paths[0]), "a table with at least one step is required")
@@ -229,12 +227,12 @@ def _clean_steps(cleaning: LogCleaner) -> None:
     rows = add_missing_columns(cleaning.rows, pl.String, ("case", "activity", "resource"))
     cleaning.rows = add_missing_columns(rows, pl.Datetime("us"), _TIME_COLUMNS)
     cleaning.drop_rows(
-        "a step that neither starts nor ends", pl.all_horizontal(pl.col(_TIME_COLUMNS).is_null())
+        "a step with neither a start time nor an end time", pl.all_horizontal(pl.col(_TIME_COLUMNS).is_null())
     )
-    cleaning.drop_rows("no case", pl.col("case").is_null())
-    cleaning.drop_rows("no activity", pl.col("activity").is_null())
+    cleaning.drop_rows("no case recorded", pl.col("case").is_null())
+    cleaning.drop_rows("no activity recorded", pl.col("activity").is_null())
     is_duplicate = ~pl.struct("case", "activity", "resource", "start", "end").is_first_distinct()
-    cleaning.drop_rows("the same step a second time", is_duplicate)
+    cleaning.drop_rows("a duplicate step", is_duplicate)
     key = "start" if cleaning.rows["start"].is_not_null().any() else "end"
     fix_week_years(cleaning, key, _TIME_COLUMNS)
     drop_stray_dates(cleaning, key)
@@ -244,16 +242,16 @@ def _clean_steps(cleaning: LogCleaner) -> None:
     # A back office can work on a case for days, in which case long steps are common and are not errors.
     is_usual = (is_long.sum() >= MIN_COMPARABLE) & (is_long.mean() > 1 - NEARLY_ALL_SHARE)
     for rule, bad in (
-        ("ended before the start", pl.col("service_s") < 0),
-        ("open for more than 4 hours, as if nobody had closed it", is_long & ~is_usual.over("activity")),
+        ("ended before it started", pl.col("service_s") < 0),
+        ("open for more than 4 hours, probably never closed", is_long & ~is_usual.over("activity")),
     ):
         cleaning.fix_rows(rule, bad, "durations not used", service_s=pl.lit(None, pl.Float64))
     cleaning.flag_rows(
-        "no end", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used"
+        "no end time", pl.col("start").is_not_null() & pl.col("end").is_null(), "durations not used"
     )
     is_early = pl.coalesce("start", "left") < pl.col("queued")
     cleaning.fix_rows(
-        "started before it was ready", is_early, "taken as no wait", queued=pl.coalesce("start", "left")
+        "started before it was queued", is_early, "treated as no wait", queued=pl.coalesce("start", "left")
     )
 
 
@@ -274,7 +272,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
         )
         times = parse_times(frame["at"], zone=zone)
         if times is None or times.kind != "moment":
-            problems.append(Problem(str(path), 0, 0, "", "the event log has no times"))
+            problems.append(Problem(str(path), 0, 0, "", "the event log has no timestamps"))
             continue
         frames.append(
             frame.with_columns(
@@ -318,7 +316,9 @@ class _XesParser:
             parser.ParseFile(stream)
 
     def _reject_doctype(self, *_: object) -> None:
-        raise ValueError(lazy_format("it declares a document type, which no event log needs"))
+        raise ValueError(
+            lazy_format("it declares a document type (DTD), which is not allowed in an event log")
+        )
 
     def _start_element(self, name: str, attributes: dict[str, str]) -> None:
         name = name.rpartition(":")[2]
@@ -372,11 +372,15 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
     if is_exported_step_log(paths):
         outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
-        reading = [lazy_format("steps that journeysim exported; of several options, the first")]
+        reading = [
+            lazy_format("steps exported by journeysim; if there are several options, only the first is used")
+        ]
         booked = is_booked_visit(tickets.filter("begins")["id"].cast(pl.Int64).to_numpy()).sum()
         if booked:
             reading.append(
-                lazy_format("{:,} customers had an appointment; the map treats them like all others", booked)
+                lazy_format(
+                    "{:,} customers had an appointment; the map treats them like all other customers", booked
+                )
             )
         return Log(tickets, tuple(reading), ())
     log = read_step_log(paths, **read_options)
@@ -454,8 +458,8 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
         # ="1234567890123456".
         steps = steps.with_columns(pl.col(ids).str.strip_chars('="').cast(pl.Int64))
     except pl.exceptions.PolarsError as error:
-        problem = "these steps were changed after journeysim exported them"
-        hint = "spreadsheets shorten the numbers of visits when they save: export the steps again"
+        problem = "this file of steps was modified after journeysim exported it"
+        hint = "spreadsheets truncate the long visit IDs when saving, so export the steps again"
         raise InputError.at(str(path), problem, str(error).splitlines()[0], hint) from None
     return unescape_table(steps)
 

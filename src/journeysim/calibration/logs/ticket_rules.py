@@ -53,7 +53,7 @@ def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], sl
     slack_s : tolerance for clock errors, in seconds.
     """
     last = pl.col("arrived").dt.date() == pl.col("arrived").dt.date().max()
-    rule = "still waiting or being served when the log was written"
+    rule = "still waiting or being served when the log was exported"
     cleaning.drop_rows(rule, last & (pl.col("fate") == STILL_WAITING), "outcome")
     _infer_served_and_left(cleaning, log_columns)
     _discard_reset_times(cleaning)
@@ -66,11 +66,11 @@ def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], sl
     _clean_waits(cleaning, slack_s)
     called, gone = pl.col("started").is_not_null(), pl.col("fate") == NO_SHOW
     if "came" in log_columns:
-        _mark_as_reneged(cleaning, slack_s, "a call without a start", called & ~pl.col("came"))
+        _mark_as_reneged(cleaning, slack_s, "a call with no service start", called & ~pl.col("came"))
     words = cleaning.rows.filter(called, gone)["outcome"].cast(pl.String).unique().sort()
     if len(words):
         _mark_as_reneged(
-            cleaning, slack_s, lazy_format("a service that ended as {}", ", ".join(words)), called & gone
+            cleaning, slack_s, lazy_format("a service with the status {}", ", ".join(words)), called & gone
         )
     _clean_services(cleaning, slack_s, log_columns)
 
@@ -111,7 +111,7 @@ def _discard_reset_times(cleaning: LogCleaner) -> None:
     is_reset = (
         gone & (same_time_count >= _MIN_RESET_COUNT) & (same_time_count > _RESET_SHARE_THRESHOLD * gone.sum())
     )
-    rule = "never served, and closed at the same time of day as many others"
+    rule = "never served, and closed at the same time of day as many other tickets"
     cleaning.fix_rows(rule, is_reset, "not used", left=_NULL_TIME)
 
 
@@ -120,8 +120,12 @@ def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
     for key, before in (("started", "arrived"), ("left", "arrived"), ("ended", "started")):
         back = (pl.col(key) - pl.col(before)).dt.total_hours() <= -HALF_DAY_H
         near = (pl.col(key) - pl.col(before)).dt.total_hours() > -24
-        rule = lazy_format("{} with the date of {}, though midnight had passed", key, before)
-        cleaning.fix_rows(rule, back & near, "a day added", **{key: pl.col(key) + pl.duration(days=1)})
+        rule = lazy_format(
+            "column {} has the same date as column {}, although it is after midnight", key, before
+        )
+        cleaning.fix_rows(
+            rule, back & near, "moved forward one day", **{key: pl.col(key) + pl.duration(days=1)}
+        )
 
 
 def _merge_repeated_calls(cleaning: LogCleaner) -> None:
@@ -143,7 +147,7 @@ def _merge_repeated_calls(cleaning: LogCleaner) -> None:
     cleaning.rows = rows.with_columns(
         arrived=pl.when(pl.col("id").is_not_null()).then(first).otherwise("arrived")
     )
-    cleaning.drop_rows("a call that nobody answered, before a later call of the same ticket", pl.col("again"))
+    cleaning.drop_rows("an unanswered call of a ticket that was called again later", pl.col("again"))
 
 
 def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
@@ -153,9 +157,9 @@ def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
     called = pl.col("started").fill_null(pl.col("arrived") + pl.duration(days=1))
     before = pl.col("ended").shift(1).over("id", "arrived", order_by=called)
     is_transferred = pl.col("id").is_not_null() & (pl.col("started").fill_null(before) >= before)
-    rule = "a ticket that was sent on to another service"
+    rule = "a ticket that was transferred to another service"
     cleaning.fix_rows(
-        rule, is_transferred, "counted as arriving there when the service before had ended", arrived=before
+        rule, is_transferred, "counted as arriving there when the previous service ended", arrived=before
     )
 
 
@@ -169,7 +173,7 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
     cleaning.rows = cleaning.rows.with_columns(reached=reached).with_columns(
         wait_s=length_s("arrived", "reached"), service_s=length_s("started", "ended")
     )
-    rule, done = "clocks changed between two times", "the hour taken out"
+    rule, done = "the clocks changed between two timestamps", "corrected by one hour"
     for length, start, end in (("wait_s", "arrived", "started"), ("service_s", "started", "ended")):
         if {f"{start}_ahead_s", f"{end}_ahead_s"} <= log_columns:
             change = pl.col(f"{end}_ahead_s") - pl.col(f"{start}_ahead_s")
@@ -179,7 +183,7 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
             night = (pl.col(start).dt.weekday() == 7) & (pl.col(start).dt.hour() < 4)
             night &= pl.col(start).dt.month().is_in([3, 4, 10, 11])
             is_repeated_hour = night & pl.col(length).is_between(-3600, -ROUNDING_S, closed="left")
-            cleaning.fix_rows(rule, is_repeated_hour, "an hour added", **{length: pl.col(length) + 3600})
+            cleaning.fix_rows(rule, is_repeated_hour, "one hour added", **{length: pl.col(length) + 3600})
 
 
 def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
@@ -197,10 +201,10 @@ def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
     cleaning.rows = cleaning.rows.with_columns(
         turn_s=(turn - pl.col("arrived")).dt.total_milliseconds() / 1000
     )
-    rule, known = "neither called nor seen to leave", pl.col("turn_s").is_not_null()
-    cleaning.flag_rows(rule, gone & ~known, "counted as given up, at an unknown time")
+    rule, known = "never called, and no leaving time recorded", pl.col("turn_s").is_not_null()
+    cleaning.flag_rows(rule, gone & ~known, "counted as abandoned at an unknown time")
     waited = _impute_uniform_waits(pl.col("turn_s"), slack_s)
-    done = "counted as given up before somebody behind them was called"
+    done = "counted as abandoned before the next customer in the queue was called"
     by_then = _add_to_arrival(pl.col("turn_s"))
     cleaning.fix_rows(rule, gone & known, done, wait_s=waited, left=_add_to_arrival(waited), called=by_then)
 
@@ -241,15 +245,15 @@ def _clean_durations(
         pl.col(column).is_between(-slack_s, 0, "left"),
         {column: _NULL_DURATION},
     )
-    cleaning.fix_rows(lazy_format(rules[0], slack_s), small, "taken as 0", **{column: pl.lit(0.0)})
-    cleaning.fix_rows(rules[1], length < 0, "length not used", suspect_column, **discard)
+    cleaning.fix_rows(lazy_format(rules[0], slack_s), small, "treated as 0", **{column: pl.lit(0.0)})
+    cleaning.fix_rows(rules[1], length < 0, "duration not used", suspect_column, **discard)
     cleaning.fix_rows(rules[2], length > MAX_DURATION_S, done, suspect_column, **discard)
 
 
 def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
     """Discard waits that cannot be correct as recorded."""
     rules = (
-        gettext_noop("called up to {} s before arriving, as clocks round"),
+        gettext_noop("called up to {} s before arriving, due to clock rounding"),
         gettext_noop("called before arriving"),
         gettext_noop("waits of more than 4 hours"),
     )
@@ -260,14 +264,14 @@ def _clean_waits(cleaning: LogCleaner, slack_s: int) -> None:
 def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -> None:
     """Discard service times that cannot be correct as recorded."""
     rules = (
-        gettext_noop("ended up to {} s before the start, as clocks round"),
-        gettext_noop("ended before the start"),
-        gettext_noop("open for more than 4 hours, as if nobody had closed it"),
+        gettext_noop("ended up to {} s before it started, due to clock rounding"),
+        gettext_noop("ended before it started"),
+        gettext_noop("open for more than 4 hours, probably never closed"),
     )
     _clean_durations(cleaning, "service_s", slack_s, rules, gettext_noop("service times not used"), "ended")
     if "ended" in log_columns:
         without = pl.col("started").is_not_null() & pl.col("ended").is_null()
-        cleaning.flag_rows("no end", without, "service times not used")
+        cleaning.flag_rows("no end time", without, "service times not used")
     known = cleaning.rows["service_s"].drop_nulls()
     if slack_s == ROUNDING_S and (known == 0).any():
         median_s = known.filter(known > 0).median()
@@ -285,9 +289,9 @@ def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Ex
     """Reclassify the selected services as customers who had abandoned the queue before being called."""
     waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
     cleaning.fix_rows(
-        lazy_format("called, but nobody came ({})", lazy_format(what)),
+        lazy_format("called, but did not show up ({})", lazy_format(what)),
         which,
-        "counted as given up some time before the call",
+        "counted as abandoned at some time before the call",
         served=pl.lit(value=False),
         called=pl.col("started"),
         left=_add_to_arrival(waited),
@@ -313,10 +317,12 @@ def _discard_overlaps(cleaning: LogCleaner, slack_s: int) -> None:
     overlaps = pl.int_range(pl.len()).is_in(places.implode())
     if len(places) > MAX_OVERLAP_SHARE * known.height:
         cleaning.flag_rows(
-            "a server with several customers at the same time", overlaps, "kept, as if the server were a team"
+            "a server handling several customers at the same time",
+            overlaps,
+            "kept, treating the server as a team",
         )
         return
-    rule = "not yet ended when the same server began the next"
+    rule = "still open when the same server started the next service"
     cleaning.fix_rows(rule, overlaps, "service times not used", service_s=_NULL_DURATION)
 
 
@@ -329,7 +335,9 @@ _MEAN_TOLERANCE, _MEAN_TOLERANCE_S, _ABANDONMENT_TOLERANCE, _DAY_COUNT_TOLERANCE
 _SAMPLE_ROWS = 20_000
 _SOURCE_COLUMNS = {"started": ("started", "called", "wait"), "ended": ("ended", "service", "total")}
 """The columns from which the start and end of a service can be derived, most likely first."""
-_SUMMARY_TEMPLATE = gettext_noop("{}: waits of {:.1f} min, services of {:.1f} min, {:.1%} gave up, {} days")
+_SUMMARY_TEMPLATE = gettext_noop(
+    "{}: mean wait {:.1f} min, mean service time {:.1f} min, {:.1%} abandonment, {} days"
+)
 
 
 @dataclass(frozen=True)
@@ -376,12 +384,12 @@ class ColumnAmbiguity:
     def sentence(self) -> str:
         """A warning that describes both interpretations, starting with the one that was used."""
         return lazy_format(
-            "the columns may mean something else. Taken: {}. Also possible: {}", self.taken, self.rather
+            "the columns may have been misidentified. Used: {}. Also possible: {}", self.taken, self.rather
         )
 
     def question(self) -> AmbiguousInputError:
         """Return an error that asks the user to choose between the two interpretations."""
-        problem = Problem(self.file, 0, 0, "", "which meaning of the columns is right?")
+        problem = Problem(self.file, 0, 0, "", "which interpretation of the columns is correct?")
         return ColumnQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
 
 
@@ -471,10 +479,15 @@ def check_unusable_rows(
         meanings = _SOURCE_COLUMNS.get(finding.column, (finding.column,))
         name = next((of[key] for of in read.sources.columns for key in meanings if key in of), "")
         problem = lazy_format(
-            "{:,} of {:,} rows contradict this column: {}", finding.rows, rows, lazy_format(finding.rule)
+            "{:,} of {:,} rows are inconsistent with this column: {}",
+            finding.rows,
+            rows,
+            lazy_format(finding.rule),
         )
         hint = lazy_format(
-            "say which column it is: --column {}=NAME; if it is this one, name it", finding.column
+            "specify the column with --column {}=NAME; if this column is correct, give its name to confirm "
+            "it",
+            finding.column,
         )
         problems = [Problem(read.sources.files[0].shown, 0, 0, finding.column, problem, name, hint)]
         if ambiguity is None or not ambiguity.answers:

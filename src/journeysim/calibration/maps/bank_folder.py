@@ -84,7 +84,7 @@ def list_exports(bank: Path) -> list[Path]:
         if path.is_file() and path.name[0] not in ".~" and path.name != CUSTOM_NAMES_FILE
     ]
     if not files:
-        hint = "put the exports of the ticket machines or the phone system there"
+        hint = "put the exports from the ticket machines or the phone system in this folder"
         raise InputError.at(
             str(bank / RECORDS_DIR), "records are required", lazy_format("an empty folder"), hint
         )
@@ -96,20 +96,20 @@ class BankSettings(StrictModel):
 
     moved: dict[str, str] = Field(
         default={},
-        description="Branches that moved, by the name before, with the name in later records.",
+        description="Branches that have moved: each old name with the name used in later records.",
         examples=[{"Garton": "Garton Station"}],
     )
     wages: dict[str, Annotated[float, Field(ge=0, allow_inf_nan=False)]] = Field(
         default={},
-        description="What somebody costs an hour, by staff group, where nobody typed it into a map.",
+        description="Hourly cost of one employee, by staff group, unless the branch's map sets its own.",
         examples=[{"tellers": 22}],
     )
     target_wait: PositiveDuration = Field(
-        10.0, description="A wait up to this counts as in time; 10 min by default.", examples=["5 min"]
+        10.0, description="The target wait for the service level. The default is 10 min.", examples=["5 min"]
     )
     staff_names: bool = Field(
         default=False,
-        description="Whether a month names people who left, or who take longer.",
+        description="Whether the monthly review names employees who have left or who serve more slowly.",
         examples=["yes"],
     )
 
@@ -135,7 +135,7 @@ def load_bank_settings(bank: Path) -> BankSettings:
 def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
     """Return a warning, keyed by file name, if ``bank.yaml`` has a wage for an unknown staff group."""
     unknown = [name for name in load_bank_settings(bank).wages if name not in groups]
-    text = gettext_noop("no map has the staff group {} that has a wage there; they have {}")
+    text = gettext_noop("it gives a wage for the staff group {}, which is not in any map; the maps have {}")
     return (
         {SETTINGS_FILE: lazy_format(text, unknown[0], join_with_commas(sorted(groups)))}
         if unknown and groups
@@ -146,7 +146,9 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
     """Return a warning, keyed by file name, for each duplicate map fitted before a move was declared."""
     replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
-    text = gettext_noop("the branch now has the map {}: copy there what you typed here, then delete this one")
+    text = gettext_noop(
+        "this branch now uses the map {}: copy your manual edits into that map, then delete this one"
+    )
     return {
         path.name: lazy_format(text, other.name) for path, other in replacements.items() if path.is_file()
     }
@@ -168,12 +170,12 @@ def lock_bank_folder(bank: Path) -> Iterator[None]:
     try:
         lock.acquire()
     except Timeout:
-        owner = lazy_format("somebody else")
+        owner = lazy_format("another user")
         with contextlib.suppress(OSError):
             owner = owner_path.read_text(encoding="utf-8").strip() or owner
-        problem = lazy_format("{} is renewing these maps right now, so nothing was changed", owner)
+        problem = lazy_format("{} is refitting these maps right now, so nothing was changed", owner)
         hint = lazy_format(
-            "try again in a few minutes; if nobody is working on them any more, delete {}", lock_path
+            "try again in a few minutes; if no one is still working on them, delete {}", lock_path
         )
         raise InputError.at(str(bank), problem, "", hint) from None
     except OSError as error:

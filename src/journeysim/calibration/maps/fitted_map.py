@@ -178,7 +178,7 @@ class MapRenderer:
             *self._format_comment(days),
             *self._format_comment(
                 _("Ranges in the comments are 95% confidence intervals."),
-                _("What the records do not say is marked {}.").format(_("ASSUMED")),
+                _("Values not found in the records are marked {}.").format(_("ASSUMED")),
             ),
             "",
         ]
@@ -188,9 +188,9 @@ class MapRenderer:
             yield make_entry("language", get_language())
         if fit.days.country:
             yield _build_header_entry(
-                "country", fit.days.country, _("holiday stands for its public holidays")
+                "country", fit.days.country, _("its public holidays apply wherever the map says holiday")
             )
-        yield _build_header_entry("assumed", "[]", _("arrivals and service times are measured"))
+        yield _build_header_entry("assumed", "[]", _("arrivals and service times were measured, not assumed"))
         if self.trust is not None:
             yield _build_header_entry("trust", self.trust, _(TRUST_TEXTS[self.trust]))
         if fit.limitations:
@@ -199,20 +199,22 @@ class MapRenderer:
             ]
             yield make_entry("limitations", f"[{', '.join(fit.limitations)}]", above=reasons)
         if self.rating is not None:
-            note = _("satisfied by the branch's own ratings, of {:,} who rated").format(self.rating.n)
+            note = _("share satisfied, from the ratings of {:,} of the branch's customers").format(
+                self.rating.n
+            )
             yield _build_header_entry("rating", f"{self.rating.value:.4f}", note)
 
     def _build_hours(self) -> MapEntry:
-        days, note = self.fit.days, _("half hours in which customers came")
+        days, note = self.fit.days, _("the half hours in which customers arrived")
         if days.outside:
-            note = _("{}; {} came at other times").format(note, days.outside)
+            note = _("{}; {} arrived at other times").format(note, days.outside)
         opened = {weekday: days.opened(weekday) for weekday in days.hours}
         lines = [
             make_entry(format_weekdays_key(weekday_groups), ", ".join(map(format_span, spans)))
             for spans, weekday_groups in group_weekdays(opened).items()
         ]
         if not days.on_holidays:
-            lines.append(make_entry("holiday", "closed", _("nobody came on any")))
+            lines.append(make_entry("holiday", "closed", _("no customers arrived on any public holiday")))
         return _build_header_entry("hours", "", note, lines)
 
     # -- customers -----------------------------------------------------------------------------------------
@@ -225,7 +227,7 @@ class MapRenderer:
             keys = [make_entry("share", f"{rounded:g}", note), *self._build_priority("segment", segment)]
             if segment in fit.head_start_s:
                 early = fit.head_start_s[segment]
-                choices = _("from {:,} choices of whom to serve; {} s")
+                choices = _("from {:,} decisions on whom to serve next; {} s")
                 keys.append(
                     make_entry(
                         "head_start",
@@ -233,7 +235,9 @@ class MapRenderer:
                         choices.format(early.n, format_interval(early, ".0f")),
                     )
                 )
-            assumption = _("nobody gives up waiting; {}.").format(self._describe_abandonment(segment))
+            assumption = _("customers never abandon the queue; {}.").format(
+                self._describe_abandonment(segment)
+            )
             patience = self._build_patience(segment)
             end = [] if patience else self._format_assumption(assumption)
             segments.append(make_entry(format_yaml_key(segment), entries=[*keys, *patience], end=end))
@@ -255,16 +259,18 @@ class MapRenderer:
     def _describe_abandonment(self, segment: str) -> str:
         share = self.fit.gave_up.get(segment)
         if share is None or share.n == 0:
-            return _("the records have no waits")
+            return _("the records have no waiting times")
         count = round(share.value * share.n)
-        return _("{:,} of {:,} customers did, too few to tell after how long").format(count, share.n)
+        return _("{:,} of {:,} customers did, which is too few to estimate their patience").format(
+            count, share.n
+        )
 
     def _build_patience_entry(self, key: str, patience: PatienceFit, segment: str, need: str) -> MapEntry:
         count = round(patience.gave_up.value * patience.gave_up.n)
-        abandonment = _("{:,} of {:,} gave up").format(count, patience.gave_up.n)
+        abandonment = _("{:,} of {:,} abandoned the queue").format(count, patience.gave_up.n)
         if patience.fitted is None:
             column = format_yaml_key(_name_patience_column(segment, need))
-            form = _("Kaplan-Meier curve, as the usual distributions are {:.0%} off").format(
+            form = _("Kaplan-Meier curve, because the best standard distribution is off by {:.0%}").format(
                 patience.largest_gap
             )
             file = f"{{file: {self._format_file_name('patience')}, column: {column}, unit: s}}"
@@ -306,7 +312,7 @@ class MapRenderer:
 
     def _build_priority(self, dimension: str, name: str) -> list[MapEntry]:
         rank = self.fit.priorities.rank(dimension, name)
-        note = _("inferred from who was served before people who had waited longer")
+        note = _("inferred from which customers were served ahead of others who had waited longer")
         return [] if rank is None else [make_entry("priority", str(rank), note)]
 
     def _build_arrivals(self) -> MapEntry:
@@ -315,7 +321,10 @@ class MapRenderer:
         if days.pooled:
             weekday_groups = group_weekdays(days.hours).values()
             above = self._format_assumption(
-                _("weekdays with the same hours are alike; there are too few days to tell.")
+                _(
+                    "weekdays with the same hours have the same arrivals; there are too few days to tell "
+                    "them apart."
+                )
             )
         for weekdays in weekday_groups:
             rates = days.per_hour[weekdays[0]]
@@ -323,7 +332,10 @@ class MapRenderer:
             widest = max((rate.high - rate.value) / rate.value for rate in rates.values() if rate.value > 0)
             numbers = ", ".join(f"{format_time(minute)}: {rate.value:.1f}" for minute, rate in rates.items())
             above.append(
-                "# " + _("{:,} customers; each number within {:.0%} or less").format(customers, widest)
+                "# "
+                + _("{:,} customers; each rate has a margin of error of at most {:.0%}").format(
+                    customers, widest
+                )
             )
             rates_by_day.append(make_entry(format_weekdays_key(weekdays), f"{{{numbers}}}", above=above))
             above = []
@@ -338,9 +350,12 @@ class MapRenderer:
         ]
         keys += [make_entry("day_factor", entries=factors)] if factors else []
         if days.day_cv is None:
-            assumption = _("days differ by chance alone (day_cv 0); there are too few to tell.")
+            assumption = _(
+                "daily arrivals vary only at random (day_cv 0); there are too few days to estimate further "
+                "variation."
+            )
             return make_entry("arrivals", entries=keys, end=self._format_assumption(assumption))
-        note = _("beyond weekday and chance: {}, from {} days").format(
+        note = _("daily variation beyond weekday and chance: {}, from {} days").format(
             format_interval(days.day_cv, ".3f"), days.day_cv.n
         )
         return make_entry(
@@ -352,19 +367,21 @@ class MapRenderer:
     def _build_staff(self) -> MapEntry:
         fit = self.fit
         if not fit.groups:
-            assumption = _("nobody waits for staff; the records do not say when a step was ready.")
+            assumption = _(
+                "customers never wait for staff; the records do not show when a step was ready to start."
+            )
             return make_entry("staff", "{}", above=self._format_assumption(assumption))
         comment = (
-            _("Who was on duty is inferred from who served whom, and when.")
+            _("Staff on duty were inferred from who served which customers, and when.")
             if fit.told_by_services
-            else _("Who was on duty is as recorded.")
+            else _("Staff on duty were taken from the records.")
         )
         groups = []
         for group, lines in fit.groups.items():
             keys = [_build_roster_entry(key, value) for key, value in self._rosters[group].items()]
             keys.append(make_entry("serves", f"[{', '.join(map(format_yaml_key, lines))}]"))
             if group in fit.time_factor:
-                note = _("people who take longer than the others for the same needs")
+                note = _("employees who take longer than the others for the same needs")
                 keys.append(make_entry("time_factor", f"{fit.time_factor[group]:.2f}", note))
             keys += [make_entry("takes", "longest_wait")] if group in fit.longest_wait else []
             groups.append(make_entry(format_yaml_key(group), entries=keys))
@@ -380,17 +397,15 @@ class MapRenderer:
         comment = self._format_comment(
             _("The recorded days, with all {:,} customers.").format(fit.customers),
             _(
-                "Runs use these days. If an option asks for something that they do not "
-                "show, such as longer hours or other arrival rates, runs use the usual day above."
+                "Runs use these days. If an option needs something that they do not cover, such as longer "
+                "hours or different arrival rates, runs use the typical day above."
             ),
         )
         lengths = [
             make_entry(format_yaml_key(touchpoint), format_yaml_key(column))
             for touchpoint, column in list_service_columns(fit, find_reachable(fit)).items()
         ]
-        service_note = _(
-            "how long each customer was served, as the share of similar services that were shorter"
-        )
+        service_note = _("each customer's service time, as the share of similar services that were shorter")
         log = [
             make_entry("file", self._format_file_name("arrivals")),
             make_entry("time", "arrived"),
@@ -402,7 +417,8 @@ class MapRenderer:
         groups = []
         for group, roster in self._rosters.items():
             key, usual = next(iter(roster.items()))
-            file = f"{{file: {self._format_file_name('roster')}, day: date, time: from, count: {format_yaml_key(group)}}}"
+            file_name = self._format_file_name("roster")
+            file = f"{{file: {file_name}, day: date, time: from, count: {format_yaml_key(group)}}}"
             keys = [make_entry("count", file), _build_roster_entry("usual" if key == "count" else key, usual)]
             groups.append(make_entry(format_yaml_key(group), entries=keys))
         arrivals = make_entry("arrivals", entries=[make_entry("from_log", entries=log)])
@@ -425,7 +441,7 @@ class MapRenderer:
         if balking.share is not None:
             rules.append(f"balk: {{at_length: {balking.at_length}, probability: {balking.share.value:.4f}}}")
             shares = format_interval(balking.share, ".4f")
-            note = _("{:,} found a line this long: {}").format(balking.share.n, shares)
+            note = _("{:,} customers found a queue at least this long: {}").format(balking.share.n, shares)
         return make_entry(format_yaml_key(line), f"{{{', '.join(rules)}}}", note)
 
     def _build_touchpoints(self) -> MapEntry:
@@ -450,7 +466,7 @@ class MapRenderer:
             )
         )
         if place.after is not None:
-            note = _("between two services while somebody waited")
+            note = _("time between two services while a customer was waiting")
             keys.append(make_entry("wrap_up", "", note, self._build_service(place.after)))
         route, end = build_route_entries(place)
         return make_entry(format_yaml_key(name), entries=[*keys, *route], end=end)
@@ -459,13 +475,15 @@ class MapRenderer:
         fitted = service.fitted
         note = _("{:,} services; {}").format(fitted.mean_s.n, format_intervals(fitted))
         if fitted.mean_s.n == 0:
-            note = format_assumption(_("as long as elsewhere, as the records have no service times here"))
+            note = format_assumption(
+                _("the same as elsewhere, because the records have no service times here")
+            )
         written = format_distribution(fitted)
         if service.short is None:
             family, _colon, numbers = written.partition(": ")
             return [make_entry(family, numbers, note)]
         share, short = service.short_share, format_duration(service.short_s)
-        short_note = _("ended at once: {}").format(format_interval(service.short, ".4f"))
+        short_note = _("very short services: {}").format(format_interval(service.short, ".4f"))
         parts = [
             f"  - {{share: {1 - share:.4f}, of: {{{written}}}}}    # {note}",
             f"  - {{share: {share:.4f}, of: {{constant: {short}}}}}    # {short_note}",

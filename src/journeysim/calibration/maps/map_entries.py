@@ -311,8 +311,9 @@ def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
 
 T = TypeVar("T")
 _GENERATED_NAMES = (
-    gettext_noop("customer"), gettext_noop("any"), gettext_noop("Other"), gettext_noop("line"), gettext_noop("counter"), gettext_noop("entry"),
-    gettext_noop("people"), gettext_noop("all lines"), gettext_noop("general"),
+    gettext_noop("customer"), gettext_noop("any"), gettext_noop("Other"), gettext_noop("line"),
+    gettext_noop("counter"), gettext_noop("entry"), gettext_noop("people"), gettext_noop("all lines"),
+    gettext_noop("general"),
 )  # fmt: skip
 """Default names for segments, needs, queues, touchpoints and groups that the records do not name."""
 _SUFFIX_TEMPLATES = {" line": gettext_noop("{} line"), " counters": gettext_noop("{} counters")}

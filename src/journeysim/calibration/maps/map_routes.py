@@ -31,7 +31,7 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
         keys.append(make_entry("fails", f"{route.fails.value:.4f}", note))
     keys += [make_entry(key, format_yaml_key(to)) for key, to in route.otherwise.items()]
     if route.cut_short:
-        sentence = _("nobody comes back after the records end; they are too short to tell.")
+        sentence = _("no customers return after the records end; the records are too short to tell.")
         above = [f"# {format_assumption(sentence)}"]
     if not route.ways:
         return keys, above
@@ -76,12 +76,14 @@ def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[
         yield _format_return(return_visit, condition)
     for outcome, measured in rule.exits.items():
         probability = f", probability: {_format_probability(measured)}" if measured.value < 1 else ""
-        yield f"{{to: {LEAVE}{condition}{probability}, outcome: {format_yaml_key(outcome)}}}    # {_describe_share(measured)}"
+        text = f"{{to: {LEAVE}{condition}{probability}, outcome: {format_yaml_key(outcome)}}}"
+        yield f"{text}    # {_describe_share(measured)}"
     targets, remaining = {name: max(share.value, _MIN_PROBABILITY) for name, share in rule.to.items()}, 1.0
     for name in sorted(keeps_server & targets.keys()):
         share = targets.pop(name)
         probability = f", probability: {share / remaining:.4f}" if targets else ""
-        yield f"{{to: {format_yaml_key(name)}{condition}{probability}, keep_server: true}}    # {_describe_share(rule.to[name])}"
+        text = f"{{to: {format_yaml_key(name)}{condition}{probability}, keep_server: true}}"
+        yield f"{text}    # {_describe_share(rule.to[name])}"
         remaining -= share
     if not targets:
         return
@@ -101,13 +103,14 @@ def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[
 
 def _format_return(return_visit: ReturnVisitFit, condition: str) -> str:
     """Format the rule for cases that continue on a later day."""
-    note = _("{:,} came again; {}; {}").format(
+    note = _("{:,} returned; {}; {}").format(
         return_visit.count, format_interval(return_visit.share, ".4f"), format_intervals(return_visit.delay)
     )
     if return_visit.is_pooled:
-        note = join_clauses(note, _("delay pooled over the rare routes from here"))
+        note = join_clauses(note, _("delay pooled across the rare routes from this touchpoint"))
     probability, delay = _format_probability(return_visit.share), format_distribution(return_visit.delay)
-    return f"{{to: {format_yaml_key(return_visit.to)}{condition}, probability: {probability}, after: {{{delay}}}}}    # {note}"
+    to = format_yaml_key(return_visit.to)
+    return f"{{to: {to}{condition}, probability: {probability}, after: {{{delay}}}}}    # {note}"
 
 
 def _format_probability(share: IntervalEstimate) -> str:

@@ -27,7 +27,7 @@ def format_intervals(fitted: DistributionFit) -> str:
     if fitted.shape is None:
         return mean
     if fitted.shape.n == 0:
-        shape = _("shape {:g}, as the length of single services was not recorded").format(fitted.shape.value)
+        shape = _("shape {:g}, because individual service times were not recorded").format(fitted.shape.value)
         return join_clauses(mean, format_assumption(shape))
     return f"{mean}, {_name_shape(fitted.family)} {format_interval(fitted.shape, '.3g')}"
 

@@ -104,7 +104,8 @@ def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -
             text = "" if is_whole else f", hours: {format_time(start)}-{format_end_time(end)}"
             if shift.break_length:
                 first, last = (opened + 30 * at for at in shift.break_window)
-                text += f", break: {30 * shift.break_length} min, between: {format_time(first)}-{format_end_time(last)}"
+                window = f"{format_time(first)}-{format_end_time(last)}"
+                text += f", break: {30 * shift.break_length} min, between: {window}"
             name = _("full day") if is_whole else _("part of the day")
             worked.setdefault((name, f"{{people: {shift.people}, on: %s{text}}}"), []).extend(similar_days)
     value, names = "", Counter[str]()

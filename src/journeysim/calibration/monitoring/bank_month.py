@@ -195,7 +195,7 @@ def review_branch_month(
         return replace(branch, verdict=verdict, problem=error.problems[0].sentence)
     dates = maps.fit.dates[0], maps.fit.dates[-1]
     outside = QualityFinding(
-        gettext_noop("an arrival outside the map's hours"),
+        gettext_noop("an arrival outside the map's opening hours"),
         maps.fit.days.outside,
         gettext_noop("left out"),
         "",
@@ -331,7 +331,7 @@ def review_bank_month(
         ]
         if missing:
             known = [name for of in tables.values() for table in of.tables for name in table.columns]
-            problem = "no export has such a column"
+            problem = "none of the exports has this column"
             raise InputError.at(
                 "--column", problem, missing[0], suggest_name(missing[0], [*dict.fromkeys(known)])
             )
@@ -362,7 +362,7 @@ def review_bank_month(
                 else find_review_month(arrivals, settings.target_wait, before=month.first)
             )
             change_dates = {} if month is None else load_change_dates(folder, month.first)
-            on_status(lazy_format("making the maps"))
+            on_status(lazy_format("fitting the maps"))
             review_futures = {}
             for name, of in readable.items():
                 months, since = (before, month), change_dates.get(name, date.min)
@@ -561,7 +561,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[get_language()])
     except (KeyError, ValidationError):
         problem = "there is no month to report on yet"
-        raise InputError.at(str(bank), problem, "", "first use journeysim fit on this folder") from None
+        raise InputError.at(str(bank), problem, "", "run journeysim fit on this folder first") from None
 
 
 def load_change_messages(bank: Path) -> tuple[str, ...]:

@@ -179,8 +179,8 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
     if not by_month and not problems and not any(table.lost.any() for table in tables):
         problem = "the file does not say how many customers leave"
         hint = (
-            "one row per month, with the customers at its start and end and the accounts closed; a cohort "
-            "table; or one row per customer, with tenure_months and churned"
+            "provide one row per month, with the customers at its start and end and the accounts closed; or "
+            "a cohort table; or one row per customer, with tenure_months and churned"
         )
         problems.append(Problem(_describe_source(given[0]), 0, 0, "", problem, "", hint))
     raise_if_problems(problems)
@@ -216,8 +216,8 @@ def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedP
     if unrecognised and len(unrecognised) == len(sheets):
         headings = ", ".join(str(cell or "").lower() for cell in unrecognised[0])
         hint = (
-            "headings such as month, customers_start, closed; for cohorts, year (from 0) and a column for "
-            "each cohort; for one row per customer, tenure_months and churned"
+            "use headings such as month, customers_start and closed; for cohorts, use year (from 0) and one "
+            "column per cohort; for one row per customer, use tenure_months and churned"
         )
         raise DataFileError("file", "a column with the month is required", headings, hint)
     return estimates, tables
@@ -309,7 +309,7 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
     if duplicates.height:
         hint = "write one row per month, or add a column with the segment"
         month, segment = duplicates.row(0)[:2]
-        raise DataFileError("file", "the same month twice", f"{month:%Y-%m} {segment}".strip(), hint)
+        raise DataFileError("file", "the same month appears twice", f"{month:%Y-%m} {segment}".strip(), hint)
     counts = _reconcile_counts(months, notes)
     by_month = counts.group_by("month").agg(pl.col("start", "closed").sum()).sort("month")
     if by_month.height:
@@ -318,8 +318,8 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
     segments = counts.filter(pl.col("segment") != "").group_by("segment", maintain_order=True).agg(lost)
     if segments.height > 1:
         sentence = gettext_noop(
-            "Per year, by segment: {}. A behaviour has one rate for all segments. To give each its own, set "
-            "market.churn_per_year in the scenario."
+            "Annual churn by segment: {}. A behaviour has one rate for all segments. To give each segment "
+            "its own rate, set market.churn_per_year in the scenario."
         )
         rates = [f"{segment} {_annualise(share):.1%}" for segment, share in segments.iter_rows()]
         notes.append(lazy_format(sentence, ", ".join(rates)))
@@ -345,8 +345,8 @@ def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
         month, start, opened, closed = (row[name] for name in ("month", "start", "opened", "closed"))
         if row["differs"]:
             sentence = gettext_noop(
-                "{}: {:.0f} customers plus {:.0f} accounts opened less {:.0f} closed "
-                "make {:.0f}, but the table has {:.0f} at the end."
+                "{}: {:.0f} customers plus {:.0f} accounts opened minus {:.0f} closed is {:.0f}, but the "
+                "table has {:.0f} at the end of the month."
             )
             name = f"{month:%Y-%m} {row['segment']}".strip()
             notes.append(
@@ -354,7 +354,8 @@ def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
             )
         if not row["known"]:
             sentence = gettext_noop(
-                "{:%Y-%m}: {:.0f} accounts closed, but only {:.0f} customers; the month is left out."
+                "{:%Y-%m}: {:.0f} accounts were closed, but there were only {:.0f} customers, so the month "
+                "was left out."
             )
             notes.append(lazy_format(sentence, month, closed, start))
     return counts.filter("known")
@@ -374,11 +375,12 @@ def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter
     half = max(poisson_half_width, 0.0 if math.isnan(monthly.half_width) else monthly.half_width)
     share, low, high = (_annualise(min(max(monthly.mean + d, 0.0), 1.0)) for d in (0.0, -half, half))
     counted = lazy_format("{:.0f} accounts closed in {}", lost.sum(), _format_month_range(by_month["month"]))
-    sentence = gettext_noop("{:.1%} of the customers leave in a year (95% interval {:.1%} to {:.1%}): {}.")
+    sentence = gettext_noop("Annual churn is {:.1%} (95% confidence interval {:.1%} to {:.1%}), based on {}.")
     return FittedParameter(
         "leaving.per_year",
         round(min(share, 0.9999), 4),
-        f"{file}: {counted}, n = {start.sum():.0f} customer-months; 95% interval {low:.4f} to {high:.4f}",
+        f"{file}: {counted}, n = {start.sum():.0f} customer-months; "
+        f"95% confidence interval {low:.4f} to {high:.4f}",
         lazy_format(sentence, share, low, high, counted),
     )
 
@@ -393,9 +395,9 @@ def _format_month_range(months: pl.Series) -> str:
 def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedParameter]:
     """Yield annual churn, satisfied share and Net Promoter Score as means of their monthly values."""
     meanings = {
-        "churn": ("leaving.per_year", gettext_noop("{:.1%} of the customers leave in a year")),
-        "satisfied": ("survey.satisfied", gettext_noop("{:.1%} say that they are satisfied")),
-        "promoter_score": ("survey.promoter_score", gettext_noop("A net promoter score of {:.0f}")),
+        "churn": ("leaving.per_year", gettext_noop("Annual churn is {:.1%}")),
+        "satisfied": ("survey.satisfied", gettext_noop("{:.1%} of customers say that they are satisfied")),
+        "promoter_score": ("survey.promoter_score", gettext_noop("NPS is {:.0f}")),
     }
     size = pl.when(pl.col("start") > 0).then("start").otherwise(1.0)
     for name, (path, meaning) in meanings.items():
@@ -417,13 +419,15 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
         if not math.isnan(mean.low):
             low, high = max(mean.low, lower_bound), min(mean.high, 1.0)
             if name == "promoter_score":
-                sentence = lazy_format("{} (95% interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high)
+                sentence = lazy_format(
+                    "{} (95% confidence interval {:.0f} to {:.0f})", sentence, 100 * low, 100 * high
+                )
             else:
-                sentence = lazy_format("{} (95% interval {:.1%} to {:.1%})", sentence, low, high)
-            interval = f"; 95% interval {low:.3f} to {high:.3f}"
+                sentence = lazy_format("{} (95% confidence interval {:.1%} to {:.1%})", sentence, low, high)
+            interval = f"; 95% confidence interval {low:.3f} to {high:.3f}"
         source = f"{file}: mean of {span}{interval}"
         yield FittedParameter(
-            path, round(mean.mean, 3), source, lazy_format("{}: mean of {}.", sentence, span)
+            path, round(mean.mean, 3), source, lazy_format("{}, averaged over {}.", sentence, span)
         )
 
 
@@ -435,25 +439,25 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
 
     def describe_interval(bounds: tuple[float, float] | None, form: str = ".2f") -> str:
         if bounds is None:
-            return lazy_format("no interval, as the table has shares instead of counts")
-        return lazy_format("95% interval {} to {}", *(format(bound, form) for bound in bounds))
+            return lazy_format("no confidence interval, because the table has shares instead of counts")
+        return lazy_format("95% confidence interval {} to {}", *(format(bound, form) for bound in bounds))
 
     curve, bounds = fit.curve, fit.compute_interval(lambda curve: curve.annual_churn)
     interval = describe_interval(bounds and (bounds[0], min(bounds[1], 1.0)), ".1%")
     sentence = gettext_noop(
-        "{:.1%} of all customers leave in a year, if equally many have joined in each of the last {} years "
-        "({})."
+        "Annual churn across all customers is {:.1%}, assuming that the same number joined in each of the "
+        "last {} years ({})."
     )
     yield FittedParameter(
         "leaving.per_year",
         round(min(curve.annual_churn, 0.9999), 4),
-        f"{source}; {interval}; assumption: as many joined in each year",
+        f"{source}; {interval}; assumption: the same number joined in each year",
         lazy_format(sentence, curve.annual_churn, LIFETIME_MONTHS // MONTHS_PER_YEAR, interval),
     )
     if fit.has_newcomer:
         interval = describe_interval(fit.compute_interval(lambda curve: curve.newcomer))
         sentence = gettext_noop(
-            "As a newcomer, the same customer is {:.2f} times as likely to switch as later ({})."
+            "A new customer is {:.2f} times as likely to switch banks as the same customer is later on ({})."
         )
         text = lazy_format(sentence, curve.newcomer, interval)
         yield FittedParameter("leaving.newcomer", round(curve.newcomer, 3), f"{source}; {interval}", text)
@@ -461,8 +465,8 @@ def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
         bounds, spread = fit.compute_interval(lambda curve: curve.variance), math.sqrt(curve.variance)
         interval = describe_interval(bounds and (math.sqrt(bounds[0]), math.sqrt(bounds[1])))
         sentence = gettext_noop(
-            "The lasting propensity to leave has a spread of {:.2f}, where 0 means that all customers are "
-            "alike ({})."
+            "The spread in customers' long-term tendency to churn is {:.2f}, where 0 means that all "
+            "customers are alike ({})."
         )
         text = lazy_format(sentence, spread, interval)
         yield FittedParameter("leaving.spread", round(spread, 3), f"{source}; {interval}", text)
@@ -474,25 +478,27 @@ def _assess_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
     worst = by_gap.row(-1, named=True)
     if worst["is_poor"]:
         sentence = gettext_noop(
-            "The fit is poor: after {} months, {:.1%} of {} are still customers, but the fitted curve has "
-            "{:.1%}. Fit cohorts that differ one at a time. The model cannot follow churn that rises with "
-            "tenure, or that peaks when contracts end."
+            "The fit is poor: after {} months, {:.1%} of {} are still customers, but the fitted curve gives "
+            "{:.1%}. If the cohorts differ, fit them one at a time. The model cannot represent churn that "
+            "rises with tenure or that peaks when contracts end."
         )
         yield lazy_format(
             sentence, *(worst[name] for name in ("tenure_months", "observed", "cohort", "fitted"))
         )
     elif survival["tenure_months"].n_unique() > fit.parameters.size:
         yield lazy_format(
-            "The fitted survival is within {:.1f} points of the observed one.", 100 * worst["gap"]
+            "The fitted retention curve is within {:.1f} percentage points of the observed one.",
+            100 * worst["gap"],
         )
     if not fit.has_spread:
         yield lazy_format(
-            "The spread is not estimated: that needs three periods, from the first year to a later one."
+            "The spread was not estimated, because that requires at least 3 periods covering both the first "
+            "year and later years."
         )
 
 
 _NEW_FILE_HEADER = f"""\
-# What your bank's own counts say. All else is the preset's: `journeysim assumptions` lists it.
+# Parameters fitted to your bank's own data. All others come from the preset; see `journeysim assumptions`.
 behaviour: {CALIBRATED_PRESET_LABEL}
 preset: {DEFAULT_PRESET}
 """
@@ -514,8 +520,8 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
             text = _set_parameter(text, parameter)
         load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
-        hint = "write each constant on its own line, or name another file"
-        raise InputError.at(str(path), "the counts cannot be added to this file", "", hint) from error
+        hint = "put each parameter on its own line, or choose another file"
+        raise InputError.at(str(path), "the estimates cannot be added to this file", "", hint) from error
     write_atomically(path, text.encode())
     return load_behaviour_document(read_document(path), path)
 
@@ -542,9 +548,9 @@ def customers_text(
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
         churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
-        assumed_note = lazy_format("{} of its {} constants are still assumptions", len(assumed), len(listed))
+        assumed_note = lazy_format("{} of its {} parameters are still assumptions", len(assumed), len(listed))
         assumed_note = (
-            lazy_format("{}; under leaving: {}", assumed_note, ", ".join(churn_assumed))
+            lazy_format("{}; those under leaving are: {}", assumed_note, ", ".join(churn_assumed))
             if churn_assumed
             else assumed_note
         )
@@ -552,7 +558,7 @@ def customers_text(
             *(parameter.sentence for parameter in fit.found),
             *fit.notes,
             "",
-            lazy_format("Wrote {}. To use it, write `behaviour: {}` into a scenario.", path, path.name),
+            lazy_format("Wrote {}. To use it, add `behaviour: {}` to a scenario.", path, path.name),
             lazy_format("{}.", assumed_note),
             lazy_format("`journeysim assumptions {}` lists them all.", path),
         ]

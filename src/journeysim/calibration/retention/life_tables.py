@@ -142,7 +142,7 @@ def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
             survivors[1:] *= survivors[0]  # shares of the cohort's size
         lost = -np.diff(survivors)
         if (lost < 0).any() or (survivors < 0).any() or not survivors[0] > 0:
-            hint = "each column says how many of one group are still customers"
+            hint = "each column must give the number of customers remaining in one cohort"
             found = lazy_format("a number larger than the one above it")
             raise DataFileError("file", "a cohort cannot grow", found, hint)
         has_counts = survivors[0] not in _FULL_SHARE_VALUES
@@ -221,11 +221,11 @@ def _read_customers(
                     preview_value(cell),
                 )
         if (has_churned := _parse_churned(cells[1])) is None:
-            problem = lazy_format("row {}: whether the customer left is required", number)
+            problem = lazy_format("row {}: a value that says whether the customer left is required", number)
             raise DataFileError("file", problem, preview_value(cells[1]), "write 1 or 0, or yes or no")
         values.append((cells[0], has_churned, cells[2] or 0.0))
     if blank:
-        notes.append(lazy_format("{}: {:,} rows without a tenure or a status are left out.", file, blank))
+        notes.append(lazy_format("{}: {:,} rows without a tenure or a status were left out.", file, blank))
     tenure, churned, entry = np.array(values, dtype=np.float64).reshape(-1, 3).T
     unit = _find_unit(headings[columns[0]], tenure, file, notes)
     if unit * tenure.max(initial=0.0) > _MAX_TENURE_MONTHS:
@@ -241,9 +241,9 @@ def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) ->
             return months
     is_years = tenure.max(initial=0.0) <= _MAX_UNITLESS_YEARS
     sentence = (
-        gettext_noop("{}: the column {} is read as years. If it counts months, name it tenure_months.")
+        gettext_noop("{}: the column {} was read as years. If it is in months, rename it tenure_months.")
         if is_years
-        else gettext_noop("{}: the column {} is read as months. If it counts years, name it tenure_years.")
+        else gettext_noop("{}: the column {} was read as months. If it is in years, rename it tenure_years.")
     )
     notes.append(lazy_format(sentence, file, heading))
     return MONTHS_PER_YEAR if is_years else 1.0

@@ -31,7 +31,7 @@ class RetentionFit:
 
     @property
     def curve(self) -> TenureCurve:
-        """The fitted curve."""
+        """The fitted churn-by-tenure curve."""
         return _make_curve(self.shape, self.parameters)
 
     @property

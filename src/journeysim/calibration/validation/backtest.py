@@ -158,8 +158,8 @@ class CounterSetup:
             if point.queue in served
         ]
         if not points:
-            problem = "somebody who serves a queue is required"
-            raise InputError.at("staff", problem, hint="add people to the map")
+            problem = "at least one employee who serves a queue is required"
+            raise InputError.at("staff", problem, hint="add staff to the map")
         visits = compute_visit_steps(journey).reshape(-1, len(journey.segments), len(journey.needs))
         line_of, busy, service = {}, {}, {}
         for n, need in enumerate(journey.needs):
@@ -200,7 +200,7 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
     unusual = tickets.filter(pl.col("date") >= begin, ~pl.col("usual_day"))["date"].unique().sort().to_list()
     if unusual:
         notes = (
-            lazy_format("{} days unlike others ({})", len(unusual), ", ".join(map(str, unusual))),
+            lazy_format("{} unusual days ({})", len(unusual), ", ".join(map(str, unusual))),
             *notes,
         )
     dates, month = (tuple(part["date"].unique().sort().to_list()) for part in (test, earlier))
@@ -279,7 +279,7 @@ def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataF
         extent = (
             lazy_format("the last day is {}", last)
             if last
-            else lazy_format("nobody in the log came during the opening hours of the map")
+            else lazy_format("no customer in the log arrived during the map's opening hours")
         )
         raise InputError.at("--from", "a date within the log is required", str(first or ""), extent)
     begin = last.replace(day=1) if first is None else first
@@ -419,7 +419,7 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
         .filter(pl.col("minute") >= pl.col("opens"), pl.col("minute") < pl.col("closes"))
     )
     if late := tickets.height - known.height:
-        notes.append(lazy_format("{} customers who came outside the opening hours of the map", late))
+        notes.append(lazy_format("{} customers who arrived outside the map's opening hours", late))
     return known, tuple(notes)
 
 
@@ -562,12 +562,12 @@ class TypicalDayDeviation:
             ),
             (
                 self.people,
-                gettext_noop("{:.0%} more people on duty"),
-                gettext_noop("{:.0%} fewer people on duty"),
+                gettext_noop("{:.0%} more staff on duty"),
+                gettext_noop("{:.0%} fewer staff on duty"),
             ),
         ]
         phrases = {lazy_format(more if by > 0 else less, abs(by)): abs(by) for by, more, less in changes}
-        bursts = lazy_format("customers who came in bursts")
+        bursts = lazy_format("customers arriving in bursts")
         phrases[bursts] = (
             self.bursts / _OVERDISPERSION_DIVISOR if self.bursts > _OVERDISPERSION_THRESHOLD else 0.0
         )

@@ -46,7 +46,7 @@ COUNT, TOTAL = range(2)
 """Indices along the first axis of an array of sums: the denominator and the numerator of a mean."""
 CASE_MEASURES = {
     "activities": gettext_noop("activities per case"),
-    "repeats": gettext_noop("of these, repeats"),
+    "repeats": gettext_noop("of which repeated"),
     "activity_min": gettext_noop("minutes per activity"),
     "delay_days": gettext_noop("days until the next activity"),
     "through_days": gettext_noop("days from start to end"),
@@ -103,7 +103,7 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         for chosen in (pl.col("date") >= first, pl.col("date") < first)
     )
     if not dates:
-        extent = lazy_format("nobody in the log came during the opening hours of the map")
+        extent = lazy_format("no customer in the log arrived during the map's opening hours")
         if earlier:
             extent = lazy_format("the last case began on {}", earlier[-1])
         raise InputError.at("--from", "a date within the log is required", str(first), extent)
@@ -161,7 +161,7 @@ def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
         examples = ", ".join(steps.filter(~is_known)["place"].unique().sort().head(3).to_list())
         problem = "most activities are not touchpoints of the map"
         hint = lazy_format(
-            "the map has {}; to make a map of this log, use journeysim fit",
+            "the map has {}; to fit a map to this log, use journeysim fit",
             ", ".join(list(journey.touchpoints)[:3]),
         )
         raise InputError.at(lazy_format("the log"), problem, examples, hint)
@@ -204,16 +204,19 @@ _REASON_TEMPLATES = {
 }
 _VERDICT_TEMPLATES = {
     ValidityScope.WORK_AND_TIME: gettext_noop(
-        "The map is fit for what-ifs on the work and the time that cases take."
+        "The map is reliable enough for what-if analysis of the workload and duration of cases."
     ),
     ValidityScope.NEITHER: gettext_noop(
-        "The map is not fit for what-ifs, neither on the work nor on the time that cases take, because {}."
+        "The map is not reliable enough for what-if analysis of either the workload or the duration of "
+        "cases, because {}."
     ),
     ValidityScope.WORK: gettext_noop(
-        "The map is fit for what-ifs on the work that cases take, but not on the time, because {}."
+        "The map is reliable enough for what-if analysis of the workload of cases, but not of their "
+        "duration, because {}."
     ),
     ValidityScope.TIME: gettext_noop(
-        "The map is fit for what-ifs on the time that cases take, but not on the work, because {}."
+        "The map is reliable enough for what-if analysis of the duration of cases, but not of their "
+        "workload, because {}."
     ),
 }
 _WORK_MEASURES = frozenset({"activities", "repeats"})
@@ -281,9 +284,11 @@ class CaseVerdict:
         differences = join_with_and(
             [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
-        reasons = lazy_format("simulated cases differ by {}", differences)
+        reasons = lazy_format("simulated cases differ from the records by {}", differences)
         if self._is_inconclusive:
-            reasons = lazy_format("{}; with only {} days, that may be chance", reasons, len(self.test.dates))
+            reasons = lazy_format(
+                "{}; with only {} days, this may be due to chance", reasons, len(self.test.dates)
+            )
         return lazy_format(_VERDICT_TEMPLATES[self.standing], reasons)
 
     @property
@@ -295,14 +300,18 @@ class CaseVerdict:
             times = [sums[TOTAL, :, len(CASE_MEASURES) :].sum(axis=0) for sums in self._sums.values()]
             row = len(CASE_MEASURES) + int(np.abs(times[1] - times[0]).argmax())
             if not self._large_errors and abs(self.off_by(row).mean) <= MAX_RELATIVE_ERROR:
-                return lazy_format("Nothing needs to change.")
+                return lazy_format("No changes are needed.")
         observed, simulated, before = self._compute_means(row).values()
         sentence = lazy_format(
-            "First look at {}: {:.2f} in the records, {:.2f} simulated", self.names[row], observed, simulated
+            "Start by checking {}: {:.2f} in the records, {:.2f} simulated",
+            self.names[row],
+            observed,
+            simulated,
         )
         if abs(before - simulated) < abs(before - observed):
             return lazy_format(
-                "{}. Before these days it was {:.2f}: the work has changed, so make the map again.",
+                "{}. Before these days it was {:.2f}, so the work has changed and the map should be "
+                "refitted.",
                 sentence,
                 before,
             )

@@ -107,15 +107,15 @@ def read_snapshots(
         pl.col(_NUMERIC_COLUMNS).cast(pl.Float64, strict=False).cast(pl.Int64, strict=False),
     )
     cleaning = LogCleaner(normalise_names(rows, "queue"), read.sources)
-    cleaning.drop_rows("more cells than the table has headings", pl.col("ragged"))
+    cleaning.drop_rows("more cells than the table has columns", pl.col("ragged"))
     cleaning.drop_rows(UNREADABLE_TIME, pl.col("unread") & pl.col("at").is_null())
-    cleaning.drop_rows("no time", pl.col("at").is_null())
+    cleaning.drop_rows("no timestamp", pl.col("at").is_null())
     fix_week_years(cleaning, "at", ["at"])
     drop_stray_dates(cleaning, "at")
-    cleaning.drop_rows("no number of people waiting", pl.col("waiting").is_null())
-    cleaning.drop_rows("a negative number of people waiting", pl.col("waiting") < 0)
+    cleaning.drop_rows("no queue length", pl.col("waiting").is_null())
+    cleaning.drop_rows("a negative queue length", pl.col("waiting") < 0)
     is_duplicate = ~pl.struct("place", "queue", "at").is_first_distinct()
-    cleaning.drop_rows("the same queue read twice at the same time", is_duplicate)
+    cleaning.drop_rows("a duplicate reading of the same queue at the same time", is_duplicate)
     cleaning.rows, cutoff_notes = drop_later_rows(
         filter_place(cleaning.rows, place).with_columns(date=pl.col("at").dt.date()), pl.col("date"), until
     )
@@ -132,12 +132,12 @@ def _note_unused_readings(cleaning: LogCleaner) -> None:
     reading = pl.struct("file", "row")
     is_usable = reading.is_in(usable.select(reading).to_series().implode())
     cleaning.flag_rows(
-        "a ticket number that rises faster than the open counters can call",
+        "a ticket number that rises faster than the open counters could call tickets",
         ~is_usable,
         "no customers counted",
     )
     is_used = pl.col("queue").is_in(usable.filter(pl.col("came") > 0)["queue"].unique().implode())
-    cleaning.flag_rows("a queue in which nobody drew a ticket", ~is_used, "left out")
+    cleaning.flag_rows("a queue for which no tickets were issued", ~is_used, "left out")
 
 
 ASSUMED_GAMMA_SHAPE = 2.0
@@ -212,11 +212,11 @@ def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
     )
     if customers.is_empty():
         problem = lazy_format("at least {} tickets are required", MIN_SAMPLE_SIZE)
-        detail = lazy_format("displays on which no ticket was ever drawn")
-        raise InputError.at("", problem, detail, "check that the displays were working, or take other days")
+        detail = lazy_format("displays that show no tickets issued")
+        raise InputError.at("", problem, detail, "check that the displays were working, or export other days")
     if customers.height < MIN_SAMPLE_SIZE:
         problem = lazy_format("at least {} tickets are required", MIN_SAMPLE_SIZE)
-        raise InputError.at("", problem, str(customers.height), "take more days")
+        raise InputError.at("", problem, str(customers.height), "export more days")
     used = snapshots.filter(pl.col("queue").is_in(customers["need"].unique().to_list()))
     days = fit_arrivals(customers, country=country)
     groups = _group_queues_by_counter(used)
@@ -228,9 +228,13 @@ def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
     }
     known = [length for length in service.values() if length is not None]
     if not known:
-        problem = "times when people wait are required: only these show how fast the counters work"
-        detail = lazy_format("fewer than {} tickets were called while people waited", MIN_SAMPLE_SIZE)
-        raise InputError.at("", problem, detail, "take busier days")
+        problem = (
+            "periods with customers waiting are required, because only these show how fast the counters work"
+        )
+        detail = lazy_format(
+            "fewer than {} tickets were called while customers were waiting", MIN_SAMPLE_SIZE
+        )
+        raise InputError.at("", problem, detail, "export busier days")
     value, low, high = np.median(
         [[length.value, length.low, length.high] for length in known], axis=0
     ).tolist()

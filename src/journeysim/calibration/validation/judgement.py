@@ -24,7 +24,7 @@ from journeysim.units import FloatArray
 
 MAX_RELATIVE_ERROR = 0.1
 """Largest relative error of a mean at which a map counts as accurate."""
-BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("repeating the month before"))
+BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("repeating the previous month"))
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:

@@ -87,8 +87,10 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
                 if month["until"] < document["from"] or month["from"] > document["until"]
             ]
         except (ValueError, KeyError, TypeError):
-            hint = "rename it; a new file will then be written"
-            raise InputError.at(str(path), "this file does not hold earlier verdicts", "", hint) from None
+            hint = "rename the file, and a new one will be written"
+            raise InputError.at(
+                str(path), "this file does not contain earlier validation results", "", hint
+            ) from None
     saved.sort(key=lambda month: str(month["from"]))
     write_json(path, {"months": saved})
     return saved
@@ -101,7 +103,10 @@ def months_line(kept: Sequence[dict[str, Any]]) -> str:
         off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
         mark = _VERDICT_SYMBOLS.get(month.get("verdict", month["fit_for"]), "●")
         months.append(f"{month['from'][:7]} {mark} {off_by:+.0%}")
-    return lazy_format("{}   (● fit for what-ifs, ◐ once made again or in part, ○ not)", "   ".join(months))
+    return lazy_format(
+        "{}   (● reliable for what-if analysis, ◐ partly or after a refit, ○ not reliable)",
+        "   ".join(months),
+    )
 
 
 def predict_days(

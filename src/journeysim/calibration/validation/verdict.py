@@ -23,13 +23,13 @@ from journeysim.units import FloatArray
 
 _MINUTES_THRESHOLD_S = 120
 _ADVICE = {
-    MapFitness.FIT: gettext_noop("Nothing needs to change."),
+    MapFitness.FIT: gettext_noop("No changes are needed."),
     MapFitness.AGAIN: gettext_noop(
-        "First make the map again, including these days: what you typed into it stays."
+        "Refit the map first, including these days. Your manual edits will be kept."
     ),
-    MapFitness.TOO_FEW: gettext_noop("Come back when you have more days."),
+    MapFitness.TOO_FEW: gettext_noop("Validate the map again when you have more days of records."),
     MapFitness.UNFIT: gettext_noop(
-        "First look at these hours: something happens then that is not in the map."
+        "Start by checking these hours: something happens then that the map does not include."
     ),
 }
 
@@ -42,54 +42,63 @@ class Verdict(BacktestAssessment):
         """The verdict as a short answer for the user."""
         test, days = self.test, len(self.test.dates)
         if self._has_negligible_waits:
-            return lazy_format("Hardly anybody waits, neither on these days nor in the map.")
+            return lazy_format("Almost no customers wait, either in the records or in the simulation.")
         if self.verdict is MapFitness.FIT:
             return lazy_format(self._fit_template, days)
         waits = (self.wait.observed, self.wait.simulated, self._wait_at_observed_pace.simulated)
         observed, simulated, after_refit = map(self.wait_text, waits)
         if self.verdict is MapFitness.AGAIN:
             if test.changes:
-                return lazy_format("{}: the hours in the map are no longer those of the branch.", self.cause)
+                return lazy_format("{}: the map's opening hours no longer match the branch.", self.cause)
             return lazy_format(
-                "The map will be fit for what-ifs once you make it again with these days: {} "
-                "than in the map. The mean wait will then be {}, against {} in the records.",
+                "The map will be reliable enough for what-if analysis once you refit it with these days: {} "
+                "than in the map. The mean wait will then be {}, compared with {} in the records.",
                 self.cause,
                 after_refit,
                 observed,
             )
-        reason = lazy_format("people waited {} on average, {} in the map", observed, simulated)
+        reason = lazy_format(
+            "the mean wait was {} in the records and {} in the simulation", observed, simulated
+        )
         if test.of_displays:
             reason = lazy_format(
-                "{} people were waiting in a line on average, {} in the map", observed, simulated
+                "the mean queue length was {} in the records and {} in the simulation", observed, simulated
             )
         if self.verdict is MapFitness.TOO_FEW:
             return lazy_format(
-                "{} days are too few to tell whether the map is fit for what-ifs: {}.", days, reason
+                "{} days are too few to tell whether the map is reliable enough for what-if analysis: {}.",
+                days,
+                reason,
             )
         if self.wait.is_within:
-            reason = lazy_format(
-                "waits by the hour are off by {} on average", self.wait_text(self.wait.errors[0])
-            )
+            reason = lazy_format("hourly waits are off by {} on average", self.wait_text(self.wait.errors[0]))
         reason = self.cause or reason
         if self.hours_text:
-            reason = lazy_format("{}, most of all at {} o'clock", reason, join_with_and(self.hours_text))
-        return lazy_format("The map is not fit for what-ifs: {}.", reason)
+            reason = lazy_format(
+                "{}, with the largest errors in the hours {}", reason, join_with_and(self.hours_text)
+            )
+        return lazy_format("The map is not reliable enough for what-if analysis: {}.", reason)
 
     @property
     def _fit_template(self) -> str:
         """The message for a valid map, with a caveat if the test days are few or were used in the fit."""
         if self.test.seen:
-            return gettext_noop("The map is fit for what-ifs, judged by the days from which it was made.")
+            return gettext_noop(
+                "The map is reliable enough for what-if analysis, based on a test on days that it was "
+                "fitted to."
+            )
         if self.wait.off_by.half_width > MAX_RELATIVE_ERROR:
-            return gettext_noop("The map is fit for what-ifs, judged by {} days.")
-        return gettext_noop("The map is fit for what-ifs.")
+            return gettext_noop(
+                "The map is reliable enough for what-if analysis, based on a test of {} days."
+            )
+        return gettext_noop("The map is reliable enough for what-if analysis.")
 
     @property
     def cause(self) -> str:
         """The reason why simulated waits differ from the records, or an empty string if none is known."""
         test = self.test
         if self._has_non_queue_waits:
-            return lazy_format("people waited just as long when somebody was free")
+            return lazy_format("customers waited just as long when a server was free")
         if self.verdict is MapFitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
             return lazy_format("Since {}, {}", format_date_range(since, since), join_with_and(texts))
@@ -101,7 +110,8 @@ class Verdict(BacktestAssessment):
             return lazy_format(longer if test.service_level > 1 else less, abs(test.service_level - 1))
         if self.verdict is MapFitness.UNFIT and self._is_out_of_turn:
             sentence = gettext_noop(
-                "{:.0%} were called before others who had waited longer, {:.0%} in the map"
+                "{:.0%} of customers were called ahead of others who had waited longer, compared with "
+                "{:.0%} in the simulation"
             )
             return lazy_format(sentence, *test.out_of_turn)
         return ""
@@ -111,11 +121,12 @@ class Verdict(BacktestAssessment):
         """The most useful next step, as a sentence for the user."""
         if self.test.seen:
             return lazy_format(
-                "First test it on later days: the map was made from {} of these.", self.test.seen
+                "Test the map on later days first: it was fitted to {} of these days.", self.test.seen
             )
         if self._has_non_queue_waits:
             return lazy_format(
-                "First find out why people wait while somebody is free: another roster would not change that."
+                "First find out why customers wait while a server is free: a different roster would not "
+                "change that."
             )
         return lazy_format(_ADVICE[self.verdict])
 
@@ -163,7 +174,11 @@ class Verdict(BacktestAssessment):
         if not self.test.gives_up or self.gave_up.is_within:
             return ()
         return (
-            lazy_format("{:.0%} gave up, {:.0%} in the map", self.gave_up.observed, self.gave_up.simulated),
+            lazy_format(
+                "{:.0%} abandoned the queue, compared with {:.0%} in the simulation",
+                self.gave_up.observed,
+                self.gave_up.simulated,
+            ),
         )
 
     @cached_property
