@@ -92,7 +92,7 @@ def said_in(script: str) -> Iterator[str]:
     """Texts of the trainer's page in a script: sentences, and words that have a translation."""
     known = parse_po(read_catalogue_text(OTHERS[0]))
     script = re.sub(r"^\s*//.*$", "", script, flags=re.MULTILINE)
-    yield from re.findall(r'\bword\("([^"]+)"', script)
+    yield from re.findall(r'\btranslate\("([^"]+)"', script)
     for text in re.findall(r'"((?:[^"\\\n]|\\.)*)"', script):
         is_sentence = re.search(r"^[\w{*].*[a-z}],? [a-z{]", text, re.IGNORECASE) and text not in NOT_SAID
         if is_sentence or text in known:
@@ -224,7 +224,7 @@ def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
 
 def test_sentences_of_errors_are_found_without_marks():
     source = (
-        'hint = "add one" if x else f"add {n} of them"\nfault("a name is required", f"{n} min", ("a b",))'
+        'hint = "add one" if x else f"add {n} of them"\nDataFileError("a name is required", f"{n} min", ("a b",))'
     )
     assert of_errors_in(source) == [
         ("add one", False), ("add {} of them", True), ("a name is required", False),
