@@ -435,6 +435,9 @@ _PREFIX = "journeysim."
 
 def forward_former_names(module: str) -> Callable[[str], object]:
     """Return a ``__getattr__`` function that resolves the former names of a module."""
+    # A submodule with the name of a renamed function, such as answer.recommendation, would hide that name.
+    for former in FORMER_NAMES[module.removeprefix(_PREFIX)]:
+        vars(sys.modules[module]).pop(former, None)
 
     def resolve(name: str) -> object:
         target = FORMER_NAMES[module.removeprefix(_PREFIX)].get(name)
