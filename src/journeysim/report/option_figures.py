@@ -197,7 +197,9 @@ def retention_against_staffing(
     x_axis = build_metric_label(cost, currency, _find_max_abs(costs, "mean"))
     y_axis = build_metric_label(metric, currency)
     styles = make_dot_styles(len(options))
-    with open_figure(title or f"{y_axis.label.capitalize()} against staff cost", 3.4, ax) as figure:
+    with open_figure(
+        title or f"{y_axis.label[:1].upper()}{y_axis.label[1:]} against staff cost", 3.4, ax
+    ) as figure:
         (axes,) = create_panels(figure, 1)
         for row, style in zip(both.iter_rows(named=True), styles, strict=True):
             x, y = row["mean"] * x_axis.factor, row["mean_held"] * y_axis.factor

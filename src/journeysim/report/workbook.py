@@ -280,7 +280,8 @@ class _SheetWriter:
             for names, metrics in metrics_by_names.items()
         ]
         gap = "" if get_language() == "zh" else " "
-        headings = [gap.join(column.heading_in().replace("%", "").split()).capitalize() for column in shown]
+        labels = [gap.join(column.heading_in().replace("%", "").split()) for column in shown]
+        headings = [label[:1].upper() + label[1:] for label in labels]  # `capitalize` would lower "NPS"
         formats = ["plain", "plain", *(_choose_number_style(column.metric) for column in shown)]
         title = _(title)
         self._write_table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
