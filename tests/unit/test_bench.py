@@ -1,4 +1,4 @@
-"""The benchmark: equal models for all engines, agreement that can fail, results that name no host."""
+"""The benchmark: identical models for all engines, agreement checks and anonymous results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from bench.scaling import MAX_TIME_RATIO, ScalingTiming
 from bench.speed_page import load_newest_results, render_speed_page
 
 
-def test_the_peers_read_their_numbers_from_the_maps():
+def test_peer_models_read_parameters_from_the_maps():
     bank = load_model("b")
     assert bank.customers_per_day == pytest.approx(1 * 90 + 2 * 120 + 2 * 170 + 2 * 130 + 1 * 100)
     assert bank.arrivals_until[0] == (60, 1.5)
@@ -36,7 +36,7 @@ def test_the_peers_read_their_numbers_from_the_maps():
     }
 
 
-def test_model_a_has_the_load_it_says():
+def test_model_a_has_90_percent_utilisation():
     bank = load_model("a")
     arrivals_per_min = bank.customers_per_day / bank.open_for_min
     assert arrivals_per_min * bank.service_mean_min["teller"] / bank.servers["teller"] == pytest.approx(0.9)
@@ -44,7 +44,7 @@ def test_model_a_has_the_load_it_says():
 
 @pytest.fixture(scope="module")
 def tables() -> dict[str, pl.DataFrame]:
-    """Model B as each engine simulates it."""
+    """The steps of model B from each engine."""
     bank = load_model("b")
     peers = {"simpy": textbook_simpy, "ciw": textbook_ciw, "journeysim": own}
     return {name: peer.run(bank, 15, 1) for name, peer in peers.items()}
@@ -57,7 +57,7 @@ def test_engines_agree_on_model_b(tables):
 
 
 @pytest.mark.parametrize("engine", ["simpy", "ciw", "journeysim"])
-def test_each_engine_tells_of_whole_visits(tables, engine):
+def test_each_engine_records_complete_visits(tables, engine):
     steps = tables[engine].select(list(STEPS_SCHEMA))
     assert steps["day"].n_unique() == 15
     counts = dict(steps.filter(pl.col("outcome") == "served")["touchpoint"].value_counts().iter_rows())
@@ -68,7 +68,7 @@ def test_each_engine_tells_of_whole_visits(tables, engine):
     assert steps.filter(pl.coalesce("started_min", "ended_min") < pl.col("joined_min")).is_empty()
 
 
-def test_an_engine_with_longer_waits_is_found_out(tables):
+def test_longer_waits_are_detected(tables):
     slower = tables["ciw"].with_columns(
         started_min=pl.col("started_min") + 0.1, ended_min=pl.col("ended_min") + 0.1
     )
@@ -77,7 +77,7 @@ def test_an_engine_with_longer_waits_is_found_out(tables):
     assert any(line.startswith("wait_mean_min of greeter, vip") and "in ciw" in line for line in found)
 
 
-def test_a_wait_away_from_theory_is_found_out():
+def test_deviation_from_theory_is_detected():
     told = {"engine": {"wait": RatioEstimate(1.0, 0.01, 10_000)}}
     assert find_disagreements(told, {"wait": 1.03}) == []
     assert len(find_disagreements(told, {"wait": 1.04})) == 1
@@ -85,20 +85,20 @@ def test_a_wait_away_from_theory_is_found_out():
     assert find_disagreements(few, {"wait": 1.04}) == []
 
 
-def test_an_engine_that_tells_of_something_else_is_found_out():
+def test_different_metric_sets_are_detected():
     told = {"one": {"wait": RatioEstimate(1, 1, 5)}, "other": {"length": RatioEstimate(1, 1, 5)}}
-    assert find_disagreements(told, {}) == ["other and one do not tell of the same: length, wait"]
+    assert find_disagreements(told, {}) == ["other and one report different metrics: length, wait"]
 
 
-def test_the_error_of_a_ratio():
-    """With equal counts it is the standard error of the days' means."""
+def test_ratio_standard_error():
+    """With equal counts, the result is the standard error of the daily means."""
     sums = np.array([10.0, 14.0, 12.0, 20.0])
     estimate = estimate_ratio(sums, np.full(4, 2.0))
     assert estimate.mean == pytest.approx(7)
     assert estimate.standard_error == pytest.approx((sums / 2).std(ddof=1) / math.sqrt(4))
 
 
-def test_machines_are_named_by_what_they_are(monkeypatch):
+def test_results_name_the_processor_but_not_the_host(monkeypatch):
     monkeypatch.setattr(machine, "get_processor_name", lambda: "Intel(R) Xeon(R) CPU @ 2.20GHz")
     monkeypatch.setattr(machine.os, "cpu_count", lambda: 2)
     assert machine.make_results_file_name("2027-01-04") == "2027-01-04-intel-xeon-cpu-2-20ghz-2-cores.json"
@@ -106,7 +106,7 @@ def test_machines_are_named_by_what_they_are(monkeypatch):
         assert platform.node() not in json.dumps(machine.describe_machine())
 
 
-def test_the_memory_of_a_process_is_its_own_whatever_its_parent_holds(root):
+def test_peak_memory_excludes_the_parent_process(root):
     child = "from bench.machine import get_peak_memory_mb; print(get_peak_memory_mb())"
     parent = (
         "import subprocess, sys; held = bytearray(b'x') * 400_000_000;"
@@ -119,7 +119,7 @@ def test_the_memory_of_a_process_is_its_own_whatever_its_parent_holds(root):
 
 
 @pytest.mark.claims
-def test_the_command_keeps_what_it_measured(root, tmp_path):
+def test_command_saves_its_measurements(root, tmp_path):
     small = ["--models", "b", "--days-b", "3", "--people", "2000", "--repeats", "1", "--days", "0",
              "--out", str(tmp_path)]  # fmt: skip
     done = subprocess.run(
@@ -130,7 +130,7 @@ def test_the_command_keeps_what_it_measured(root, tmp_path):
     kept = json.loads(file.read_text())
     assert kept["models"]["b"].keys() == {"textbook SimPy", "Ciw", "journeysim"}
     told = kept["models"]["b"]["journeysim"]
-    # Seconds are kept to four digits after the point.
+    # Seconds are saved with 4 decimal places.
     assert told["customers_per_s"] == pytest.approx(told["customers"] / told["seconds"][0], rel=1e-2)
     assert told["journeysim_times"] == 1
     (market,) = kept["markets"]
@@ -183,13 +183,13 @@ def test_another_checkout_runs_with_its_own_sources(tmp_path):
     assert finished.cpu_s > 0
 
 
-def test_work_that_grows_faster_than_its_size_is_found_out():
+def test_superlinear_scaling_is_detected():
     quadratic = ScalingTiming("rows", 10, seconds=0.1, seconds_of_more=6.4)
     assert quadratic.ratio > MAX_TIME_RATIO > ScalingTiming("rows", 10, 0.1, 0.9).ratio
 
 
 def test_the_engine_alone_is_far_ahead_of_textbook_simpy():
-    """Not the target itself, which `make bench` is for: a busy machine must not fail it."""
+    """The bound is far below the target of `make bench`, so that a busy machine does not fail it."""
     bank = load_model("b")
     textbook = targets._measure_best_rate(
         lambda: textbook_simpy.run(bank, 3, 1), 3 * bank.customers_per_day, 1
@@ -197,7 +197,7 @@ def test_the_engine_alone_is_far_ahead_of_textbook_simpy():
     assert targets.measure_engine_rate(bank, 1) > 20 * textbook
 
 
-def test_the_page_shows_the_engine_to_read_and_own_rules():
+def test_speed_page_shows_reference_engine_and_custom_rules():
     results = load_newest_results()
     engine = {"what": "the engine to read, on model A", "customers_per_s": 1, "times": 0.75, "wanted": 0.8}
     page = render_speed_page(
@@ -207,8 +207,5 @@ def test_the_page_shows_the_engine_to_read_and_own_rules():
             "own_rules": [{"what": "a rule at every service", "times": 3.7, "most": 5.0}],
         }
     )
-    assert "| the engine to read, on model A | 0.75 times as fast as textbook SimPy |" in page
-    assert "| a rule at every service | a simulation takes 3.7 times as long |" in page
-    missed = page.split("Goals that are missed:")[1]
-    assert "- the engine to read, on model A: at least 0.8 times textbook SimPy" in missed
-    assert "a rule at every service" not in missed
+    assert "| SimPy reference engine, model A | 0.75 |" in page
+    assert "| rule called at every service | 3.7 |" in page

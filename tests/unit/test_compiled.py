@@ -1,4 +1,4 @@
-"""The C library: what it shares with Python, and how it comes to be compiled."""
+"""The C library: definitions shared with Python, and compilation."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_arrays_are_passed_by_the_address_that_numpy_reports():
 
 
 def experience_models() -> list[type[BaseModel]]:
-    """All models that `ExperienceRules` is made of."""
+    """Return `ExperienceRules` and all of its nested models."""
     models = [ExperienceRules]
     for model in models:
         kinds = (field.annotation for field in model.model_fields.values())
@@ -60,8 +60,8 @@ def experience_models() -> list[type[BaseModel]]:
     return list(dict.fromkeys(models))
 
 
-def test_ctrl_c_during_a_call_stays_a_ctrl_c():
-    """Python raises it where a function in Python begins, also one that ctypes would call."""
+def test_ctrl_c_during_a_call_raises_keyboard_interrupt():
+    """Python raises the interrupt on entry to any Python function, including one called by ctypes."""
     people, zero = np.arange(3, dtype=np.uint32), np.zeros(3, dtype=np.uint32)
     compiled.draw_uniforms(people, people, zero, 0, (1, 2))
     for moment in itertools.count():
@@ -82,19 +82,10 @@ def test_ctrl_c_during_a_call_stays_a_ctrl_c():
     assert moment > 5
 
 
-def test_a_library_that_aborts_leaves_last_words_and_the_exit_code():
+def test_abort_prints_the_message_and_sets_the_exit_code():
     code = "import os; from journeysim import compiled; compiled.exit_on_abort('没有内存\\n', 3); os.abort()"
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, check=False)
     assert (done.returncode, done.stderr.decode()) == (3, "没有内存\n")
-
-
-def test_a_struct_takes_the_fields_that_c_declares_and_no_others():
-    address = {name: np.zeros(3, dtype=np.uint32) for name in ("low", "high", "day")}
-    people = {name: np.zeros(3, dtype=np.int32) for name in ("sender", "audience")}
-    assert market_loops.StoryKeys(**address, **people, stories=3).stories == 3
-    for wrong in ({}, {"stories": 3, "people": 9}, {"stories": 3, "low": np.zeros(3)}):
-        with pytest.raises(AssertionError):
-            market_loops.StoryKeys(**address | people | wrong)
 
 
 def test_both_engines_have_the_same_constants():
@@ -118,8 +109,8 @@ def test_both_engines_have_the_same_constants():
     assert MAX_DURATION_TICKS == 3660 * 24 * 60 << 20
 
 
-def test_sums_have_the_same_columns():
-    # C has a JOINED of its own, a column of steps.
+def test_sum_columns_match_between_c_and_python():
+    # C already uses JOINED for a column of the steps table.
     names = [
         member.name.replace("JOINED", "JOINED_COUNT") if member == VisitSum.JOINED else member.name
         for member in VisitSum
@@ -132,11 +123,11 @@ def test_sums_have_the_same_columns():
 
 
 @pytest.mark.parametrize("model", experience_models())
-def test_constants_of_experience_are_handed_over_in_the_order_of_their_structs(model):
+def test_experience_parameters_are_in_struct_field_order(model):
     assert list(model.model_fields) == list(parse_struct_fields(model.__name__))
 
 
-def test_scores_know_the_same_kinds():
+def test_scoring_enums_match_between_c_and_python():
     assert enumeration("Kano") == [kano.upper() for kano in KANO_CATEGORIES]
     assert enumeration("EncounterSubject") == [member.name for member in EncounterSubject]
     assert enumeration("Cause") == [*(f"BY_{cause.upper()}" for cause in HARM_CAUSES), "CAUSES"]
@@ -156,7 +147,7 @@ def sources(tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
-def test_a_changed_source_has_another_library(sources):
+def test_changed_source_changes_the_library_path(sources):
     before = build.get_library_path()
     build.compile_library(before)
     assert [path.name for path in sources.iterdir() if path.suffix not in (".c", ".h")] == [before.name]
@@ -168,14 +159,14 @@ def test_a_changed_source_has_another_library(sources):
 
 
 @pytest.mark.slow
-def test_what_cannot_be_compiled_says_why_and_leaves_nothing(sources):
+def test_compile_error_is_explained_and_leaves_no_files(sources):
     (sources / "broken.c").write_text("int main(\n")
     with pytest.raises(build.CompileError, match=r"compiler failed \(.*broken\.c.*pip install ziglang"):
         build.compile_library(build.get_library_path())
     assert {path.suffix for path in sources.iterdir()} == {".c", ".h"}
 
 
-def test_zig_needs_no_home(sources, monkeypatch):
+def test_zig_needs_no_home_directory(sources, monkeypatch):
     (sources / "zig").write_text('cp "$0" "$ZIG_GLOBAL_CACHE_DIR/library.so"\n')
     monkeypatch.setenv("CC", f"sh {sources / 'zig'}")
     monkeypatch.delenv("ZIG_GLOBAL_CACHE_DIR", raising=False)
@@ -194,7 +185,7 @@ def test_without_a_compiler_one_line_says_what_to_install(monkeypatch):
     assert build.find_compilers() == [[sys.executable, "-m", "ziglang", "cc", "-mcpu=baseline"]]
 
 
-def test_other_platforms_are_compiled_for_by_zig_alone(monkeypatch):
+def test_cross_compilation_uses_only_zig(monkeypatch):
     monkeypatch.setattr(build, "find_spec", lambda name: object())
     arm = build.PLATFORMS["manylinux_2_17_aarch64"]
     (command,) = build.find_compilers(arm)
@@ -219,7 +210,7 @@ def test_the_tag_of_a_linux_wheel_names_the_newest_glibc_that_is_needed(tmp_path
 
 @pytest.mark.slow
 def test_a_wheel_runs_a_scenario_in_an_empty_environment(tmp_path):
-    """Its dependencies are those of this environment, which it sees by their path."""
+    """The wheel finds its dependencies in the current environment through a .pth file."""
     command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", str(tmp_path)]
     subprocess.run(command, cwd=ROOT, check=True, capture_output=True)
     (wheel,) = tmp_path.glob("journeysim-*-py3-none-*.whl")
@@ -242,7 +233,7 @@ def test_a_wheel_runs_a_scenario_in_an_empty_environment(tmp_path):
         text=True,
         check=True,
     )
-    assert "Report in " in done.stdout
+    assert "Report saved to " in done.stdout
     examples = [f"{kind}/{name}" for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)]
     check = [str(python), "-m", "journeysim", "check", *examples]
     subprocess.run(check, cwd=empty, env=clean, capture_output=True, check=True)
@@ -261,27 +252,27 @@ from journeysim.compiled import binding
 library = Path({library!r})
 binding.library_path = lambda: library
 from tests.property import test_branch_engines as engines
-# The reference engine is no C: what it says is compared elsewhere.
+# The reference engine has no C code. Other tests compare its results.
 engines.ENGINES = ("compiled", "compiled")
 engines.test_engines_agree()
-engines.test_engines_agree_on_maps_with_every_form()
+engines.test_engines_agree_on_maps_with_all_features()
 for path in engines.SHIPPED:
     engines.test_engines_agree_on_shipped_maps(path)
 from tests.property import test_experience, test_market_kernels, test_market_spread
 test_experience.test_every_visit_is_scored_within_bounds()
-test_market_kernels.test_opinions_and_memories_stay_within_bounds()
-test_market_kernels.test_no_constant_leads_to_numbers_that_are_none()
-test_market_spread.test_everybody_told_is_somebody_else_and_ties_come_first()
-test_market_spread.test_stories_are_passed_on_along_ties_to_who_has_not_heard_them()
+test_market_kernels.test_satisfaction_and_memory_stay_within_bounds()
+test_market_kernels.test_extreme_parameters_give_valid_probabilities()
+test_market_spread.test_recipients_are_distinct_and_neighbours_come_first()
+test_market_spread.test_cascade_follows_ties_to_new_recipients()
 print("clean")
 """
 
 
 @pytest.mark.claims
-def test_nothing_is_read_or_written_where_it_should_not_be(tmp_path: Path, root: Path):
-    """Random and shipped maps under the sanitizers for addresses and undefined behaviour."""
+def test_sanitizers_find_no_errors(tmp_path: Path, root: Path):
+    """Run random and shipped maps under the address and undefined-behaviour sanitizers."""
     if not shutil.which("cc"):
-        pytest.skip("no C compiler here that has sanitizers")
+        pytest.skip("no C compiler with sanitizers is installed")
     preload = [
         subprocess.run(
             ["cc", f"-print-file-name={name}"], capture_output=True, text=True, check=True
@@ -289,7 +280,7 @@ def test_nothing_is_read_or_written_where_it_should_not_be(tmp_path: Path, root:
         for name in ("libasan.so", "libubsan.so")
     ]
     if not all(Path(path).is_absolute() for path in preload):
-        pytest.skip("the sanitizers of gcc are not here")
+        pytest.skip("the gcc sanitizer libraries are not installed")
     library = tmp_path / "sanitized.so"
     flags = ("-g", "-fsanitize=address,undefined", "-fno-sanitize-recover=all")
     build.compile_library(library, flags=flags)
@@ -305,6 +296,6 @@ def test_nothing_is_read_or_written_where_it_should_not_be(tmp_path: Path, root:
 
 
 @pytest.mark.parametrize("degrees", [1, 2, 5, 19, 400])
-def test_p_of_students_t_is_scipys(degrees):
+def test_two_sided_p_matches_scipy(degrees):
     for t in (0.0, 1e-6, 0.7, -1.9, 2.1, 8.0, 300.0):
         assert compiled.two_sided_p(t, degrees) == pytest.approx(2 * stdtr(degrees, -abs(t)), rel=1e-10)

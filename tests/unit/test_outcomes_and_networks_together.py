@@ -41,7 +41,7 @@ def test_a_discount_that_wins_cases_but_loses_value_is_not_said_to_lose_successe
     scenario = journeysim.what_if(journeysim.load_journey(LOAN), {"Today": {}, "Discount": discount}, days=5)
     sentences = " ".join(recommend_option(simulate(scenario, replications=4)).sentences)
     assert "Discount is not recommended, because its outcomes are worth less" in sentences
-    assert "loses successes" not in sentences
+    assert "fewer cases succeed" not in sentences
 
 
 @pytest.mark.slow
@@ -61,14 +61,14 @@ def test_event_logs_have_the_ids_of_a_users_network(tmp_path):
     assert all(f'key="node_id" value="{node}"' in xes for node in expected.values())
 
 
-def test_guarded_texts_can_be_restored():
+def test_escaped_formulas_can_be_restored():
     texts = pl.Series("text", ["=1+1", "'=1", "plain"])
     safe = pl.select(escape_formulas(pl.lit(texts))).to_series()
     assert safe.to_list() == ["'=1+1", "''=1", "plain"]
     assert pl.select(unescape_formulas(pl.lit(safe))).to_series().equals(texts)
 
 
-def test_read_ties_places_a_network_in_a_market_that_is_large_enough(tmp_path):
+def test_read_network_requires_a_large_enough_market(tmp_path):
     (tmp_path / "ties.csv").write_text("from,to\na,b\nb,c\n", encoding="utf-8")
     (tmp_path / "s.yaml").write_text("network: {file: ties.csv}\n", encoding="utf-8")
     arguments = NetworkForm(file="ties.csv"), read_document(tmp_path / "s.yaml"), ("network",)

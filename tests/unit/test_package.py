@@ -15,7 +15,7 @@ import journeysim
 
 
 @pytest.mark.parametrize("name", journeysim.__all__)
-def test_every_public_name_is_there(name):
+def test_every_public_name_exists(name):
     assert name in dir(journeysim)
     assert getattr(journeysim, name) is not None
 
@@ -24,7 +24,7 @@ def test_tab_completion_finds_public_names_and_nothing_else():
     assert dir(journeysim) == sorted(journeysim.__all__)
 
 
-def test_the_names_are_the_ones_of_the_parts():
+def test_public_names_are_the_objects_of_the_subpackages():
     from journeysim.answer.finished_run import run
     from journeysim.branch.theory import formulas
 
@@ -38,8 +38,8 @@ def test_an_unknown_name_is_an_attribute_error():
         _ = journeysim.fly
 
 
-def test_packages_offer_only_what_somebody_outside_uses():
-    """Names of `calibration`, `report` and `search` are for programs: test_interface.py looks after them."""
+def test_subpackages_export_only_names_used_elsewhere():
+    """`calibration`, `report` and `search` are public, so test_interface.py checks their names."""
     imported = defaultdict(set)
     for path in (
         path for folder in ("src", "tests", "tools", "bench") for path in (ROOT / folder).rglob("*.py")

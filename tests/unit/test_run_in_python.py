@@ -90,14 +90,16 @@ def test_a_wrong_metric_name_suggests_the_right_one(market, name, meant):
         market["Today"][name]
 
 
-def test_every_synonym_means_a_metric():
+def test_every_synonym_maps_to_a_metric():
     assert {metric for metrics in _METRICS_BY_SYNONYM.values() for metric in metrics} <= METRICS.keys()
 
 
 def test_without_a_market_the_suggestion_is_a_metric_of_visits_or_asks_for_one():
     known = list_metric_names(in_market=False)
     assert suggest_metric("nps", known) == "did you mean visit_promoter_score?"
-    assert suggest_metric("churn", known).startswith("did you mean churn_per_year? It needs a market")
+    assert suggest_metric("churn", known).startswith(
+        "did you mean churn_per_year? That metric needs a market"
+    )
     assert suggest_metric("zzz", known) == ""
 
 
@@ -117,7 +119,7 @@ def test_without_a_market_the_suggestion_is_a_metric_of_visits_or_asks_for_one()
         lambda _, name: town(replications={"until": {name: 0.1}}),
     ],
 )
-def test_the_suggestion_comes_wherever_a_metric_is_named(market, use):
+def test_metric_suggestion_appears_wherever_a_metric_is_named(market, use):
     with pytest.raises((KeyError, ValueError, InputError), match="did you mean net_promoter_score"):
         use(market, "nps")
 
@@ -156,7 +158,10 @@ def test_searches_warn_that_they_ignore_variants(call):
     """Each call also has a wrong argument, so that nothing is simulated."""
     variants = {"usual": {}, "busy": {"set": {"arrivals.scale": 1.5}}}
     scenario = journeysim.what_if(BRANCH, OPTIONS, days=1, variants=variants)
-    with pytest.warns(InputWarning, match="without its variants") as caught, pytest.raises(InputError):
+    with (
+        pytest.warns(InputWarning, match="ignores the scenario's variants") as caught,
+        pytest.raises(InputError),
+    ):
         call(scenario)
     assert caught[0].filename == __file__
 
@@ -197,5 +202,8 @@ def test_a_ranking_of_branches_warns_that_it_ignores_variants(tmp_path):
         "scenario: Where\njourney: all branches\nvariants: {a: {}, b: [arrivals.scale=0.5]}\n"
         "options: {Today: {}, Two: {set: {branches.north.staff.tellers.count: 2}}}\n"
     )
-    with pytest.warns(InputWarning, match="without its variants"), pytest.raises(InputError, match="budget"):
+    with (
+        pytest.warns(InputWarning, match="ignores the scenario's variants"),
+        pytest.raises(InputError, match="budget"),
+    ):
         search.rank_branches(question, budget=1000)

@@ -1,4 +1,4 @@
-"""A target is said in the unit that suits it, wherever it stands."""
+"""Durations are formatted in a suitable unit in every output."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from journeysim.units import format_duration
         (1440, "24 h", "24 小时"), (3 * 1440, "3 days", "3 天"), (0, "0 s", "0 秒"),
     ],
 )  # fmt: skip
-def test_a_duration_is_said_in_the_unit_that_suits_it(minutes, english, chinese):
+def test_duration_is_formatted_in_a_suitable_unit(minutes, english, chinese):
     assert format_duration(minutes) == english
     with use_language("zh"):
         assert format_duration(minutes) == chinese
 
 
 @pytest.mark.parametrize(("language", "target"), [("en", "20 s"), ("zh", "20 秒")])
-def test_a_target_of_seconds_is_said_in_seconds_everywhere(tmp_path, language, target):
+def test_target_in_seconds_is_shown_in_seconds_everywhere(tmp_path, language, target):
     better = {"More": {"wait_within_target_fraction": (0.05, 0.01)}}
     run = made_run("  Today: {}\n  More: {set: {staff.tellers.count: 4}}\n", better)
     run = replace(run, scenario=replace(run.scenario, target_wait_min=20 / 60))
@@ -41,7 +41,7 @@ def test_a_target_of_seconds_is_said_in_seconds_everywhere(tmp_path, language, t
     with use_language(language):
         texts = [format_answer(run), format_run_tables(run), report_html(run, language), str(answer)]
     if language == "en":
-        # A notebook speaks as the map does.
+        # A notebook uses the language of the map.
         texts.append(notebook_html(run))
     for text in texts:
         assert target in text

@@ -1,4 +1,4 @@
-"""Answers of small runs, held to each other by the tool that does so for the shipped scenarios."""
+"""Consistency of the answers of small runs, checked with the tool used for the shipped scenarios."""
 
 from __future__ import annotations
 
@@ -25,22 +25,22 @@ def scenario(tmp_path):
     return path
 
 
-def test_small_runs_agree_whatever_their_size_and_order(scenario, tmp_path, capsys):
+def test_small_runs_agree_across_sizes_and_option_orders(scenario, tmp_path, capsys):
     arguments = [str(scenario), "--seeds", "1", "--runs", str(tmp_path / "runs")]
     assert main(arguments) == 0
     table = capsys.readouterr().out
-    # It costs the same in any world: runs of every size rule it out, in both orders.
+    # Double pay costs the same in every replication, so all run sizes and both orders rule it out.
     assert "            0         12  Double pay" in table
-    # What was simulated is kept.
+    # The second call reuses the saved runs.
     assert main(arguments) == 0
     assert capsys.readouterr().out == table
 
 
-def test_a_contradiction_and_a_winner_left_out_are_faults():
+def test_contradiction_and_missed_winner_are_detected():
     run = made_run("  Today: {}\n  Window: {}\n", {"Window": {"worth_3_years": (1e6, 1e3)}}, months=12)
     nothing, window = frozenset(), frozenset({"Window"})
     assert list(find_contradictions([run], [Answer(window, nothing)])) == []
     assert list(find_contradictions([run], [Answer(window, nothing), Answer(nothing, window)])) == [
-        "Window: recommended by some of the answers, ruled out by 1",
-        "Window: a clear winner, and answers that recommend nothing: 1",
+        "Window: recommended by some answers but ruled out by 1",
+        "Window: a clear winner, but 1 of the answers recommend nothing",
     ]

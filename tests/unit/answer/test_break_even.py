@@ -31,7 +31,7 @@ def break_even(without_effect, *programmes, npv=(90, 100, 110)):
 @pytest.mark.parametrize(
     ("found", "sentence"),
     [
-        (break_even(-100, {"win_back": 0.14}), "X pays off if more than 7% of leavers are won back."),
+        (break_even(-100, {"win_back": 0.14}), "X pays off if it wins back more than 7% of lost customers."),
         (break_even(-25, {"churn": 0.5}), "X pays off if it cuts switching by more than 10%."),
         (
             break_even(-100, {"referral": 0.01}),
@@ -40,19 +40,28 @@ def break_even(without_effect, *programmes, npv=(90, 100, 110)):
         (break_even(-300, {"stars": 2}), "X pays off if it adds more than 1.5 stars to a review."),
         (
             break_even(-25, CALL, {"churn": 0.5}),
-            "X pays off if its programmes have more than 20% of their effects.",
+            "X pays off if its programmes achieve more than 20% of their assumed effects.",
         ),
-        (break_even(-200, CALL, npv=(-100, -100)), "X pays off if more than 80% of leavers are won back."),
+        (
+            break_even(-200, CALL, npv=(-100, -100)),
+            "X pays off if it wins back more than 80% of lost customers.",
+        ),
         (
             break_even(-200, CALL, npv=(-150, -150)),
             "X does not pay off even with the largest possible effect.",
         ),
         (break_even(0, CALL), "X needs no minimum effect to pay off."),
-        (break_even(100, CALL), "X has no break-even: its effect does not clearly raise the NPV."),
-        (break_even(-100, {"win_back": 0}, npv=(-100, -100)), "X has no break-even: its effect does not"),
+        (
+            break_even(100, CALL),
+            "X has no break-even point, because its effect does not clearly raise the NPV.",
+        ),
+        (
+            break_even(-100, {"win_back": 0}, npv=(-100, -100)),
+            "X has no break-even point, because its effect does not",
+        ),
     ],
 )
-def test_break_even_in_words(found, sentence):
+def test_break_even_sentence(found, sentence):
     first, second = found.describe("")
     assert first.startswith(sentence)
     assert "your own assumption" in second
@@ -85,20 +94,20 @@ def test_terminal_report_and_json_give_the_same_break_even():
     share = f"{100 * needed['break_even']:.2g}%"
     page = build_first_page(run)
     for text in (format_answer(run), " ".join(page.lead), option["answer"]):
-        assert f"pays off if more than {share} of leavers are won back" in " ".join(text.split())
+        assert f"pays off if it wins back more than {share} of lost customers" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
     with use_language("zh"):
         assert f"挽回 {share} 以上的流失客户" in "".join(recommend_option(run).sentences)
 
 
 @pytest.mark.slow
-def test_the_annual_cost_and_the_npv_of_a_short_run_are_those_of_three_years():
+def test_short_run_gives_three_year_cost_and_npv():
     short, whole = save_call(), run_option(CALL)
     cost = whole["Option"]["option_cost_per_year"]
     assert cost > 1000
     assert Adviser(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
     assert npv_of(short) == pytest.approx(npv_of(whole))
-    assert "36 months were simulated for the NPV only" in " ".join(format_answer(short).split())
+    assert "the NPV is based on 36 simulated months" in " ".join(format_answer(short).split())
 
 
 @pytest.mark.slow

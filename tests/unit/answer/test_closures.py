@@ -1,4 +1,4 @@
-"""What an answer says of a branch that closes once, beside one that closes every week."""
+"""Answers about one-off and weekly branch closures."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ def adviser():
     return Adviser(run(scenario, replications=2, out=None, jobs=1))
 
 
-def test_a_single_closure_is_told_with_its_dates_and_all_whom_it_concerns(adviser):
+def test_one_off_closure_reports_dates_and_total_customers(adviser):
     (sentence,) = adviser.describe_displaced_demand(adviser.get_result("August"))
     # Three Mondays and three Tuesdays with 20 and 12 customers in their two hours.
-    assert sentence.startswith("From 2027-08-02 to 2027-08-17, 192 customers find it closed.")
+    assert sentence.startswith("From 2027-08-02 to 2027-08-17, 192 customers find the branch closed.")
     assert "154 come at another time and 38 stay away" in sentence
 
 
-def test_a_closure_of_every_week_is_told_by_the_week(adviser):
+def test_weekly_closure_reports_customers_per_week(adviser):
     (sentence,) = adviser.describe_displaced_demand(adviser.get_result("Mondays"))
-    assert sentence.startswith("32 customers a week would find it closed.")
+    assert sentence.startswith("32 customers a week would find the branch closed.")

@@ -1,4 +1,4 @@
-"""Options that turn customers away, or are open on other days: what an answer makes of their numbers."""
+"""Like-for-like metrics for options that turn customers away or open on different days."""
 
 from __future__ import annotations
 
@@ -34,36 +34,38 @@ def advisers() -> Run:
 
 
 def column_of(table: DataTable, heading: str) -> list[str]:
-    """Cells without their intervals."""
+    """Return the cells of a column without their confidence intervals."""
     (place,) = (number for number, head in enumerate(table.head) if head.replace("\n", " ") == heading)
     return [re.split(r" ±", row[place])[0] for row in table.rows]
 
 
-def test_who_gets_no_appointment_is_not_served(advisers: Run):
+def test_customers_without_an_appointment_count_as_unserved(advisers: Run):
     today, two_fewer, one_fewer, _ = advisers.on_equal_terms.options
-    # 16 slots a day for the 24 who want one: 40 of 330 customers a week.
+    # There are 16 slots a day for 24 requests, so 40 of 330 customers a week get none.
     assert two_fewer.metrics[SERVED].mean == pytest.approx(1 - 40 / 330)
     assert (today.metrics[SERVED].mean, one_fewer.metrics[SERVED].mean) == (1, 1)
-    # Metrics stay those of who came.
+    # The raw metrics still cover only the customers who arrived.
     assert advisers.options[1].metrics[SERVED].mean == 1
-    assert "88% are served within 10 min, not 100%" in advisers.answers["Two fewer"]
-    assert "Of 120 customers a week who want an appointment, 40 get none." in advisers.answers["Two fewer"]
-    assert "customers who get no appointment: 40 a week" in describe_adverse_effects(advisers, "Two fewer")
+    assert "served within 10 min falls from 100% to 88%" in advisers.answers["Two fewer"]
+    assert (
+        "Of 120 customers a week who want an appointment, 40 cannot get one." in advisers.answers["Two fewer"]
+    )
+    assert "40 customers a week cannot get an appointment" in describe_adverse_effects(advisers, "Two fewer")
 
 
-def test_saving_on_appointments_that_are_wanted_is_not_recommended(advisers: Run):
+def test_cutting_needed_appointments_is_not_recommended(advisers: Run):
     advice = recommend_option(advisers)
     assert advice.option == "One fewer"
     assert advice.sentences[:2] == (
         "One fewer saves 333 a day; the share served within 10 min does not clearly change.",
         (
-            "Then 100% of the slots for appointments are taken, not 75%, and the next free one is "
+            "The share of appointment slots booked changes from 75% to 100%, and the next free slot is "
             "still 1 day away."
         ),
     )
 
 
-def test_one_more_adviser_brings_nobody(advisers: Run):
+def test_extra_adviser_does_not_create_demand(advisers: Run):
     today, *_, one_more = (
         option.by("touchpoint")["desk"]["visits_per_day"].mean for option in advisers.options
     )
@@ -71,34 +73,34 @@ def test_one_more_adviser_brings_nobody(advisers: Run):
     assert [row[1] for row in build_headline_table(advisers).rows][-1] == "same"
 
 
-def test_of_a_branch_without_customers_nobody_asks_who_is_served_in_time():
+def test_branch_without_customers_reports_no_service_level():
     nobody = "{staff.tellers.count: 0, staff.advisers.count: 0}"
     closed = run_of(f"days: 6\nreplications: 2\noptions: {{Today: {{}}, Closed: {{set: {nobody}}}}}\n")
     assert closed.answers["Closed"].startswith(
-        "Closed: nobody comes any more. 210 customers a week stay away"
+        "Closed: no customers come at all. 210 customers a week stay away"
     )
 
 
-def test_closing_on_a_day_has_one_cost():
+def test_closing_one_day_shows_the_same_saving_everywhere():
     closed = run_of("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
-    # Two hours of a teller; the others are paid as before.
+    # The saving is 2 teller hours. Other staff are paid as before.
     assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
     assert [row[-1] for row in build_headline_table(closed).rows] == ["8,840", "−40"]
-    assert build_headline_table(closed).head[-1] == "cost a week\n"
+    assert build_headline_table(closed).head[-1] == "weekly cost\n"
     with use_language("zh"):
         assert "。每周" in describe_main_effects(closed)["No Saturdays"]
     columns = select_headline_columns(closed.options, "", has_market=False)
     table, differences = (
         make(closed, closed.options, columns) for make in (build_options_table, build_differences_table)
     )
-    assert column_of(table, "staff cost a week") == ["8,840", "8,800"]
-    assert column_of(differences, "staff cost a week") == ["-40"]
+    assert column_of(table, "weekly staff cost") == ["8,840", "8,800"]
+    assert column_of(differences, "weekly staff cost") == ["-40"]
 
 
-def test_a_year_is_like_all_whole_weeks_that_are_simulated():
+def test_open_days_per_year_uses_all_simulated_whole_weeks():
     holidays = ADVICE_MAP.replace("sat: 09:00-11:00}", "sat: 09:00-11:00, 2027-01-04..2027-01-08: closed}")
     option = parse_scenario(small_scenario("", holidays)).options[0]
-    # A Saturday in the first of five weeks; the last one ends on a Saturday.
+    # Only Saturday is open in the first of the 5 weeks. The last week ends on a Saturday.
     assert len(option.days) == 1 + 4 * 6
     assert count_open_days_per_year(option) * 7 / 365.25 == pytest.approx(25 / 5)
 
@@ -125,23 +127,24 @@ BY_APP = "{needs.transfer.share: 0, needs.online.share: 0.8}"
 LATE = "wait_within_target_fraction"
 
 
-def test_whoever_needs_no_queue_any_more_is_served_at_once():
+def test_customers_moved_out_of_the_queue_count_as_served_immediately():
     document = small_scenario(f"replications: 4\noptions: {{Today: {{}}, App: {{set: {BY_APP}}}}}\n", APP_MAP)
     moved = run(parse_scenario(document), jobs=1, steps=False)
     today, app = moved.on_equal_terms.options
     desk = moved.options[1].by("touchpoint")["desk"][LATE].mean
     assert desk < today.metrics[LATE].mean < 0.95
-    # Four in five transfers are done at once, and the others wait for advice as before.
+    # Transfers (80% of visits) need no queue. The other customers wait for advice as before.
     assert app.metrics[LATE].mean == pytest.approx(0.8 + 0.2 * desk, abs=0.01)
     assert app.metrics["wait_p90_min"].mean < today.metrics["wait_p90_min"].mean
     assert moved.options[1].metrics[LATE].mean == pytest.approx(desk), "metrics keep their meaning"
     advice = recommend_option(moved)
     assert advice.option == "App"
-    assert f"App: {app.metrics[LATE].mean:.0%} are served within 10 min" in advice.sentences[0]
-    assert "whoever needs no queue counts as served at once" in describe_basis(moved, "App")
+    change = f"rises from {today.metrics[LATE].mean:.0%} to {app.metrics[LATE].mean:.0%}"
+    assert f"App: the share of customers served within 10 min {change}" in advice.sentences[0]
+    assert "customers who do not need to queue count as served immediately" in describe_basis(moved, "App")
 
 
-def test_waits_stay_those_of_who_queues_where_no_option_changes_who_does():
+def test_waits_cover_only_queueing_customers_if_no_option_changes_them():
     options = "{Today: {}, More advisers: {set: {staff.advisers.count: 3}}}"
     rest = f"set: {BY_APP}\nreplications: 4\noptions: {options}\n"
     advisers = run(parse_scenario(small_scenario(rest, APP_MAP)), jobs=1, steps=False)
@@ -149,7 +152,7 @@ def test_waits_stay_those_of_who_queues_where_no_option_changes_who_does():
         assert weighed.metrics[LATE] == option.metrics[LATE]
         assert option.metrics[LATE].mean == pytest.approx(option.by("touchpoint")["desk"][LATE].mean)
     alone = run(parse_scenario(small_scenario(f"set: {BY_APP}\n", APP_MAP)), jobs=1)
-    # 240 come on a mean day.
+    # On average, 240 customers arrive per day.
     assert re.match(
         r"\d\d% of the 4\d customers a day who queue are served", recommend_option(alone).sentences[0]
     )
@@ -175,24 +178,24 @@ DESK = """
 """
 
 
-def test_where_nobody_can_wait_everybody_is_served_at_once():
+def test_service_level_is_100_percent_without_queues():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
     (sentence,) = recommend_option(alone).sentences
-    assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 give up", sentence)
-    assert build_headline_table(alone).rows[0][1:3] == ("100", "0")
+    assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 abandon the queue", sentence)
+    assert build_headline_table(alone).rows[0][1:3] == ("100%", "0")
     (option,) = alone.document["options"]
     assert option["metrics"][LATE]["mean"] is None
     assert option["metrics"]["wait_all_mean_min"]["mean"] == 0
 
 
-def test_of_a_run_that_lacks_the_waits_of_all_it_is_said_as_well():
+def test_older_run_without_wait_all_metrics_gives_the_same_answer():
     alone = run(parse_scenario(small_scenario("replications: 2\n", KIOSK_MAP)), jobs=1, steps=False)
     earlier = replace(alone, metrics=alone.metrics.filter(~pl.col("metric").str.starts_with("wait_all")))
     assert recommend_option(earlier) == recommend_option(alone)
     assert build_headline_table(earlier) == build_headline_table(alone)
 
 
-def test_a_queue_where_there_was_none_serves_fewer_in_time():
+def test_adding_a_queue_lowers_the_service_level():
     rest = f"replications: 4\noptions:\n  Today: {{}}{DESK}"
     with_desk = run(parse_scenario(small_scenario(rest, KIOSK_MAP)), jobs=1, steps=False)
     today, desk = with_desk.on_equal_terms.options
@@ -200,7 +203,7 @@ def test_a_queue_where_there_was_none_serves_fewer_in_time():
     assert desk.metrics[LATE].mean == with_desk.options[1].metrics[LATE].mean < 0.8
 
 
-def test_a_selection_counts_whoever_needs_no_queue():
+def test_selection_counts_customers_who_do_not_queue():
     scenario = parse_scenario(
         small_scenario(f"days: 5\noptions: {{Today: {{}}, App: {{set: {BY_APP}}}}}\n", APP_MAP)
     )

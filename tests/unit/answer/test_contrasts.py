@@ -1,4 +1,4 @@
-"""Differences of differences: their arithmetic, what is refused, and that they move nothing."""
+"""Contrasts (differences of differences): arithmetic, validation and independence of the run id."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def parsed(folder, text):
 
 
 def by_hand(folder, **values):
-    """Rows of the contrast (A - B) - (C - D) of a metric that is twice as large in month 1 as over all."""
+    """Return the rows of the contrast (A - B) - (C - D), with month 1 set to twice the overall value."""
     options = "options: {A: {}, B: {}, C: {}, D: {}}\ncontrasts: {Echo: {of: [A, B], less: [C, D]}}\n"
     rows = [
         (option, replication, "all", "", metric, month, value if value is None else value * (month + 1))
@@ -53,7 +53,7 @@ def by_hand(folder, **values):
     return result.contrasts.filter(metric="wait_mean_min").sort("month").to_dicts()
 
 
-def test_by_hand(tmp_path):
+def test_contrast_matches_hand_calculation(tmp_path):
     contrast, of_month = by_hand(tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, 2, 3], D=[1.0, 0, 2])
     # (A - B) - (C - D) = (4, 5, 6) - (1, 2, 1) = (3, 3, 5): mean 11/3, standard error 2/3.
     assert (contrast["contrast"], contrast["difference"]) == ("Echo", pytest.approx(11 / 3))
@@ -65,12 +65,12 @@ def test_by_hand(tmp_path):
     assert of_month["difference"] == pytest.approx(22 / 3)
 
 
-def test_pairs_by_replication_and_leaves_out_what_was_not_observed(tmp_path):
+def test_contrast_pairs_by_replication_and_drops_missing_values(tmp_path):
     contrast, _ = by_hand(tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, None, 3], D=[1.0, 0, 2])
     assert (contrast["difference"], contrast["n"]) == (4.0, 2)
 
 
-def test_without_a_fourth_that_varies_it_is_the_difference_of_a_difference():
+def test_contrast_with_constant_second_pair_equals_paired_difference():
     rng = [np.array([0.1, 0.7, 0.4, 0.2]), np.array([0.3, 0.2, 0.9, 0.5])]
     same = np.full(4, 0.25)
     three = difference_of_differences(rng[0], rng[1], same, same)
@@ -80,7 +80,7 @@ def test_without_a_fourth_that_varies_it_is_the_difference_of_a_difference():
     assert (nothing.difference, nothing.low, nothing.high, nothing.p) == (0, 0, 0, 1)
 
 
-def test_a_scenario_answers_its_contrasts(tmp_path):
+def test_run_reports_scenario_contrasts(tmp_path):
     result = run(parsed(tmp_path, SCENARIO + CONTRASTS), jobs=1)
     wait = {
         name: result.metrics.filter(
@@ -98,7 +98,7 @@ def test_a_scenario_answers_its_contrasts(tmp_path):
     assert difference == {name: row[name].item() for name in ("difference", "low", "high", "p")}
 
 
-def test_contrasts_are_kept_and_change_no_id(tmp_path):
+def test_contrasts_are_saved_and_do_not_change_the_run_id(tmp_path):
     with_, without = parsed(tmp_path, SCENARIO + CONTRASTS), parsed(tmp_path, SCENARIO)
     assert compute_run_id(with_.resolved, with_.files) == compute_run_id(without.resolved, without.files)
     first = run(without, jobs=1, out=tmp_path / "runs")
@@ -114,7 +114,7 @@ def test_contrasts_are_kept_and_change_no_id(tmp_path):
     assert again.contrasts == with_.contrasts
 
 
-def test_no_contrasts_is_an_empty_table(tmp_path):
+def test_no_contrasts_gives_an_empty_table(tmp_path):
     result = run(parsed(tmp_path, SCENARIO), replications=1, jobs=1)
     assert result.contrasts.is_empty()
     assert "difference" in result.contrasts.columns
@@ -132,14 +132,14 @@ def test_no_contrasts_is_an_empty_table(tmp_path):
         ("{of: [Busy, Today], less: [More, Today], than: 3}", "contrasts.C.than: unknown key"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_is_told_with_its_place(tmp_path, text, problem):
+def test_invalid_contrast_is_reported_with_its_location(tmp_path, text, problem):
     with pytest.raises(InputError) as caught:
         parsed(tmp_path, f"{SCENARIO}contrasts:\n  C: {text}\n")
     (message,) = [str(refusal) for refusal in caught.value.problems]
     assert problem in message
 
 
-def test_contrasts_of_an_extended_scenario_are_added_to(tmp_path):
+def test_extending_scenario_adds_contrasts(tmp_path):
     (tmp_path / "base.yaml").write_text(SCENARIO + CONTRASTS)
     text = (
         "scenario: More\nextends: base.yaml\ncontrasts: {Other: {of: [Busy, Today], less: [More, Today]}}\n"

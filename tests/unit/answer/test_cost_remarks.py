@@ -1,4 +1,4 @@
-"""People whom an option sends home are not paid, and the answer says what to write if they are."""
+"""Staff are unpaid during closures, and the answer suggests the line to add if they are still paid."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:3
 
 
 def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common: Any) -> str:
-    """The line for an option of the small branch: two tellers at 60, on Mondays and Tuesdays from 9 to 11."""
+    """Return the suggested cost line for 2 tellers at 60 an hour who work Mondays and Tuesdays, 9 to 11."""
     scenario = scenario_of({"Today": {}, "Closes": option}, market, set=common)
     return suggest_closure_pay_line(scenario.options[1], scenario.options[0])
 
@@ -24,20 +24,20 @@ def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common:
 @pytest.mark.parametrize(
     ("changes", "hours"),
     [
-        # Twelve first Tuesdays, 52 Tuesdays, and 53 Mondays from January 4, 2027, on.
+        # The year from 4 January 2027 has 12 first Tuesdays, 52 Tuesdays and 53 Mondays.
         ({"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}, 12),
         ({"hours": {"every day": "09:00-11:00", "tue": "09:00-09:30, 10:30-11:00"}}, 52),
         ({"hours": {"every day": "09:00-11:00", "tue": "closed"}}, 104),
         ({"arrivals.scale": 0}, 210),
     ],
 )
-def test_the_line_pays_for_each_closed_hour(
+def test_suggested_cost_covers_every_closed_hour(
     tellers: dict[str, Any], changes: dict[str, Any], hours: int
 ) -> None:
     assert line({"set": changes}, **tellers) == f"cost_per_year: {hours * 2 * 60}"
 
 
-def test_what_an_option_costs_already_is_in_the_line():
+def test_suggested_cost_includes_existing_option_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}}
     assert line(closed | {"cost_per_year": 100}) == "cost_per_year: 1540"
     assert line(closed | {"cost_per_year": 1440}) == ""
@@ -46,7 +46,7 @@ def test_what_an_option_costs_already_is_in_the_line():
     assert line({"set": moved}) == ""
 
 
-def test_whoever_moves_along_to_another_branch_is_paid_there():
+def test_staff_moved_to_another_branch_are_paid_there():
     branches = {"branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     closed = {"branches.Station.arrivals.scale": 0}
     assert line({"set": closed}, branches) == f"cost_per_year: {210 * 2 * 60}"
@@ -56,15 +56,15 @@ def test_whoever_moves_along_to_another_branch_is_paid_there():
     assert line({"set": closed | {"branches.Centre.staff.tellers.count": 4}}, branches) == ""
 
 
-def test_whoever_works_on_another_day_instead_is_paid():
-    """A year from Monday, January 4, has 53 Mondays and 52 Saturdays."""
+def test_staff_moved_to_another_day_are_paid():
+    """The year from Monday 4 January has 53 Mondays and 52 Saturdays."""
     tuesdays, saturdays = {"every day": "closed", "tue": "09:00-11:00"}, {"arrivals.day_of_week.sat": 1}
     assert line({"set": {"hours": tuesdays | {"sat": "09:00-11:00"}, **saturdays}}) == ""
     shorter = line({"set": {"hours": tuesdays | {"sat": "09:00-10:00"}, **saturdays}})
     assert shorter.startswith("cost_per_year: ")
 
 
-def test_several_options_that_close_are_told_together():
+def test_several_closing_options_share_one_remark():
     closed, earlier = (
         {"set": {"hours": {"every day": "09:00-11:00", "tue": tuesday}}}
         for tuesday in ("closed", "09:00-10:00")
@@ -73,25 +73,25 @@ def test_several_options_that_close_are_told_together():
     said = " ".join(recommend_option(run(scenario_of(options), jobs=1, steps=False)).sentences)
     assert said.count("paid") == 2
     assert (
-        "Nobody is paid for hours that an option closes. If people are paid all the same, write "
-        "cost_per_year: 12480 into Closed and Shut; cost_per_year: 6240 into Half."
+        "The costs assume that staff are not paid while the branch is closed. If they are still paid, "
+        "add cost_per_year: 12480 to Closed and Shut; cost_per_year: 6240 to Half."
     ) in said
 
 
-def test_hours_that_close_once_are_paid_once():
+def test_one_off_closure_suggests_a_one_off_cost():
     weeks = {"from": "2027-02-01", "until": "2027-02-14"}
     option = {"set": {"hours": {"every day": "09:00-10:00"}}, "period": weeks}
     assert line(option) == "cost_once: 480"
 
 
-def test_the_answer_says_it_and_the_line_makes_up_for_it():
+def test_suggested_line_restores_the_baseline_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}
     found = run(scenario_of(options, {"months": 12}, worlds="none"), jobs=1, steps=False)
     said = " ".join(recommend_option(found).sentences)
-    assert "Closed: nobody is paid for the hours that it closes." in said
-    assert "write cost_per_year: 12480 into this option" in said
-    assert "Paid: nobody" not in said
+    assert "Closed: the cost assumes that staff are not paid while the branch is closed." in said
+    assert "add cost_per_year: 12480 to this option" in said
+    assert "Paid: the cost assumes" not in said
     today, _, paid = (option.metrics for option in found.options)
     costs = [each["staff_cost_per_year"].mean + each["option_cost_per_year"].mean for each in (today, paid)]
     assert costs[1] == pytest.approx(costs[0], rel=0.02)

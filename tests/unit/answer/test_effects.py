@@ -1,4 +1,4 @@
-"""The main effect of each option as a sentence, which claims no more than its interval allows."""
+"""The sentence on each option's main effect claims no more than its confidence interval allows."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import pytest
 from tests.support.synthetic_runs import made_run
 
 HALF = 0.7540524
-"""Half a 95% interval over ten replications that lie one below and one above the mean in turn."""
+"""Half-width of the 95% confidence interval of 10 replications that alternate 1 below and above the mean."""
 
 
 def between(low, high):
-    """A difference with this interval, as `made_run` takes it."""
+    """Return the (mean, spread) pair for which `made_run` gives this confidence interval."""
     return (low + high) / 2, (high - low) / 2 / HALF
 
 
@@ -22,17 +22,18 @@ def between(low, high):
             0,
             {"wait_within_target_fraction": between(0.02, 0.06)},
             (
-                "Other: 90% are served within 10 min, not 86%; no cost is entered for it. The 95% confidence "
-                "interval of the difference is +2 to +6 percentage points."
+                "Other: the share of customers served within 10 min rises from 86% to 90%; no cost has been "
+                "entered for it. The 95% confidence interval of the difference is +2 to +6 percentage points."
             ),
         ),
         (
             0,
             {"wait_within_target_fraction": between(-0.02, 0.06)},
             (
-                "Other: 88% are served within 10 min, not 86%, which may be random variation. The "
-                "95% confidence "
-                "interval of the difference is −2.0 to +6.0 percentage points."
+                "Other: the share of customers served within 10 min rises from 86% to 88%, which may be "(
+                    "random variation. The 95% confidence interval of the difference is −2.0 to +6.0 "
+                    "percentage points."
+                )
             ),
         ),
         (
@@ -46,7 +47,7 @@ def between(low, high):
         ),
     ],
 )
-def test_the_main_effect_is_said_with_its_interval(months, changes, effect):
+def test_main_effect_is_reported_with_its_confidence_interval(months, changes, effect):
     run = made_run(
         "  Today: {}\n  Other: {set: {queues.line.capacity: 99}}\n", {"Other": changes}, months=months
     )
@@ -54,7 +55,7 @@ def test_the_main_effect_is_said_with_its_interval(months, changes, effect):
     assert [option["answer"] for option in run.document["options"]] == [None, effect]
 
 
-def test_one_replication_claims_nothing():
+def test_single_replication_makes_no_claim():
     changes = {"Other": {"wait_within_target_fraction": (0.1, 0)}}
     run = made_run("  Today: {}\n  Other: {}\n", changes, replications=1)
-    assert run.answers["Other"].endswith("not 85%, which may be random variation.")
+    assert run.answers["Other"].endswith("from 85% to 95%, which may be random variation.")

@@ -13,4 +13,4 @@ def test_churn_entered_for_every_segment_is_not_called_assumed(tmp_path, churn, 
     (tmp_path / "town.yaml").write_text(small_scenario(f"{market}worlds: none\nreplications: 2\n"))
     done = journeysim("run", "town.yaml", "--details", "--jobs", "1", folder=tmp_path)
     assert done.returncode == 0, done.stderr
-    assert ("not by this bank's records" in " ".join(done.stdout.split())) == is_assumed
+    assert ("not on this bank's records" in " ".join(done.stdout.split())) == is_assumed

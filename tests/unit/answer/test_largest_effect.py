@@ -56,12 +56,12 @@ def simulate(rest, replications=4):
 
 
 @pytest.mark.parametrize("replications", [8, 32])
-def test_a_certain_but_small_effect_is_called_small_and_asks_for_no_more_runs(replications):
+def test_significant_but_small_effect_is_called_small(replications):
     change = {SATISFIED: (0.006, 0.001), IN_TIME: (0.001, 0.04)}
     run = made_run(TODAY + COFFEE, {"Coffee": change}, replications=replications)
     assert re.fullmatch(
-        r"Coffee makes only a small difference: for 10 CNY a day, 80\.\d% of visits end satisfied, "
-        r"not \d\d\.\d% \(\+0\.6 points\)\.",
+        r"Coffee makes only a small difference: the share of satisfied visits rises from \d\d\.\d% to "
+        r"80\.\d% \(\+0\.6 percentage points\), at a cost of 10 CNY a day\.",
         answer(run),
     )
     assert recommend_option(run).subject is None
@@ -81,8 +81,8 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
     run = made_run(TODAY + COFFEE + FRIENDLY, changes)
     first, _, last = recommend_option(run).sentences
     assert first == (
-        "Friendly: for 5,000 CNY once, 83.9% of visits end satisfied, not 79.9%, but 83% are served within "
-        "10 min, not 86%."
+        "Friendly: the share of satisfied visits rises from 79.9% to 83.9%, but the share of customers "
+        "served within 10 min falls from 86% to 83%, at a cost of 5,000 CNY up front."
     )
     assert last.startswith("Coffee makes only a small difference")
     assert (recommend_option(run).option, recommend_option(run).undecided) == (None, "Friendly")
@@ -108,19 +108,19 @@ def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
     assert text in answer(run)
     assert heading in build_headline_table(run).head[-1]
     assert heading in build_first_page(run).changes.head
-    # Programs keep getting percentiles.
+    # The JSON document still contains percentiles.
     assert run.document["options"][1]["in_worlds"]["low"] == pytest.approx(1e4 * (1 + 0.1 * (count - 1)))
 
 
-def test_a_price_change_is_the_mean_over_customers_and_those_who_pay_more_are_worse_off():
+def test_price_change_is_averaged_and_affected_segment_is_worse_off():
     dearer = "  Dearer: {set: {segments.vip.margin_per_year: 9900}}\n"
     run = made_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12)
     assert "Prices change by +1% on average over all customers (vip +10%)" in answer(run)
     assert "segments.vip.sold: 1.1" in answer(run)
-    assert describe_adverse_effects(run, "Dearer") == ("vip customers pay 10% more",)
+    assert describe_adverse_effects(run, "Dearer") == ("prices for vip customers rise by 10%",)
 
 
-def test_fewer_arrivals_in_a_market_are_explained_and_less_frequent_visits_are_not():
+def test_lower_arrival_scale_is_explained_but_visit_frequency_is_not():
     for key, is_explained in (("scale", True), ("visit_frequency", False)):
         options = f"{TODAY}  App: {{set: {{arrivals.{key}: 0.8}}}}\n"
         text = answer(made_run(options, {"App": {WORTH: (-1e5, 1e3)}}, months=12))
@@ -141,7 +141,7 @@ def test_the_notebook_shows_the_recommendation_with_its_table():
 
 
 def test_a_change_on_one_day_is_reported_for_that_day():
-    """With common random numbers, the day is exactly as if every day were like it."""
+    """With common random numbers, the day matches the same day of an option that changes every day."""
     run = simulate(
         "options:\n  Today: {}\n"
         "  Pension day: {compare_only: true, set: {arrivals.day_factor.1st: 1.6}}\n"
@@ -150,8 +150,12 @@ def test_a_change_on_one_day_is_reported_for_that_day():
     )
     day = cells(run, "on the 1st")
     assert day["Pension day"] == day["Every day"]
-    assert answer(run).startswith(f"Pension day: on the 1st, {day['Pension day']}% are served within 10 min")
-    assert float(day["Pension day"]) < float(cells(run, "served in")["Pension day"]) - 5
+    change = f"falls from {day['Today']} to {day['Pension day']}"
+    assert answer(run).startswith(
+        f"Pension day: on the 1st, the share of customers served within 10 min {change}"
+    )
+    overall = cells(run, "served within")
+    assert float(day["Pension day"].rstrip("%")) < float(overall["Pension day"].rstrip("%")) - 5
     assert any("days that an option changes" in table.caption for table in build_detail_tables(run))
     assert [*json.loads(run.to_json())["options"][1]["by_changed_days"]] == ["1st"]
     assert run.options[0].by("day") == {}
@@ -162,7 +166,7 @@ def test_an_option_that_only_changes_the_cost_of_a_step_is_ranked_by_it(before, 
     rest = f"days: 3\nset: {{touchpoints.counter.cost: {before}}}\noptions:\n  Today: {{}}\n"
     run = simulate(f"{rest}  Other: {{set: {{touchpoints.counter.cost: {after}}}}}\n")
     assert recommend_option(run).option == chosen
-    assert f"{cells(run, 'cost a day')['Other'][1:]} EUR a day" in run.answers["Other"]
+    assert f"{cells(run, 'daily cost')['Other'][1:]} EUR a day" in run.answers["Other"]
 
 
 @pytest.fixture(scope="module")
@@ -182,13 +186,15 @@ def campaign():
 def test_one_off_and_acquisition_costs_are_in_the_answer_and_on_the_first_page(campaign):
     change = campaign.options[1].versus_baseline["acquisition_cost_per_year"].difference.difference
     acquisition = f"{change * 4 / 12:,.0f} EUR"
-    assert f"It costs 10,000 EUR once. The model adds {acquisition} for acquiring" in answer(campaign)
+    assert f"It has a one-off cost of 10,000 EUR. The model adds {acquisition} for acquiring" in answer(
+        campaign
+    )
     assert cells(campaign, "one-off")["Campaign"] == "+10,000"
     row = build_first_page(campaign).changes.rows[0]
-    assert row.other_costs == ("+10,000 EUR once", f"+{acquisition} for acquisition")
+    assert row.other_costs == ("+10,000 EUR one-off", f"+{acquisition} for acquisition")
 
 
-def test_months_add_up_with_the_customers_that_an_option_adds(campaign):
+def test_monthly_totals_include_customers_added_by_an_option(campaign):
     table = next(table for table in build_detail_tables(campaign) if table.caption == "By month, Campaign")
     assert "added by\nthe option" in table.head
     today, option = (
@@ -209,4 +215,7 @@ def test_an_inert_option_is_reported_as_such_and_gets_no_verdict(campaign):
 
 
 def test_a_period_in_a_market_is_reported_for_its_days(campaign):
-    assert re.search(r"From 2027-03-01 to 2027-03-31, [\d.]+% are served within", campaign.answers["Flu"])
+    assert re.search(
+        r"From 2027-03-01 to 2027-03-31, the share of customers served within 10 min falls from [\d.]+%",
+        campaign.answers["Flu"],
+    )

@@ -1,4 +1,4 @@
-"""What was measured beside what the map has: distances, and the numbers that would explain them."""
+"""Gaps between measured and simulated values, and the parameter changes that would explain them."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from journeysim.units import format_duration
 SERVICE = "touchpoints.counter.service.gamma.mean"
 
 
-def test_a_wait_is_explained_by_the_number_that_was_wrong():
+def test_wait_gap_is_explained_by_the_wrong_parameter():
     truth = journey_of(changed(SMALL, {SERVICE: "7 min", "measured": {"counter": {"wait": "1 min"}}}))
     (true,) = compare_with_measurements(truth)
     journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{true.simulated:.4f} min"}}}))
@@ -27,36 +27,42 @@ def test_a_wait_is_explained_by_the_number_that_was_wrong():
     assert service.after / service.before == pytest.approx(7 / 5, rel=0.03)
     assert customers.after > 1.1
     (line,) = describe_measured_gaps(journey)
-    assert line.startswith(f"counter: the mean wait was {true.simulated:.1f} min, but the map gives ")
-    assert f"if a service took {format_duration(round(service.after, 1))} instead of 5 min or if " in line
+    assert line.startswith(
+        f"counter: the measured mean wait was {true.simulated:.1f} min, but the map predicts "
+    )
+    assert (
+        f"if the service time were {format_duration(round(service.after, 1))} instead of 5 min or if " in line
+    )
 
 
-def test_seconds_are_said_in_seconds():
+def test_short_durations_are_shown_in_seconds():
     served = {"share": 0.8, "within": "20 s"}
     measured = {"counter": {"wait": "20 s", "served": served}}
     calls = changed(SMALL, {SERVICE: "45 s", "arrivals.per_hour": 150, "measured": measured})
     waited, in_time = describe_measured_gaps(journey_of(calls))
-    explained = r"counter: the mean wait was 20 s, .* if a service took \d+ s instead of 45 s or"
+    explained = (
+        r"counter: the measured mean wait was 20 s, .* if the service time were \d+ s instead of 45 s or"
+    )
     assert re.match(explained, waited)
     assert in_time.startswith("counter: 80% were served within 20 s, ")
 
 
-def test_a_number_within_chance_is_left_in_peace():
+def test_gap_within_random_variation_is_not_explained():
     served = {"share": 0.6, "within": "5 min"}
     journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": "2 min", "served": served}}}))
     wait, late = compare_with_measurements(journey)
-    # More work makes more people late.
+    # A higher load makes more customers miss the target.
     assert late.simulated < 0.3
     assert late.explanations[0].after > late.explanations[0].before
     assert describe_measured_gaps(journey)[1].startswith(
-        "counter: 60% were served within 5 min, but the map gives "
+        "counter: 60% were served within 5 min, but the map predicts "
     )
     same = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.simulated:.3f} min"}}}))
     (line,) = describe_measured_gaps(same)
-    assert line.endswith(", which may be chance")
+    assert line.endswith("; the gap may be random variation")
 
 
-def test_an_option_may_remove_where_something_was_measured():
+def test_option_can_remove_a_measured_touchpoint():
     rest = """\
 set:
   needs.cash.share: 0.5

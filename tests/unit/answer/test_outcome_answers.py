@@ -90,17 +90,17 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert run["Most drop out"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
-    assert advice.sentences[1].startswith("Most drop out is not recommended, because it loses successes")
+    assert advice.sentences[1].startswith("Most drop out is not recommended, because fewer cases succeed")
     assert numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
     assert numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
     assert numbers(run, "days to") == pytest.approx((7, 7), abs=0.2)
-    assert any(heading.startswith("value") for heading in build_headline_table(run).head) == bool(value)
+    assert any(heading.startswith("daily value") for heading in build_headline_table(run).head) == bool(value)
 
 
-def test_the_net_result_is_the_value_less_all_costs():
+def test_net_result_is_value_minus_all_costs():
     run = simulate(mortgage(MOST_DROP + FEW_DROP, 1800), 6)
     assert recommend_option(run).option == "Few drop out"
-    value, cost, net = (numbers(run, heading)[2] for heading in ("value", "cost a day", "net"))
+    value, cost, net = (numbers(run, heading)[2] for heading in ("daily value", "daily cost", "daily net"))
     assert value == pytest.approx(12 * 0.2 * 1800, rel=0.2)
     open_days = 5 * 365.25 / 7
     overtime = run["Few drop out"]["staff_cost_per_day"] - run["Today"]["staff_cost_per_day"]
@@ -111,7 +111,7 @@ def test_the_net_result_is_the_value_less_all_costs():
 
 
 @pytest.mark.slow
-def test_more_successes_are_not_recommended_where_they_cost_more_than_they_bring():
+def test_extra_successes_are_not_recommended_at_a_net_loss():
     assert recommend_option(simulate(mortgage(FEW_DROP), 6)).option == "Few drop out"
     assert recommend_option(simulate(mortgage(FEW_DROP, 10), 6)).option is None
 
@@ -167,7 +167,9 @@ def test_select_uses_the_net_result_of_the_answer():
     result = select(scenario, metric, SelectionRule(2000), execution=ALONE)
     assert result.best == "Few drop out"
     today, best = result.candidates
-    assert best.mean - today.mean == pytest.approx(numbers(simulate(scenario, best.replications), "net")[1])
+    assert best.mean - today.mean == pytest.approx(
+        numbers(simulate(scenario, best.replications), "daily net")[1]
+    )
 
 
 @pytest.mark.slow
@@ -178,7 +180,7 @@ def test_sensitivity_varies_the_values_and_says_that_an_option_loses_successes()
     (swing,) = result.swings
     assert swing.high.change.difference == pytest.approx(0.2 * result.middle.difference, rel=0.01)
     assert sensitivity_answer(result).startswith(
-        "Most drop out is not recommended, because it loses successes"
+        "Most drop out is not recommended, because fewer cases succeed"
     )
 
 

@@ -1,4 +1,4 @@
-"""Recommendations and their caveats, for runs with numbers made by hand."""
+"""Recommendations and their caveats, for synthetic runs."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def advice(options, changes, months=12, **more):
     return " ".join(recommend_option(made_run(TODAY + options, changes, months=months, **more)).sentences)
 
 
-def test_a_contrast_is_answered_and_its_helpers_are_not():
+def test_contrast_is_reported_without_its_auxiliary_options():
     options = "".join(f"  {name}: {{compare_only: true}}\n" for name in ("Ill", "Silent", "Silent and ill"))
     echo = "contrasts: {Echo: {of: [Ill, Today], less: [Silent and ill, Silent]}}\n"
     changes = {"Ill": {"customers_end": (-50, 3)}, "Silent and ill": {"customers_end": (-20, 3)}}
@@ -39,11 +39,11 @@ def test_a_contrast_is_answered_and_its_helpers_are_not():
     )
     del changes["Ill"]
     assert advice(options + echo, {**changes, "Silent and ill": {"customers_end": (0, 30)}}).endswith(
-        "Echo: these runs cannot tell."
+        "Echo: these simulations show no clear difference."
     )
 
 
-def test_where_a_case_takes_several_contacts_those_are_the_answer():
+def test_multi_contact_cases_are_judged_by_contacts_and_days():
     def takes(contacts, days):
         return {"contacts_per_case": (contacts, 0.1), "days_to_resolution_mean": (days, 0.2)}
 
@@ -51,23 +51,21 @@ def test_where_a_case_takes_several_contacts_those_are_the_answer():
     run = made_run(TODAY + TRAINED + WINDOW, changes)
     assert recommend_option(run).sentences == (
         (
-            "Trained staff: a case takes 4.0 contacts, not 6.0, and cases close after 25.0 days, not "
-            "30.0; no cost "
-            "is entered for it."
+            "Trained staff: the number of contacts per case falls from 6.0 to 4.0, and the time to close "
+            "a case falls from 30.0 to 25.0 days; no cost has been entered for it."
         ),
         (
-            "Open window: cases close after 20.0 days, not 30.0, and a case takes 5.0 contacts, not "
-            "6.0; no cost "
-            "is entered for it."
+            "Open window: the time to close a case falls from 30.0 to 20.0 days, and the number of "
+            "contacts per case falls from 6.0 to 5.0; no cost has been entered for it."
         ),
     )
     assert [head.replace("\n", " ") for head in build_headline_table(run).head[1:3]] == [
-        "contacts a case",
-        "days a case",
+        "contacts per case",
+        "days to close a case",
     ]
 
 
-def test_one_more_in_a_hundred_served_in_time_is_nothing_where_all_wait_longer():
+def test_small_service_level_gain_does_not_offset_longer_waits():
     slower = {IN_TIME: (0.012, 0.001), "staff_cost_per_day": (80, 0), "wait_mean_min": (0.4, 0.01)}
     assert advice(FIFTH, {"Fifth teller": slower}, months=0).startswith("Keep Today: ")
     assert advice(FIFTH, {"Fifth teller": slower | {"wait_mean_min": (0, 0)}}, months=0).startswith(
@@ -76,9 +74,9 @@ def test_one_more_in_a_hundred_served_in_time_is_nothing_where_all_wait_longer()
 
 
 @pytest.mark.parametrize(("months", "replications"), [(0, 1), (12, 1)])
-def test_so_few_runs_neither_recommend_nor_deny(months, replications):
+def test_single_replication_gives_no_verdict(months, replications):
     text = advice(FIFTH, {"Fifth teller": {WORTH: (2e5, 0)}}, months, replications=replications)
-    assert text == "So few runs cannot tell whether a change helps: ask for more replications."
+    assert text == "There are too few simulations to tell whether any change helps. Run more replications."
 
 
 @pytest.mark.parametrize(
@@ -87,69 +85,80 @@ def test_so_few_runs_neither_recommend_nor_deny(months, replications):
         (
             {IN_TIME: (0.01, 0.03)},
             (
-                "Fifth teller may help: 87% are served within 10 min, not 86%, which may be random "
-                "variation. "
+                "Fifth teller may help: the share of customers served within 10 min rises from 86% to 87%, "
+                "which may be random variation. "
                 "The 95% confidence interval of the difference is −1.3 to +3.3 percentage points. "
-                "More simulations would tell: add --replications 40."
+                "More simulations may settle this: add --replications 40."
             ),
         ),
         (
             {IN_TIME: (0.01, 0.03), "staff_cost_per_day": (80, 0)},
             (
-                "Fifth teller may help: for 80 CNY a day, 87% are served within 10 min, not 86%, "
-                "which may be "
-                "random variation. The 95% confidence interval of the difference is −1.3 to +3.3 percentage "
-                "points. More simulations would tell: add --replications 40."
+                "Fifth teller may help: the share of customers served within 10 min rises from 86% to 87%, "
+                "which may be random variation, at a cost of 80 CNY a day. "
+                "The 95% confidence interval of the difference is −1.3 to +3.3 percentage points. "
+                "More simulations may settle this: add --replications 40."
             ),
         ),
         (
             {IN_TIME: (-0.01, 0.03), "staff_cost_per_day": (-80, 0)},
             (
-                "Fifth teller saves 80 CNY a day; 85% are served within 10 min, not 86%, which may be random "
-                "variation. The 95% confidence interval of the difference is −3.3 to +1.3 percentage points. "
-                "These simulations cannot rule out that fewer customers are served in time. "
-                "More simulations would tell: add --replications 40."
+                "Fifth teller saves 80 CNY a day; the share of customers served within 10 min falls from "
+                "86% to 85%, which may be random variation. "
+                "The 95% confidence interval of the difference is −3.3 to +1.3 percentage points. "
+                "These simulations cannot rule out a fall in the service level. "
+                "More simulations may settle this: add --replications 40."
             ),
         ),
         ({IN_TIME: (0, 0.001), "staff_cost_per_day": (80, 0)}, "Keep Today: no change is clearly better."),
     ],
 )
-def test_a_branch_keeps_today_only_where_no_more_runs_would_say_otherwise(change, answer):
+def test_baseline_is_kept_only_if_more_replications_would_not_matter(change, answer):
     run = made_run(TODAY + FIFTH, {"Fifth teller": change})
     assert " ".join(recommend_option(run).sentences) == answer
     assert (recommend_option(run).undecided is None) == answer.startswith("Keep")
 
 
-@pytest.mark.parametrize(("in_time", "answer"), [(0, "Open window: 8"), (-0.2, "Keep Today: ")])
-def test_more_satisfied_visits_do_not_make_up_for_fewer_served_in_time(in_time, answer):
+@pytest.mark.parametrize(
+    ("in_time", "answer"), [(0, "Open window: the share of satisfied visits rises"), (-0.2, "Keep Today: ")]
+)
+def test_satisfaction_does_not_offset_a_lower_service_level(in_time, answer):
     change = {"good_visits_fraction": (0.05, 0.001), IN_TIME: (in_time, 0.001)}
     assert advice(WINDOW, {"Open window": change}, months=0).startswith(answer)
 
 
-def test_a_branch_to_which_nobody_comes_says_so():
+def test_branch_without_arrivals_is_reported():
     quiet = small_scenario("days: 1\n", SMALL_MAP.replace("per_hour: 40", "per_hour: 0"))
     result = run(parse_scenario(quiet), replications=2, jobs=1)
-    assert recommend_option(result).sentences == ("Nobody comes on the days that were simulated.",)
+    assert recommend_option(result).sentences == ("No customers arrive on the simulated days.",)
     assert result.notes == ()
 
 
-def test_a_branch_is_told_what_costs_nothing_and_what_more_money_buys():
+def test_free_option_is_listed_before_costlier_gain():
     window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (1.4, 0.01)}
     fifth = {IN_TIME: (0.08, 0.001), "staff_cost_per_day": (120, 0)}
     run = made_run(TODAY + FIFTH + WINDOW, {"Fifth teller": fifth, "Open window": window})
     assert recommend_option(run).sentences == (
-        "Open window: 89% are served within 10 min, not 86%; no cost is entered for it.",
-        "Fifth teller: for 120 CNY a day, 94% are served within 10 min, not 86%.",
+        (
+            "Open window: the share of customers served within 10 min rises from 86% to 89%; no cost "
+            "has been entered for it."
+        ),
+        (
+            "Fifth teller: the share of customers served within 10 min rises from 86% to 94%, at a "
+            "cost of 120 CNY a day."
+        ),
     )
-    assert describe_adverse_effects(run, "Open window") == ("vip customers wait 4.4 min, not 3.0",)
+    assert describe_adverse_effects(run, "Open window") == (
+        "the mean wait of vip customers rises from 3.0 to 4.4 min",
+    )
     assert describe_adverse_effects(run, "Fifth teller") == ()
     assert describe_bottlenecks(run) == (
-        "counter: 42 of 300 customers a day are not served within 10 min, and 12 give up",
+        "counter: 42 of 300 customers a day are not served within 10 min; 12 abandon the queue",
     )
 
 
-def test_no_dearer_option_is_named_for_the_same_share():
-    """The second is nearly as good as the best, but reads like the first, which costs half as much."""
+def test_costlier_option_with_same_service_level_is_omitted():
+    """The second option is nearly as good as the best, but rounds to the same result as the cheaper first."""
     both = "  Both: {set: {staff.tellers.count: 6}}\n"
     gains = {"Open window": (0.086, 20), "Fifth teller": (0.094, 50), "Both": (0.102, 90)}
     changes = {
@@ -158,21 +167,24 @@ def test_no_dearer_option_is_named_for_the_same_share():
     }
     run = made_run(TODAY + FIFTH + WINDOW + both, changes)
     (sentence,) = recommend_option(run).sentences
-    assert sentence == "Open window: for 20 CNY a day, 95% are served within 10 min, not 86%."
+    assert sentence == (
+        "Open window: the share of customers served within 10 min rises from 86% to 95%, at a cost "
+        "of 20 CNY a day."
+    )
 
 
 @pytest.mark.parametrize(("longer", "named"), [(0.1, False), (0.4, False), (0.6, True)])
-def test_nobody_is_worse_off_by_a_wait_that_nobody_notices(longer, named):
-    """A wait of 3 minutes, certainly longer, by less or more than half a minute."""
+def test_negligible_extra_wait_is_not_an_adverse_effect(longer, named):
+    """A 3-minute wait rises significantly, by less or more than half a minute."""
     window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (longer, 0.01)}
     run = made_run(TODAY + WINDOW, {"Open window": window})
     assert bool(describe_adverse_effects(run, "Open window")) == named
 
 
-def test_a_segment_that_pays_for_the_others_is_worse_off():
-    """Of 100 visits of VIPs 4 or 1 fewer end satisfied."""
+def test_segment_with_lower_satisfaction_is_worse_off():
+    """The share of satisfied VIP visits falls by 4 or by 1 percentage points."""
     for fewer, lines in (
-        (0.04, ("vip customers are satisfied with 66% of their visits, not 70%",)),
+        (0.04, ("satisfied visits by vip customers fall from 70% to 66%",)),
         (0.01, ()),
     ):
         satisfied = "segment/vip/good_visits_fraction"
@@ -180,17 +192,17 @@ def test_a_segment_that_pays_for_the_others_is_worse_off():
         assert describe_adverse_effects(made_run(TODAY + WINDOW, changes), "Open window") == lines
 
 
-def test_who_comes_at_a_bad_time_is_worse_off():
-    """Neighbouring half hours are one time; four of a hundred fewer are too few to name."""
+def test_time_of_day_with_lower_service_level_is_worse_off():
+    """Adjacent half hours are merged. A fall of 4 percentage points is too small to report."""
     fewer = {"09:00": -0.04, "12:30": -0.1, "13:00": -0.2}
     times = {f"half_hour/{start}/{IN_TIME}": (less, 0.001) for start, less in fewer.items()}
     run = made_run(TODAY + WINDOW, {"Open window": {IN_TIME: (0.03, 0.001), **times}})
     assert describe_adverse_effects(run, "Open window") == (
-        "12:30 to 13:30: 59% are served within 10 min, not 74%",
+        "12:30 to 13:30: the share served within 10 min falls from 74% to 59%",
     )
 
 
-def test_a_bad_time_may_go_on_past_midnight():
+def test_adverse_period_can_span_midnight():
     found = {
         option: {
             f"half_hour/{start}/{metric}": (value, 0.001)
@@ -201,7 +213,7 @@ def test_a_bad_time_may_go_on_past_midnight():
     }
     run = made_run(TODAY + WINDOW, found)
     assert describe_adverse_effects(run, "Open window") == (
-        "23:30 to 00:30: 60% are served within 10 min, not 80%",
+        "23:30 to 00:30: the share served within 10 min falls from 80% to 60%",
     )
 
 
@@ -209,37 +221,37 @@ UNSERVED = "served_fraction"
 
 
 @pytest.mark.parametrize("months", [0, 12])
-def test_who_follows_the_advice_hears_at_once_that_more_give_up(months):
-    """Of 300 visits a day one in a hundred more ends unserved."""
+def test_recommendation_mentions_extra_unserved_customers(months):
+    """The unserved share of 300 daily visits rises by 1 percentage point."""
     today = {"Today": {UNSERVED: (0.94, 0)}}
     change = {IN_TIME: (0.05, 0.001), UNSERVED: (0.93, 0.001), WORTH: (2e5, 1e3)}
     run = made_run(TODAY + WINDOW, today | {"Open window": change}, months=months)
     assert recommend_option(run).option == "Open window"
-    assert "3 more people a day leave unserved" in recommend_option(run).sentences[bool(months)]
+    assert "3 more customers a day leave unserved" in recommend_option(run).sentences[bool(months)]
     by_chance = today | {"Open window": change | {UNSERVED: (0.93, 0.2)}}
     assert "unserved" not in advice(WINDOW, by_chance, months=months)
 
 
-def test_a_larger_share_of_fewer_visits_may_be_fewer_people():
-    """18 of 300 leave unserved, then 16 of 200."""
+def test_higher_unserved_share_of_fewer_visits_is_not_reported():
+    """The number of unserved customers falls from 18 of 300 to 16 of 200."""
     rare = {IN_TIME: (0.05, 0.001), "visits_per_day": (-100, 0.1), UNSERVED: (0.92, 0)}
     changes = {"Today": {UNSERVED: (0.94, 0)}, "Open window": rare}
     assert "unserved" not in advice(WINDOW, changes, months=0)
 
 
-def test_but_follows_good_news_only():
+def test_drawback_is_introduced_by_but_only_after_a_gain():
     for in_time, follows in ((0.05, True), (-0.05, False)):
         change = {IN_TIME: (in_time, 0.001), UNSERVED: (0.93, 0.001)}
         run = made_run(TODAY + WINDOW, {"Today": {UNSERVED: (0.94, 0)}, "Open window": change})
-        assert (", but 3 more people" in describe_main_effects(run)["Open window"]) == follows
+        assert (", but 3 more customers" in describe_main_effects(run)["Open window"]) == follows
 
 
-def test_an_option_that_drives_more_people_away_than_it_serves_in_time_is_not_recommended():
+def test_option_with_more_unserved_than_it_gains_is_not_recommended():
     change = {IN_TIME: (0.02, 0.001), UNSERVED: (-0.03, 0.001)}
     assert advice(WINDOW, {"Open window": change}, months=0).startswith("Keep Today")
 
 
-def test_a_saving_for_which_more_people_leave_is_not_recommended():
+def test_saving_with_more_unserved_customers_is_not_recommended():
     saves = {"staff_cost_per_day": (-80, 0)}
     assert "saves 80 CNY a day" in advice(FIFTH, {"Fifth teller": saves}, months=0)
     change = {"Fifth teller": saves | {UNSERVED: (-0.03, 0.001)}}
@@ -250,8 +262,8 @@ FLU = "staff.tellers.sick: 0.2"
 
 
 @pytest.mark.parametrize("months", [0, 12])
-def test_what_happens_anyway_is_the_baseline_and_the_answer_says_how(months):
-    """With the line that it names, the options that include the event are compared with it alone."""
+def test_answer_suggests_an_unavoidable_event_as_baseline(months):
+    """With the suggested line, options that include the event are compared with the event alone."""
     flu = f"  Flu: {{compare_only: true, set: {{{FLU}}}}}\n"
     remedy = f"  A temp: {{set: {{{FLU}, staff.tellers.count: 4}}}}\n"
     slow, as_usual = ({IN_TIME: (less, 0.001), WORTH: (1e6 * less, 1e3)} for less in (-0.2, -0.001))
@@ -260,61 +272,63 @@ def test_what_happens_anyway_is_the_baseline_and_the_answer_says_how(months):
     line = 'baseline: "Flu"'
     assert first.option is None
     assert not any(sentence.startswith("Keep") for sentence in first.sentences)
-    assert first.sentences[-1].endswith(f"make it the baseline, with this line in the scenario: {line}")
+    assert first.sentences[-1].endswith(f"make it the baseline by adding this line to the scenario: {line}")
     second = recommend_option(made_run(f"{TODAY}{flu}{remedy}{line}\n", found, months=months))
     assert second.option == "A temp"
 
 
-def test_an_event_is_no_baseline_where_no_option_includes_it():
+def test_event_is_not_suggested_as_baseline_if_no_option_includes_it():
     flu = f"  Flu: {{compare_only: true, set: {{{FLU}}}}}\n"
     dearer = {"Fifth teller": {"staff_cost_per_day": (80, 0)}}
     assert advice(flu + FIFTH, dearer, months=0).startswith("Keep Today")
 
 
-def test_a_market_refuses_savings_for_which_more_people_leave_unserved():
+def test_market_rejects_savings_with_more_unserved_customers():
     change = {WORTH: (2e5, 1e3), UNSERVED: (-0.02, 0.001)}
     for cost, option in ((-8e4, None), (8e4, "Fifth teller")):
         run = made_run(TODAY + FIFTH, {"Fifth teller": change | {COST: (cost, 0)}}, months=12)
         assert recommend_option(run).option == option
         assert (
-            describe_adverse_effects(run, "Fifth teller")[0] == "customers who leave unserved: 6 more a day"
+            describe_adverse_effects(run, "Fifth teller")[0]
+            == "the number of customers who leave unserved rises by 6 a day"
         )
 
 
 @pytest.mark.parametrize("days", [1, 7])
-def test_a_price_a_year_is_spread_over_all_open_days_however_few_are_simulated(days):
-    """The branch of these tests is open every day."""
+def test_annual_cost_is_spread_over_all_open_days_of_the_year(days):
+    """The test branch is open every day."""
     bought = "  Display: {cost_per_year: 3652.5}\n"
     run = made_run(f"{TODAY}{bought}days: {days}\n", {})
     assert build_headline_table(run).rows[1][-1] == "+10"
 
 
-def test_what_is_paid_once_stands_apart_from_costs_a_day():
+def test_one_off_cost_is_shown_separately_from_daily_cost():
     better = {IN_TIME: (0.08, 0.001)}
     display = advice("  Display: {cost_once: 9000}\n", {"Display": better}, months=0)
-    assert display.startswith("Display: for 9,000 CNY once, 94% are served")
+    effect = "the share of customers served within 10 min rises from 86% to 94%"
+    assert display.startswith(f"Display: {effect}, at a cost of 9,000 CNY up front")
     both = "  Display: {cost_once: 9000, cost_per_year: 3652.5}\n"
     text = advice(both, {"Display": better}, months=0)
-    assert text.startswith("Display: for 10 CNY a day and 9,000 CNY once, 94% are served")
+    assert text.startswith(f"Display: {effect}, at a cost of 10 CNY a day and 9,000 CNY up front")
     free = "  Display: {cost_once: 9000}\n  Sign: {}\n"
     run = made_run(TODAY + free, {"Display": better, "Sign": better})
-    assert recommend_option(run).sentences[0].startswith("Sign: 94%")
+    assert recommend_option(run).sentences[0].startswith(f"Sign: {effect}")
     assert [row[-1] for row in build_headline_table(run).rows] == ["", "+9,000", ""]
 
 
-def test_people_without_a_cost_are_not_free():
+def test_extra_staff_without_a_cost_are_not_called_free():
     uncosted = "set: {staff.tellers.cost_per_hour: 0}\n"
     text = advice(FIFTH + uncosted, {"Fifth teller": {IN_TIME: (0.08, 0.001)}}, months=0)
-    assert text.endswith("86%; no cost is entered for it.")
+    assert text.endswith("from 86% to 94%; no cost has been entered for it.")
 
 
-def test_staff_who_serve_one_more_line_cost_the_same():
+def test_serving_another_queue_has_the_same_staff_cost():
     helping = "  Tellers help out: {set: {queues.advice: {}, staff.tellers.serves: [line, advice]}}\n"
     text = advice(helping, {"Tellers help out": {IN_TIME: (0.08, 0.001)}}, months=0)
-    assert text.endswith("86%, at the same staff cost.")
+    assert text.endswith("from 86% to 94%, at the same staff cost.")
 
 
-def test_most_of_it_for_half_of_the_price_comes_first():
+def test_much_cheaper_option_with_most_of_the_gain_comes_first():
     def served(more, cost):
         return {IN_TIME: (more, 0.001), "staff_cost_per_day": (cost, 0)}
 
@@ -324,131 +338,141 @@ def test_most_of_it_for_half_of_the_price_comes_first():
         "Trained staff": served(0.03, 9),
     }
     assert recommend_option(made_run(TODAY + FIFTH + WINDOW + TRAINED, changes)).sentences == (
-        "Open window: for 10 CNY a day, 91% are served within 10 min, not 86%.",
-        "Fifth teller: for 120 CNY a day, 94% are served within 10 min, not 86%.",
+        (
+            "Open window: the share of customers served within 10 min rises from 86% to 91%, at a cost "
+            "of 10 CNY a day."
+        ),
+        (
+            "Fifth teller: the share of customers served within 10 min rises from 86% to 94%, at a "
+            "cost of 120 CNY a day."
+        ),
     )
 
 
-def test_the_table_has_the_target_and_marks_what_may_be_random_variation():
+def test_table_shows_target_and_marks_unclear_differences():
     run = made_run(TODAY + FIFTH, {"Fifth teller": {**PAYS, "satisfied_fraction": (0.02, 0.03)}}, months=12)
     table = build_headline_table(run)
-    assert table.head[1] == "served in\n10 min %"
-    assert table.rows[0] == ("Today", "86", "80", "11,988", "1,399", "")
-    assert table.rows[1] == ("Fifth teller", "same", "82?", "+77", "+32", "+216 (+196 to +236)")
+    assert table.head[1] == "served within\n10 min"
+    assert table.rows[0] == ("Today", "86%", "80%", "11,988", "1,399", "")
+    assert table.rows[1] == ("Fifth teller", "same", "82%?", "+77", "+32", "+216 (+196 to +236)")
 
 
-def test_a_sentence_gives_money_in_the_unit_of_the_table():
+def test_sentence_uses_the_money_unit_of_the_table():
     changes = {"Fifth teller": {WORTH: (300_000, 1_000)}, "Open window": {WORTH: (-2e6, 1_000)}}
     run = made_run(TODAY + FIFTH + WINDOW, changes, months=12)
     assert "NPV is +0.30 million CNY" in recommend_option(run).sentences[0]
-    assert build_headline_table(run).head[-1] == "3-year NPV (80% range)\nmillion CNY"
-    # Of so little that unit would leave nothing.
+    assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
+    # A small amount would round to zero in millions.
     changes["Fifth teller"] = {WORTH: (3_000, 10), COST: (-5_000, 0)}
     less = recommend_option(made_run(TODAY + FIFTH + WINDOW, changes, months=12)).sentences[0]
     assert "+3,000 CNY (80% range +2,990 to +3,010)" in less
 
 
-def test_nothing_is_a_thousand_thousand():
+def test_thousand_thousand_is_shown_as_a_million():
     run = made_run(TODAY + EVENT, {"A better bank opens": {WORTH: (-999_800, 100)}}, months=12)
-    assert build_headline_table(run).head[-1] == "3-year NPV (80% range)\nmillion CNY"
+    assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
 
 
-def test_a_second_harm_is_no_but():
-    """A loss, and more who leave unserved: both speak against the option."""
+def test_second_drawback_is_not_called_a_trade_off():
+    """A loss and more unserved customers both count against the option."""
     for worth, word in ((-2e6, "In addition,"), (2e6, "The trade-off:")):
         changes = {"Today": {"served_fraction": (0.98, 0)}, "Fifth teller": {WORTH: (worth, 1e3)}}
         changes["Fifth teller"]["served_fraction"] = (0.97, 0.0001)
         run = made_run(TODAY + FIFTH, changes, months=12)
         sentence = describe_main_effects(run)["Fifth teller"]
-        assert sentence.endswith(f"{word} 3 more people a day leave unserved.")
+        assert sentence.endswith(f"{word} 3 more customers a day leave unserved.")
 
 
-def test_unseen_work_is_not_called_a_customer(monkeypatch):
+def test_back_office_work_is_counted_in_cases(monkeypatch):
     run = made_run(TODAY + FIFTH, {})
     touchpoint = run.scenario.baseline_option.journey.touchpoints["counter"]
     monkeypatch.setitem(touchpoint.__dict__, "lane", "back")
     assert describe_bottlenecks(run) == ("counter: 42 of 300 cases a day wait longer than 10 min",)
 
 
-def test_where_the_baseline_has_no_number_an_option_is_not_the_same():
+def test_option_value_is_shown_if_baseline_value_is_missing():
     rows = build_headline_table(made_run(TODAY + FIFTH, {"Today": {IN_TIME: (math.nan, 0)}})).rows
-    assert [row[1] for row in rows] == ["", "86"]
+    assert [row[1] for row in rows] == ["", "86%"]
 
 
-def test_what_attentive_staff_bring_is_only_as_sure_as_service_training():
-    """Their effect is taught rather than measured, however many worlds agree."""
+def test_gain_from_attentive_staff_carries_a_caveat():
+    """The effect comes from service training, not measurement, however many simulations agree."""
     for option, name in ((TRAINED, "Trained staff"), (FIFTH, "Fifth teller")):
         run = made_run(TODAY + option, {name: {WORTH: (2e6, 1e3)}}, months=12)
         condition = (
-            ", if attentive staff keep customers as service training teaches, which nobody has measured."
+            ", provided that attentive staff retain customers as well as service training claims, "
+            "which has not been measured."
         )
         assert recommend_option(run).sentences[0].endswith(condition) == (option is TRAINED)
 
 
-def test_a_behaviour_with_the_banks_own_counts_is_not_called_foreign():
+def test_calibrated_behaviour_is_described_as_the_banks_own():
     name = '"Rules of thumb, with the bank\'s own counts"'
     behaviour = f"behaviour: {{preset: rules-of-thumb, set: {{behaviour: {name}}}}}\n"
     run = made_run(TODAY + TRAINED + behaviour, {"Trained staff": {WORTH: (2e6, 1e3)}}, months=12)
     lines = describe_basis(run, "Trained staff")
-    assert "rules of thumb with the bank's own counts on who stays and what that is worth" in lines
-    assert "as service training teaches" in recommend_option(run).sentences[0]
+    assert "retention and its value are based on rules of thumb calibrated to the bank's own figures" in lines
+    assert "as well as service training claims" in recommend_option(run).sentences[0]
 
 
-def test_a_branch_closed_for_good_has_empty_cells_and_is_not_recommended():
+def test_permanently_closed_branch_has_empty_cells_and_is_not_recommended():
     nobody = dict.fromkeys((IN_TIME, "wait_p90_min", "reneged_fraction"), (math.nan, 0.0))
     run = made_run(TODAY + FIFTH, {"Fifth teller": {**nobody, "staff_cost_per_day": (-900, 0)}})
     assert recommend_option(run).option is None
     assert build_headline_table(run).rows[1][1:4] == ("", "", "")
 
 
-def test_who_can_no_longer_come_is_no_saving():
+def test_closing_early_reports_displaced_customers():
     closes = "  Close early: {set: {hours.close: 16:00}}\n"
     missed = (
-        "280 customers a week would find it closed. Of these, 224 come at another time and 56 stay away "
-        "(assuming that 80% come)."
+        "280 customers a week would find the branch closed. Of these, 224 come at another time and 56 stay "
+        "away (assuming that 80% come back)."
     )
     saves = {"staff_cost_per_day": (-80, 0)}
     text = advice(closes, {"Close early": saves}, months=0)
     assert text.startswith("Keep Today: no change is clearly better")
-    assert f"Close early saves 80 CNY a day; 84% are served within 10 min, not 86%. {missed}" in text
+    assert (
+        "Close early saves 80 CNY a day; the share of customers served within 10 min falls from "
+        f"86% to 84%. {missed}"
+    ) in text
     run = made_run(TODAY + closes, {"Close early": {WORTH: (30_000, 500)}}, months=12)
     assert missed in recommend_option(run).sentences
     assert describe_adverse_effects(run, "Close early") == (
-        "customers who used to come when it will be closed: 280 a week",
-        "the tellers lose 21 paid hours a week; nothing here says who would leave",
+        "280 customers a week find the branch closed at their usual time",
+        "tellers: paid time falls by 21 hours a week; staff turnover is not modelled",
     )
 
 
 @pytest.mark.parametrize(("rise", "is_measured"), [(1.1, True), (1.5, False)])
-def test_prices_are_recommended_as_far_as_anybody_has_measured(rise, is_measured):
+def test_price_rise_is_recommended_only_within_the_measured_range(rise, is_measured):
     dearer = f"  Dearer: {{set: {{segments.regular.margin_per_year: {900 * rise:.0f}}}}}\n"
     advice = recommend_option(made_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12))
     assert (advice.option == "Dearer") == is_measured
     text = " ".join(advice.sentences)
     assert f"write segments.regular.sold: {rise}." in text
     assert ("Prices change by +9% on average over all customers (regular +10%)" in text) == is_measured
-    assert ("Nobody has measured the reaction to a rise above 20%" in text) != is_measured
+    assert ("There is no evidence on how customers react to a rise above 20%" in text) != is_measured
 
 
-def test_customers_who_buy_more_pay_no_higher_price():
+def test_higher_sales_are_not_a_price_rise():
     more = "  They buy more: {set: {segments.regular.sold: 1.5}}\n"
     advice = recommend_option(made_run(TODAY + more, {"They buy more": {WORTH: (2e6, 1e3)}}, months=12))
     assert advice.option == "They buy more"
     assert not any("price" in sentence for sentence in advice.sentences)
 
 
-def test_an_option_to_which_fewer_come_says_so():
+def test_option_with_fewer_arrivals_is_flagged():
     phone = "  Call instead: {set: {arrivals.scale: 0.8}}\n"
     run = made_run(TODAY + phone, {"Call instead": {"visits_per_day": (-60, 1), IN_TIME: (0.08, 0.001)}})
-    assert recommend_option(run).sentences[-1] == "But 60 fewer customers come a day."
+    assert recommend_option(run).sentences[-1] == "However, 60 fewer customers come a day."
     assert [row[1] for row in build_headline_table(run).rows] == ["300", "240"]
     assert (
         describe_basis(run, "Call instead")[0]
-        == "10 simulations of 28 days; options differ in how many customers come"
+        == "10 simulations of 28 days; the number of arriving customers differs between the options"
     )
 
 
-def test_visits_are_not_called_customers_where_some_come_again():
+def test_repeat_visits_are_not_counted_as_customers():
     again = {"contacts_per_case": (1.2, 0.01), "visits_per_day": (60, 1)}
     run = made_run(
         TODAY + FIFTH + WINDOW,
@@ -461,81 +485,84 @@ def test_visits_are_not_called_customers_where_some_come_again():
     assert [row[1] for row in build_headline_table(run).rows] == ["300", "", "270"]
 
 
-def test_a_closed_day_is_a_day_saved():
-    """The pay of the other days is not shared among fewer, and they are those of the baseline."""
+def test_closed_day_saves_one_day_of_pay():
+    """The other days match the baseline, and their pay is not spread over fewer days."""
     closes = "  Close on sundays: {set: {hours.sun: closed}}\n"
     run = made_run(TODAY + closes, {})
     assert [len(option.days) for option in run.scenario.options] == [28, 24]
     assert build_headline_table(run).rows[1][-1] == "−999"
 
 
-def test_who_does_not_join_the_line_is_not_served():
+def test_balking_customers_count_as_unserved():
     run = made_run(
         TODAY + FIFTH, {"Fifth teller": {"balked_fraction": (0.2, 0), "served_fraction": (0.7, 0)}}
     )
-    assert build_headline_table(run).head[2] == "served\n%"
+    assert build_headline_table(run).head[2] == "served\noverall"
 
 
-def test_an_option_without_effect_on_the_simulated_days_is_told_with_them():
+def test_option_without_effect_names_the_simulated_days():
     later = "  Ill in May: {set: {staff.tellers.absent: {2027-05-03: 1}}}\n"
     assert advice(later, {}, months=0).endswith(
         "Ill in May changes nothing on the simulated days, 2027-01-04 to 2027-01-31."
     )
 
 
-def test_a_change_for_one_kind_of_day_is_judged_by_that_day():
+def test_change_for_one_day_type_is_judged_on_that_day():
     late, other = (f"day/{name}/{IN_TIME}" for name in ("payday", "other days"))
     change = {late: (0.09, 0.001), other: (0, 0), "staff_cost_per_day": (10, 0)}
     text = advice(FIFTH, {"Fifth teller": change}, months=0)
-    assert text.startswith("Fifth teller: for 10 CNY a day, on payday, 9% are served within 10 min, not 0%.")
+    effect = "on payday, the share of customers served within 10 min rises from 0% to 9%"
+    assert text.startswith(f"Fifth teller: {effect}, at a cost of 10 CNY a day.")
     assert advice(FIFTH, {"Fifth teller": change | {late: (0.02, 0.001)}}, months=0).startswith("Keep Today")
-    # Nine in a hundred more, which may be chance.
+    # A gain of 9 percentage points that is not significant.
     text = advice(FIFTH, {"Fifth teller": change | {late: (0.09, 0.15)}}, months=0)
-    assert text.startswith("Fifth teller may help: for 10 CNY a day, on payday, 9% are served within")
+    assert text.startswith(
+        f"Fifth teller may help: {effect}, which may be random variation, at a cost of 10 CNY"
+    )
     assert "−2 to +20 percentage points" in text
 
 
 @pytest.mark.parametrize("replications", [3, 10])
-def test_a_cost_that_does_not_vary_is_told_however_few_the_runs(replications):
+def test_constant_cost_difference_is_shown_with_few_replications(replications):
     saves = {"Fifth teller": {"staff_cost_per_day": (-170, 0)}}
     table = build_headline_table(made_run(TODAY + FIFTH, saves, replications=replications))
     assert table.rows[1][-1] == "−170"
 
 
-def test_named_days_that_were_not_simulated_are_told():
+def test_named_days_outside_the_run_are_reported():
     run = made_run("  Today: {set: {days.payday: 2027-05-15}}\n", {})
     assert "payday" in describe_basis(run, None)[-1]
 
 
 @pytest.mark.parametrize("months", [0, 12])
-def test_an_answer_says_who_stays_away_beside_another_recommendation(months):
+def test_displaced_customers_are_reported_for_other_options(months):
     closes = "  Close on fridays: {set: {hours.fri: closed, behaviour.choosing.another_time: 0.5}}\n"
     change = {"Fifth teller": PAYS | {IN_TIME: (0.1, 0.001)}, "Close on fridays": {WORTH: (-30_000, 500)}}
     assert (
-        "320 customers a week would find it closed. Of these, 160 come at another time and 160 stay away"
-        in (advice(FIFTH + closes, change, months=months))
-    )
+        "320 customers a week would find the branch closed. Of these, 160 come at another time and "
+        "160 stay away"
+    ) in (advice(FIFTH + closes, change, months=months))
 
 
-def test_an_answer_without_worlds_says_which_numbers_nobody_measured() -> None:
+def test_basis_lists_unmeasured_assumptions_without_parameter_samples() -> None:
     options, line = "  Today: {}\n", "assumed, not measured"
     assert (
         describe_basis(made_run(options, {}), None)[1]
-        == f"{line}: how many customers come and how long a service takes"
+        == f"{line}: how many customers arrive and how long a service takes"
     )
     measured = "  Today: {set: {assumed: []}}\n"
     assert line not in " ".join(describe_basis(made_run(measured, {}), None))
-    # In a market each replication draws them.
+    # In a market, each replication samples these parameters.
     assert line not in " ".join(describe_basis(made_run(options, {}, months=12), None))
 
 
-def test_an_answer_says_where_who_waits_at_midnight_is_forgotten() -> None:
+def test_basis_warns_that_queues_reset_at_midnight() -> None:
     counter = "service: {gamma: {mean: 4 min, cv: 0.7}}"
     with_later_contacts = SMALL_MAP.replace("open: 09:00, close: 10:00", "open: 00:00, close: 24:00").replace(
         counter, f"{counter}, next: [{{to: counter, after: 1 day, probability: 0.1}}, {{to: leave}}]"
     )
     rest = "days: 1\nreplications: 2\nset: {arrivals.per_hour: 1}\n"
     forgetful = parse_scenario(small_scenario(rest, with_later_contacts), "s.yaml")
-    assert any("each day begins with nobody inside" in str(warning) for warning in forgetful.warnings)
-    said = "each day begins with nobody inside: waits after midnight are too short"
+    assert any("day starts with no customers inside" in str(warning) for warning in forgetful.warnings)
+    said = "each day starts with an empty branch, so waits after midnight are understated"
     assert said in describe_basis(run(forgetful, jobs=1, progress=None), None)

@@ -1,4 +1,4 @@
-"""Remarks beside the numbers: how much of an effect a horizon shows, and what is assumed about people."""
+"""Remarks on results: the share of an effect realised within the horizon, and behavioural assumptions."""
 
 from __future__ import annotations
 
@@ -28,18 +28,18 @@ MONTH = np.arange(1, 13, dtype=float)
 
 @pytest.mark.parametrize("final", [0.08, -0.3])
 @pytest.mark.parametrize("months", [1.0, 4.0, 11.0])
-def test_the_time_constant_of_a_path_is_recovered(final, months):
+def test_time_constant_is_recovered(final, months):
     shown = estimate_realised_fraction(final * (1 - np.exp(-MONTH / months)))
     assert shown == pytest.approx(1 - np.exp(-12 / months), rel=1e-3)
 
 
-def test_a_little_noise_changes_the_result_little():
+def test_estimate_is_robust_to_small_noise():
     noise = 0.002 * np.array([1, -1, -1, 1, 1, 1, -1, -1, 1, -1, 1, -1])
     shown = estimate_realised_fraction(0.1 * (1 - np.exp(-MONTH / 5)) + noise)
     assert shown == pytest.approx(1 - np.exp(-12 / 5), abs=0.05)
 
 
-def test_an_effect_that_is_there_at_once_is_shown_whole():
+def test_immediate_effect_is_fully_realised():
     assert estimate_realised_fraction(np.full(12, 0.2)) == pytest.approx(1)
 
 
@@ -68,12 +68,12 @@ def test_an_effect_that_is_there_at_once_is_shown_whole():
         "unknown",
     ],
 )
-def test_a_path_without_a_final_effect_has_no_result(path):
+def test_path_without_a_long_run_effect_gives_none(path):
     assert estimate_realised_fraction(path) is None
 
 
 def effect(name, path, real=True):
-    """An option whose mean satisfaction differs from the baseline's by this path, month by month."""
+    """Build an option whose monthly mean satisfaction differs from the baseline by `path`."""
     compared = {
         MetricKey("all", "", "satisfaction_mean", month): Comparison(
             Difference(value, value, value, 0.0, 9, 1.0), 0.0 if real else 1.0, real
@@ -83,7 +83,7 @@ def effect(name, path, real=True):
     return OptionResult(name, "", 9, {}, compared)
 
 
-def test_the_horizon_is_explained_for_options_with_a_final_effect():
+def test_horizon_remark_covers_options_with_a_long_run_effect():
     slow = 0.1 * (1 - np.exp(-MONTH / 6))
     options = [
         effect("Slow", slow),
@@ -93,8 +93,8 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
         effect("Growing", 0.01 * MONTH),
     ]
     assert describe_horizon(options, 12) == (
-        "A horizon of 12 months shows about 86% of the final effect on satisfaction of Slow, "
-        "98% of that of Quick: opinions take months to follow"
+        "Opinions change slowly, so a horizon of 12 months captures about 86% of the long-run effect on "
+        "satisfaction for Slow, 98% for Quick"
     )
     assert describe_horizon(options[2:], 12) == ""
 
@@ -111,24 +111,24 @@ def test_the_horizon_is_explained_for_options_with_a_final_effect():
         ("no source given", SourceKind.NONE),
     ],
 )
-def test_kinds_of_source(source: str, kind: SourceKind) -> None:
+def test_classify_source(source: str, kind: SourceKind) -> None:
     assert classify_source(source) is kind
 
 
 @pytest.mark.parametrize(
     ("behaviour", "beginning"),
     [
-        ("evidence", "Behaviour: Evidence. Take"),
-        ({"set": {"telling.relay": 0.2}}, "Behaviour: Rules of thumb, with changes. Take"),
-        ({"set": {"telling.relay": 0.1}}, "Behaviour: Rules of thumb. Take"),
+        ("evidence", "Behaviour: Evidence. Treat"),
+        ({"set": {"telling.relay": 0.2}}, "Behaviour: Rules of thumb, with changes. Treat"),
+        ({"set": {"telling.relay": 0.1}}, "Behaviour: Rules of thumb. Treat"),
     ],
 )
-def test_the_behaviour_is_named_for_kept_scenarios_too(behaviour, beginning):
+def test_behaviour_is_named_for_saved_scenarios(behaviour, beginning):
     scenario = scenario_of(behaviour=behaviour)
     kept = parse_scenario(to_yaml(scenario.resolved), "scenario.yaml")
     for either in (scenario, kept):
         assert describe_behaviour(either).startswith(beginning)
-        assert "as an illustration until you have calibrated them" in describe_behaviour(either)
+        assert "as illustrative until you have calibrated the behaviour" in describe_behaviour(either)
 
 
 def test_a_negative_cost_is_called_a_saving():
@@ -136,7 +136,7 @@ def test_a_negative_cost_is_called_a_saving():
     options += "  Painted: {cost_per_year: 800}\n  Sold: {cost_once: -7000}\n"
     assert describe_option_costs(parse_scenario(small_scenario(options))) == [
         "Apart from staff, Rented out saves 5,000 a year",
-        "Rented out costs 90 once",
+        "Rented out has a one-off cost of 90",
         "Apart from staff, Painted costs 800 a year",
-        "Sold brings in 7,000 once",
+        "Sold brings a one-off gain of 7,000",
     ]

@@ -1,4 +1,4 @@
-"""Running from Python: what must not change results, and which runs a folder accepts."""
+"""Runs from Python: reproducibility, and which runs a folder accepts."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def test_an_option_that_changes_nothing_differs_by_exactly_zero(folder):
     assert more.difference.difference < 0
 
 
-def test_options_in_another_order_give_the_same_numbers(folder):
+def test_option_order_does_not_change_results(folder):
     usual = run(scenario(folder, "Today", "More", "Slower"), jobs=1)
     reordered = run(
         scenario(
@@ -83,14 +83,14 @@ def test_options_in_another_order_give_the_same_numbers(folder):
         assert by_name[option["name"]] == option
 
 
-def test_adding_an_option_changes_no_other(folder):
+def test_adding_an_option_does_not_change_the_others(folder):
     few = run(scenario(folder, "Today", "More"), jobs=1)
     more = run(scenario(folder, "Today", "Slower", "More"), jobs=1)
     kept = more.metrics.filter(pl.col("option") != "Slower")
     assert_frame_equal(kept, few.metrics, check_exact=True)
 
 
-def test_an_option_may_have_other_parts_than_the_baseline(folder):
+def test_option_can_have_different_staff_groups(folder):
     text = scenario_text("Today") + (
         "  Renamed:\n    set: {staff.clerks: {count: 3, serves: [line]}}\n    remove: [staff.tellers]\n"
     )
@@ -126,7 +126,7 @@ def test_a_finished_run_is_not_simulated_again(folder):
     assert set(reports) <= {(5, 5)}
 
 
-def test_a_kept_run_is_opened_as_it_was(folder):
+def test_saved_run_reopens_unchanged(folder):
     finished = run(scenario(folder, "Today", "More"), out=folder / "runs", steps=True)
     opened = open_run(finished.folder)
     assert opened.document == finished.document
@@ -134,7 +134,7 @@ def test_a_kept_run_is_opened_as_it_was(folder):
         assert_frame_equal(getattr(opened, table), getattr(finished, table), check_exact=True)
 
 
-def test_a_run_that_stopped_by_rule_is_opened_with_its_reason(folder):
+def test_reopened_run_has_its_stopping_reason(folder):
     head = "days: 1\nseed: 3\nreplications: {until: {wait_mean_min: 0.001}, at_most: 3}\n"
     finished = run(scenario(folder, "Today", "More", head=head), out=folder / "runs", steps=False)
     opened = open_run(finished.folder)
@@ -143,54 +143,50 @@ def test_a_run_that_stopped_by_rule_is_opened_with_its_reason(folder):
 
 
 @pytest.mark.parametrize("missing", ["run.json", "result.json"])
-def test_what_is_no_finished_run_is_not_opened(folder, missing):
+def test_incomplete_folder_is_not_opened(folder, missing):
     finished = run(scenario(folder, "Today"), out=folder / "runs", steps=False)
     (finished.folder / missing).unlink()
-    with pytest.raises(InputError, match=r"not the folder of a run|unfinished"):
+    with pytest.raises(InputError, match=r"does not contain a saved run|unfinished"):
         open_run(finished.folder)
 
 
-def test_an_unfinished_run_is_continued_only_when_asked(folder):
+def test_unfinished_run_resumes_only_on_request(folder):
     def stop(done, total):
         raise ArithmeticError
 
     small = scenario(folder, "Today")
     with pytest.raises(ArithmeticError):
         run(small, jobs=1, out=folder / "runs", progress=stop)
-    with pytest.raises(
-        InputError, match=r"there is an unfinished run of this scenario here, hint: add --resume"
-    ):
+    with pytest.raises(InputError, match=r"contains an unfinished run of this scenario, hint: add --resume"):
         run(small, jobs=1, out=folder / "runs")
 
 
-def test_a_folder_of_another_run_is_refused_with_the_difference_named(folder):
+def test_folder_of_another_run_is_rejected_with_the_difference(folder):
     kept_folder = run(scenario(folder, "Today"), jobs=1, out=folder / "runs").folder
     with pytest.raises(
-        InputError, match=r"there is another run here, which differs in seed: 3 there, 4 here, hint"
+        InputError, match=r"contains another run, which differs in seed \(saved: 3, now: 4\), hint"
     ):
         run(scenario(folder, "Today"), seed=4, jobs=1, out=kept_folder)
-    with pytest.raises(InputError, match=r"options\.More: nothing there, \{set: "):
+    with pytest.raises(InputError, match=r"options\.More \(saved: [a-z ]+, now: \{set: "):
         run(scenario(folder, "Today", "More"), jobs=1, out=kept_folder)
 
 
-def test_a_run_begun_without_steps_does_not_get_them_later(folder):
+def test_steps_cannot_be_added_to_an_existing_run(folder):
     small = scenario(folder, "Today")
     run(small, jobs=1, out=folder / "runs", steps=False)
-    with pytest.raises(InputError, match=r"begun without --steps"):
+    with pytest.raises(InputError, match=r"started without --steps"):
         run(small, jobs=1, out=folder / "runs", steps=True)
 
 
-def test_a_run_of_other_results_is_refused(folder):
+def test_run_with_another_results_version_is_rejected(folder):
     small = scenario(folder, "Today")
     path = run(small, jobs=1, out=folder / "runs").folder / "run.json"
     path.write_text(json.dumps(json.loads(path.read_text()) | {"results": 0}))
-    with pytest.raises(
-        InputError, match=f"nothing can be added to them: RESULTS 0, now {RESULTS}, hint: .* --out"
-    ):
+    with pytest.raises(InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* --out"):
         run(small, jobs=1, out=folder / "runs", resume=True)
 
 
-def test_other_versions_are_noted(folder):
+def test_changed_package_versions_are_noted(folder):
     small = scenario(folder, "Today")
     first = run(small, jobs=1, out=folder / "runs")
     assert first.notes == ()
@@ -210,7 +206,7 @@ def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory
     again = load_scenario(elsewhere / "scenario.yaml")
     assert again.resolved == small.resolved
     assert_same(run(again, jobs=1), original)
-    # It is the same run, so the folder accepts it.
+    # The run id is the same, so the folder accepts the run.
     assert run(again, jobs=1, out=elsewhere).folder == elsewhere
 
 
@@ -222,19 +218,19 @@ def test_steps_and_visits(folder):
     per_day = result.options[0].metrics["visits_per_day"].mean
     assert today.height == pytest.approx(per_day * 2 * 5)
     with pytest.raises(
-        JourneySimError, match=r"steps: the run did not keep them, hint: run\(\.\.\., steps=True\)"
+        JourneySimError, match=r"steps: the run did not record its steps, hint: run\(\.\.\., steps=True\)"
     ):
         _ = run(scenario(folder, "Today"), jobs=1, steps=False).steps
 
 
-def test_a_journey_alone_is_one_option(folder):
+def test_journey_without_scenario_has_one_option(folder):
     result = run(parse_journey(MAP).patched({"staff.tellers.count": 4}), replications=2, jobs=1)
     assert [option.name for option in result.options] == ["Today"]
     assert result.document["run"] is None
     assert result.scenario.name == "Small branch"
 
 
-def test_the_document_has_the_shape_of_the_design(folder):
+def test_result_document_keys(folder):
     result = run(scenario(folder, "Today", "More"), jobs=1, out=folder / "runs")
     document = result.document
     assert list(document) == ["scenario", "seed", "engine", "run", "recommendation", "options"]
@@ -257,7 +253,7 @@ def test_the_document_has_the_shape_of_the_design(folder):
     assert json.loads((result.folder / "result.json").read_text()) == document
 
 
-def test_the_document_names_the_currency_of_its_money():
+def test_result_document_has_the_currency():
     result = run(parse_journey(MAP).patched({"currency": "CNY"}), replications=1, jobs=1)
     assert list(result.document) == [
         "scenario",
@@ -271,7 +267,7 @@ def test_the_document_names_the_currency_of_its_money():
     assert result.document["currency"] == "CNY"
 
 
-def test_the_document_has_of_a_difference_what_tables_show(folder):
+def test_document_comparisons_match_the_result_objects(folder):
     result = run(scenario(folder, "Today", "More", "Slower"), jobs=1)
     wait = result.options[1].versus_baseline["wait_mean_min"]
     comparison = result.document["options"][1]["versus_baseline"]["wait_mean_min"]
@@ -280,14 +276,14 @@ def test_the_document_has_of_a_difference_what_tables_show(folder):
     assert comparison["variance_removed_fraction"] == wait.difference.variance_removed
 
 
-def test_nothing_observed_is_null(folder):
+def test_undefined_interval_is_null(folder):
     option = run(scenario(folder, "Today"), replications=1, jobs=1).document["options"][0]
     wait = option["metrics"]["wait_mean_min"]
     assert wait["low"] is None
     assert wait["n"] == 1
 
 
-def test_every_job_counts_up_to_the_end(folder):
+def test_progress_increases_to_the_total(folder):
     reports = []
     run(
         scenario(folder, "Today", "More"),
@@ -301,25 +297,25 @@ def test_every_job_counts_up_to_the_end(folder):
 @pytest.mark.parametrize(
     "wrong", [{"replications": 0}, {"replications": "3"}, {"seed": -1}, {"jobs": 0}, {"rules": 5}]
 )
-def test_an_argument_out_of_its_range(folder, wrong):
+def test_out_of_range_argument_is_rejected(folder, wrong):
     (name,) = wrong
-    with pytest.raises(JourneySimError, match=f"^{name}: .* is required, found "):
+    with pytest.raises(JourneySimError, match=f"^{name}: (.* is required|expected .*), found "):
         run(scenario(folder, "Today"), **wrong)
 
 
-def test_all_wrong_arguments_are_told_at_once(folder):
+def test_all_invalid_arguments_are_reported_together(folder):
     with pytest.raises(JourneySimError, match=r"replications: [^\n]*\nseed: [^\n]*\njobs: "):
         run(scenario(folder, "Today"), replications=0, seed=-1, jobs=0)
 
 
-def test_an_unknown_engine(folder):
+def test_unknown_engine_is_rejected(folder):
     with pytest.raises(
         JourneySimError, match="engine: auto or one of compiled, simpy is required, found 'fast'"
     ):
         run(scenario(folder, "Today"), engine="fast")
 
 
-def test_replications_with_few_visits_say_that_their_intervals_are_too_narrow():
+def test_few_visits_per_replication_add_a_note_on_intervals():
     quiet = SMALL_MAP.replace("per_hour: 40", "per_hour: 10")
     few, enough = (
         run(parse_scenario(small_scenario(f"days: {days}\nreplications: 20\n", quiet)), jobs=1, progress=None)
@@ -336,7 +332,7 @@ def nine(folder):
     return scenario(folder, "Today", "More", head="days: 1\nreplications: 9\n")
 
 
-def test_as_many_replications_as_fit_into_a_time_equal_a_run_of_that_number(nine):
+def test_time_limited_run_equals_run_with_as_many_replications(nine):
     short = run(nine, jobs=1, within_s=1e-6)
     assert (short.scenario.replications, short.asked) == (2, 9)
     assert {option.replications for option in short.options} == {2}
@@ -347,7 +343,7 @@ def test_as_many_replications_as_fit_into_a_time_equal_a_run_of_that_number(nine
     assert (enough.scenario.replications, enough.asked) == (9, 9)
 
 
-def test_what_fitted_into_a_time_is_a_finished_run_that_can_be_extended(nine, tmp_path):
+def test_time_limited_run_is_finished_and_extendable(nine, tmp_path):
     short = run(nine, jobs=1, within_s=1e-6, out=tmp_path / "runs")
     again = run(nine, jobs=1, within_s=1e-6, out=tmp_path / "runs")
     assert again.scenario.replications == short.scenario.replications < 9
@@ -358,8 +354,8 @@ def test_what_fitted_into_a_time_is_a_finished_run_that_can_be_extended(nine, tm
     assert_frame_equal(extended.metrics, run(nine, jobs=1).metrics, check_exact=True)
 
 
-def test_a_time_of_nothing_is_refused(nine):
-    with pytest.raises(JourneySimError, match="within_s: seconds above 0 are required, found 0"):
+def test_zero_time_limit_is_rejected(nine):
+    with pytest.raises(JourneySimError, match="within_s: a positive number of seconds is required, found 0"):
         run(nine, within_s=0)
 
 
@@ -367,7 +363,7 @@ def test_a_time_of_nothing_is_refused(nine):
     "change",
     ["hours.wed: closed", "staff.tellers.count: {every day: 3, wed: 0}", "arrivals.day_factor: {wed: 0}"],
 )
-def test_most_who_find_a_day_closed_come_on_another(change):
+def test_most_customers_of_a_closed_day_come_on_another(change):
     options = f"days: 14\nreplications: 10\noptions:\n  Today: {{}}\n  Closed: {{set: {{{change}}}}}\n"
     closed = run(parse_scenario(small_scenario(options)), jobs=1, steps=False)
     today, fewer = (
@@ -377,7 +373,7 @@ def test_most_who_find_a_day_closed_come_on_another(change):
     assert fewer / today == pytest.approx(1 - 0.2 / 7, abs=0.015)
 
 
-def test_a_kept_run_says_who_came_by_the_rule_that_it_was_made_with(tmp_path):
+def test_saved_run_reports_displacement_by_its_own_results_version(tmp_path):
     options = "days: 7\nreplications: 2\noptions: {Today: {}, Closed: {set: {hours.wed: closed}}}\n"
     made = run(parse_scenario(small_scenario(options)), jobs=1, steps=False, out=tmp_path)
     assert "32 come at another time and 8 stay away" in made.answers["Closed"]
@@ -386,7 +382,7 @@ def test_a_kept_run_says_who_came_by_the_rule_that_it_was_made_with(tmp_path):
     assert "0 come at another time and 40 stay away" in open_run(made.folder).answers["Closed"]
 
 
-def test_what_each_option_sets_is_a_table():
+def test_option_values_table():
     lunch = "{set: {staff.tellers.count: {09:00: 3, 12:00: 4}, arrivals.scale: 1.1}}"
     run = made_run(f"  Today: {{}}\n  Five: {{set: {{staff.tellers.count: 5}}}}\n  Lunch: {lunch}\n", {})
     assert run.option_values.rows(named=True) == [
@@ -396,7 +392,7 @@ def test_what_each_option_sets_is_a_table():
     ]
 
 
-def test_a_map_is_run_with_options_and_read_by_their_names():
+def test_journey_runs_with_options_indexed_by_name():
     journey = load_journey(parse_journey(SMALL_MAP).to_dict())
     assert parse_journey(journey.to_yaml()).document.data == journey.document.data
     options = {"Today": {}, "Six": {"staff.tellers.count": 6}}
@@ -409,7 +405,7 @@ def test_a_map_is_run_with_options_and_read_by_their_names():
         run(result.scenario, options=options)
 
 
-def test_what_is_doubtful_in_the_input_reaches_who_runs_it():
+def test_input_warnings_reach_the_caller():
     journey = parse_journey(SMALL_MAP).patched({"arrivals.per_hour": 400})
-    with pytest.warns(InputWarning, match="customers will queue up"):
+    with pytest.warns(InputWarning, match="queues will build up"):
         run(journey, days=1, replications=1, jobs=1, progress=None)

@@ -28,7 +28,7 @@ def test_estimate_is_the_t_interval():
     assert estimated.half_width == pytest.approx((high - low) / 2)
 
 
-def test_replications_that_saw_nothing_are_left_out():
+def test_missing_replications_are_ignored():
     estimated = estimate_mean(np.array([math.nan, 2.0, math.nan, 4.0]))
     assert (estimated.mean, estimated.n) == (3.0, 2)
     alone = estimate_mean(np.array([2.0]))
@@ -57,7 +57,7 @@ def test_difference_is_the_paired_t_test():
     assert 0.5 < change.variance_removed < 1
 
 
-def test_difference_without_variance_follows_the_rule():
+def test_difference_without_variance_is_exact():
     same = paired_difference(A, A)
     assert (same.difference, same.low, same.high, same.p) == (0.0, 0.0, 0.0, 1.0)
     assert same.variance_removed == 1.0
@@ -70,7 +70,7 @@ def test_difference_without_variance_follows_the_rule():
 
 
 @pytest.mark.parametrize(("replications", "known"), [(2, False), (3, False), (4, True)])
-def test_few_replications_that_differ_alike_prove_nothing(replications, known):
+def test_constant_difference_needs_four_replications(replications, known):
     customers = A[:replications].round()
     change = paired_difference(customers + 1, customers)
     assert change.difference == 1
@@ -80,7 +80,7 @@ def test_few_replications_that_differ_alike_prove_nothing(replications, known):
     assert math.isnan(contrast.p) is not known
 
 
-def test_rounding_is_no_difference():
+def test_rounding_error_is_not_a_difference():
     noise = A * (1 + np.array([1, -1, 1, 0, -1]) * 2e-16)
     assert paired_difference(noise, A).p == 1.0
 
@@ -92,7 +92,7 @@ def test_pairs_need_both_values():
     assert paired_difference(np.array([math.nan]), np.array([1.0])).n == 0
 
 
-def test_holm_of_a_worked_example():
+def test_holm_adjustment_matches_worked_example():
     p = np.array([0.01, 0.04, 0.03, 0.005, math.nan])
     assert adjust_holm(p)[:4] == pytest.approx([0.03, 0.06, 0.06, 0.02])
     assert math.isnan(adjust_holm(p)[4])
@@ -103,8 +103,8 @@ def test_holm_never_exceeds_one():
     assert adjust_holm(np.array([0.02])).tolist() == [0.02]
 
 
-def test_intervals_cover_as_often_as_they_say():
-    """95% of the intervals hold the truth: 4,000 experiments tell 95% from 93%."""
+def test_confidence_interval_has_nominal_coverage():
+    """4,000 experiments are enough to distinguish 95% coverage from 93%."""
     generator = np.random.default_rng(5)
     covered = 0
     for _ in range(4000):
@@ -126,11 +126,11 @@ def test_intervals_cover_as_often_as_they_say():
         (math.nan, (0.9, 1.2), None),
     ],
 )
-def test_what_lies_within_the_interval(value, interval, within):
+def test_estimate_contains(value, interval, within):
     assert Estimate(sum(interval) / 2, *interval, 10).contains(value) is within
 
 
-def test_a_ratio_covers_the_true_one_as_often_as_it_says():
+def test_ratio_interval_has_nominal_coverage():
     luck = np.random.default_rng(11)
     hits = 0
     for _ in range(2000):
@@ -141,7 +141,7 @@ def test_a_ratio_covers_the_true_one_as_often_as_it_says():
     assert 0.935 < hits / 2000 < 0.965
 
 
-def test_a_ratio_over_what_may_be_zero_has_no_interval():
+def test_ratio_has_no_interval_if_denominator_may_be_zero():
     ratio = ratio_of_means(np.array([1.0, 2.0, 3.0]), np.array([-1.0, 1.0, 0.1]))
     assert math.isnan(ratio.low)
     assert math.isnan(ratio_of_means(np.array([1.0]), np.array([2.0])).low)

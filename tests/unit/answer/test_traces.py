@@ -41,7 +41,7 @@ def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(mode
     run = simulate(town(network=GRAPH, word_of_mouth={"model": model}, settings=settings), steps=True)
     told = run.stories.drop_nulls("sender")
     heard = run.stories.select(*STORY, sender="recipient", depth=pl.col("depth") + 1, since="month")
-    # A story from the warm-up was heard before the table begins.
+    # Stories from the warm-up were first heard before the table starts.
     begun = run.stories.filter(depth=1).select(STORY)
     retold = told.filter(pl.col("depth") > 1).join(begun, on=STORY, how="semi").with_row_index()
     explained = retold.join(heard, on=[*STORY, "sender", "depth"]).filter(pl.col("since") <= pl.col("month"))
@@ -60,7 +60,7 @@ def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(mode
 
 
 @pytest.mark.slow
-def test_without_a_model_only_the_first_readers_of_an_event_hear_anything():
+def test_without_a_model_only_direct_event_exposures_occur():
     stories = simulate(town(OPTIONS, word_of_mouth={"model": "none"})).stories
     assert stories.select("option", "event", "sender").rows() == [("Video", "Video", None)] * 5
     assert simulate(town(word_of_mouth={"model": "none"})).stories.schema == stories.schema
@@ -74,7 +74,7 @@ def test_rows_add_up_to_the_stored_metrics(saved):
     assert (stored["value"] == stored["len"]).all()
 
 
-def test_a_story_has_the_same_number_in_every_option(saved):
+def test_story_ids_match_across_options(saved):
     ordinary = saved.stories.filter(pl.col("event").is_null(), month=1)
     assert_frame_equal(*ordinary.partition_by("option", include_key=False))
 
@@ -102,7 +102,7 @@ def test_ids_keep_their_type_and_other_people_get_unused_ones(ids):
 
 
 @pytest.mark.slow
-def test_a_generated_network_is_the_one_that_stories_travel_on():
+def test_stories_travel_on_the_generated_network():
     run = simulate(town(replications=2, months=1))
     second = run.trace([1])
     graph = nx.from_pandas_edgelist(second.network)
@@ -114,7 +114,7 @@ def test_a_generated_network_is_the_one_that_stories_travel_on():
 
 
 @pytest.mark.slow
-def test_runs_and_reports_replay_nothing(monkeypatch):
+def test_runs_and_reports_do_not_replay_the_market(monkeypatch):
     monkeypatch.delattr(traces, "replay_market")
     run = simulate(town(OPTIONS))
     assert run.document
@@ -157,7 +157,7 @@ def test_a_reopened_run_needs_its_custom_rules(tmp_path):
     with pytest.raises(InputError, match=r"needs its custom rules, hint: .*open_run\(FOLDER, rules="):
         _ = journeysim.open_run(run.folder).stories
     assert_frame_equal(journeysim.open_run(run.folder, rules=EveryOtherListener()).stories, run.stories)
-    with pytest.raises(InputError, match="gave other numbers"):
+    with pytest.raises(InputError, match="gave different results"):
         _ = journeysim.open_run(run.folder, rules=journeysim.MarketRules()).stories
 
 
@@ -165,7 +165,7 @@ def test_a_market_and_an_existing_replication_are_required(saved):
     with pytest.raises(InputError, match="only in a scenario with a market"):
         _ = simulate(journeysim.load_journey(BRANCH), replications=1).stories
     for replications in (2, [-1], [], [0.5]):
-        with pytest.raises(InputError, match="replications from 0 to 1"):
+        with pytest.raises(InputError, match="replication numbers from 0 to 1"):
             saved.trace(replications)
 
 

@@ -1,4 +1,4 @@
-"""Whether an option pays: the answer follows how sure that is, and no other worlds say the opposite."""
+"""The verdict on whether an option pays off reflects its uncertainty and is stable across samples."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ def summary_of(gains):
 
 
 def invented_gains(benefit, runs):
-    """Gains of options that cost 1 and bring ``benefit`` on average: little in most worlds, much in a few.
+    """Return right-skewed gains of options that cost 1 and return ``benefit`` on average.
 
-    What kept customers are worth is a product of what nobody knows, so its logarithm is spread evenly.
+    The value of retained customers is a product of uncertain parameters, so it is lognormal.
     """
     return benefit * np.random.default_rng(3).lognormal(-0.32, 0.8, (runs, max(COUNTS))) - 1
 
 
 @pytest.mark.parametrize("sign", [1, -1], ids=["spends", "saves"])
 @pytest.mark.parametrize("benefit", [0.5, 1, 1.3, 2, 4])
-def test_no_run_recommends_what_another_rules_out(benefit, sign):
-    """Five runs of 4 to 32 worlds each: at the edge, they may disagree on one option in 25."""
+def test_runs_rarely_contradict_each_other(benefit, sign):
+    """Five runs of 4 to 32 replications may disagree on 1 borderline option in 25."""
     gains, answers = sign * invented_gains(benefit, 250), []
     for count in COUNTS:
         differences = paired_differences(gains[:, :count], np.zeros((len(gains), count)))
@@ -42,7 +42,7 @@ def test_no_run_recommends_what_another_rules_out(benefit, sign):
     assert sum({True, False} <= said for said in by_five) <= 2
 
 
-def test_a_clear_winner_is_recommended_by_the_fewest_worlds_and_a_clear_loser_by_none():
+def test_clear_winner_is_always_recommended_and_clear_loser_never():
     for benefit, said in ((20, {True}), (0.05, {False, None})):
         answers = [
             summary_of(row[:count]).pays_off for row in invented_gains(benefit, 20) for count in COUNTS
@@ -50,8 +50,8 @@ def test_a_clear_winner_is_recommended_by_the_fewest_worlds_and_a_clear_loser_by
         assert set(answers) == said
 
 
-def test_two_worlds_more_of_nearly_the_same_gains_do_not_turn_the_answer():
-    """Ahead in 9 of 14 worlds, then in 11 of 16."""
+def test_two_more_similar_replications_do_not_reverse_the_verdict():
+    """The gain is positive in 9 of 14 replications, then in 11 of 16."""
     gains = np.array([-60, -40, -30, -20, -10, 15, 60, 90, 140, 180, 230, 300, 420, 545, 120, 250])
     few, all_of_them = summary_of(gains[:14]), summary_of(gains)
     assert (few.win_count, all_of_them.win_count) == (9, 11)
@@ -71,6 +71,6 @@ def test_two_worlds_more_of_nearly_the_same_gains_do_not_turn_the_answer():
         (np.ones(4), None),
     ],
 )
-def test_the_verdict_tells_what_is_sure(gains, verdict):
-    """The mean, the share of worlds, both or neither."""
+def test_verdict_reflects_certainty(gains, verdict):
+    """The evidence may lie in the mean, the share of positive replications, both or neither."""
     assert summary_of(gains).verdict == verdict

@@ -1,4 +1,4 @@
-"""What commands print for a Chinese map is Chinese, but for names of keys, commands and options."""
+"""Output for a Chinese map is in Chinese, except for the names of keys, commands and flags."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ def test_the_only_option_of_a_map_has_a_chinese_name(folder):
     assert found.named_in("en").baseline.name == found.document["options"][0]["name"] == "Today"
 
 
-def test_shifts_stand_in_line_though_characters_are_twice_as_wide(folder):
+def test_shift_lines_align_with_double_width_characters(folder):
     more = {
         "staff: {": "staff: {VIP: {count: 1, serves: [贵宾队], cost_per_hour: 80}, ",
         "queues: {": "queues: {贵宾队: {}, ",
@@ -82,7 +82,7 @@ def test_shifts_stand_in_line_though_characters_are_twice_as_wide(folder):
     assert len({cell_len(line.partition(" 人 ")[0]) for line in shifts}) == 1
 
 
-def test_warnings(tmp_path, capsys):
+def test_warnings_are_in_chinese(tmp_path, capsys):
     text = MAP.replace("per_hour: 12", "per_hour: 30").replace("队伍: {}", "队伍: {}, 空队: {}")
     text = text.replace("serves: [队伍]", "serves: [队伍, 空队]").replace(
         "count: 1", "count: {09:00: 1, 10:00: 0}"
@@ -95,20 +95,20 @@ def test_warnings(tmp_path, capsys):
     assert set(english_in(warnings)) <= {"touchpoints", "queues"}
 
 
-def test_the_language_is_the_one_asked_for_else_the_maps_else_the_systems(monkeypatch):
+def test_language_precedence_is_flag_then_map_then_system(monkeypatch):
     monkeypatch.setattr("sys.platform", "linux")
     monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
     chinese, silent = parse_journey(MAP), parse_journey(MAP.replace("language: zh\n", ""))
     assert (choose_language(chinese, None), choose_language(chinese, "en")) == ("zh", "en")
     assert choose_language(chinese, None, as_json=True) == "en"
-    assert choose_language(silent, None) == "en", "a script gets what it always got"
+    assert choose_language(silent, None) == "en", "piped output stays in English"
     monkeypatch.setattr("sys.stdout.isatty", lambda: True)
     assert choose_language(silent, None) == "zh"
     assert choose_language(parse_journey(MAP.replace("language: zh", "language: en")), None) == "en"
 
 
 def ticket_log(path):
-    """Three weeks at two windows, as a Chinese machine writes them."""
+    """Write a 3-week log of 2 windows in the format of a Chinese ticket machine."""
     luck, rows = random.Random(3), ["票号,业务类型,窗口,取号时间,叫号时间,完成时间,状态,服务评价"]
     for day in range(15):
         opening = datetime(2027, 3, 1, 9) + timedelta(days=day // 5 * 7 + day % 5)  # noqa: DTZ001
@@ -144,7 +144,7 @@ def test_a_chinese_log_is_fitted_and_validated_in_chinese(tmp_path):
     assert not english_in(re.sub(r"Erlang A|图-validation.svg", "", validated.stdout))
 
 
-def test_a_map_that_is_made_again_keeps_its_language(tmp_path):
+def test_refitted_map_keeps_its_language(tmp_path):
     ticket_log(tmp_path / "log.csv")
     for lang in (["--lang", "en"], []):
         assert journeysim("fit", "log.csv", "-o", "map.yaml", *lang, folder=tmp_path).returncode == 0
@@ -159,7 +159,7 @@ def test_a_map_that_is_made_again_keeps_its_language(tmp_path):
         ("stage: 办理", "stage: 办理, channel: 电话", "排队中放弃"),
     ],
 )
-def test_who_gives_up_is_called_as_where_they_wait(old, new, gave_up):
+def test_abandonment_term_depends_on_the_channel(old, new, gave_up):
     spoken = parse_journey(MAP.replace(old, new)).spoken("zh")
     assert METRICS["reneged_fraction"].labels[spoken] == gave_up
     assert get_translations(spoken).gettext("gave up") == gave_up

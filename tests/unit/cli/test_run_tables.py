@@ -1,4 +1,4 @@
-"""The tables of a run fit, and say no more digits than are known."""
+"""The tables of a run fit the terminal and show only significant digits."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_digits_follow_the_interval(estimate, text):
     assert format_estimate_cells(WAIT, [estimate]) == [text]
 
 
-def test_differences_show_their_interval_and_whether_they_are_real():
+def test_differences_show_interval_and_significance():
     def shown(difference, low, high, real):
         return format_comparison(Comparison(Difference(difference, low, high, 0.5, 9, 0.5), 0.5, real), WAIT)
 
@@ -52,7 +52,7 @@ def test_differences_show_their_interval_and_whether_they_are_real():
     assert format_comparison(None, WAIT) == "-"
 
 
-def test_columns_that_do_not_fit_are_left_out_by_importance():
+def test_least_important_columns_are_dropped_to_fit():
     wait, served, visits = (
         MetricColumn("wait_mean_min", "wait\nmin"),
         MetricColumn("served_fraction", "served\n%", 100),
@@ -110,7 +110,7 @@ def option(name="Today", months=2, comparisons=None, **changes):
 
 
 def tables(*options, months=2):
-    """Lines of the tables of a market, by their caption."""
+    """Return the lines of each detail table of a market, keyed by caption."""
     of_map = SimpleNamespace(market=SimpleNamespace(months=months), journey=SimpleNamespace(currency="CNY"))
     run = SimpleNamespace(
         options=options, baseline=options[0], scenario=SimpleNamespace(baseline_option=of_map)
@@ -123,7 +123,7 @@ def row(lines, name):
     return cells.split()
 
 
-def test_among_differences_worth_stays_where_not_all_fit():
+def test_npv_column_is_retained_when_differences_do_not_fit():
     today = option()
     columns = prioritise_difference_columns(headline([today], "CNY"))
     texts = {
@@ -150,40 +150,48 @@ def test_among_differences_worth_stays_where_not_all_fit():
     assert prioritise_difference_columns(of_branch) == [*of_branch]
 
 
-def test_every_table_is_there_and_fits():
+def test_all_market_tables_are_present_and_fit():
     shown = tables(
         option(), option("一名柜员少而中午两名" * 4), option("Fifth teller at lunch, from noon till two")
     )
     titles = " | ".join(shown)
-    for word in ("by segment", "by rung", "by reason", "word of mouth", "Banks", "Money", "By month, Today"):
+    for word in (
+        "by segment",
+        "by loyalty tier",
+        "by reason",
+        "word of mouth",
+        "Banks",
+        "Annual amounts",
+        "By month, Today",
+    ):
         assert word in titles
     assert max(cell_len(line) for lines in shown.values() for line in lines) <= DEFAULT_WIDTH
 
 
-def test_reasons_show_their_share_of_all_who_were_lost():
-    lines = tables(option())["Customers lost by reason, over 2 months"]
+def test_churn_reasons_show_their_share_of_total_churn():
+    lines = tables(option())["Customers lost over 2 months, by reason"]
     assert row(lines, "  of all lost") == ["2%", "5%", "8%", "10%", "25%", "50%"]
     assert "indifferent" in lines[1]
     assert "staff" in lines[2]
 
 
-def test_nobody_lost_has_no_shares():
+def test_churn_shares_are_blank_without_churn():
     nobody = option()
     nobody.estimates.update({key: about(0) for key in nobody.estimates if key.scope == "reason"})
-    assert row(tables(nobody)["Customers lost by reason, over 2 months"], "  of all lost") == ["-"] * 6
+    assert row(tables(nobody)["Customers lost over 2 months, by reason"], "  of all lost") == ["-"] * 6
 
 
-def test_shares_of_banks_are_of_all_people():
-    lines = tables(option())["Banks, over 2 months, Today"]
+def test_bank_shares_are_relative_to_the_whole_market():
+    lines = tables(option())["Banks over 2 months, Today"]
     assert row(lines, "ours")[0] == "30"
     assert row(lines, "远方银行")[0] == "35"
-    several = tables(option(), option("Other"))["Banks, over 2 months"]
+    several = tables(option(), option("Other"))["Banks over 2 months"]
     assert row(several, "Rival A: Other")[0] == "35"
 
 
 def test_large_amounts_are_in_thousands_and_then_in_millions():
     shown = tables(option())
-    (title,) = [title for title in shown if title.startswith("Money")]
+    (title,) = [title for title in shown if title.startswith("Annual amounts")]
     assert "million CNY" in title
     values = [word for word in row(shown[title], "Today") if not word.startswith("±")]
     assert values == ["1.02", "0.03", "0.05", "1.22", "-0.28", "3.8"]
@@ -192,31 +200,31 @@ def test_large_amounts_are_in_thousands_and_then_in_millions():
         for column in headline([option(worth_3_years=9e5)], "CNY")
         if column.metric == "net_value_per_year"
     ]
-    assert (column.heading, column.factor) == ("net value\na year\nthousand CNY", 1e-3)
+    assert (column.heading, column.factor) == ("annual\nnet value\nthousand CNY", 1e-3)
     (column,) = [
         column
         for column in headline([option(net_value_per_year=2e8)], "")
         if column.metric.startswith("net_v")
     ]
-    assert (column.heading, column.factor) == ("net value\na year\nmillion", 1e-6)
+    assert (column.heading, column.factor) == ("annual\nnet value\nmillion", 1e-6)
 
 
-def test_the_headings_say_of_whom_the_satisfied_are_a_share():
+def test_satisfaction_heading_names_customers():
     (satisfied,) = [column for column in headline([option()], "") if column.metric == "satisfied_fraction"]
     assert satisfied.heading == "satisfied\ncustomers %"
 
 
-def test_a_market_without_money_has_no_table_of_it():
+def test_money_table_is_omitted_without_amounts():
     nothing = {metric: 0 for metric in OF_MARKET if metric.endswith("_per_year") or metric == "worth_3_years"}
-    assert not any(title.startswith("Money") for title in tables(option(**nothing)))
+    assert not any(title.startswith("Annual amounts") for title in tables(option(**nothing)))
 
 
 @pytest.mark.parametrize(
     ("months", "expected"), [(2, [1, 2]), (12, list(range(1, 13))), (36, list(range(3, 37, 3)))]
 )
-def test_at_most_twelve_months_and_always_the_last(months, expected):
+def test_monthly_table_has_at_most_twelve_rows_including_the_last(months, expected):
     shown = tables(option(months=months), months=months)
     (lines,) = [lines for title, lines in shown.items() if title.startswith("By month")]
     assert [int(line.split()[1]) for line in lines if line.startswith("month ")] == expected
     assert len(expected) <= 12
-    assert ("one in 3" in lines[0]) == (months == 36)
+    assert ("1 month in 3" in lines[0]) == (months == 36)

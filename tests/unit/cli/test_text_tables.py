@@ -1,4 +1,4 @@
-"""Text lines up and is broken between words in any script."""
+"""Column alignment and word wrapping of text in any script."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def test_wide_names_line_up():
     assert len({cell_len(line) for line in lines[1:]}) == 1
 
 
-def test_a_name_that_is_too_long_stands_on_a_line_of_its_own():
+def test_long_name_gets_its_own_line():
     rows = [["柜台" * 60, "1"], ["short", "2"]]
     lines = TextTable("", ["option", "x" * 80], rows).format_lines()
     assert max(cell_len(line) for line in lines) <= DEFAULT_WIDTH
@@ -32,7 +32,7 @@ def test_a_name_that_is_too_long_stands_on_a_line_of_its_own():
     assert lines[4].startswith("short")
 
 
-def test_long_texts_are_broken_between_words_whatever_the_script():
+def test_text_wraps_between_words_in_any_script():
     lines = wrap_text("柜台 " * 60 + "x" * 120)
     assert max(cell_len(line) for line in lines) <= DEFAULT_WIDTH
     assert all(line.startswith("    柜台") for line in lines[1:-1])
@@ -41,6 +41,6 @@ def test_long_texts_are_broken_between_words_whatever_the_script():
     assert wrap_text("short") == ["short"]
 
 
-def test_a_setting_to_copy_stays_on_one_line():
+def test_copyable_setting_is_not_wrapped():
     for setting in ("--set behaviour.leaving.per_year=0.05", "--set 'segments.Private clients.share=0.1'"):
         assert wrap_text(f"Enter it: {setting}", "", 45) == ["Enter it:", setting]

@@ -1,4 +1,4 @@
-"""A question about all branches, as each is asked: what names another branch does not concern it."""
+"""Splitting a scenario about all branches into one scenario per branch."""
 
 import pytest
 
@@ -15,7 +15,7 @@ recorded: {{arrivals: {{from_log: {{file: {}.csv, time: arrived}}}}}}
 
 @pytest.fixture
 def ask(tmp_path):
-    """Ask about three branches; the last has no records since March."""
+    """Return a function that splits options over 3 branches, the last without records after March."""
 
     def asked(options):
         for file, name, last in (
@@ -32,7 +32,7 @@ def ask(tmp_path):
     return asked
 
 
-def test_a_move_concerns_the_branches_that_it_names(ask):
+def test_staff_move_applies_only_to_named_branches(ask):
     changes = "branches.León.staff.people.count: -1, branches.elche.staff.people.count: +1"
     asked = ask(f"{{Today: {{}}, Move: {{set: {{{changes}}}}}}}")
     changes = {one.branch: one.document.data["options"]["Move"]["set"] for one in asked.branches}
@@ -41,7 +41,7 @@ def test_a_move_concerns_the_branches_that_it_names(ask):
     assert all(one.is_named for one in asked.branches)
 
 
-def test_what_names_no_branch_concerns_all(ask):
+def test_change_without_a_branch_applies_to_all(ask):
     asked = ask(
         "{Today: {}, One more: {set: {hours.mon: 9-17}}, Elche: {remove: [branches.Elche.needs.cash]}}"
     )
@@ -51,15 +51,16 @@ def test_what_names_no_branch_concerns_all(ask):
     assert [one.branch for one in asked.branches if one.is_named] == ["Elche"]
 
 
-def test_a_branch_without_records_while_others_have_some_is_closed(ask):
+def test_branch_whose_records_end_early_is_closed(ask):
     asked = ask("{Today: {}, One more: {set: {hours.mon: 9-17}}}")
     assert {one.branch: str(one.closed_after) for one in asked.branches if one.closed_after} == {
         "Sants": "2027-03-31"
     }
 
 
-def test_a_branch_without_a_map_is_met_at_the_door(ask):
+def test_unknown_branch_is_rejected(ask):
     with pytest.raises(
-        InputError, match="no branch beside the question has this name, found Leone, hint: did you mean León"
+        InputError,
+        match="no branch map in the scenario's folder has this name, found Leone, hint: did you mean León",
     ):
         ask("{Today: {}, Move: {set: {branches.Leone.staff.people.count: -1}}}")

@@ -1,4 +1,4 @@
-"""Where over several branches a yearly sum brings most."""
+"""Allocation of an annual budget across branches."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from journeysim.statistics import Estimate
 
 
 def branch(name: str, *offers: tuple[float, float, float]) -> BranchGains:
-    """A branch with options "0", "1", ...: cost, gain, and how far the gain may be off."""
+    """Build a branch with options "0", "1", ... from (cost, gain, half-width) triples."""
     gains = {str(n): Estimate(gain, gain - by, gain + by, 5) for n, (_, gain, by) in enumerate(offers)}
     costs = {str(n): cost for n, (cost, _, _) in enumerate(offers)}
     return BranchGains(name, 0.8, None, gains, costs)
@@ -41,18 +41,18 @@ RANKING = BranchRanking(
         (1000, ["Carlow 1", "Norbury 1", "Hexley 1", "Kelby 1"]),
     ],
 )
-def test_the_sum_goes_where_it_brings_most(budget, bought):
+def test_allocation_maximises_the_gain(budget, bought):
     spread = best_for(RANKING, budget)
     assert {f"{offer.branch} {offer.option}" for offer in spread.bought} == set(bought)
     assert spread.cost <= budget
 
 
-def test_a_branch_that_may_be_as_good_is_named():
+def test_close_alternative_branch_is_named():
     text = " ".join(format_allocation(RANKING, best_for(RANKING, 200), ()).split())
     assert "Spend 190 EUR a year in Carlow and Norbury: 68 more customers a day (55 to 81)" in text
-    assert "The last part of it may bring as much in Hexley." in text
+    assert "The last part of the budget may achieve just as much in Hexley." in text
 
 
-def test_below_the_cheapest_that_helps_it_is_named():
+def test_insufficient_budget_names_the_cheapest_helpful_option():
     text = " ".join(format_allocation(RANKING, best_for(RANKING, 50), ()).split())
-    assert "The cheapest one that helps: 0, Carlow, 90.0 EUR a year." in text
+    assert "The cheapest is 0, Carlow, at 90.0 EUR a year." in text

@@ -1,4 +1,4 @@
-"""What a yearly sum is best spent on."""
+"""The search for the best use of an annual budget."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def names(spending):
     return [step.change.name for step in spending.steps]
 
 
-def test_own_options_and_hours_at_the_worst_time_are_combined(scenario):
+def test_scenario_options_and_peak_hour_staff_are_combined(scenario):
     spending = spend(scenario, 25_000, costs=["service=90%"], execution=QUICK)
     assert names(spending) == ["Faster till", "One more at tellers, mon-fri 12:00-16:00"]
     # 4 h x 20 EUR x 5 days x 52 weeks; the option names no cost of its own.
@@ -52,7 +52,7 @@ def test_own_options_and_hours_at_the_worst_time_are_combined(scenario):
     assert budget_document(spending)["changes"][0]["set"] == OPTIONS["Faster till"]
 
 
-def test_an_improvement_adds_to_what_the_baseline_changes(scenario):
+def test_improvement_builds_on_baseline_changes(scenario):
     journey = scenario.baseline_option.journey.patched({"arrivals.scale": 2})
     today = what_if(journey, {"Today": {"staff.tellers.count": 2}}, days=5, replications=4)
     spending = spend(today, 25_000, costs=["service=90%"], execution=QUICK)
@@ -61,46 +61,46 @@ def test_an_improvement_adds_to_what_the_baseline_changes(scenario):
     assert dict(option.journey.roster_on("tellers", option.days[0].date))[720] == 3
 
 
-def test_nobody_is_asked_to_spend_nothing(scenario):
+def test_free_change_is_reported_without_spending(scenario):
     spending = spend(scenario, 5_000, costs=["service=90%"], execution=QUICK)
     assert budget_answer(spending).startswith("Faster till, at no extra cost: ")
 
 
-def test_below_the_cheapest_change_that_helps_it_is_named(scenario):
+def test_insufficient_budget_names_the_cheapest_helpful_change(scenario):
     only_hours = scenario.with_options("hours", scenario.options[:1], {"Today": {}})
     spending = spend(only_hours, 5_000, costs=["service=90%"], execution=QUICK)
     assert not spending.steps
     assert budget_answer(spending) == (
-        "No change that helps costs 5,000 EUR a year or less. The cheapest one that helps: One more at "
-        "tellers, mon-fri 12:00-16:00, 20,800 EUR a year."
+        "No helpful change fits a budget of 5,000 EUR a year. The cheapest helpful change is One more at "
+        "tellers, mon-fri 12:00-16:00, at 20,800 EUR a year."
     )
 
 
-def test_a_year_of_pay_days_is_only_supposed(scenario):
-    """The run repeats its day, which may really come once a month."""
+def test_annualising_special_days_carries_a_caveat(scenario):
+    """The run repeats one day that may in reality occur only once a month."""
     journey = scenario.baseline_option.journey
     common = [{"arrivals.per_hour": 20}, {"queues.line.start_with": {"touchpoint": "till", "count": 9}}]
     for changes, is_special in (*((change, True) for change in common), ({"arrivals.scale": 1.1}, False)):
         asked = what_if(journey, OPTIONS, set=changes, days=10, replications=4)
         answer = budget_answer(Spending(asked, 5_000, 0))
-        assert answer.startswith("If every open day were like these: ") == is_special
-        assert ("put the days into the map by date" in answer) == is_special
+        assert answer.startswith("Assuming that every open day is like the simulated days: ") == is_special
+        assert ("add the days to the map by date" in answer) == is_special
 
 
-def test_one_replication_tells_nothing(scenario):
+def test_single_replication_is_rejected(scenario):
     with pytest.raises(InputError, match="at least 2 replications are required, found 1"):
         spend(scenario, 5_000, replications=1, execution=QUICK)
 
 
-def test_where_staff_is_free_a_budget_means_nothing(scenario):
+def test_staff_without_a_cost_are_rejected(scenario):
     free = what_if(
         scenario.baseline_option.journey.patched({"staff.tellers.cost_per_hour": 0}), {"Today": {}}
     )
-    with pytest.raises(InputError, match="any number of tellers"):
+    with pytest.raises(InputError, match="an unlimited number of tellers"):
         spend(free, 5_000, execution=QUICK)
 
 
-def test_money_is_not_saved_on_those_who_want_an_appointment(tmp_path):
+def test_saving_on_needed_appointments_is_not_recommended(tmp_path):
     (tmp_path / "map.yaml").write_text(ADVICE_MAP)
     fewer, more = ({"staff.advisers.count": {"mon-fri": count, "sat": 0}} for count in (2, 5))
     options = {"Today": {}, "Two fewer": fewer, "One more": more}
@@ -110,10 +110,12 @@ def test_money_is_not_saved_on_those_who_want_an_appointment(tmp_path):
         replications=4,
         execution=QUICK,
     )
-    assert budget_answer(spending) == "Keep the money: nothing that was tried is better than Today."
+    assert (
+        budget_answer(spending) == "Do not spend the budget: none of the changes tried is better than Today."
+    )
 
 
-def test_a_course_is_tried_from_the_first_day_on_and_what_ends_is_not():
+def test_open_ended_change_is_tried_from_day_one_and_temporary_one_is_not():
     course = {
         "set": {"staff.tellers.attentive": 1.0},
         "period": {"from": "2027-02-01"},
@@ -124,14 +126,14 @@ def test_a_course_is_tried_from_the_first_day_on_and_what_ends_is_not():
     scenario = scenario_of({"Today": {}, "Course": course, "Helper": helper, "Faster": faster})
     offered = {change.name: change for change in _list_scenario_changes(scenario, {})}
     assert list(offered) == ["Course", "Faster"]
-    assert not offered["Course"].fits(offered["Faster"]), "one of them is forgotten, the other is not"
+    assert not offered["Course"].fits(offered["Faster"]), "only one of the two changes decays"
     tried = _build_combination_scenario(scenario, "budget", [(offered["Course"],)]).resolved["options"][
         "Course"
     ]
     assert (tried["half_life_months"], "period" in tried) == (6, False)
 
 
-def test_a_bank_that_may_open_does_not_keep_a_budget_from_being_spent():
+def test_compare_only_rival_does_not_block_the_search():
     opens = {"market.rivals.New bank": {"score": {"mean": 0.3, "sd": 0.4}, "opens": "2027-01-05"}}
     options = {
         "Today": {},

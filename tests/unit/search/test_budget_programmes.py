@@ -38,7 +38,7 @@ def test_a_programme_is_bought_only_if_its_simulated_cost_fits():
     result = spend_on(PROGRAMMES, 3000)
     assert names(result) == ["Save call"]
     assert result.cost == pytest.approx(result.run["Save call"]["option_cost_per_year"])
-    assert "of leavers are won back" in budget_answer(result)
+    assert "pays off if it wins back more than" in budget_answer(result)
 
 
 @pytest.mark.slow

@@ -1,4 +1,4 @@
-"""The golden point: notches as options of one scenario, their ranking, the best again, and the words."""
+"""The golden-point search: candidate improvements, their ranking, confirmation and answer text."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ def searched(tmp_path_factory):
 
 
 def by_notch(result, key):
-    """What the document says of each notch, by lever and place."""
+    """Return one field of each improvement in the document, keyed by lever and place."""
     rows = golden_document(result)["screening"]["ranking"]
     return {f"{row['lever']} {row['place']}": row[key] for row in rows}
 
 
-def test_every_notch_takes_one_small_step(searched):
+def test_each_improvement_is_one_small_step(searched):
     desk = [{"constant": "3.6 min"}, {"erlang": {"mean": "8.1 min", "k": 2}}]
     assert by_notch(searched[0], "set") == {
         "service welcome": {"touchpoints.welcome.service": {"constant": "18 s"}},
@@ -51,7 +51,7 @@ def test_every_notch_takes_one_small_step(searched):
                 "mixture": [{"share": 0.5, "of": distribution} for distribution in desk]
             }
         },
-        # Machines meet nobody; a share that the map leaves out is the behaviour's.
+        # Machines cannot be attentive. A share that the map omits comes from the behaviour.
         "attentive greeters": {"staff.greeters.attentive": 0.9},
         "attentive tellers": {"staff.tellers.attentive": 1.0},
         "conditions door": {"queues.door.conditions": ["seated"]},
@@ -62,8 +62,8 @@ def test_every_notch_takes_one_small_step(searched):
     }
 
 
-def test_a_notch_costs_a_sum_or_a_share_of_who_serves_there(searched):
-    # Cost of an hour from 9 to 10: one greeter, two machines, a teller and from half past nine a second.
+def test_improvement_costs_an_amount_or_a_share_of_staff_cost(searched):
+    # Cost from 9:00 to 10:00 of 1 greeter, 2 machines, 1 teller and a second teller from 9:30.
     greeters, machines, tellers = 40, 2 * 12, 1.5 * 60
     costs = by_notch(searched[0], "cost_per_year")
     days = costs["service welcome"] / (0.05 * greeters)
@@ -85,14 +85,14 @@ def test_a_notch_costs_a_sum_or_a_share_of_who_serves_there(searched):
     )
 
 
-def test_every_notch_is_an_option_beside_the_baseline_alone(searched):
+def test_each_improvement_is_an_option_next_to_the_baseline(searched):
     result, _, _ = searched
     costs = {option.name: option.metrics["option_cost_per_year"].mean for option in result.screening.options}
     assert next(iter(costs)) == "Today"
     assert costs == {"Today": 0} | {gain.notch.option: gain.notch.cost_per_year for gain in result.ranking}
 
 
-def test_the_best_are_estimated_again_on_other_luck(searched):
+def test_best_improvements_are_confirmed_with_a_new_seed(searched):
     result, _, stages = searched
     seemed = [gain.notch.option for gain in result.ranking if gain.worth.difference.difference > 0]
     assert [gain.notch.option for gain in result.confirmed] == seemed[:2]
@@ -101,9 +101,9 @@ def test_the_best_are_estimated_again_on_other_luck(searched):
     first, again = result.ranking[0].worth, result.confirmed[0].worth
     assert first.difference.difference != again.difference.difference
     screening, again, best = stages
-    assert " replications each" in screening
-    assert " in fresh worlds: " in again
-    assert best.startswith("So far, and it may still change: ")
+    assert " simulations each" in screening
+    assert " with resampled assumptions: " in again
+    assert best.startswith("Preliminary result, which may still change: ")
     assert result.ranking[0].notch.title in best
     worlds = [
         world for run in (result.screening, result.fresh) for world in run.worlds.drop("replication").rows()
@@ -111,7 +111,7 @@ def test_the_best_are_estimated_again_on_other_luck(searched):
     assert len(set(worlds)) == 4
 
 
-def test_the_runner_up_is_compared_by_what_each_gains_for_its_cost(searched):
+def test_runner_up_is_compared_by_return_on_cost(searched):
     result, _, _ = searched
     rows = result.fresh.metrics.filter(metric="worth_3_years", scope="all", month=0)
     worth = {
@@ -124,7 +124,7 @@ def test_the_runner_up_is_compared_by_what_each_gains_for_its_cost(searched):
     assert result.ahead.n == 2
 
 
-def test_the_folders_hold_scenarios_that_repeat_the_runs(searched):
+def test_saved_scenarios_reproduce_the_runs(searched):
     result, _, _ = searched
     for run in (result.screening, result.fresh):
         again = load_scenario(run.folder / "scenario.yaml")
@@ -133,7 +133,7 @@ def test_the_folders_hold_scenarios_that_repeat_the_runs(searched):
         )
 
 
-def test_a_search_that_was_stopped_is_continued(searched):
+def test_interrupted_search_resumes(searched):
     result, folder, _ = searched
     assert result.fresh is not None
     (result.fresh.folder / "result.json").unlink()
@@ -153,26 +153,26 @@ def test_a_search_that_was_stopped_is_continued(searched):
                 "Today: {}",
                 "Today: {set: {arrivals.scale: 1.5}, period: {from: 2027-01-05, until: 2027-01-08}}",
             ),
-            "a baseline with a period",
+            "a baseline that applies only for a period",
         ),
     ],
 )
-def test_what_has_no_golden_point_is_refused(tmp_path, change, words):
+def test_unsuitable_scenario_is_rejected(tmp_path, change, words):
     with pytest.raises(InputError, match=words) as refused:
         golden(write_market(tmp_path, SCENARIO.replace(*change)))
     assert "scenario.yaml" in str(refused.value)
     assert "hint" in str(refused.value)
 
 
-def test_customers_who_are_worth_nothing_are_refused(tmp_path):
+def test_scenario_without_margins_is_rejected(tmp_path):
     path = write_market(tmp_path, journey=MAP.replace("    margin_per_year: 900\n", ""))
     with pytest.raises(
-        InputError, match="nothing is gained, hint: give the map's segments a margin_per_year"
+        InputError, match="no improvement can pay off, hint: add margin_per_year to the map's segments"
     ):
         golden(path)
 
 
-def test_a_map_with_nothing_left_to_improve_is_refused(tmp_path):
+def test_map_without_possible_improvements_is_rejected(tmp_path):
     nothing = """
 journey: Perfect
 hours: {open: 09:00, close: 10:00}
@@ -181,7 +181,7 @@ needs: {cash: {share: 1, start: app}}
 arrivals: {per_hour: 10}
 touchpoints: {app: {stage: Transact, channel: app, service: {constant: 0 min}}}
 """
-    with pytest.raises(InputError, match="no touchpoint has anything to improve"):
+    with pytest.raises(InputError, match="none of the touchpoints can be improved"):
         golden(write_market(tmp_path, SCENARIO.split("options:")[0], nothing))
 
 
@@ -197,21 +197,21 @@ def test_one_replication_is_too_few(tmp_path):
         ("service=-3", "LEVER=VALUE is required"),
         ("service=nan", "LEVER=VALUE is required"),
         ("servise=3", "found servise, hint: did you mean service"),
-        ("fails.kiosc=3", "nothing can be improved by fails there, found kiosc"),
+        ("fails.kiosc=3", "the lever fails cannot improve anything at this place, found kiosc"),
     ],
 )
-def test_a_wrong_cost_is_refused(tmp_path, setting, words):
+def test_invalid_cost_is_rejected(tmp_path, setting, words):
     with pytest.raises(InputError) as refused:
         golden(write_market(tmp_path), costs=[setting, "service=1"])
     assert words in str(refused.value)
 
 
-# The words, of gains made by hand.
+# Answer text for synthetic gains.
 
 
 @pytest.fixture
 def gain(searched):
-    """Make a gain of shorter service at a touchpoint."""
+    """Return a function that builds the gain from shorter service at a touchpoint."""
     service = {gain.notch.place: gain for gain in searched[0].ranking if gain.notch.lever == "service"}
 
     def gain_at(place, gained, half, cost, p=0.01):
@@ -232,52 +232,66 @@ def answer(searched, confirmed, ahead=None, ranking=None):
 @pytest.mark.parametrize(
     ("ahead", "words"),
     [
-        ((1, 3), "It gains more for its cost than the second, shorter service at kiosk"),
+        ((1, 3), "Its return on cost is clearly better than that of the runner-up, shorter service at kiosk"),
         (
             (-1, 3),
-            "It may gain no more for its cost than the second, shorter service at kiosk",
+            "Its return on cost is not clearly better than that of the runner-up, shorter service at kiosk",
         ),
-        (None, "The second was shorter service at kiosk"),
+        (None, "The runner-up was shorter service at kiosk"),
     ],
 )
-def test_the_answer_says_of_the_runner_up_what_the_interval_allows(searched, gain, ahead, words):
+def test_runner_up_sentence_follows_the_confidence_interval(searched, gain, ahead, words):
     text = answer(searched, [gain("counter", 2000, 10, 100), gain("kiosk", 900, 10, 100)], ahead)
-    assert text.startswith("Golden point: shorter service at counter (service × 0.9).")
-    assert "It is worth 2,000 CNY over three years (1,990 to 2,010) after its cost of 100 a year." in text
+    assert text.startswith("Best improvement (golden point): shorter service at counter (service × 0.9).")
+    assert (
+        "a 3-year NPV of 2,000 CNY (95% confidence interval 1,990 to 2,010) after an annual cost of 100."
+        in text
+    )
     assert words in text
 
 
 def test_a_runner_up_that_turns_out_better_is_the_golden_point(searched, gain):
     best, second = gain("counter", 2000, 10, 100), gain("kiosk", 900, 10, 10)
     text = answer(searched, [best, second], (-80, -60))
-    assert text.startswith("Golden point: shorter service at kiosk (service × 0.9).")
-    assert "It is worth 900 CNY over three years (890 to 910) after its cost of 10.0 a year." in text
-    assert "It gains more for its cost than the second, shorter service at counter" in text
+    assert text.startswith("Best improvement (golden point): shorter service at kiosk (service × 0.9).")
+    assert (
+        "a 3-year NPV of 900 CNY (95% confidence interval 890 to 910) after an annual cost of 10.0." in text
+    )
+    assert (
+        "Its return on cost is clearly better than that of the runner-up, shorter service at counter" in text
+    )
     unsure = gain("kiosk", 900, 1000, 1, p=0.2)
     text = answer(searched, [best, unsure], (-80, -60))
-    assert text.startswith("Golden point: shorter service at counter")
-    assert "It may gain no more for its cost than the second, shorter service at kiosk" in text
+    assert text.startswith("Best improvement (golden point): shorter service at counter")
+    assert (
+        "Its return on cost is not clearly better than that of the runner-up, shorter service at kiosk"
+        in text
+    )
 
 
-def test_the_answer_claims_nothing_that_chance_may_have_made(searched, gain):
+def test_insignificant_gain_is_not_recommended(searched, gain):
     unsure = gain("counter", 2000, 3000, 100, p=0.3)
     text = answer(searched, [unsure, gain("kiosk", 5, 10, 1, p=0.5)], (-1, 3))
-    assert text.startswith("No golden point: none of the best 2 of the 2 improvements tried clearly helped.")
+    assert text.startswith(
+        "No improvement is recommended: of the 2 improvements tried, the top 2 did not clearly help."
+    )
     text = answer(searched, [unsure], ranking=[unsure, unsure, gain("desk", 9, 1, 1)])
-    assert "none of the best 1 of the 3 improvements tried clearly helped" in text
+    assert "of the 3 improvements tried, the top 1 did not clearly help" in text
     text = answer(searched, [unsure, gain("kiosk", 900, 10, 100)], (-1, 3))
     assert text.startswith(
-        "Shorter service at counter (service × 0.9), first of the 2 improvements tried, does not"
+        "Shorter service at counter (service × 0.9) ranked first of the 2 improvements tried, but does not"
     )
-    # A change for the worse is no golden point, however sure it is.
-    assert answer(searched, [gain("counter", -9, 1, 1)]).startswith("No golden point")
-    assert answer(searched, [], ranking=[gain("counter", -9, 1, 1)]).startswith("No golden point")
+    # A significant loss is never a golden point.
+    assert answer(searched, [gain("counter", -9, 1, 1)]).startswith("No improvement is recommended")
+    assert answer(searched, [], ranking=[gain("counter", -9, 1, 1)]).startswith(
+        "No improvement is recommended"
+    )
 
 
-def test_the_answer_says_where_no_cost_is_known_or_none_is_due(searched, gain):
+def test_answer_distinguishes_unknown_and_zero_cost(searched, gain):
     text = answer(searched, [gain("counter", 2000, 10, None), gain("kiosk", 900, 10, None)], (1, 3))
-    assert "its cost is not known" in text
-    assert "It gains more than the second" in text
+    assert "before its unknown cost" in text
+    assert "It is clearly better than the runner-up" in text
     assert "and costs nothing" in answer(searched, [gain("counter", 2000, 10, 0.0)])
 
 

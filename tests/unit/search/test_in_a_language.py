@@ -1,4 +1,4 @@
-"""Every search speaks the language that it is asked in, and its answer stays in it."""
+"""Every search gives its answer in the requested language."""
 
 from __future__ import annotations
 
@@ -66,15 +66,15 @@ def planned(scenario: Scenario) -> str:
         ("market", lambda scenario: golden_answer(found=golden(scenario, fresh=2, **IN_CHINESE))),
     ],
 )
-def test_a_search_answers_in_the_language_that_it_is_asked_in(folder, file, asked) -> None:
-    """Two answers are asked for by ``found=``, the first name of their argument."""
+def test_search_answers_in_the_requested_language(folder, file, asked) -> None:
+    """Two of the calls use ``found=``, the original name of the argument."""
     answer = asked(load_scenario(folder / f"{file}.yaml"))
     assert re.search("[\u4e00-\u9fff]", answer), answer
     names = re.compile("Smallest|Today|One more|tellers|counter|line|--[a-z]+")
     assert not re.search("[a-z]{3}", names.sub("", answer)), answer
 
 
-def test_former_names_do_what_they_did(folder: Path) -> None:
+def test_former_names_still_work(folder: Path) -> None:
     assert kind_text("mon-fri", "en") == "mon-fri"
     assert kind_text("mon-fri", "zh") == "周一至周五"
     with use_language("zh"):

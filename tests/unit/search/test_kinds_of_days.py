@@ -1,4 +1,4 @@
-"""Kinds of days that have shifts of their own."""
+"""Classification of days into types that get their own shifts."""
 
 from __future__ import annotations
 
@@ -42,16 +42,16 @@ def kinds(arrivals: str, hours: str = USUAL_HOURS, rush: str = "mon") -> list[Ki
         "{per_hour: {mon-sat: 12.2, rush: 18, 25th or before: 36}}",
     ],
 )
-def test_days_are_told_apart_by_who_is_expected_not_by_keys(arrivals: str) -> None:
+def test_days_are_classified_by_expected_arrivals_not_by_keys(arrivals: str) -> None:
     assert kinds(arrivals) == [("mon", 3, ()), ("tue-sat", 20, ()), ("25th or before", 1, ("mon",))]
 
 
-def test_named_days_may_fall_on_weekdays_of_several_kinds() -> None:
+def test_named_days_can_overlap_several_day_types() -> None:
     found = kinds("{per_hour: {mon: 18, tue-sat: 12}, day_factor: {rush: 2}}", rush="[11th, 20th]")
     assert found == [("mon", 3, ()), ("tue-sat", 19, ()), ("rush", 2, ("mon", "tue-sat"))]
 
 
-def test_days_with_hours_of_their_own_and_a_whole_season_are_no_extra_kind() -> None:
+def test_special_hours_and_whole_seasons_add_no_day_type() -> None:
     hours = "{mon-sat: 09:00-17:00, rush: 09:00-12:00}"
     assert kinds("{per_hour: 12, day_factor: {rush: 2}}", hours, "20th") == [("mon-sat", 23, ())]
     assert kinds("{per_hour: 12, day_factor: {2027-01-01..2027-02-28: 2}}") == [("mon-sat", 24, ())]

@@ -1,6 +1,6 @@
-"""Rules of moving a map's numbers, by themselves: where a notch has no room, what it costs, what comes first.
+"""Parameter perturbations in isolation: their limits, costs and ranking.
 
-Moves of a usual map are tested with the answers that are made of them, `golden` and `sensitivity`.
+Perturbations of a typical map are tested through `golden` and `sensitivity`.
 """
 
 from __future__ import annotations
@@ -58,12 +58,12 @@ def by_place(notches, lever):
         (("    stage: Arrive", "    stage: Arrive\n    lane: back"), ["tellers"]),
     ],
 )
-def test_who_is_always_attentive_or_meets_nobody_cannot_be_more_attentive(change, left):
+def test_attentiveness_improves_only_for_customer_facing_staff_below_one(change, left):
     assert list(by_place(list_improvements(option_of(MAP.replace(*change))), ParameterKind.ATTENTIVE)) == left
 
 
-def test_an_estimated_margin_that_moves_is_no_price():
-    """So that a what-if that raises prices keeps its own rise, whatever the margin is."""
+def test_perturbed_margin_is_not_a_price_change():
+    """An option that raises prices must keep its own rise, whatever the margin."""
     scenario = load_scenario(Path(__file__).parents[3] / "scenarios/lunch-hour.yaml")
     margin = next(each for each in list_money_parameters(scenario.baseline_option) if "margin" in each.path)
     moved = margin.perturb(scenario.baseline_option, Perturbation(PerturbationMode.TIMES, 1.2))
@@ -74,14 +74,14 @@ def test_an_estimated_margin_that_moves_is_no_price():
     }
 
 
-def test_a_share_is_not_moved_where_an_option_routes_otherwise():
+def test_route_share_is_not_perturbed_if_option_routes_differ():
     (share,) = (each for each in list_optional_parameters(option_of(MAP)) if each.kind is ParameterKind.ROUTE)
     option = option_of(MAP.replace("{to: {kiosk: 0.4, counter: 0.6}}", "{to: kiosk}"))
-    with pytest.raises(PerturbationError, match="the option has other routes"):
+    with pytest.raises(PerturbationError, match="the option has different routes"):
         share.perturb(option, Perturbation(PerturbationMode.TIMES, 0.8))
 
 
-def test_a_condition_that_does_not_help_is_passed_over():
+def test_ineffective_waiting_condition_is_skipped():
     option = option_of(MAP)
     behaviour = option.behaviour
     conditions = behaviour.waiting.conditions.model_copy(update={"informed": 1.0})
@@ -91,7 +91,7 @@ def test_a_condition_that_does_not_help_is_passed_over():
     assert patches == {"queues.line.conditions": ["seated", "explained"]}
 
 
-def test_lines_of_a_group_are_equipped_together_and_each_costs():
+def test_grouped_queues_are_improved_together_at_a_cost_each():
     text = MAP.replace("  line: {conditions: [seated]}", "  line: {line_group: tills}").replace(
         "  desk_line: {conditions: [seated, informed, explained, occupied, comfortable, fair]}",
         "  desk_line: {line_group: tills, conditions: [seated]}\n  third: {line_group: tills}",
@@ -104,7 +104,7 @@ def test_lines_of_a_group_are_equipped_together_and_each_costs():
     assert compute_improvement_cost(notch, parse_improvement_costs(["conditions=700"]), {}) == 1400
 
 
-def test_a_share_of_an_unknown_cost_is_unknown_and_no_share_is_free():
+def test_share_of_unknown_cost_is_unknown_unless_zero():
     notch = by_place(list_improvements(option_of(MAP)), ParameterKind.SERVICE)["counter"]
     unknown = {"tellers": 0.0}
     assert compute_improvement_cost(notch, parse_improvement_costs(), unknown) is None
@@ -113,7 +113,7 @@ def test_a_share_of_an_unknown_cost_is_unknown_and_no_share_is_free():
 
 
 def read_again(folder, text):
-    """Every notch of a scenario's baseline as an option, after it was written and read again."""
+    """Build the scenario of all improvements, write it to YAML and load it again."""
     scenario = load_scenario(write_market(folder, text))
     priced, _ = price_improvements(scenario, "s.yaml")
     improved = build_improvement_scenario(scenario, priced, "part")
@@ -124,12 +124,12 @@ def read_again(folder, text):
 
 
 def maps(scenario):
-    """What the maps of every option and branch say, wherever they were read."""
+    """Return the map contents of every option and branch, without their source locations."""
     ours = {option.name: option.market.banks[0].branches for option in scenario.options}
     return {name: [branch.journey.model_dump() for branch in branches] for name, branches in ours.items()}
 
 
-def test_what_the_baseline_changes_stays(tmp_path):
+def test_improvements_preserve_baseline_changes(tmp_path):
     changed = (
         "Today: {set: {staff.tellers.count: 2, queues.line.conditions: [fair]}, "
         "remove: [staff.tellers.attentive]}"
@@ -143,14 +143,14 @@ def test_what_the_baseline_changes_stays(tmp_path):
     assert lines["better waiting in line"] == ("fair", "seated")
 
 
-def test_contrasts_of_options_that_are_left_out_are_left_out_too(tmp_path):
+def test_contrasts_of_dropped_options_are_dropped(tmp_path):
     pair = "[One more teller, Today]"
     assert not read_again(
         tmp_path, f"{SCENARIO}contrasts: {{Echo: {{of: {pair}, less: {pair}}}}}\n"
     ).contrasts
 
 
-def test_each_branch_has_notches_of_its_own(tmp_path):
+def test_each_branch_has_its_own_improvements(tmp_path):
     branches = (
         "branches: {East: {customers: 200, journey: map.yaml}, West: {customers: 100, journey: map.yaml}},"
     )
@@ -169,7 +169,7 @@ def gain(name, gained, half, cost):
     return Gain(replace(notch, option=name, cost_per_year=cost), worth, worth)
 
 
-def test_ranking_is_by_worth_for_its_cost_among_equally_sure_ones():
+def test_ranking_is_by_return_on_cost_within_equal_certainty():
     gains = [
         gain("loses", -5, 1, 10),
         gain("cheap but unsure", 50, 60, 1),
@@ -200,16 +200,20 @@ def test_a_known_cost_is_not_compared_with_an_unknown_one():
 
 
 @pytest.mark.slow
-def test_every_end_of_everything_makes_a_scenario_that_can_be_run(tmp_path):
+def test_all_range_ends_give_a_valid_scenario(tmp_path):
     loaded = load_scenario(write_market(tmp_path)).overridden(2)
     ranges = select_ranges(loaded, "retained_fraction", [], everything=True)
     plan = plan_sensitivity(loaded, [loaded.baseline_option], ranges)
     reasons = {left_out.reason for left_out in plan.skipped}
-    assert reasons == {"nobody can be spared", "it is 0", "it is at its limit of 1"}
+    assert reasons == {
+        "the last employee cannot be removed",
+        "the value is 0",
+        "the value is already at its limit of 1",
+    }
     assert len(plan.scenario.options) == 1 + len(plan.ends)
 
 
-def test_constants_are_those_that_rest_on_an_assumption_and_sum_to_one_together(tmp_path):
+def test_assumed_parameters_are_listed_and_weights_sum_to_one(tmp_path):
     loaded = load_scenario(write_market(tmp_path))
     some = {parameter.path for parameter in list_behaviour_parameters(loaded, include_measured=False)}
     every = {
@@ -226,7 +230,7 @@ def test_constants_are_those_that_rest_on_an_assumption_and_sum_to_one_together(
     }
 
 
-def test_who_comes_at_another_time_is_varied_where_an_option_closes():
+def test_return_share_is_varied_only_if_an_option_closes():
     def is_varied(change):
         text = small_scenario(f"options: {{Today: {{}}, Other: {{set: {{{change}}}}}}}\n")
         found = list_behaviour_parameters(parse_scenario(text), include_measured=False)
@@ -236,7 +240,7 @@ def test_who_comes_at_another_time_is_varied_where_an_option_closes():
     assert not is_varied("staff.tellers.count: 2")
 
 
-def test_without_a_market_only_constants_of_judging_a_visit_are_varied():
+def test_only_visit_scoring_parameters_are_varied_without_a_market():
     sections = {
         parameter.path.split(".")[1]
         for parameter in list_behaviour_parameters(parse_scenario(MAP), include_measured=True)
@@ -245,7 +249,7 @@ def test_without_a_market_only_constants_of_judging_a_visit_are_varied():
 
 
 @pytest.mark.parametrize(("metric", "has_interval"), [("customers_end", False), ("worth_3_years", True)])
-def test_counts_that_agree_by_chance_are_not_taken_for_sure(metric, has_interval):
+def test_identical_count_differences_are_not_significant(metric, has_interval):
     options = "  Today: {}\n  One more: {}\n  Same: {}\n"
     run = made_run(options, {"One more": {metric: (1, 0)}}, months=1, replications=4)
     more, same = compare_perturbations(run, metric, ["Today"], [["One more"], ["Same"]])
@@ -255,7 +259,7 @@ def test_counts_that_agree_by_chance_are_not_taken_for_sure(metric, has_interval
     assert same.p_adjusted == 1
 
 
-def test_names_of_options_are_short_enough_and_none_is_taken_twice():
+def test_option_names_are_short_and_unique():
     taken = {"service at counter"}
     names = [claim_unique_name(title, taken) for title in ("x" * 90, "x" * 90, "service at counter")]
     assert len({*names, "service at counter"}) == 4

@@ -1,4 +1,4 @@
-"""The cheapest roster by curves that are given: what it costs, who is there, and what it says it lacks."""
+"""The roster integer program for given staffing curves: costs, coverage and reported violations."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ SERVING = {"till": dict.fromkeys(COST, 1.0), "desk": {"advisers": 1.0}}
 
 
 def curves(needed: Mapping[str, int | list[int]], kinds: list[str]) -> StaffingCurves:
-    """Ten customers in each half hour, all late for each person who is missing."""
+    """Build curves with 10 customers per half hour and 10 late customers per missing employee."""
     late, come = {}, {}
     for point, people in {**dict.fromkeys(SERVING, 0), **needed}.items():
         for kind in kinds:
@@ -53,10 +53,10 @@ def solved(asked: RosterProblem, needed: Mapping[str, int | list[int]], share: f
     return solve_cheapest_roster(asked, known, dict.fromkeys(known.late, share))
 
 
-def test_a_dear_group_comes_only_for_what_it_alone_can_do() -> None:
+def test_expensive_group_covers_only_its_exclusive_work() -> None:
     asked = problem(ShiftRule((240,), 0))
     plan = solved(asked, {"till": 2, "desk": 1})
-    # One of each all day, in two halves: 8 h at 25 and 8 h at 35.
+    # One clerk and one adviser all day, in two shifts each: 8 h at 25 and 8 h at 35.
     assert asked.compute_cost(plan.rosters) == 480
     assert {group: {*people} for (group, _), people in asked.count_on_duty(plan.rosters).items()} == {
         "clerks": {1},
@@ -65,8 +65,8 @@ def test_a_dear_group_comes_only_for_what_it_alone_can_do() -> None:
     assert plan.lacks == ()
 
 
-def test_a_weak_half_hour_is_paid_for_by_the_others() -> None:
-    """One person more at one time would cost four hours; a twentieth of the customers may wait."""
+def test_weak_half_hour_is_offset_by_the_others() -> None:
+    """Covering one busy half hour costs a 4-hour shift, which a lower target avoids."""
     needed = [1] * 16
     needed[6] = 2
     asked = problem(ShiftRule((240,), 0))
@@ -74,8 +74,8 @@ def test_a_weak_half_hour_is_paid_for_by_the_others() -> None:
     assert (asked.compute_cost(dear.rosters), asked.compute_cost(cheap.rosters)) == (300, 200)
 
 
-def test_a_window_is_left_only_where_the_planner_says_so() -> None:
-    """Half of the customers may wait, and still somebody is there for the others: 8 h at 35, or 4 h."""
+def test_counter_is_unstaffed_only_if_the_rule_allows() -> None:
+    """Even at a 50% target the desk is staffed for 8 h, or for 4 h if its minimum is 0."""
     costs = []
     for rule in (ShiftRule((240,), 0), ShiftRule((240,), 0, least_of={"advisers": 0})):
         asked = problem(rule)
@@ -83,7 +83,7 @@ def test_a_window_is_left_only_where_the_planner_says_so() -> None:
     assert costs == [280, 140]
 
 
-def test_whoever_is_alone_at_a_window_shuts_it_for_their_break_unless_a_colleague_waits() -> None:
+def test_lone_employee_closes_counter_for_break_unless_always_staffed() -> None:
     costs = []
     for waited_for in (False, True):
         asked = replace(problem(ShiftRule((240, 480), 30)), always_staffed={"desk": waited_for})
@@ -91,7 +91,7 @@ def test_whoever_is_alone_at_a_window_shuts_it_for_their_break_unless_a_colleagu
     assert costs == [7.5 * 35, 8 * 35]
 
 
-def test_a_cheaper_roster_lets_customers_wait_and_keeps_the_rules() -> None:
+def test_cost_ceiling_lowers_service_but_respects_the_rules() -> None:
     asked, needed = problem(ShiftRule((240,), 0)), {"till": 2, "desk": 1}
     known = curves(needed, list(asked.slots))
     plan = solve_cheapest_roster(asked, known, dict.fromkeys(known.late, 0.99), cost_ceiling=480)
@@ -99,14 +99,14 @@ def test_a_cheaper_roster_lets_customers_wait_and_keeps_the_rules() -> None:
     assert not plan.lacks
 
 
-def test_breaks_are_taken_in_turn() -> None:
+def test_breaks_are_staggered() -> None:
     asked = problem(ShiftRule((480,), 30))
     (roster,) = solved(asked, {"till": 3}, 0.5).rosters.values()
     assert sum(roster.values()) > 1
     assert len({shift.break_start for shift in roster}) == sum(roster.values())
 
 
-def test_too_few_people_are_there_when_most_are_needed_and_the_rest_is_named() -> None:
+def test_scarce_staff_cover_the_peak_and_gaps_are_reported() -> None:
     asked = problem(ShiftRule((240,), 0, most_of={"": 1}))
     plan = solved(asked, {"till": [1] * 4 + [3] * 8 + [1] * 4})
     (roster,) = plan.rosters.values()
@@ -115,7 +115,7 @@ def test_too_few_people_are_there_when_most_are_needed_and_the_rest_is_named() -
     assert len({lack.at for lack in plan.lacks}) == 8
 
 
-def test_whoever_works_past_midnight_is_there_in_the_morning() -> None:
+def test_night_shift_covers_the_next_morning() -> None:
     rule, spans = ShiftRule((480,), 0), ((0, 1440),)
     kind = RosterDayKind("every day", (MONDAY,), spans)
     shifts = {kind.name: list_allowed_shifts(spans, rule, ["clerks"], never_closes=True)}
@@ -163,7 +163,7 @@ def away(worker: NamedWorker, *days: str) -> NamedWorker:
     return replace(worker, shifts_on=left, most_days=min(worker.most_days, len(left)))
 
 
-def test_people_have_their_hours_their_days_and_lunch_in_turn() -> None:
+def test_roster_respects_contracts_leave_and_staggered_breaks() -> None:
     people = names(keys=3)
     people[0] = replace(away(people[0], "2027-02-03"), hours=30)
     plan = solved(problem(LENGTHS, people, days=5), {"till": 1, "desk": 1}, 0.8)
@@ -189,14 +189,14 @@ def test_people_have_their_hours_their_days_and_lunch_in_turn() -> None:
         ([*names(days=1, keys=1, hours=7.5)[1:], away(names(keys=1, days=1)[0], "2027-02-01")], "keys"),
     ],
 )
-def test_what_cannot_be_held_is_named(people: list[NamedWorker], lack: RosterViolation | str) -> None:
+def test_unmet_constraints_are_reported(people: list[NamedWorker], lack: RosterViolation | str) -> None:
     lacks = solved(problem(LENGTHS, people), {"till": 1}, 0.8).lacks
     assert lack in lacks or lack in {found.rule for found in lacks}
 
 
 @pytest.mark.parametrize("rest_h", [11, 18])
-def test_people_rest_between_two_days(rest_h: int) -> None:
-    """Nobody may leave at 17:00 and begin at 09:00 if that is too soon."""
+def test_minimum_rest_between_days(rest_h: int) -> None:
+    """Nobody finishes at 17:00 and starts at 09:00 if the rest period is longer than that."""
     asked = replace(problem(LENGTHS, names(hours=None), days=3), rest_min=rest_h * 60)
     works = solved(asked, {"till": 1, "desk": 1}, 0.8).works
     nights = [
@@ -212,10 +212,8 @@ def test_people_rest_between_two_days(rest_h: int) -> None:
 @pytest.mark.parametrize(
     ("holders", "keys", "fewest"), [(3, 0, 2), (2, 0, 1), (2, 1, 1), (3, 2, 2), (1, 0, 1)]
 )
-def test_somebody_with_keys_opens_and_closes_and_two_if_it_can_be_every_day(
-    holders: int, keys: int, fewest: int
-) -> None:
-    """Everybody has one day off: of two holders one is alone then, and never are both away."""
+def test_keyholders_open_and_close(holders: int, keys: int, fewest: int) -> None:
+    """Everyone has one day off, so one of 2 keyholders is sometimes alone, but both are never away."""
     people = names(keys=holders, hours=None)
     people = [away(worker, week(5)[number]) for number, worker in enumerate(people)]
     if holders == 1:
@@ -236,14 +234,14 @@ def test_somebody_with_keys_opens_and_closes_and_two_if_it_can_be_every_day(
     assert min(there) == fewest
 
 
-def test_saturdays_go_to_whoever_had_fewest() -> None:
+def test_saturdays_go_to_staff_who_worked_fewest() -> None:
     had = {"Anna": 4, "Ben": 4, "Chiara": 0, "Farah": 4, "George": 0}
     people = [replace(worker, turns=(had[worker.name], 0)) for worker in names(keys=0, hours=None, days=6)]
     plan = solved(problem(LENGTHS, people, days=6), {"till": 1}, 0.8)
     assert {name for on, name in plan.works if on == "2027-02-06"} == {"Chiara", "George"}
 
 
-def test_of_a_roster_that_people_know_only_what_must_be_changes() -> None:
+def test_published_roster_changes_minimally() -> None:
     people = names(keys=0, hours=None, days=1)
     late = PlannedShift("clerks", 780, 1020, 1020, 1020)
     lunch = PlannedShift("advisers", 540, 1020, 780, 810)
@@ -256,12 +254,12 @@ def test_of_a_roster_that_people_know_only_what_must_be_changes() -> None:
     for needed in ({}, {"till": [1] * 8 + [2] * 8, "desk": 1}):
         plan = solved(asked, needed, 0.8)
         works = {name: shift for (_, name), shift in plan.works.items()}
-        # Two people have to open, so one more comes, or one of them earlier; lunch stays as it is.
+        # Opening needs 2 employees, so one is added or starts earlier. The lunch break is unchanged.
         assert len({*works.items()} - {*before.items()}) == 1
         assert works["Farah"] == lunch
 
 
-def test_a_roster_that_is_far_from_the_best_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_optimality_gap_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, needed = problem(LENGTHS, names(), days=5), {"till": 2, "desk": 1}
     assert solved(asked, needed).gap == 0
     solve = IntegerProgram.solve

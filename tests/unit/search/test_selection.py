@@ -1,4 +1,4 @@
-"""Choosing the best option: the statistics of KN, what is simulated and kept, and what cannot change it."""
+"""Selection of the best option: the Kim-Nelson procedure, saved replications and reproducibility."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def normal(means, deviations=1.0, *, seed=1, replications=2000):
 
 
 def h_squared(options, first, alpha):
-    """What the selection multiplies variances by, seen from the last replication that it may need."""
+    """Return the Kim-Nelson constant h², inferred from the last replication that may be needed."""
     lead, values = 1e-4, np.zeros((first, options))
     values[::2, 0] = 1
     selection = run_through(values, SelectionRule(lead, alpha=alpha, first=first, at_most=10**17))
@@ -51,7 +51,7 @@ def h_squared(options, first, alpha):
 @pytest.mark.parametrize("options", [2, 5, 40])
 @pytest.mark.parametrize("first", [2, 10, 24, 50])
 @pytest.mark.parametrize("alpha", [0.01, 0.1])
-def test_the_constant_solves_the_equation_of_the_paper(options, first, alpha):
+def test_h_squared_solves_the_kim_nelson_equation(options, first, alpha):
     """Kim & Nelson (2001), equation (2): the sum over l = 1..c, here with c = 1; h² = 2 c eta (n0 - 1)."""
     c, eta = 1, h_squared(options, first, alpha) / (2 * (first - 1))
     total = sum(
@@ -63,8 +63,8 @@ def test_the_constant_solves_the_equation_of_the_paper(options, first, alpha):
     assert total == pytest.approx(alpha / (options - 1), rel=1e-6)
 
 
-def test_elimination_by_hand():
-    """Differences of 1 and 3 in turn: S² = 2 (n0 = 2), h² = 2 eta = 99 of two options with alpha = .05.
+def test_elimination_matches_hand_calculation():
+    """Differences alternate 1 and 3, so S² = 2 (n0 = 2); h² = 2 eta = 99 for 2 options, alpha = 0.05.
 
     With a lead of 10 the region is 5 / r * (99 * 2 / 100 - r): closed from r = 2 > 1.98 on.
     With a lead of 2 it is (99 * 2 / 4 - r) / r: the mean difference 2 beats 49.5 / r - 1 from r = 17 on.
@@ -80,7 +80,7 @@ def test_elimination_by_hand():
     assert 16 <= expected <= 18
 
 
-def test_the_smallest_is_the_largest_of_what_is_turned_round():
+def test_minimising_equals_maximising_the_negation():
     values = normal([0, 0.3, 0.6, 0.9])
     largest = run_through(values, SelectionRule(0.3))
     smallest = run_through(-values, SelectionRule(0.3, smallest=True))
@@ -89,7 +89,7 @@ def test_the_smallest_is_the_largest_of_what_is_turned_round():
     assert np.array_equal(largest.means, -smallest.means)
 
 
-def test_options_that_never_differ_do_not_prolong_it_and_the_first_is_taken():
+def test_identical_options_end_the_selection_and_the_first_wins():
     luck = np.random.default_rng(2).normal(size=200)
     values = np.column_stack([luck, luck + 1, luck + 1, luck])
     selection = run_through(values, SelectionRule(0.5))
@@ -99,8 +99,8 @@ def test_options_that_never_differ_do_not_prolong_it_and_the_first_is_taken():
     assert selection.settled
 
 
-def test_equals_with_variance_end_where_the_continuation_region_does():
-    """Differences of ±1 in turn for 20 replications, none after: never told apart, S² = 20 / 19."""
+def test_tied_options_end_with_the_continuation_region():
+    """Differences alternate ±1 for 20 replications and are then 0, so S² = 20 / 19 and the tie remains."""
     values = np.zeros((200, 2))
     values[:20:2, 0] = values[1:20:2, 1] = 1
     end = math.floor(h_squared(2, 20, 0.05) * (20 / 19) / 0.3**2) + 1
@@ -110,12 +110,12 @@ def test_equals_with_variance_end_where_the_continuation_region_does():
     assert (selection.best, selection.equals) == (0, (1,))
 
 
-def test_differences_without_variance_are_told_apart_however_small():
+def test_constant_differences_are_resolved_however_small():
     selection = run_through(np.tile([1.0, 1.25, 0.5], (30, 1)), SelectionRule(100))
     assert (selection.best, selection.eliminated_at) == (1, {0: 20, 2: 20})
 
 
-def test_a_twin_of_the_winner_with_luck_of_its_own_ends_it_all_the_same():
+def test_selection_ends_with_two_equally_good_independent_options():
     values = normal([1, 1, 0], 0.5, seed=4)
     selection = run_through(values, SelectionRule(0.2))
     assert selection.settled
@@ -123,7 +123,7 @@ def test_a_twin_of_the_winner_with_luck_of_its_own_ends_it_all_the_same():
     assert selection.best in (0, 1)
 
 
-def test_the_ceiling_ends_it_without_guarantee():
+def test_replication_limit_ends_selection_without_guarantee():
     values = normal([0, 0.01], seed=5)
     selection = run_through(values, SelectionRule(0.01, at_most=40))
     assert selection.finished
@@ -132,7 +132,7 @@ def test_the_ceiling_ends_it_without_guarantee():
     assert selection.best == int(values[:40].mean(axis=0).argmax())
 
 
-def test_what_ends_at_the_ceiling_by_itself_keeps_its_guarantee():
+def test_selection_that_ends_exactly_at_the_limit_keeps_its_guarantee():
     values = normal([0, 0.5], seed=6)
     free = run_through(values, SelectionRule(0.2))
     assert 20 < free.replications < 500
@@ -141,7 +141,7 @@ def test_what_ends_at_the_ceiling_by_itself_keeps_its_guarantee():
     assert not run_through(values, SelectionRule(0.2, at_most=free.replications - 1)).settled
 
 
-def test_last_replication_is_an_upper_end_that_only_comes_down():
+def test_last_replication_is_a_decreasing_upper_bound():
     values = normal([0, 0.1, 0.2, 0.8], seed=7)
     selection = Selection(4, SelectionRule(0.2, at_most=5000))
     ends = []
@@ -156,7 +156,7 @@ def test_last_replication_is_an_upper_end_that_only_comes_down():
     assert ends[19] < 5000
 
 
-def test_what_is_out_is_not_looked_at_again():
+def test_eliminated_options_are_ignored():
     values = normal([0, 3.0, 2.8], 0.5, seed=8)
     selection = run_through(values, SelectionRule(0.2))
     assert selection.eliminated_at[0] == 20
@@ -176,16 +176,16 @@ def test_what_is_out_is_not_looked_at_again():
         (3, SelectionRule(math.inf), "a lead above 0"),
         (2, SelectionRule(1, alpha=0.5), "below 0.5"),
         (4, SelectionRule(1, alpha=0), "an alpha above 0"),
-        (3, SelectionRule(1, first=19), "at least 20 first"),
-        (3, SelectionRule(1, first=20, at_most=19), "at least the 20 first"),
+        (3, SelectionRule(1, first=19), "at least 20 initial"),
+        (3, SelectionRule(1, first=20, at_most=19), "at least the 20 initial"),
     ],
 )
-def test_a_rule_that_cannot_hold_is_refused(options, rule, message):
+def test_invalid_rule_reports_its_fault(options, rule, message):
     (fault,) = rule.faults(options)
     assert message in fault
 
 
-def test_a_tiny_lead_overflows_nothing():
+def test_tiny_lead_does_not_overflow():
     selection = run_through(normal([0, 1]), SelectionRule(1e-200, at_most=30))
     assert not selection.settled
     assert selection.replications == 30
@@ -254,7 +254,7 @@ def waits(result, option, metric=WAIT):
 
 
 def by_plain_run(scenario, metric, rule):
-    """The selection by all replications of a plain run of all options."""
+    """Run the selection on all replications of an ordinary run of every option."""
     full = run(scenario.with_worlds("random"), replications=rule.at_most, jobs=1, steps=False)
     names = [option.name for option in scenario.options]
     values = np.column_stack([waits(full, name, metric) for name in names])
@@ -267,7 +267,7 @@ def by_plain_run(scenario, metric, rule):
 
 
 def simulated(result):
-    """Replications that are kept of each option; fails where one is kept twice."""
+    """Count the saved replications of each option, and check that none is saved twice."""
     frame = pl.concat(pl.read_parquet(path) for path in (result.folder / "chunks").glob("metrics-*"))
     keys = ["option", "replication", "scope", "name", "metric", "month"]
     assert frame.select(keys).is_unique().all()
@@ -281,7 +281,7 @@ def outcomes(result):
     ]
 
 
-def test_it_is_the_selection_by_the_replications_of_a_plain_run(scenario):
+def test_select_matches_selection_on_an_ordinary_run(scenario):
     result = select(scenario, WAIT, RULE, execution=ALONE)
     expected, names = by_plain_run(scenario, WAIT, RULE)
     out = expected.eliminated_at
@@ -293,7 +293,7 @@ def test_it_is_the_selection_by_the_replications_of_a_plain_run(scenario):
     assert len({candidate.replications for candidate in result.candidates}) > 1
 
 
-def test_the_chosen_one_is_estimated_again_on_other_luck(scenario):
+def test_winner_is_re_estimated_with_a_new_seed(scenario):
     result = select(scenario, WAIT, RULE, execution=ALONE)
     assert result.fresh.scenario.seed != scenario.seed
     assert [option.name for option in result.fresh.options] == ["Today", result.best]
@@ -308,7 +308,7 @@ def test_the_chosen_one_is_estimated_again_on_other_luck(scenario):
     assert waits(again, result.best).mean() == pytest.approx(result.estimate.mean, rel=1e-12)
 
 
-def test_who_is_less_than_the_lead_behind_is_named(scenario):
+def test_options_within_the_lead_are_named(scenario):
     result = select(scenario, WAIT, RULE, execution=ALONE)
     plain = run(scenario, replications=RULE.at_most, jobs=1, steps=False)
     for candidate in result.candidates:
@@ -328,7 +328,7 @@ def test_a_baseline_that_wins_is_estimated_alone(scenario):
     assert result.document["fresh"]["versus_baseline"] is None
 
 
-def test_kept_replications_serve_any_other_selection(scenario, tmp_path):
+def test_saved_replications_are_reused_by_other_selections(scenario, tmp_path):
     plain = select(scenario, WAIT, RULE, execution=ALONE)
     first = select(scenario, WAIT, SelectionRule(5, smallest=True), execution=kept_in(tmp_path))
     again = select(scenario, WAIT, RULE, execution=kept_in(tmp_path))
@@ -341,7 +341,7 @@ def test_kept_replications_serve_any_other_selection(scenario, tmp_path):
     assert {path: path.stat().st_mtime_ns for path in again.folder.glob("chunks/*")} == chunks
 
 
-def test_options_that_are_out_are_not_simulated_further(scenario, tmp_path):
+def test_eliminated_options_are_not_simulated_further(scenario, tmp_path):
     result = select(scenario, WAIT, RULE, execution=kept_in(tmp_path))
     kept = simulated(result)
     early = [candidate for candidate in result.candidates if candidate.eliminated_at == 20]
@@ -352,14 +352,14 @@ def test_options_that_are_out_are_not_simulated_further(scenario, tmp_path):
     assert all(kept[candidate.name] >= candidate.replications for candidate in late)
 
 
-def test_a_stop_keeps_what_finished_and_continues_to_the_same_answer(scenario, tmp_path):
+def test_interrupted_selection_resumes_to_the_same_answer(scenario, tmp_path):
     def stop(done, total):
-        if done > 44:  # of 60, 40 of which are kept from the coarse selection
+        if done > 44:  # of 60, of which 40 were saved by the coarse selection
             raise KeyboardInterrupt
 
     coarse = select(scenario, WAIT, SelectionRule(5, smallest=True), execution=kept_in(tmp_path))
     assert (coarse.folder / "result.json").exists()
-    with pytest.raises(StoppedEarly, match="what had finished is kept in"):
+    with pytest.raises(StoppedEarly, match="the finished replications are saved in"):
         select(scenario, WAIT, RULE, execution=kept_in(tmp_path, Watchers(replications=stop)))
     assert not (coarse.folder / "result.json").exists()
     with pytest.raises(InputError, match="add --resume"):
@@ -368,7 +368,7 @@ def test_a_stop_keeps_what_finished_and_continues_to_the_same_answer(scenario, t
     assert outcomes(result) == outcomes(select(scenario, WAIT, RULE, execution=ALONE))
 
 
-def test_a_wrong_metric_is_told_at_once_and_leaves_nothing_to_continue(scenario, tmp_path):
+def test_unknown_metric_fails_early_and_leaves_no_unfinished_run(scenario, tmp_path):
     with pytest.raises(InputError, match="did you mean wait_mean_min"):
         select(scenario, "wait_mean", RULE, execution=kept_in(tmp_path))
     assert select(scenario, WAIT, SelectionRule(9), execution=kept_in(tmp_path)).guaranteed
@@ -382,51 +382,51 @@ def test_an_option_without_a_value_is_named(tmp_path):
         "  Today: {}\n  Nobody: {set: {arrivals.per_hour: {09:00: 0}}}\n",
         encoding="utf-8",
     )
-    with pytest.raises(InputError, match=r"a value of wait_mean_min .* option Nobody has none in"):
+    with pytest.raises(InputError, match=r"a value of wait_mean_min .* option Nobody has no value in"):
         select(path, WAIT, RULE, execution=ALONE)
 
 
 @pytest.mark.parametrize(
     ("rule", "message"),
     [
-        (SelectionRule(1, first=19), "at least 20 first replications"),
+        (SelectionRule(1, first=19), "at least 20 initial replications"),
         (SelectionRule(-1), "a lead above 0"),
-        (SelectionRule(1, at_most=10), "at least the 20 first"),
+        (SelectionRule(1, at_most=10), "at least the 20 initial"),
     ],
 )
-def test_a_wrong_rule_is_refused(scenario, rule, message):
+def test_invalid_rule_is_rejected(scenario, rule, message):
     with pytest.raises(InputError, match=message):
         select(scenario, WAIT, rule)
 
 
-def test_stages_grow_to_the_ceiling_which_is_said_in_words(scenario):
+def test_stages_grow_to_the_limit_and_no_guarantee_is_given(scenario):
     stages = []
     execution = replace(ALONE, watchers=Watchers(stage=stages.append))
     result = select(scenario, WAIT, SelectionRule(0.001, smallest=True, at_most=40), execution=execution)
     left = sum(candidate.eliminated_at is None for candidate in result.candidates)
     assert [text.split(" of ")[0] for text in stages] == [
-        "replications 1 to 20", "replications 21 to 30", "replications 31 to 40",
-        f"again with other customers: {result.best}, 20 replications",
+        "simulations 1 to 20", "simulations 21 to 30", "simulations 31 to 40",
+        f"confirming with different customers: {result.best}, 20 simulations",
     ]  # fmt: skip
     assert not result.guaranteed
     assert left > 1
-    assert result.guarantee.startswith(f"No guarantee: {left} options were still left after 40 replications")
+    assert result.guarantee.startswith(f"No guarantee: {left} options remained after 40 simulations")
     assert result.document["equals"] == []
 
 
-def test_the_guarantee_is_a_sentence(scenario):
+def test_guarantee_sentence(scenario):
     rule = SelectionRule(5, alpha=0.025, smallest=True)
     sentence = select(scenario, WAIT, rule, execution=ALONE).guarantee
     assert sentence.startswith(
-        "If one of the 5 options leads every other by at least 5 min on average, it is the chosen one"
+        "If one of the 5 options beats every other by at least 5 min on average, it is selected"
     )
     assert sentence.endswith("with a probability of at least 97.5%.")
     in_time = select(scenario, "wait_within_target_fraction", SelectionRule(0.9), execution=ALONE)
-    assert "by at least 90 in a hundred on average" in in_time.guarantee
+    assert "by at least 90 percentage points on average" in in_time.guarantee
 
 
 @pytest.mark.slow
-def test_a_market_goes_on_with_the_survivors_alone(market, tmp_path):
+def test_market_selection_simulates_only_surviving_options(market, tmp_path):
     rule = SelectionRule(0.003, smallest=True, at_most=22)
     result = select(market, WAIT, rule, execution=kept_in(tmp_path))
     expected, names = by_plain_run(market, WAIT, rule)
@@ -435,15 +435,15 @@ def test_a_market_goes_on_with_the_survivors_alone(market, tmp_path):
         (name, expected.counts[at], expected.means[at], out.get(at)) for at, name in enumerate(names)
     ]
     assert simulated(result) == {name: out.get(at, 22) for at, name in enumerate(names)}
-    # The baseline is one of those that are out: its burn-in still is what the others begin with.
+    # The baseline is eliminated, but the other options still start from its warm-up.
     assert out[0] == 20
-    # What one selection left out, another with a finer aim simulates, and nothing twice.
+    # A selection with a smaller lead simulates only the replications that are still missing.
     finer = select(market, WAIT, SelectionRule(1e-6, smallest=True, at_most=21), execution=kept_in(tmp_path))
     assert simulated(finer) == {name: max(21, out.get(at, 22)) for at, name in enumerate(names)}
 
 
-def test_worlds_of_a_selection_are_independent_draws(market):
-    """Means over sixteen scatter as those of independent draws do; spread worlds all have one mean."""
+def test_selection_uses_independent_parameter_samples(market):
+    """Means of 16 random samples vary as independent draws do. Stratified samples all have one mean."""
     alternatives = [MarketOption(option.name, option.market, option.behaviour) for option in market.options]
 
     def scatter(drawing):
@@ -458,13 +458,13 @@ def test_worlds_of_a_selection_are_independent_draws(market):
 
 
 class Quick(OwnRules):
-    """The counter takes two minutes, whoever serves."""
+    """Custom rules with a constant service time of 2 minutes."""
 
     def service_min(self, visit, touchpoint):
         return 2.0
 
 
-def test_own_rules_hold_in_the_selection_and_in_the_fresh_estimate(scenario, tmp_path):
+def test_custom_rules_apply_to_selection_and_re_estimation(scenario, tmp_path):
     result = select(scenario, WAIT, RULE, rules=Quick(), execution=kept_in(tmp_path))
     full = run(scenario, replications=20, jobs=1, steps=False, rules=Quick())
     for candidate in result.candidates:
@@ -478,14 +478,14 @@ def test_own_rules_hold_in_the_selection_and_in_the_fresh_estimate(scenario, tmp
         assert "class Quick" in (folder / "files" / "own_rules.py").read_text()
 
 
-def test_a_market_without_margins_has_a_usual_lead_too(tmp_path):
+def test_market_without_margins_has_a_default_lead(tmp_path):
     loaded = load_scenario(
         write_market(tmp_path, journey=MARKET_MAP.replace("    margin_per_year: 900\n", ""))
     )
     assert usual_lead(loaded, usual_metric(loaded)) == 1
 
 
-def test_turning_customers_away_makes_no_option_the_best():
+def test_option_that_turns_customers_away_is_not_selected():
     scenario = parse_scenario(small_scenario(f"days: 6\n{ADVISERS}", ADVICE_MAP))
     rule = SelectionRule(0.01, first=20, at_most=20)
     for metric in ("served_fraction", usual_metric(scenario)):

@@ -1,4 +1,4 @@
-"""What is varied, how, and what is told of it."""
+"""Sensitivity analysis: which parameters are varied, how, and what is reported."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ ALONE = Execution(jobs=1)
 NEXT = "touchpoints.counter.next"
 VARIED = {
     "staff.tellers.count=-1..+2": [
-        # Who is alone is not taken away.
+        # The last employee is never removed.
         ("1 to 2!", {"staff.tellers.count": {"09:00": 1, "09:30": 2}}),
         ("3 to 5", {"staff.tellers.count": {"09:00": 3, "09:30": 5}}),
     ],
@@ -65,7 +65,7 @@ VARIED = {
         ("5", {"queues.line.capacity": 5}),
         ("20", {"queues.line.capacity": 20}),
     ],
-    # Service is moved with its wrap-up.
+    # The service time and its wrap-up are scaled together.
     "touchpoints.counter.service=-2 min..360 s": [
         (
             f"{mean} min",
@@ -87,7 +87,7 @@ VARIED = {
         )
         for factor, cash, other in ((0.5, "0.5 min", "1.5 min"), (2, "2 min", "6 min"))
     ],
-    # The others give in proportion, for every kind of customer.
+    # The other shares adjust proportionally within each segment.
     "needs.loan.share=x0.5..x1.5": [
         (
             f"{regular} to {vip}",
@@ -111,7 +111,7 @@ VARIED = {
         for chance in (0.1, 0.4)
     ],
 }
-"""What is asked for, and of both ends what is told (with a mark where they were cut) and set."""
+"""For each --vary setting, the label ("!" if clipped) and the patches of both ends."""
 
 
 @pytest.fixture(scope="module")
@@ -136,21 +136,24 @@ def test_both_ends_are_options_of_one_run(varied, setting):
         ("staff.tellers.cont", "did you mean staff.tellers.count"),
         ("=3..4", "PATH or PATH=LOW..HIGH is required"),
         ("arrivals.scale=1..{", "arrivals.scale"),
-        ("staff.tellers.count=6..3", "the lower end comes first, found 6..3, hint: staff.tellers.count=3..6"),
-        ("staff.tellers.count=+1..-1", "the lower end comes first"),
-        ("arrivals.scale=x1.5..x0.5", "the lower end comes first"),
+        (
+            "staff.tellers.count=6..3",
+            "the low end must come first, found 6..3, hint: staff.tellers.count=3..6",
+        ),
+        ("staff.tellers.count=+1..-1", "the low end must come first"),
+        ("arrivals.scale=x1.5..x0.5", "the low end must come first"),
         ("touchpoints.counter.service=5 min..240 s", "hint: touchpoints.counter.service=240 s..5 min"),
-        # Whole numbers are not rounded in silence.
+        # Fractional values of integer parameters are not rounded silently.
         ("staff.tellers.count=2.5..5", "downwards: a whole number is required, found 2.5, hint: 2 or 3"),
         ("staff.tellers.count=-1..+1.5", "upwards: a whole number is required, found 1.5, hint: +2"),
         ("queues.line.capacity=5..7.5", "upwards: a whole number is required, found 7.5"),
         ("queues.line.capacity=+1..+1.5", "upwards: a whole number is required, found 10.5"),
-        # A mean that differs by need is moved by factors alone.
+        # A mean that differs by need can only be scaled.
         ("touchpoints.desk.service=1 min..3 min", "x0.8..x1.2"),
-        ("staff.machines.count=-1..+1", "nobody can be spared"),
+        ("staff.machines.count=-1..+1", "the last employee cannot be removed"),
     ],
 )
-def test_wrong_ranges_are_told(setting, message):
+def test_invalid_range_is_rejected(setting, message):
     alone = MAP.replace("staff:\n", "staff:\n  machines: {count: 1, serves: [line], kind: machine}\n")
     with pytest.raises(InputError, match=r"--vary") as caught:
         sensitivity(parse_scenario(alone), "wait_mean_min", vary=[setting], replications=2)
@@ -172,7 +175,7 @@ def result(small) -> Sensitivity:
     return sensitivity(small, "wait_mean_min", replications=4, execution=ALONE)
 
 
-def test_changes_are_those_of_a_run_made_by_hand(small, result):
+def test_changes_match_an_equivalent_run(small, result):
     both = run(small_of("options: {A: {}, B: {set: {arrivals.scale: 0.8}}}\n"), jobs=1, steps=False)
     by_hand = both.options[1].versus_baseline["wait_mean_min"].difference
     arrivals = next(swing for swing in result.swings if swing.path == "arrivals.scale")
@@ -181,7 +184,7 @@ def test_changes_are_those_of_a_run_made_by_hand(small, result):
     assert arrivals.low.change.difference < 0 < arrivals.high.change.difference
 
 
-def test_with_an_option_it_is_the_difference_that_is_followed(small):
+def test_with_an_option_its_difference_from_baseline_is_analysed(small):
     result = sensitivity(
         small,
         "wait_mean_min",
@@ -198,10 +201,10 @@ def test_with_an_option_it_is_the_difference_that_is_followed(small):
     arrivals = next(swing for swing in result.swings if swing.path == "arrivals.scale")
     assert arrivals.high.change == by_hand.contrasted[0].metrics["wait_mean_min"]
     assert result.middle.difference < 0
-    # More customers, more relief.
+    # The extra teller helps more when more customers arrive.
     assert arrivals.high.value.difference < result.middle.difference < arrivals.low.value.difference
     assert sensitivity_answer(result).startswith("Fourth teller lowers the mean wait")
-    # An option is varied around what it itself has.
+    # Each option is varied around its own value.
     options = result.run.scenario.resolved["options"]
     assert options["number of tellers 2"]["set"] == {"staff.tellers.count": 2}
     assert options["Fourth teller, number of tellers 2"]["set"] == {"staff.tellers.count": 3}
@@ -219,17 +222,17 @@ def test_the_table_is_ranked_and_has_a_row_for_each_end(result):
     assert (table["n"] == 4).all()
 
 
-def test_of_two_shares_one_is_moved_as_the_other_is_what_it_leaves(result):
+def test_only_one_of_two_complementary_shares_is_varied(result):
     assert [swing.path for swing in result.swings if swing.kind == "segment"] == ["segments.regular.share"]
 
 
-def test_what_moves_nothing_says_exactly_nothing(result):
+def test_irrelevant_parameter_has_exactly_zero_effect(result):
     attentive = next(swing for swing in result.swings if swing.kind == "attentive")
     assert [end.change.difference for end in attentive.ends] == [0.0] * len(attentive.ends)
     assert all(end.change.p == 1 and not end.real for end in attentive.ends)
 
 
-def test_the_answer_names_the_first_and_nothing_that_chance_could_do(result):
+def test_answer_names_top_parameter_and_omits_insignificant_ones(result):
     text = sensitivity_answer(result)
     assert result.swings[0].title in text
     assert "attentive" not in text
@@ -239,7 +242,7 @@ def test_the_answer_names_the_first_and_nothing_that_chance_could_do(result):
     assert not math.isnan(document["middle"]["mean"])
 
 
-def test_real_is_adjusted_for_all_ends(result):
+def test_p_values_are_adjusted_across_all_ends(result):
     ends = [end for swing in result.swings for end in swing.ends]
     p = np.array([end.change.p for end in ends])
     assert all(end.p_adjusted >= end.change.p for end in ends)
@@ -250,19 +253,19 @@ def test_real_is_adjusted_for_all_ends(result):
     ("arguments", "message"),
     [
         ({"metric": "wait_men_min"}, "did you mean wait_mean_min"),
-        ({"metric": "retained_fraction"}, "give the scenario a market"),
-        ({"metric": "wait_mean_min", "option": "Today"}, "an option beside the baseline"),
+        ({"metric": "retained_fraction"}, "add a market to the scenario"),
+        ({"metric": "wait_mean_min", "option": "Today"}, "an option other than the baseline"),
         ({"metric": "wait_mean_min", "option": "Forth teller"}, "did you mean Fourth teller"),
         ({"metric": "wait_mean_min", "replications": 1}, "at least 2 replications"),
         (
             {"metric": "wait_mean_min", "option": "Fourth teller", "vary": ["staff.tellers.count=2..5"]},
-            "an option sets this itself",
+            "an option already sets this value",
         ),
         ({"metric": "wait_mean_min", "vary": ["queues.line.capacity"]}, "there is no number"),
         ({"metric": "wait_mean_min", "vary": ["queues.lime.capacity=2..3"]}, "did you mean line"),
     ],
 )
-def test_what_is_wrong_is_told_before_anything_runs(small, arguments, message):
+def test_invalid_arguments_are_rejected_before_simulating(small, arguments, message):
     arguments = {"replications": 2, **arguments}
     with pytest.raises(InputError) as caught:
         sensitivity(small, **arguments)
@@ -274,5 +277,5 @@ def test_an_option_with_a_period_is_refused(tmp_path):
         "{set: {staff.tellers.count: 3}}",
         "{set: {staff.tellers.count: 3}, period: {from: 2027-01-04, until: 2027-01-20}}",
     )
-    with pytest.raises(InputError, match="with a period cannot be varied"):
+    with pytest.raises(InputError, match="only for a period cannot be analysed"):
         sensitivity(write_market(tmp_path, changed), "lost", option="One more teller", replications=2)

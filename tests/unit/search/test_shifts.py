@@ -1,4 +1,4 @@
-"""Shifts that may be worked, what covers the work of several groups at the least cost, and targets read."""
+"""Allowed shifts, headcount, and parsing of shift lengths and targets."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from journeysim.search.staffing.targets import parse_target
 DAY = ((540, 1020),)
 
 
-def test_shifts_begin_every_half_hour_and_long_ones_have_a_break_away_from_their_ends() -> None:
+def test_shifts_start_every_half_hour_and_long_ones_have_a_mid_shift_break() -> None:
     shifts = list_allowed_shifts(DAY, ShiftRule((240, 480), 30), ["clerks"])
     short = [shift for shift in shifts if shift.end - shift.start == 240]
     assert [shift.start for shift in short] == list(range(540, 781, 30))
@@ -42,17 +42,17 @@ def test_breaks_are_longer_after_nine_hours_of_work(length: int, asked: int, bre
     [
         (PlannedShift("clerks", 540, 1020, 720, 750), 3, 5, 38, 3),
         (PlannedShift("clerks", 540, 1020, 720, 750), 3, 5, 30, 4),
-        # Eight a day would do for the hours, but nobody works on seven days.
+        # The hours need only 8 employees, but nobody works 7 days a week.
         (PlannedShift("clerks", 720, 960, 960, 960), 8, 7, 38, 10),
     ],
 )
-def test_people_have_their_hours_and_a_day_off(
+def test_headcount_allows_for_weekly_hours_and_a_day_off(
     shift: PlannedShift, people: int, days: int, hours_a_week: float, needed: int
 ) -> None:
     assert compute_headcount([[shift.paid_hours] * people] * days, hours_a_week) == needed
 
 
-def test_a_short_day_is_worked_whole() -> None:
+def test_short_day_is_covered_by_one_shift() -> None:
     assert list_allowed_shifts(((540, 720),), ShiftRule(), ["clerks"]) == [
         PlannedShift("clerks", 540, 720, 720, 720)
     ]
@@ -60,38 +60,38 @@ def test_a_short_day_is_worked_whole() -> None:
     assert {(shift.start, shift.end) for shift in saturday if shift.end - shift.start > 240} == {(540, 960)}
 
 
-def test_nobody_is_paid_between_two_parts_of_a_day() -> None:
+def test_midday_closure_is_unpaid() -> None:
     spans = ((540, 720), (780, 1020))
     shifts = list_allowed_shifts(spans, ShiftRule((240, 480), 30), ["clerks"])
     assert PlannedShift("clerks", 540, 1020, 720, 780) in shifts
     for shift in shifts:
         on_duty = {*range(shift.start, shift.end)} - {*range(shift.break_start, shift.break_end)}
         assert not on_duty & {*range(720, 780)}
-    # Of four hours from nine on the last would be paid for nothing.
+    # The last hour of a 4-hour shift from 9:00 would fall in the closure.
     assert [shift for shift in shifts if shift.end - shift.start < 240] == [
         PlannedShift("clerks", 540, 720, 720, 720)
     ]
 
 
-def test_a_long_break_lies_around_the_time_when_the_branch_is_shut() -> None:
+def test_long_break_includes_the_midday_closure() -> None:
     (shift,) = list_allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 30), ["clerks"])
     assert (shift.break_start, shift.break_end) == (750, 780)
     shifts = list_allowed_shifts(((540, 750), (780, 1020)), ShiftRule((480,), 60), ["clerks"])
     assert [(shift.break_start, shift.break_end) for shift in shifts] == [(720, 780), (750, 810)]
 
 
-def test_half_hours_while_the_doors_are_shut_need_nobody() -> None:
+def test_closed_half_hours_need_no_staff() -> None:
     assert list_open_slots(((540, 600), (660, 720))) == (540, 570, 660, 690)
 
 
-def test_where_the_doors_never_shut_a_shift_may_go_on_past_midnight() -> None:
+def test_shift_can_span_midnight_if_branch_never_closes() -> None:
     shifts = list_allowed_shifts(((0, 1440),), ShiftRule((480,), 30), ["clerks"], never_closes=True)
     night = next(shift for shift in reversed(shifts) if shift.start == 1320)
     assert night.written(1, "every day")["hours"] == "22:00-06:00"
     assert [night.covers(slot) for slot in (1290, 1320, 1440, 1770, 1800)] == [False, True, True, True, False]
 
 
-def test_a_night_is_written_by_the_clock() -> None:
+def test_night_shift_is_written_in_clock_times() -> None:
     night = PlannedShift("clerks", 1320, 1800, 1560, 1590)
     assert night.written(2, "fri") == {
         "people": 2, "on": "fri", "hours": "22:00-06:00", "break": "30 min", "between": "02:00-02:30",
@@ -99,7 +99,7 @@ def test_a_night_is_written_by_the_clock() -> None:
 
 
 @pytest.mark.parametrize("text", ["4", "4h,", "45min", "25h", "0h", "long"])
-def test_lengths_that_are_none(text: str) -> None:
+def test_invalid_shift_lengths_are_rejected(text: str) -> None:
     with pytest.raises(InputError, match="--shifts"):
         parse_lengths(text)
 
@@ -116,11 +116,11 @@ def test_lengths_are_read_in_any_unit() -> None:
         ("till:80%in 5min", Target(0.8, 5, "till")),
     ],
 )
-def test_targets_are_read(text: str, target: Target) -> None:
+def test_parse_target(text: str, target: Target) -> None:
     assert parse_target(text) == target
 
 
 @pytest.mark.parametrize("text", ["80%", "wait_mean_min <= 5", "100% in 5 min", "80% in 5", "0% in 1 min"])
-def test_what_is_no_target(text: str) -> None:
+def test_invalid_target_is_rejected(text: str) -> None:
     with pytest.raises(InputError, match="--target"):
         parse_target(text)

@@ -1,4 +1,4 @@
-"""What nobody knows: an option in the worlds where a number is low, and where it is high."""
+"""Uncertain parameters: an option's gain in the replications where a parameter is low or high."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from journeysim.search.sensitivity_analysis import analyse_uncertain_parameters
 
 LEAVING = [0.03, 0.2, 0.04, 0.1, 0.05, 0.12, 0.06, 0.15]
 GAINS = [10, 50, 12, 52, 8, 48, 10, 50]
-"""Of an option, by world: about 40 more where many leave."""
+"""The option's gain in each replication, about 40 higher where churn is high."""
 
 
 @pytest.fixture
@@ -30,7 +30,7 @@ def scenario(tmp_path):
 
 @pytest.fixture
 def eight_worlds(scenario):
-    """A run whose option gains as `GAINS` says, whatever the metric."""
+    """A run whose option gains `GAINS` in every metric."""
     metrics = [
         (option, number, "all", "", metric, 0, 1000.0 + gain * (option != "Today"))
         for metric in ("worth_3_years", "customers_end")
@@ -46,7 +46,7 @@ def eight_worlds(scenario):
     )
 
 
-def test_the_number_that_tells_most_comes_first_with_how_to_enter_it(eight_worlds):
+def test_most_influential_parameter_comes_first_with_its_setting(eight_worlds):
     unknowns = analyse_uncertain_parameters(eight_worlds, "customers_end", "One more teller")
     leaving, memory = unknowns.numbers
     assert (leaving.name, leaving.setting) == ("leaving", "--set behaviour.leaving.per_year=0.05")
@@ -56,13 +56,13 @@ def test_the_number_that_tells_most_comes_first_with_how_to_enter_it(eight_world
     assert memory.gap < unknowns.chance < leaving.gap
 
 
-def test_what_only_prices_customers_matters_for_money_alone(eight_worlds):
+def test_margin_matters_only_for_money_metrics(eight_worlds):
     of_money = analyse_uncertain_parameters(eight_worlds, "worth_3_years", "One more teller")
     assert "--set segments.regular.margin_per_year=500" in {number.setting for number in of_money.numbers}
     assert len(of_money.numbers) == 3
 
 
-def test_worlds_are_simulated_unless_a_finished_run_has_them(scenario, monkeypatch):
+def test_parameter_samples_are_simulated_unless_a_finished_run_has_them(scenario, monkeypatch):
     monkeypatch.setattr(sensitivity_analysis, "HYPERCUBE_SIZE", 4)
     stages = []
     execution = Execution(jobs=1, watchers=Watchers(stage=stages.append))
@@ -84,14 +84,14 @@ def test_worlds_are_simulated_unless_a_finished_run_has_them(scenario, monkeypat
     assert result.unknowns == analyse_uncertain_parameters(finished, "customers_end", "")
     assert result.run.worlds.is_empty()
     assert asked(None).unknowns == result.unknowns
-    assert stages[1] == "4 plausible worlds"
+    assert stages[1] == "4 simulations with sampled assumptions"
     text, tables = format_sensitivity(result, []), format_sensitivity_tables(result)
-    assert "What nobody knows: results of 4 plausible worlds" in text
-    assert "changed one at a time from the preset's own values, 2 runs of 1 month each" in " ".join(
+    assert "Uncertain assumptions: mean result of the 4 simulations" in text
+    assert "varied one at a time around the preset's values, 2 simulations of 1 month each" in " ".join(
         text.split()
     )
     assert [
-        page.count("  enter it: ") + page.count("  measure it: ") + page.count(", which no bank")
+        page.count("  enter it: ") + page.count("  measure it: ") + page.count(", which a bank cannot")
         for page in (text, tables)
     ] == [4, len(result.unknowns.numbers)]
     assert max(map(len, text.splitlines())) <= 100

@@ -1,4 +1,4 @@
-"""A week by date: people with names, leave, illness, and what the search writes into the map."""
+"""Weekly rosters by date: named employees, leave, sickness and the updated map."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def staffing(path: Path) -> Staffing:
     return staff(path, week=MONDAY, fresh=2, execution=QUICK)
 
 
-def test_a_contract_leaves_fewer_hours_in_a_week_with_leave_or_a_closed_day(path: Path) -> None:
+def test_leave_and_closed_days_reduce_contract_hours(path: Path) -> None:
     journey = load_journey(path)
     days = build_single_date_kinds(journey, [date(2027, 2, day) for day in (1, 2, 3, 4)])
     workers = {worker.name: worker for worker in list_workers(journey, days, list(journey.staff), RULES)}
@@ -82,7 +82,7 @@ def test_a_contract_leaves_fewer_hours_in_a_week_with_leave_or_a_closed_day(path
 
 
 def with_duties(path: Path, duties: dict[str, str]) -> Journey:
-    """The map with shifts for some people on some dates, such as ``Anna 2027-01-30``."""
+    """Return the map with dated shifts for named employees, keyed like ``Anna 2027-01-30``."""
     shifts = {
         key: {"people": [key.split()[0]], "on": key.split()[1], "hours": hours}
         for key, hours in duties.items()
@@ -90,7 +90,7 @@ def with_duties(path: Path, duties: dict[str, str]) -> Journey:
     return load_journey(path).patched({"staff.clerks.shifts": shifts, "hours.sat": "09:00-13:00"})
 
 
-def test_the_weeks_that_stand_on_the_map_say_whose_turn_it_is_and_what_is_owed(path: Path) -> None:
+def test_earlier_weeks_determine_turns_and_hours_owed(path: Path) -> None:
     duties = {f"{name} 2027-01-{day}": "09:00-17:00" for name in ("Anna", "Ben") for day in range(25, 30)}
     duties |= {
         "Ben 2027-01-30": "09:00-13:00",
@@ -101,11 +101,11 @@ def test_the_weeks_that_stand_on_the_map_say_whose_turn_it_is_and_what_is_owed(p
     days = build_single_date_kinds(journey, [date(2027, 2, day) for day in (8, 9, 10, 11, 12, 13)])
     workers = {worker.name: worker for worker in list_workers(journey, days, list(journey.staff), RULES)}
     assert [workers[name].turns for name in ("Anna", "Ben", "Eva")] == [(0, 1), (1, 0), (0, 1)]
-    # Eva worked 6 of 20 hours in January, and 0 in the week after: a fifth more is due at most.
+    # Eva worked 6 of 20 hours in January and none the week after. At most 20% extra is due.
     assert workers["Eva"].hours == 24
 
 
-def test_duties_are_known_unless_the_week_is_planned_anew(path: Path) -> None:
+def test_existing_shifts_are_used_unless_planning_from_scratch(path: Path) -> None:
     journey = with_duties(path, {"Anna 2027-02-01": "09:00-17:00"})
     days = build_single_date_kinds(journey, [MONDAY, MONDAY + timedelta(days=1)])
     known, anew = (
@@ -118,18 +118,18 @@ def test_duties_are_known_unless_the_week_is_planned_anew(path: Path) -> None:
     assert {*anew.values()} == {None}
 
 
-def test_a_comparison_of_rosters_names_the_hours_that_contracts_pay_anyway(path: Path) -> None:
-    """Chiara's, David's and Eva's 30, 30 and 20 h of four days, and 22.5 h of Ben, who is on leave."""
+def test_roster_comparison_reports_paid_but_unrostered_hours(path: Path) -> None:
+    """Over 4 days: Chiara 30 h, David 30 h, Eva 20 h, and Ben, who has a day of leave, 22.5 h."""
     anna = {"people": "Anna", "on": "mon-thu", "break": "30 min", "between": "12:00-12:30"}
     options = {"Today": {}, "Anna alone": {"staff.clerks.shifts": {"all day": anna}}}
     compared = run(
         what_if(path, options, replications=2, first_day="2027-02-01", days=4), jobs=1, progress=None
     )
-    (line,) = [line for line in describe_basis(compared, None) if "contracts pay" in line]
-    assert line.endswith(": 0 with Today and 102 with Anna alone")
+    (line,) = [line for line in describe_basis(compared, None) if "paid but not rostered" in line]
+    assert line.endswith(": 0 with Today and 102 with Anna alone)")
 
 
-def test_whoever_worked_late_on_sunday_begins_late_on_monday(path: Path) -> None:
+def test_late_sunday_shift_delays_monday_start(path: Path) -> None:
     journey = with_duties(path, {"Anna 2027-01-31": "14:00-23:00", "Ben 2027-02-02": "02:00-10:00"})
     journey = journey.patched({"hours.sun": "09:00-23:00"})
     monday = build_single_date_kinds(journey, [MONDAY])
@@ -141,10 +141,8 @@ def test_whoever_worked_late_on_sunday_begins_late_on_monday(path: Path) -> None
     assert max(shift.end for shift in workers["Ben"].shifts_on["2027-02-01"]) == 900
 
 
-def test_weeks_that_are_simulated_together_are_like_weeks_by_themselves(
-    path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """The same customers come, and as many of them wait too long."""
+def test_batched_weeks_match_separately_simulated_weeks(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Arrival counts and service levels agree."""
     loaded = Execution(jobs=1, replications=100).prepared(path)
     days = tuple(OpenDay(number, MONDAY + timedelta(days=number)) for number in range(4))
     option = replace(loaded.baseline_option, days=days)
@@ -164,7 +162,7 @@ def test_weeks_that_are_simulated_together_are_like_weeks_by_themselves(
     assert together["in_time"].to_list() == pytest.approx(apart["in_time"].to_list(), abs=0.05)
 
 
-def test_a_week_is_planned_by_date_for_the_people_of_the_map(staffing: Staffing) -> None:
+def test_week_is_planned_by_date_for_named_employees(staffing: Staffing) -> None:
     assert [option.days[0].date for option in staffing.run.scenario.options] == [MONDAY, MONDAY]
     assert [kind.name for kind in staffing.kinds] == [f"2027-02-0{day}" for day in (1, 2, 3, 4)]
     works = staffing.plan.works
@@ -177,23 +175,21 @@ def test_a_week_is_planned_by_date_for_the_people_of_the_map(staffing: Staffing)
     assert staffing.missed == ()
     assert not broken(staffing.journey, MONDAY)
     text = format_staffing(staffing)
-    assert text.startswith("Answer        Every target is met, 1 to 4 February 2027.")
+    assert text.startswith("Recommendation  Every target is met for 1 to 4 February 2027.")
     assert "Anna" in text
 
 
-def test_what_the_roster_lacks_is_said_by_day_and_hours(staffing: Staffing) -> None:
+def test_roster_violations_are_reported_by_day_and_time(staffing: Staffing) -> None:
     lacks = [RosterViolation("on duty", "2027-02-02", 1, "desk", at) for at in (540, 570, 900)]
     lacks += [RosterViolation("hours", "", 4, name) for name in ("Anna", "Ben")]
     text = " ".join(
         format_staffing(replace(staffing, plan=replace(staffing.plan, lacks=tuple(lacks)))).split()
     )
-    assert "tue 02-02 at 09:00-10:00, 15:00-15:30: nobody is left for desk." in text
-    assert "Fewer hours than agreed: Anna 4, Ben 4." in text
+    assert "tue 02-02 at 09:00-10:00, 15:00-15:30: no staff are available for desk." in text
+    assert "Hours short of contract: Anna 4, Ben 4." in text
 
 
-def test_a_week_that_stands_on_the_map_changes_as_little_as_possible(
-    staffing: Staffing, tmp_path: Path
-) -> None:
+def test_existing_week_changes_as_little_as_possible(staffing: Staffing, tmp_path: Path) -> None:
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     write_shifts(tmp_path / "map.yaml", staffing.patches)
     leave = {"staff.clerks.absent": {"2027-02-02": "Ben", "2027-02-03": "Ben"}}
@@ -203,10 +199,10 @@ def test_a_week_that_stands_on_the_map_changes_as_little_as_possible(
     assert len(changed) <= 1
     assert again.before is not None
     assert not broken(again.journey, MONDAY)
-    assert "--anew plans it afresh" in " ".join(format_staffing(again).split())
+    assert "use --anew to plan it from scratch" in " ".join(format_staffing(again).split())
 
 
-def test_the_map_takes_the_names(staffing: Staffing, path: Path, tmp_path: Path) -> None:
+def test_named_shifts_are_written_to_the_map(staffing: Staffing, path: Path, tmp_path: Path) -> None:
     written = tmp_path / "map.yaml"
     written.write_text(MAP, encoding="utf-8")
     assert write_shifts(written, staffing.patches) == (written, True)
@@ -215,7 +211,7 @@ def test_the_map_takes_the_names(staffing: Staffing, path: Path, tmp_path: Path)
     assert read_current_roster(journey, [MONDAY]).works == {
         key: shift for key, shift in staffing.plan.works.items() if key[0] == "2027-02-01"
     }
-    # In other weeks people work by their contracts, as before.
+    # In other weeks, employees still work their contract hours.
     later = date(2027, 2, 8)
     assert read_current_roster(journey, [later]) == read_current_roster(load_journey(path), [later])
 
@@ -230,7 +226,7 @@ def test_the_map_takes_the_names(staffing: Staffing, path: Path, tmp_path: Path)
         "people: {Anna: 30, Ben: 30}, shifts: {a: {people: [Anna, Ben], on: mon-wed, hours: 09:00-13:00}}",
     ],
 )
-def test_a_roster_holds_on_all_days_but_those_that_are_planned(tmp_path: Path, roster: str) -> None:
+def test_existing_roster_is_unchanged_outside_the_planned_days(tmp_path: Path, roster: str) -> None:
     rows = [f"2027-03-0{day},3,{day}\n" for day in (1, 2, 3, 4, 5, 8)]
     (tmp_path / "roster.csv").write_text("date,09:00,13:00\n" + "".join(rows), encoding="utf-8")
     path = tmp_path / "map.yaml"
@@ -249,7 +245,7 @@ def test_a_roster_holds_on_all_days_but_those_that_are_planned(tmp_path: Path, r
 
 
 @pytest.mark.slow
-def test_a_week_is_written_after_another(tmp_path: Path) -> None:
+def test_consecutive_weeks_can_be_written(tmp_path: Path) -> None:
     path = tmp_path / "map.yaml"
     shifts = "shifts: {full day: {people: 3, on: mon-fri, break: 1 h, between: 11:30-14:30}}"
     text = MAP[: MAP.index("  clerks:")] + NUMBERS.replace("count: 3", shifts) + MAP.partition("queues")[2]
@@ -268,7 +264,7 @@ def test_a_week_is_written_after_another(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_somebody_is_always_there_in_the_week_of_a_place_that_never_closes(tmp_path: Path) -> None:
+def test_round_the_clock_week_is_always_staffed(tmp_path: Path) -> None:
     path = tmp_path / "map.yaml"
     text = MAP[: MAP.index("  clerks:")] + NUMBERS + MAP.partition("queues")[2]
     hours = "hours: {mon-fri: 09:00-17:00, 2027-02-05: closed}"
@@ -281,12 +277,12 @@ def test_somebody_is_always_there_in_the_week_of_a_place_that_never_closes(tmp_p
     for group in before.staff:
         for day in (MONDAY + timedelta(days=number) for number in range(7)):
             assert min(people for minute, people in after.roster_on(group, day) if minute < 1440) > 0
-        # The night before stays as it was.
+        # The previous night is unchanged.
         sunday = MONDAY - timedelta(days=1)
         assert after.roster_on(group, sunday) == before.roster_on(group, sunday)
 
 
-def test_who_is_ill_is_absent_beside_others(path: Path) -> None:
+def test_sickness_is_added_to_existing_absences(path: Path) -> None:
     journey, wednesday = load_journey(path), date(2027, 2, 3)
     for name in ("Anna", "Anna", "Farah"):
         journey = Illness(name, wednesday).as_leave(journey)
@@ -299,7 +295,7 @@ def test_who_is_ill_is_absent_beside_others(path: Path) -> None:
     }
 
 
-def test_when_somebody_is_ill_few_others_move(path: Path) -> None:
+def test_sickness_changes_few_other_shifts(path: Path) -> None:
     tuesday = date(2027, 2, 2)
     staffing = staff(path, ill=Illness("Farah", tuesday), fresh=2, execution=QUICK)
     before, after = (
@@ -308,29 +304,29 @@ def test_when_somebody_is_ill_few_others_move(path: Path) -> None:
     )
     assert {*before} - {*after} == {"Farah"}
     assert 0 < len(after.items() - before.items()) <= 3
-    assert re.match(r"Answer +\w+ moves to advisers .*, from clerks", format_staffing(staffing))
-    # The other days of that week stay in what is written.
+    assert re.match(r"Recommendation +\w+ moves from clerks.* to advisers ", format_staffing(staffing))
+    # The written map still has the other days of that week.
     monday = read_current_roster(staffing.journey, [MONDAY])
     assert {*monday.works} == {*read_current_roster(load_journey(path), [MONDAY]).works}
     assert staffing.kinds[0].dates == (tuesday,)
 
 
-def test_the_page_for_the_wall_frames_what_is_new_when_somebody_is_ill(tmp_path: Path) -> None:
+def test_printable_roster_highlights_changes_after_sickness(tmp_path: Path) -> None:
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     quick = ("--replications", "2", "--fresh", "2", "--jobs", "1")
     done = journeysim("staff", "map.yaml", "--ill", "Farah=2027-02-02", *quick, "--write", folder=tmp_path)
     assert done.returncode == 0, done.stderr
-    page = re.search(r"a frame around each change: (\S+\.html)", done.stdout)
+    page = re.search(r"each change highlighted: (\S+\.html)", done.stdout)
     assert page is not None
     text = (tmp_path / page[1]).read_text(encoding="utf-8")
     assert "Week of 1 February 2027" in text
     assert text.count(">ill<") == 1
-    assert text.count(' new">') == len(re.findall(r"(?:comes in:|moves to) \w+", done.stdout))
-    # Whoever is asked next knows it from the map.
+    assert text.count(' new">') == len(re.findall(r"(?:works an extra shift:|moves from) \w+", done.stdout))
+    # The absence is saved in the map for later commands.
     assert "absent: {2027-02-02: [Farah]}" in (tmp_path / "map.yaml").read_text(encoding="utf-8")
 
 
-def test_whose_hours_follow_appointments_is_not_asked(tmp_path: Path) -> None:
+def test_staff_with_appointments_are_not_replanned(tmp_path: Path) -> None:
     slots = "  appointments: {every: 1 h, taken: 0.8, need: loan}\nstaff:\n"
     text = MAP.replace("staff:\n", slots).replace("share: 0.8", "share: 1").replace("share: 0.2", "share: 0")
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
@@ -345,7 +341,7 @@ def test_whose_hours_follow_appointments_is_not_asked(tmp_path: Path) -> None:
         ({"ill": Illness("Farah", date(2027, 2, 5))}, "--ill: days on which the branch is open"),
     ],
 )
-def test_what_cannot_be_planned_is_refused(path: Path, asked: dict[str, Illness], message: str) -> None:
+def test_invalid_sickness_is_rejected(path: Path, asked: dict[str, Illness], message: str) -> None:
     with pytest.raises(InputError, match=message):
         staff(path, **asked)
 
@@ -365,7 +361,7 @@ def test_leave_changes_its_own_day_only(tmp_path: Path) -> None:
         rosters.append(found.rosters)
     usual, with_leave = rosters
     assert {day for day in usual if usual[day] != with_leave[day]} == {"2027-02-03"}
-    # Whoever is missing is still on the roster, so there are more.
+    # The absent employee is still on the roster, so the roster has more clerks.
     clerks = [
         sum(n for shift, n in roster["2027-02-03"].items() if shift.group == "clerks") for roster in rosters
     ]
