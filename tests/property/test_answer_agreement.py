@@ -32,21 +32,23 @@ OF_OUTCOMES = {
     "value_per_day": (9000, 200), "net_value_per_day": (8000, 200),
 }  # fmt: skip
 NUMBER = r"([+−]?[\d,]+(?:\.\d+)?)"
-# How a sentence quotes a column, by the start of its heading: the option's number, then the baseline's.
+CHANGES = "(?:rises|falls)"
+# How a sentence quotes a column, by the start of its heading. The baseline's number comes first.
 QUOTES = {
-    "served in": rf"{NUMBER}% are served within 10 min, not {NUMBER}%",
-    "satisfied\nvisits": rf"{NUMBER}% of visits end satisfied, not {NUMBER}%",
-    "satisfied\ncustomers": rf"{NUMBER}% of customers are satisfied, not {NUMBER}%",
-    "success\nrate": rf"{NUMBER}% of cases succeed, not {NUMBER}%",
-    "successes": rf"{NUMBER} cases a day succeed, not {NUMBER}",
-    "days to": rf"a success takes {NUMBER} days, not {NUMBER}",
-    "value a day": rf"value of outcomes changes by {NUMBER}",
-    "net a day": rf"result after costs changes by {NUMBER}",
-    "customers\nat the end": rf"[Ii]t (?:adds|loses) {NUMBER} customer",
-    "cost a day": rf"(?:for|saves) {NUMBER} CNY a day",
-    "one-off": rf"{NUMBER} CNY once",
+    "served within": rf"customers served within 10 min {CHANGES} from {NUMBER}% to {NUMBER}%",
+    "satisfied\nvisits": rf"satisfied visits {CHANGES} from {NUMBER}% to {NUMBER}%",
+    "satisfied\ncustomers": rf"satisfied customers {CHANGES} from {NUMBER}% to {NUMBER}%",
+    "success\nrate": rf"success rate {CHANGES} from {NUMBER}% to {NUMBER}%",
+    "successes": rf"successes a day {CHANGES} from {NUMBER} to {NUMBER}",
+    "days to": rf"time to success {CHANGES} from {NUMBER} to {NUMBER} days",
+    "daily value": rf"value of outcomes changes by {NUMBER}",
+    "daily net result": rf"result after costs changes by {NUMBER}",
+    "customers\nat the end": rf"[Ii]t (?:adds|ends with) {NUMBER} (?:fewer )?customer",
+    "daily cost": rf"(?:cost of|saves) {NUMBER} CNY a day",
+    "one-off": rf"(?:one-off (?:cost|gain) of |(?=[\d,]+ CNY up front)){NUMBER} CNY",
     "3-year NPV": rf"NPV is {NUMBER} ?(million|thousand|) CNY",
 }
+COST_HEADINGS = ("annual cost", "weekly cost", "daily cost")
 UNITS = {"": 1.0, "thousand": 1e3, "million": 1e6}
 
 
@@ -75,7 +77,7 @@ def random_run(seed, months, with_outcomes):
 
 
 def sentences_by_option(run):
-    """Yield the sentences of the recommendation and of the options' answers, each after its option's name."""
+    """Yield (option name, sentence) for the recommendation and for each option's main effects."""
     option = None
     for sentence in recommend_option(run).sentences:
         option = next((name for name in NAMES if sentence.startswith(name)), option)
@@ -84,26 +86,26 @@ def sentences_by_option(run):
 
 
 def value_of(text):
-    return float(text.replace("−", "-").replace(",", "").rstrip("?"))
+    return float(text.replace("−", "-").replace(",", "").rstrip("?%"))
 
 
 def check_figure(heading, quoted, cell, baseline_cell):
     assert cell not in ("same", "")
     if heading.startswith("3-year NPV"):
-        number, unit = cell.split()[0], UNITS[heading.split("\n")[1].removesuffix("CNY").strip()]
+        number, unit = cell.split()[0], UNITS[heading.split("\n")[-1].removesuffix("CNY").strip()]
         last_digit = unit / 10 ** len(number.partition(".")[2])
         assert value_of(quoted[0]) * UNITS[quoted[1]] == pytest.approx(
             value_of(number) * unit, abs=last_digit
         )
     elif len(quoted) == 2:
-        assert quoted == (cell.rstrip("?"), baseline_cell)
+        assert quoted == (baseline_cell.rstrip("%"), cell.rstrip("?%"))
     else:
         assert quoted[0] in (cell.rstrip("?"), cell.rstrip("?")[1:])
 
 
 @pytest.mark.parametrize("with_outcomes", [False, True])
 @pytest.mark.parametrize("months", [0, 12])
-def test_sentences_quote_the_numbers_of_the_table(months, with_outcomes):
+def test_sentences_quote_the_table(months, with_outcomes):
     checked = Counter()
     for seed in range(8):
         run = random_run(seed, months, with_outcomes=with_outcomes)
@@ -124,19 +126,21 @@ def test_sentences_quote_the_numbers_of_the_table(months, with_outcomes):
 
 
 @pytest.mark.parametrize("months", [0, 12])
-def test_the_first_page_shows_the_numbers_of_the_table(months):
+def test_first_page_matches_the_table(months):
     for seed in range(4):
         run = random_run(seed, months, with_outcomes=False)
         table, changes = build_headline_table(run), build_first_page(run).changes
-        start = "3-year NPV" if months else "served in" if "Served" in changes.head[2] else "satisfied"
+        start = (
+            "3-year NPV" if months else "served within" if "Service level" in changes.head[2] else "satisfied"
+        )
         column = next(column for column in table.columns if column.heading.startswith(start))
-        cost = next(column for column in table.columns if column.heading.startswith("cost a"))
+        cost = next(column for column in table.columns if column.heading.startswith(COST_HEADINGS))
         for row in changes.rows:
             place = table.options.index(row.name)
             cell = column.texts[place]
             assert row.costs in (cost.texts[place], "0", "none")
             assert (row.costs in ("0", "none")) == (cost.texts[place] == "same")
-            assert row.other_costs == (("+5,000 CNY once",) if row.name == "Beta" else ())
+            assert row.other_costs == (("+5,000 CNY one-off",) if row.name == "Beta" else ())
             if months:
                 assert cell in (row.effect, f"{row.effect} ({row.interval})")
             elif cell == "same":
@@ -146,7 +150,7 @@ def test_the_first_page_shows_the_numbers_of_the_table(months):
 
 
 @pytest.mark.parametrize("months", [0, 12])
-def test_no_option_that_clearly_loses_successes_is_recommended_unless_it_earns_more(months):
+def test_option_with_fewer_successes_and_no_net_gain_is_not_recommended(months):
     losers = 0
     for seed in range(8):
         run = random_run(seed, months, with_outcomes=True)

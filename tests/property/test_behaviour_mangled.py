@@ -1,4 +1,4 @@
-"""No behaviour, however mangled, ends in anything but a behaviour or an InputError with places and words."""
+"""Fuzz tests: any behaviour input is either accepted or raises a well-formed InputError."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def well_told(error: InputError) -> None:
 
 
 def right(behaviour: Any) -> None:
-    """Assert what every accepted behaviour fulfils."""
+    """Assert the invariants of every accepted behaviour."""
     assert abs(behaviour.visits.peak + behaviour.visits.end + behaviour.visits.mean - 1) < 1e-5
     assert behaviour.telling.bad_below <= behaviour.telling.good_above
     assert behaviour.encounters.attentive.low <= behaviour.encounters.attentive.high
@@ -55,7 +55,7 @@ def mangled_texts(draw: st.DrawFn) -> str:
 
 
 @given(mangled_texts())
-def test_mangled_file_is_read_or_refused(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
+def test_mangled_file_is_accepted_or_rejected(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
     folder = tmp_path_factory.getbasetemp()
     (folder / "b.yaml").write_text(text, encoding="utf-8")
     try:
@@ -68,7 +68,7 @@ def test_mangled_file_is_read_or_refused(tmp_path_factory: pytest.TempPathFactor
 
 
 @given(st.data())
-def test_mangled_values_are_read_or_refused(data: st.DataObject) -> None:
+def test_mangled_values_are_accepted_or_rejected(data: st.DataObject) -> None:
     value = copy.deepcopy(load_preset("evidence").data)
     for _ in range(data.draw(st.integers(1, 3))):
         container, key = data.draw(st.sampled_from(spots(value)))
@@ -85,7 +85,7 @@ def test_mangled_values_are_read_or_refused(data: st.DataObject) -> None:
 
 
 @given(st.dictionaries(st.sampled_from(PATHS), NUMBERS, max_size=4), NUMBERS, st.sampled_from(["set", "all"]))
-def test_whatever_stands_under_behaviour_is_read_or_refused(changes: Any, odd: Any, form: str) -> None:
+def test_any_behaviour_section_is_accepted_or_rejected(changes: Any, odd: Any, form: str) -> None:
     value = {"preset": "evidence", "set": changes} if form == "set" else odd
     try:
         text = SCENARIO + to_yaml({"behaviour": value})
@@ -99,7 +99,7 @@ def test_whatever_stands_under_behaviour_is_read_or_refused(changes: Any, odd: A
 
 
 @given(st.text(st.characters(exclude_categories=["Cs"]), max_size=30), NUMBERS)
-def test_any_path_below_behaviour_is_set_or_refused(path: str, value: Any) -> None:
+def test_any_behaviour_path_is_set_or_rejected(path: str, value: Any) -> None:
     text = SCENARIO + to_yaml({"set": {f"behaviour.{path}": value}})
     try:
         parse_scenario(text, "s.yaml", ROOT / "journeys")

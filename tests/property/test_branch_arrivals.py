@@ -1,4 +1,4 @@
-"""Arrivals are a Poisson process of exactly the rates that the map gives."""
+"""Arrivals follow a Poisson process with the rates given in the journey map."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.units import TICKS_PER_MINUTE
 DAYS = 4000
 SLOT_MIN = 7.5
 
-# Half-hour openings, changes inside an hour, a rate in no whole layers, a stretch without anybody.
+# Covers opening on the half hour, rate changes within an hour, a fractional layer and a zero rate.
 HALF_HOURS = changed(
     BUSY,
     {
@@ -45,14 +45,14 @@ def profile(request: pytest.FixtureRequest) -> tuple[ArrivalArrays, dict[int, fl
 
 
 def expected_by_slot(rates: dict[int, float]) -> tuple[np.ndarray, np.ndarray]:
-    """Edges of slots in minutes and the arrivals to expect in each on one day."""
+    """Return the slot edges, in minutes, and the expected daily arrivals in each slot."""
     times = list(rates)
     edges = np.arange(times[0], times[-1] + SLOT_MIN, SLOT_MIN)
     rate_of_slot = np.array(list(rates.values()))[np.searchsorted(times, edges[:-1], side="right") - 1]
     return edges, rate_of_slot * SLOT_MIN / 60
 
 
-def test_each_stretch_of_the_day_has_its_cumulated_rate(
+def test_slot_counts_match_the_integrated_rate(
     profile: tuple[ArrivalArrays, dict[int, float]],
 ) -> None:
     arrivals, rates = profile
@@ -66,7 +66,7 @@ def test_each_stretch_of_the_day_has_its_cumulated_rate(
     assert abs(z).max() < 4
 
 
-def test_counts_of_a_day_vary_as_poisson(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
+def test_daily_counts_are_poisson(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, rates = profile
     mean = expected_by_slot(rates)[1].sum()
     counts = np.bincount(arrivals.day, minlength=DAYS)
@@ -75,8 +75,8 @@ def test_counts_of_a_day_vary_as_poisson(profile: tuple[ArrivalArrays, dict[int,
     assert 0.001 < stats.chi2.sf(dispersion, DAYS - 1) < 0.999
 
 
-def test_stretches_of_a_day_are_independent(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
-    """Within an hour, where layers share their number of points, as well as between hours and days."""
+def test_slot_counts_are_independent(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
+    """Check independence between hours and days, and within an hour, where slots share a layer's count."""
     arrivals, rates = profile
     edges, expected = expected_by_slot(rates)
     counts = np.histogram2d(arrivals.day, arrivals.tick / TICKS_PER_MINUTE, [np.arange(DAYS + 1), edges])[0][
@@ -87,7 +87,9 @@ def test_stretches_of_a_day_are_independent(profile: tuple[ArrivalArrays, dict[i
     assert abs(np.corrcoef(counts[:-1].sum(axis=1), counts[1:].sum(axis=1))[0, 1]) < 4 / np.sqrt(DAYS)
 
 
-def test_gaps_are_exponential_in_operational_time(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
+def test_interarrival_times_are_exponential_in_operational_time(
+    profile: tuple[ArrivalArrays, dict[int, float]],
+) -> None:
     arrivals, rates = profile
     edges, expected = expected_by_slot(rates)
     per_day = expected.sum()
@@ -96,7 +98,7 @@ def test_gaps_are_exponential_in_operational_time(profile: tuple[ArrivalArrays, 
     assert stats.kstest(np.diff(passed), "expon").pvalue > 0.001
 
 
-def test_segments_and_needs_have_their_shares(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
+def test_segment_and_need_shares_match_the_map(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, _ = profile
     table = np.bincount(arrivals.segment * 2 + arrivals.need, minlength=4)
     shares: Any = np.array([0.8 * 0.7, 0.8 * 0.3, 0.2 * 0.4, 0.2 * 0.6])

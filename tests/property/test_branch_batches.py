@@ -1,4 +1,4 @@
-"""Results do not depend on how the work is cut: occurrences drawn, batches, order of days, hash seed."""
+"""Results do not depend on initial buffer sizes, batch sizes or the order of days."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey
 from journeysim.branch import ReplicationResult, list_open_days, simulate, simulate_replication
 from journeysim.branch.engines import native
 
-# Kinds of days that take turns, closed days between them, and many returns to the counter.
+# Alternating day types, separated by closed days, with many retries at the counter.
 RETURNS = changed(
     BUSY,
     {
@@ -22,7 +22,7 @@ RETURNS = changed(
 )
 
 
-# The same kinds of days with every further rule: with contacts on later days, and without.
+# The same day types with every advanced feature, with and without follow-up contacts.
 KINDS = {"arrivals.day_of_week": {"tue": 0.5, "thu": 0, "sun": 1.5}}
 LATER = changed(EVERYTHING, KINDS)
 AT_ONCE = changed(
@@ -54,16 +54,16 @@ def assert_equal(one: ReplicationResult, other: ReplicationResult) -> None:
     assert one.steps is not None
     assert other.steps is not None
     assert one.steps.equals(other.steps)
-    # Exactly, and NaN where nothing was observed.
+    # Comparing reprs is exact and treats NaN (no observations) as equal.
     assert [repr(metric) for metric in one.metrics] == [repr(metric) for metric in other.metrics]
 
 
 @pytest.mark.parametrize("times", [1, 2, 64])
-def test_the_keys_and_the_room_at_first_do_not_matter(monkeypatch: pytest.MonkeyPatch, times: int) -> None:
+def test_initial_buffer_sizes_do_not_affect_results(monkeypatch: pytest.MonkeyPatch, times: int) -> None:
     usual = run(RETURNS)
     assert usual.steps is not None
     most = usual.steps.group_by("visit_id", "touchpoint").len()["len"].max()
-    # More than there are keys at first, so the usual run asked for more as well.
+    # This exceeds the initial number of keys, so the default run also had to allocate more.
     assert most is not None
     assert most > 4  # type: ignore[operator]
     monkeypatch.setattr(native, "_INITIAL_OCCURRENCES", times)
@@ -73,14 +73,16 @@ def test_the_keys_and_the_room_at_first_do_not_matter(monkeypatch: pytest.Monkey
 
 @every_kind
 @pytest.mark.parametrize("steps", [1, 500, 10**9])
-def test_batches_do_not_matter(monkeypatch: pytest.MonkeyPatch, data: dict[str, Any], steps: int) -> None:
+def test_batch_size_does_not_affect_results(
+    monkeypatch: pytest.MonkeyPatch, data: dict[str, Any], steps: int
+) -> None:
     usual = run(data, 15)
     monkeypatch.setattr(simulate, "_BATCH_STEPS", steps)
     assert_equal(usual, run(data, 15))
 
 
-def test_days_that_lead_to_others_come_one_by_one_and_others_together() -> None:
-    """Otherwise the test above would say nothing of either."""
+def test_only_days_without_follow_ups_are_batched() -> None:
+    """Check that the batch size test covers both batched and day-by-day simulation."""
     sizes = {}
     for name, data in EVERY.items():
         journey = journey_of(data)
@@ -91,7 +93,7 @@ def test_days_that_lead_to_others_come_one_by_one_and_others_together() -> None:
 
 
 @every_kind
-def test_what_comes_later_changes_no_day_before(data: dict[str, Any]) -> None:
+def test_later_days_do_not_affect_earlier_days(data: dict[str, Any]) -> None:
     few, many = (run(data, days).steps for days in (5, 12))
     assert few is not None
     assert many is not None
@@ -99,7 +101,7 @@ def test_what_comes_later_changes_no_day_before(data: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
-def test_a_day_is_the_same_whatever_days_are_simulated_with_it(data: dict[str, Any]) -> None:
+def test_day_is_independent_of_other_days_in_its_batch(data: dict[str, Any]) -> None:
     journey = journey_of(data)
     days = list_open_days(journey, MONDAY, 9)
 
@@ -117,7 +119,7 @@ def test_a_day_is_the_same_whatever_days_are_simulated_with_it(data: dict[str, A
 
 
 @pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
-def test_the_order_of_days_does_not_matter_to_metrics(data: dict[str, Any]) -> None:
+def test_day_order_does_not_affect_metrics(data: dict[str, Any]) -> None:
     journey = journey_of(data)
     days = list(list_open_days(journey, MONDAY, 9))
     results = [
@@ -127,8 +129,8 @@ def test_the_order_of_days_does_not_matter_to_metrics(data: dict[str, Any]) -> N
     assert len({repr(result.metrics) for result in results}) == 1
 
 
-def test_the_order_of_draws_of_a_batch_is_that_of_its_days() -> None:
-    """Days of two kinds are simulated apart and put together again in their order."""
+def test_steps_are_sorted_by_day() -> None:
+    """Days of different types are simulated separately and merged in date order."""
     steps = run(RETURNS, 12).steps
     assert steps is not None
     assert np.array_equal(np.unique(steps["day"]), [0, 1, 2, 4, 5, 6, 7, 8, 9, 11, 12, 13])

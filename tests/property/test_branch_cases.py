@@ -1,4 +1,4 @@
-"""Cases: no contact is lost or made up, and they come as often and as late as chance would have it."""
+"""Contacts of a case are conserved, and their number and timing match the theoretical distribution."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Journey
 
 LATER_DAYS = 40
-"""Long enough for nearly every contact that random maps put off; those that take longer stay open."""
+"""Extra days that cover nearly every follow-up delay in the random maps. Longer cases stay open."""
 
 
 def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[BranchTotals, pl.DataFrame]:
@@ -37,7 +37,10 @@ def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[BranchTotals,
 
 
 def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
-    """Visits are first contacts and later ones; each case is closed or open. Returns (later, open)."""
+    """Assert that every visit is a first contact or a follow-up, and every case is closed or open.
+
+    Returns the number of follow-ups and the number of open cases.
+    """
     totals, steps = simulated(journey, days)
     _, longer = simulated(journey, days + LATER_DAYS)
     assert steps.equals(longer.filter(pl.col("day").is_in(steps["day"].unique().to_list())))
@@ -45,7 +48,7 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
     is_first = pl.col("case_id") == pl.col("visit_id")
     first, later = visits.filter(is_first), visits.filter(~is_first)
 
-    # A day by itself has first contacts only.
+    # A day simulated on its own has only first contacts.
     came = [batches_of(journey, [day])[0].arrivals.visit_id for day in list_open_days(journey, MONDAY, days)]
     assert first["visit_id"].to_list() == np.concatenate(came).tolist()
     assert visits["visit_id"].n_unique() == visits.height
@@ -73,7 +76,7 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
     return later.height, int(is_open.sum())
 
 
-def test_no_contact_is_lost_on_days_with_everything() -> None:
+def test_contacts_are_conserved_with_all_features() -> None:
     later, still_open = assert_no_contact_is_lost(journey_of(EVERYTHING), 8)
     assert later > 20
     assert still_open > 5
@@ -81,12 +84,12 @@ def test_no_contact_is_lost_on_days_with_everything() -> None:
 
 @settings(max_examples=15)
 @given(journey_maps(per_hour=20, files=True))
-def test_no_contact_is_lost(data: dict[str, Any]) -> None:
+def test_contacts_are_conserved(data: dict[str, Any]) -> None:
     try:
         journey = journey_of(data, FILES)
     except InputError:
         return
-    # Recorded days have none after them on which anybody could come back.
+    # A recorded log has no later days on which customers could return.
     if journey.arrivals.recorded is None and list_open_days(journey, MONDAY, 5):
         steps = simulated(journey, 5)[1]
         if steps.height:
@@ -110,10 +113,10 @@ RETURNS = {
 
 
 @pytest.mark.parametrize(("probability", "delay"), [(0.3, 1), (0.6, 2)])
-def test_contacts_of_a_case_are_geometric(probability: float, delay: int) -> None:
-    """Each contact leads to another with the same chance: 1/(1-p) contacts a case, with variance p/(1-p)^2.
+def test_contacts_per_case_are_geometric(probability: float, delay: int) -> None:
+    """With return probability p, contacts per case have mean 1/(1-p) and variance p/(1-p)^2.
 
-    Cases that are still open are left out, fewer than one in a hundred over this many days.
+    Open cases are excluded. They are under 1% of all cases over this many days.
     """
     again = {"to": "call", "after": f"{delay} days", "probability": probability}
     journey = journey_of(changed(RETURNS, {"touchpoints.call.next": [again, {"to": "leave"}]}))
@@ -121,7 +124,7 @@ def test_contacts_of_a_case_are_geometric(probability: float, delay: int) -> Non
     cases, contacts, days = totals.sums[0, [VisitSum.CASES, VisitSum.CONTACTS, VisitSum.CASE_DAYS]].tolist()
     error = np.sqrt(probability / (1 - probability) ** 2 / cases)
     assert abs(contacts / cases - 1 / (1 - probability)) < 3.5 * error
-    # Open every day, so that each contact comes exactly the delay after the one before.
+    # The branch opens every day, so consecutive contacts are exactly one delay apart.
     assert days == delay * (contacts - cases)
     still_open = steps["case_id"].n_unique() - cases
     assert 0 < still_open < 0.01 * cases

@@ -29,7 +29,10 @@ from journeysim.journey import Journey, load_journey
 
 
 def assert_agree(journey: Journey, days: int | Sequence[OpenDay] = 2, *, at_once: bool = False) -> set[str]:
-    """Both on some days, with as much as possible ``at_once`` if so wished; returns the outcomes seen."""
+    """Assert that both engines give identical steps, and return the step outcomes that occurred.
+
+    With ``at_once``, the map is changed to produce as many simultaneous events as possible.
+    """
     of_map = None
     if at_once:
         assert isinstance(days, int)
@@ -45,7 +48,7 @@ def assert_agree(journey: Journey, days: int | Sequence[OpenDay] = 2, *, at_once
 
 
 def assert_agree_if_accepted(data: dict[str, Any], days: int, *, at_once: bool) -> None:
-    """Few of the random maps do not pass their checks."""
+    """Assert that the engines agree, skipping the few random maps that fail validation."""
     try:
         journey = journey_of(data, FILES)
     except InputError:
@@ -61,7 +64,7 @@ def test_engines_agree(data: dict[str, Any]) -> None:
 
 @settings(max_examples=30)
 @given(branch_maps(tied=True))
-def test_engines_agree_where_everything_is_tied(data: dict[str, Any]) -> None:
+def test_engines_agree_on_simultaneous_events(data: dict[str, Any]) -> None:
     assert_agree(journey_of(data), at_once=True)
 
 
@@ -75,15 +78,15 @@ BREAK_AT_NIGHT = {"hours": {"every day": "12:00-16:00, 22:00-01:00, 02:00-05:00"
     st.booleans(),
     st.sampled_from([{}, {}, NEVER_CLOSED, BREAK_AT_NIGHT]),
 )
-def test_engines_agree_on_maps_with_every_form(
+def test_engines_agree_on_maps_with_all_features(
     data: dict[str, Any], at_once: bool, change: dict[str, Any]
 ) -> None:
-    """Line groups, head starts, wrap-up, kept servers, breakdowns, bookings, later contacts and so on."""
+    """Cover line groups, head starts, wrap-up, held servers, breakdowns, appointments and follow-ups."""
     assert_agree_if_accepted(changed(data, change), 3, at_once=at_once)
 
 
 class Whimsical(OwnRules):
-    """Rules whose answers follow from all that they see, so that no number can differ unnoticed."""
+    """Custom rules that hash all of their inputs, so that any difference between engines is detected."""
 
     def __init__(self, journey: Journey) -> None:
         self.seen: list[tuple[object, ...]] = []
@@ -92,7 +95,7 @@ class Whimsical(OwnRules):
         )
 
     def _whim(self, rule: str, visit: VisitSoFar, touchpoint: str) -> int:
-        """A number from 0 to 999 for what is seen; below 300 the map decides."""
+        """Hash the visible state to a number from 0 to 999. Below 300, the map's own rule applies."""
         seen = [getattr(visit, field.name) for field in fields(visit)[:7]]
         lines = [visit.queue_length(line) for line in self._lines]
         staff = [(visit.on_duty(group), visit.free(group)) for group in self._groups]
@@ -124,8 +127,8 @@ class Whimsical(OwnRules):
 
 @settings(max_examples=15)
 @given(journey_maps(per_hour=20, files=True), st.sampled_from([{}, {}, NEVER_CLOSED, BREAK_AT_NIGHT]))
-def test_engines_ask_rules_the_same_questions_once(data: dict[str, Any], change: dict[str, Any]) -> None:
-    """In the same order, too, and also where a day is simulated again for want of room."""
+def test_engines_call_custom_rules_identically(data: dict[str, Any], change: dict[str, Any]) -> None:
+    """The calls have the same order and are not repeated when a day is rerun with a larger buffer."""
     try:
         journey = journey_of(changed(data, change), FILES)
     except InputError:
@@ -139,11 +142,11 @@ def test_engines_ask_rules_the_same_questions_once(data: dict[str, Any], change:
         assert differences(one.steps, other.steps) == []
 
 
-# Hundreds in CI, thousands before a release.
+# A small sample runs in CI, and a large one before a release.
 @pytest.mark.parametrize(
     "maps", [pytest.param(60, marks=pytest.mark.slow), pytest.param(2000, marks=pytest.mark.claims)]
 )
-def test_engines_agree_on_many_maps_with_every_form(maps: int) -> None:
+def test_engines_agree_on_many_maps_with_all_features(maps: int) -> None:
     @settings(max_examples=maps)
     @given(journey_maps(per_hour=60, files=True), st.booleans())
     def agree(data: dict[str, Any], at_once: bool) -> None:
@@ -188,7 +191,7 @@ def test_engines_agree_on_a_month_of_shipped_maps(path: Path) -> None:
     assert assert_agree(load_journey(path), 5 if path.stem.startswith("call-centre") else 25)
 
 
-def test_engines_agree_on_contacts_that_began_before_the_run() -> None:
+def test_engines_agree_on_follow_ups_from_the_warm_up() -> None:
     journey = load_journey(SHIPPED[0].with_name("six-calls.yaml"))
     days = list_open_days(journey, MONDAY, 5)
     before = list_warm_up_days(journey, days[0])
@@ -196,5 +199,5 @@ def test_engines_agree_on_contacts_that_began_before_the_run() -> None:
     assert_agree(journey, (*before[-10:], *days))
 
 
-def test_there_are_shipped_maps() -> None:
+def test_shipped_maps_exist() -> None:
     assert SHIPPED

@@ -1,4 +1,4 @@
-"""What holds on every branch day, looked at from outside: the rules as statements about the steps."""
+"""Invariants of a simulated branch day, checked on the recorded steps alone."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def down_at(counts: ServerSchedule, tick: int) -> frozenset[int]:
 
 
 def assert_rules_hold(journey: Journey, days: int = 1, *, at_once: bool = False) -> None:
-    """On the first days of a map, with as much as possible ``at_once`` if so wished."""
+    """Assert the invariants on a map's first days. ``at_once`` maximises simultaneous events."""
     of_map = None
     if at_once:
         journey, of_map = tied(journey, days)
@@ -47,14 +47,14 @@ def assert_rules_hold_on(batch: SimulatedDays) -> None:
 
 
 def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
-    """Every arrival is in the table, its steps follow each other without a gap, and every one has ended."""
+    """Assert that every arrival has steps, that they are contiguous, and that all of them have ended."""
     arrivals = batch.arrivals
     first = steps.step == 1
     assert np.array_equal(steps.visit[first], np.arange(arrivals.tick.size))
     came = np.where(first, arrivals.tick[steps.visit], np.roll(steps.ended, 1))
-    # Who waits before an appointment joins at its time, or when served.
+    # A customer who is early for an appointment joins at the appointment time or when service starts.
     early = (came < steps.joined) & (steps.joined <= arrivals.wait_start[steps.visit])
-    # Who passes a courtesy by, perhaps after waiting for it, has no step there.
+    # A skipped courtesy touchpoint has no step, even if the customer waited for it.
     courtesy = np.array([touchpoint.is_courtesy for touchpoint in batch.plan.touchpoint_plans])
     passed_by = courtesy.any() & (came < steps.joined)
     assert ((steps.joined == came) | early | passed_by).all()
@@ -71,7 +71,7 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
     assert np.array_equal(steps.ended[at_once], steps.joined[at_once])
     queue = steps.queue
     assert np.array_equal(steps.group == NONE, (queue == NONE) | ~started)
-    # Of who was served by a kept server, that server's time counts elsewhere.
+    # For service by a held server, the server's time is recorded on another step.
     assert ((steps.released >= steps.ended) | (steps.released == steps.started)).all()
     assert np.array_equal(steps.released[steps.group == NONE], steps.ended[steps.group == NONE])
     last = np.append(first[1:], True)
@@ -83,11 +83,11 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
 
 
 def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
-    """Nobody overtakes but by priority or head start; no queue holds more than its capacity.
+    """Assert that queues respect their capacity and that only priority or a head start allows overtaking.
 
-    Lines of a group are left out: people change them, and steps have the last one. So is whoever a kept
-    server helps, whose step has that server until it starts: those before them may be the customers who keep
-    the server.
+    Line groups are excluded, because customers jockey and a step records only the last line. Customers who
+    are served by a held server are also excluded, because the customers ahead of them may be the ones who
+    hold that server.
     """
     plan = batch.plan
     wait_end = np.where(day.started != NONE, day.started, day.ended)
@@ -109,7 +109,7 @@ def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
 
 
 def assert_staff_works(plan: BranchPlan, capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
-    """Nobody waits while somebody who serves them is free; nobody starts beyond the roster."""
+    """Assert that no customer waits while an eligible server is idle, and no service exceeds the roster."""
     waiting = day.joined_queue
     wait_end = np.where(day.started != NONE, day.started, day.ended)
     queue = day.queue
@@ -133,13 +133,13 @@ def assert_staff_works(plan: BranchPlan, capacity: tuple[ServerSchedule, ...], d
         for number in set(queue[waiting & (day.joined <= start) & (start < wait_end)]):
             assert all(busy[group] >= on_duty[group] for group in serving[number])
         for group in set(day.group[(day.started == start) & (day.released > start)]) - {NONE}:
-            # The last to go for the day first serves who waits.
+            # The last server on duty serves the waiting customers before leaving.
             has_gone = not any(capacity[group].counts[np.searchsorted(capacity[group].ticks, start) :])
             assert busy[group] <= max(on_duty[group], has_gone)
 
 
 def assert_servers_serve_one_at_a_time(capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
-    """Nobody is at two services at once; who begins one, unless kept, is among the first that are up."""
+    """Assert that no server has overlapping services and that new services use the first working servers."""
     assert np.array_equal(day.server == NONE, day.group == NONE)
     for group, server in set(zip(day.group.tolist(), day.server.tolist(), strict=True)) - {(NONE, NONE)}:
         mine = np.flatnonzero((day.group == group) & (day.server == server) & (day.ended > day.started))
@@ -154,31 +154,31 @@ def assert_servers_serve_one_at_a_time(capacity: tuple[ServerSchedule, ...], day
 
 
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
-def test_rules_hold_on_busy_days(at_close: str) -> None:
+def test_invariants_hold_on_busy_days(at_close: str) -> None:
     assert_rules_hold(journey_of(changed(BUSY, {"hours.at_close": at_close})), 4)
 
 
 @pytest.mark.parametrize("at_once", [False, True])
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
-def test_rules_hold_on_days_with_everything(at_close: str, at_once: bool) -> None:
+def test_invariants_hold_with_all_features(at_close: str, at_once: bool) -> None:
     assert_rules_hold(journey_of(changed(EVERYTHING, {"hours.at_close": at_close})), 3, at_once=at_once)
 
 
 @settings(max_examples=40)
 @given(branch_maps())
-def test_rules_hold(data: dict[str, Any]) -> None:
+def test_invariants_hold(data: dict[str, Any]) -> None:
     assert_rules_hold(journey_of(data))
 
 
 @settings(max_examples=40)
 @given(branch_maps(tied=True))
-def test_rules_hold_where_everything_is_tied(data: dict[str, Any]) -> None:
+def test_invariants_hold_with_simultaneous_events(data: dict[str, Any]) -> None:
     assert_rules_hold(journey_of(data), at_once=True)
 
 
 @settings(max_examples=40)
 @given(journey_maps(per_hour=40, files=True), st.booleans())
-def test_rules_hold_on_maps_with_every_form(data: dict[str, Any], at_once: bool) -> None:
+def test_invariants_hold_on_random_maps_with_all_features(data: dict[str, Any], at_once: bool) -> None:
     try:
         journey = journey_of(data, FILES)
     except InputError:

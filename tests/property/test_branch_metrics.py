@@ -1,4 +1,4 @@
-"""Every metric a second time, straight from the steps table, and nobody lost in any table."""
+"""Recompute every metric from the steps table, and check that all tables conserve visits."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ waited_min = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
 
 
 def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[ReplicationResult, pl.DataFrame]:
-    """A replication, and its steps with the waits worked out."""
+    """Simulate one replication and return it with its steps, including wait and service times."""
     found = list_open_days(journey, MONDAY, days)
     result = simulate_replication(
         journey, found, seed=seed, replication=0, target_wait_min=TARGET_MIN, keep_steps=True
@@ -66,7 +66,7 @@ def opening_minutes(journey: Journey, day: Any) -> tuple[float, float]:
 
 
 def integral(spans: list[tuple[float, float]], low: float, high: float) -> float:
-    """Integral over [low, high] of the number of spans that hold, by adding slice after slice."""
+    """Integrate the number of active spans over [low, high], one interval at a time."""
     edges = np.array(sorted({low, high, *(min(max(t, low), high) for span in spans for t in span)}))
     middles = (edges[:-1] + edges[1:]) / 2
     level = np.zeros(middles.size)
@@ -87,7 +87,7 @@ def mean_queue_length(journey: Journey, steps: pl.DataFrame, dates: list[Any]) -
 
 
 def longest_queue(steps: pl.DataFrame) -> float:
-    """Most people seen, with oneself where one stayed to wait."""
+    """Return the longest queue seen on arrival, including the arriving customer if they waited."""
     seen = steps.filter(pl.col("queue_length_seen").is_not_null())
     own = seen["queue_length_seen"] + (seen["joined"] & (seen["wait"] > 0)).cast(pl.Int32)
     return float(own.max()) if len(own) else 0.0  # type: ignore[arg-type]
@@ -96,7 +96,7 @@ def longest_queue(steps: pl.DataFrame) -> float:
 def of_rows(
     rows: pl.DataFrame, queued: pl.Series, within: pl.Series, days: int
 ) -> Iterator[tuple[str, float]]:
-    """What is the same for visits and steps."""
+    """Yield the metrics that are defined in the same way for visits and steps."""
     joined = rows.filter(pl.col("joined"))
     yield "visits_per_day", rows.height / days
     for outcome in OUTCOMES:
@@ -141,7 +141,7 @@ def of_visits(
 
 
 def of_half_hours(steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[tuple[str, str, str], float]]:
-    """Visits, and how many of those who queued were served in time, by when they began."""
+    """Yield visit counts and service levels by half hour of arrival."""
     visits = steps.group_by("visit_id").agg(
         begins=pl.col("joined_min").min(),
         wait=pl.col("wait").sum(),
@@ -169,7 +169,7 @@ def of_steps(journey: Journey, steps: pl.DataFrame, dates: list[Any]) -> Iterato
 
 
 def staff_minutes(journey: Journey, steps: pl.DataFrame, dates: list[Any], name: str) -> np.ndarray:
-    """Rostered, busy within the roster, and overtime minutes of a group."""
+    """Return a staff group's rostered minutes, busy minutes within the roster, and overtime minutes."""
     total = np.zeros(3)
     roster = journey.staff[name].roster_steps()
     for date in dates:
@@ -236,7 +236,7 @@ def assert_metrics_agree(
 
 
 def waits_of(steps: pl.DataFrame, scope: str, name: str, *, everybody: bool) -> np.ndarray:
-    """Waits of those who joined a queue, and of ``everybody`` who needed none."""
+    """Return the sorted waits of queueing customers. ``everybody`` adds customers who needed no queue."""
     if scope != "all":
         steps = steps.filter(pl.col(scope) == name)
     if scope != "touchpoint":
@@ -246,11 +246,11 @@ def waits_of(steps: pl.DataFrame, scope: str, name: str, *, everybody: bool) -> 
 
 
 def assert_ninetieth(waits: np.ndarray, value: float) -> None:
-    """The smallest wait that nine in ten do not exceed, within a bin's width, beyond the last on a line."""
+    """Assert that ``value`` is the 90th percentile to within one bin, interpolated above the last bin."""
     if not waits.size:
         assert isnan(value)
         return
-    # 0.9 n may be a whole number but for rounding: either neighbour is then a 90th percentile.
+    # If 0.9 n is an integer up to rounding, either neighbour is a valid 90th percentile.
     low, high = (waits[max(ceil(0.9 * waits.size + nudge) - 1, 0)] for nudge in (-1e-6, 1e-6))
     beyond = waits[waits > LAST_BIN_MIN]
     if low > LAST_BIN_MIN:
@@ -262,11 +262,11 @@ def assert_ninetieth(waits: np.ndarray, value: float) -> None:
         assert low - BIN_MIN <= value <= waits[-1]
 
 
-def test_metrics_of_busy_days_are_those_of_the_steps() -> None:
-    # Who gives up fills in a form on the way out, which serves nobody.
+def test_metrics_match_steps_on_busy_days() -> None:
+    # Customers who renege fill in a form on the way out, which does not count as being served.
     data = changed(BUSY, {"hours.at_close": "leave", "touchpoints.counter.if_reneged": "form"})
     told = assert_metrics_agree(data, 8)
-    # All of it happens, so nothing agrees only because it is 0 or missing.
+    # Every outcome occurs, so no metric agrees merely by being 0 or missing.
     for name in ("served", "balked", "reneged", "closed"):
         assert 0 < told["all", "", f"{name}_fraction"] < 1
     assert told["touchpoint", "counter", "failed_fraction"] > 0
@@ -277,23 +277,23 @@ def test_metrics_of_busy_days_are_those_of_the_steps() -> None:
 
 @settings(max_examples=60)
 @given(branch_maps(), st.integers(0, 1000))
-def test_metrics_are_those_of_the_steps(data: dict[str, Any], seed: int) -> None:
+def test_metrics_match_steps(data: dict[str, Any], seed: int) -> None:
     assert_metrics_agree(data, 2, seed)
 
 
 @pytest.mark.claims
 @settings(max_examples=60)
 @given(branch_maps(), st.integers(0, 1000))
-def test_metrics_of_many_maps_are_those_of_the_steps(data: dict[str, Any], seed: int) -> None:
+def test_metrics_match_steps_on_many_maps(data: dict[str, Any], seed: int) -> None:
     assert_metrics_agree(data, 2, seed)
 
 
 def assert_nobody_is_lost(data: dict[str, Any], days: int) -> None:
-    """Rule 12: arrivals are served, failed, balked, reneged, rejected or closed, under every filter."""
+    """Assert that every arrival has exactly one outcome, under every grouping (rule 12)."""
     journey = journey_of(data)
     result, steps = simulated(journey, days)
     batch = batch_of(journey, days)
-    # One kind of day, so that the batch is the replication.
+    # There is only one day type, so the batch is the whole replication.
     arrivals = pl.DataFrame(
         {
             "day": np.array([day.number for day in batch.days], dtype=np.int32)[batch.arrivals.day],
@@ -330,12 +330,12 @@ def assert_nobody_is_lost(data: dict[str, Any], days: int) -> None:
     assert told["all", "", "visits_per_day"] * days == pytest.approx(arrivals.height)
 
 
-def test_nobody_is_lost_on_busy_days() -> None:
+def test_visits_are_conserved_on_busy_days() -> None:
     assert_nobody_is_lost(BUSY, 10)
     assert_nobody_is_lost(changed(BUSY, {"hours.at_close": "leave"}), 10)
 
 
 @settings(max_examples=40)
 @given(branch_maps())
-def test_nobody_is_lost(data: dict[str, Any]) -> None:
+def test_visits_are_conserved(data: dict[str, Any]) -> None:
     assert_nobody_is_lost(data, 2)

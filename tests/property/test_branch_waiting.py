@@ -1,4 +1,4 @@
-"""Waiting obeys what holds for every queue: Little's law, and more staff is never worse."""
+"""General queueing results: Little's law, PASTA, and monotonicity in staff and demand."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SERVICES: list[dict[str, Any]] = [
 
 
 def people_in_line(day: StepArrays, moment: int) -> int:
-    """How many stand in line, counted one by one."""
+    """Count the customers who are waiting at a given tick."""
     end = np.where(day.started != NONE, day.started, day.ended)
     return int(((day.joined <= moment) & (moment < end)).sum())
 
@@ -45,14 +45,14 @@ def people_in_line(day: StepArrays, moment: int) -> int:
         {"queues.line": {"capacity": 4, "balk": {"at_length": 2, "probability": 0.5}}},
     ],
 )
-def test_littles_law_with_the_queue_counted_at_moments(changes: dict[str, Any]) -> None:
-    """L = lambda W, with L from looking at the line every quarter of a minute."""
+def test_littles_law_with_sampled_queue_length(changes: dict[str, Any]) -> None:
+    """Check L = lambda W, with L sampled every 15 seconds."""
     data = changed(one_queue(hours={"open": "09:00", "close": "11:00", "at_close": "leave"}), changes)
     days = 60
     batch = batch_of(journey_of(data), days, seed=5)
     steps = batch.steps
     every = TICKS_PER_MINUTE // 4
-    # From a moment that is no whole quarter, so that ties play no part; all have left at closing.
+    # Offset the sampling times to avoid ties with events. All customers leave at closing.
     moments = np.arange(batch.plan.day.opens + every // 3, batch.plan.day.closes, every)
     counted = np.array(
         [
@@ -73,7 +73,7 @@ def test_littles_law_with_the_queue_counted_at_moments(changes: dict[str, Any]) 
 
 
 def test_poisson_arrivals_see_time_averages() -> None:
-    """Wolff (1982): the lines seen by who comes sum to the rate times the line there is over time."""
+    """Queue lengths seen on arrival sum to the arrival rate times the queue length integral (Wolff, 1982)."""
     days = []
     for batch in batches_of(journey_of(one_queue()), 1500, seed=2):
         steps, closes = batch.steps, batch.plan.day.closes
@@ -105,7 +105,7 @@ def rosters(draw: st.DrawFn) -> dict[str, int]:
 
 
 def waits(batch: SimulatedDays) -> np.ndarray:
-    """Wait of each visit; with everybody served there is one step a visit."""
+    """Return the wait of each visit, given that every visit has exactly one step."""
     steps = batch.steps
     assert steps.visit.size == batch.arrivals.tick.size
     return np.where(steps.started != NONE, steps.started, steps.ended) - steps.joined
@@ -113,11 +113,11 @@ def waits(batch: SimulatedDays) -> np.ndarray:
 
 @settings(max_examples=60)
 @given(st.sampled_from(SERVICES), rosters(), st.data(), st.integers(0, 99), st.booleans())
-def test_more_servers_are_never_more_waiting_for_anybody(
+def test_more_servers_never_increase_any_wait(
     service: dict[str, Any], roster: dict[str, int], more: st.DataObject, seed: int, tied: bool
 ) -> None:
-    """Under the same luck, first come first served, without reneging, balking or capacity."""
-    # The last count is at least one, so that nobody is sent home unserved.
+    """This holds under common random numbers for FIFO queues without reneging, balking or a capacity."""
+    # The final count is at least 1, so that every customer is served.
     roster = {**roster, "10:59": 1 + list(roster.values())[-1]}
     larger = {time: count + more.draw(st.integers(0, 2)) for time, count in roster.items()}
     data = one_queue(touchpoints__counter__service=service)
@@ -131,9 +131,7 @@ def test_more_servers_are_never_more_waiting_for_anybody(
 
 @settings(max_examples=40)
 @given(st.sampled_from(SERVICES), st.integers(1, 3), st.integers(0, 99))
-def test_more_customers_are_never_less_waiting_for_those_who_came_before(
-    service: dict[str, Any], count: int, seed: int
-) -> None:
+def test_more_arrivals_never_reduce_existing_waits(service: dict[str, Any], count: int, seed: int) -> None:
     data = one_queue(touchpoints__counter__service=service, staff__tellers__count=count)
     before = batch_of(journey_of(data), 2, seed=seed)
     after = batch_of(journey_of(changed(data, {"arrivals.scale": 1.4})), 2, seed=seed)
@@ -145,8 +143,8 @@ def test_more_customers_are_never_less_waiting_for_those_who_came_before(
     assert (waits(after)[rows] >= waits(before)).all()
 
 
-def test_a_server_who_wraps_up_or_is_kept_makes_people_wait_like_a_longer_service() -> None:
-    """To the tick: whether the server's last two minutes are the customer's, a desk's or their own."""
+def test_wrap_up_and_held_server_equal_a_longer_service() -> None:
+    """Waits are identical whether the last 2 minutes are service, wrap-up or a step that holds the server."""
     longer = one_queue(touchpoints__counter__service={"constant": "5 min"}, staff__tellers__count=3)
     wraps_up = changed(
         longer,
@@ -176,8 +174,8 @@ def test_a_server_who_wraps_up_or_is_kept_makes_people_wait_like_a_longer_servic
     assert (found[0][0] - at_counter.joined).max() > 0
 
 
-def test_priority_helps_the_first_class_and_costs_the_others() -> None:
-    """The work is the same, so what one class gains the other loses."""
+def test_priority_shifts_waiting_to_the_lower_class() -> None:
+    """The total work is unchanged, so one class gains what the other loses."""
     data = one_queue(
         segments={"first": {"share": 0.3, "priority": 1}, "rest": {"share": 0.7, "priority": 2}},
         arrivals__per_hour=38,
@@ -188,12 +186,12 @@ def test_priority_helps_the_first_class_and_costs_the_others() -> None:
     first = fifo.arrivals.segment == 0
     plain, favoured = waits(fifo), waits(ranked)
     assert favoured[first].sum() < plain[first].sum()
-    # With equal services the order changes who waits, never how much waiting there is.
+    # With constant service times, the queue discipline does not change the total wait.
     assert favoured.sum() == plain.sum()
 
 
-def test_what_lies_behind_changes_nothing_before() -> None:
-    """Everybody passes the door as before, whatever staff there is behind it."""
+def test_downstream_staff_does_not_affect_the_first_step() -> None:
+    """Every customer's first step is unchanged, whatever the staffing of later touchpoints."""
     before = batch_of(journey_of(BUSY), 5)
     after = batch_of(journey_of(changed(BUSY, {"staff.tellers.count": 1, "staff.machines.count": 1})), 5)
     one, other = (steps_where(steps, steps.step == 1) for steps in (before.steps, after.steps))

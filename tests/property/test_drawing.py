@@ -1,4 +1,4 @@
-"""Journey drawings: nothing overlaps and all is on the page, laid out and as the renderer has it."""
+"""Elements of a journey drawing stay on the page and do not overlap, in the layout and when rendered."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from journeysim.report.drawing.shapes import TextBlock
 
 MAPS = sorted((ROOT / "journeys").glob("*.yaml"))
 DPI = 100
-"""Dots per inch of a notebook, where letters are made wider to keep them sharp."""
+"""Notebook resolution in dots per inch. At this resolution, font hinting widens the glyphs."""
 BLUR = 1.5
-"""By how much an edge may be elsewhere, pixels."""
+"""Tolerance for the position of an edge, in pixels."""
 PAINTED = ("city-branch", "wangdian")
 
 
@@ -44,16 +44,16 @@ def test_nothing_overlaps_on_many_more_maps(content):
 
 @given(contents(st.sampled_from([4, 40])))
 @settings(max_examples=2, phases=[Phase.generate])
-def test_neither_does_it_when_painted(content):
+def test_nothing_overlaps_when_rendered(content):
     assert painted_clashes(content) == []
 
 
 @pytest.mark.parametrize("file", MAPS, ids=lambda file: file.stem)
-def test_shipped_maps_as_planned_and_after_a_run(file):
+def test_shipped_maps_have_no_overlaps_with_or_without_results(file):
     journey = load_journey(file)
     planned = lay_out_drawing(build_drawing_content(journey, None))
     assert clashes(planned) == []
-    # None is broken into rows.
+    # No shipped map wraps onto several rows.
     assert not planned.breaks
     done = run(journey, replications=2, jobs=1, steps=False)
     golden = list(journey.touchpoints)[:2]
@@ -65,7 +65,7 @@ def test_shipped_maps_as_planned_and_after_a_run(file):
 
 
 def painted_clashes(content: DrawingContent) -> list[str]:
-    """What a notebook shows elsewhere than the layout says, or over something else."""
+    """Return the rendered elements that overlap or extend beyond their layout box or the page."""
     picture = lay_out_drawing(content)
     figure = paint_drawing(picture)
     figure.set_dpi(DPI)
@@ -96,7 +96,7 @@ def painted_clashes(content: DrawingContent) -> list[str]:
 
 
 def shares(one, other) -> bool:
-    """Whether two boxes in pixels share more than the blur of an edge."""
+    """Return whether two pixel boxes overlap by more than the tolerance."""
     return (
         min(one.x1, other.x1) - max(one.x0, other.x0) > BLUR
         and min(one.y1, other.y1) - max(one.y0, other.y0) > BLUR

@@ -1,4 +1,4 @@
-"""What holds of scores on any map: bounds, who gains from what, and that the cut of the work is no matter."""
+"""Properties of visit scores on any map: bounds, monotonicity and independence of batching."""
 
 from __future__ import annotations
 
@@ -74,22 +74,22 @@ def test_every_visit_is_scored_within_bounds(data: dict[str, Any]) -> None:
 
 @settings(max_examples=25)
 @given(any_map)
-def test_whoever_gave_up_or_was_turned_away_felt_it(data: dict[str, Any]) -> None:
+def test_unserved_steps_get_the_abandonment_score(data: dict[str, Any]) -> None:
     for batch, plan in batches_of(data):
         scores = scored(batch, plan)
         outcome = batch.steps.outcome
         lost = np.isin(
             outcome, [StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED]
         )
-        # (Of a contact that begins in the back office the customer knows nothing yet.)
+        # Exclude contacts that start in the back office, where the customer is not present.
         begins = np.flatnonzero(batch.steps.step == 1)
         absent = plan.is_back[batch.steps.touchpoint[begins]][batch.steps.visit]
         assert (scores.wait_moment[lost & ~absent] <= RULES.waiting.given_up + 1e-6).all()
         assert np.isnan(scores.encounter_moment[lost]).all()
 
 
-def test_all_ways_to_be_lost_come_up() -> None:
-    """Otherwise the test above would say little."""
+def test_maps_cover_every_unserved_outcome() -> None:
+    """Check that the previous test is not vacuous."""
     seen = {
         StepOutcome(outcome)
         for data in (BUSY, SENT_HOME)
@@ -107,8 +107,8 @@ def test_all_ways_to_be_lost_come_up() -> None:
 
 @settings(max_examples=25)
 @given(any_map, st.sampled_from([0.1, 5.0, 90.0]), st.integers(0, 3))
-def test_a_longer_wait_makes_no_visit_better(data: dict[str, Any], minutes: float, some: int) -> None:
-    """Under the same luck: whoever came earlier to the same service, or gave up as late."""
+def test_longer_wait_never_improves_a_score(data: dict[str, Any], minutes: float, some: int) -> None:
+    """Lengthen waits by moving the join times earlier, with the same draws and end times."""
     for batch, plan in batches_of(data):
         before = scored(batch, plan)
         waits = batch.steps.queue_length_seen != NONE
@@ -121,7 +121,7 @@ def test_a_longer_wait_makes_no_visit_better(data: dict[str, Any], minutes: floa
 
 @settings(max_examples=25)
 @given(any_map)
-def test_who_accepts_a_longer_wait_scores_no_worse(data: dict[str, Any]) -> None:
+def test_longer_acceptable_wait_never_lowers_a_score(data: dict[str, Any]) -> None:
     for batch, plan in batches_of(data):
         known = np.where(batch.acceptable_wait == NEVER, 10 * TICKS_PER_MINUTE, batch.acceptable_wait)
         few, many = (scored(batch, plan, acceptable=known * factor) for factor in (1, 2))
@@ -130,7 +130,7 @@ def test_who_accepts_a_longer_wait_scores_no_worse(data: dict[str, Any]) -> None
 
 @settings(max_examples=25)
 @given(any_map, st.floats(0, 1), st.floats(0, 1))
-def test_more_attention_makes_no_visit_worse(data: dict[str, Any], one: float, other: float) -> None:
+def test_higher_attentiveness_never_lowers_a_score(data: dict[str, Any], one: float, other: float) -> None:
     for batch, plan in batches_of(data):
         less, more = (
             scored(batch, replace(plan, attentive=np.full_like(plan.attentive, share)))
@@ -152,7 +152,7 @@ def assert_same(one: ScoreTotals, other: ScoreTotals) -> None:
     assert np.array_equal(one.sums, other.sums)
 
 
-def test_totals_of_days_add_up() -> None:
+def test_totals_are_additive_over_days() -> None:
     days = list_open_days(journey_of(BUSY), MONDAY, 5)
     one, two = totals_of(BUSY, days[:2]), totals_of(BUSY, days[2:])
     assert_same(one + two, totals_of(BUSY, days))
@@ -162,7 +162,7 @@ def test_totals_of_days_add_up() -> None:
 
 @settings(max_examples=15)
 @given(any_map)
-def test_counts_and_sums_are_those_of_visits_and_steps(data: dict[str, Any]) -> None:
+def test_totals_match_visits_and_steps(data: dict[str, Any]) -> None:
     for batch, plan in batches_of(data):
         scores = scored(batch, plan)
         totals = sum_scores(batch.plan, batch.arrivals, batch.steps, scores)
@@ -175,7 +175,7 @@ def test_counts_and_sums_are_those_of_visits_and_steps(data: dict[str, Any]) -> 
         assert of_points[:, ScoreSum.COUNT].sum() == (~np.isnan(scores.step_score)).sum()
 
 
-def test_a_visit_scores_the_same_whatever_days_are_simulated_with_it() -> None:
+def test_scores_are_independent_of_other_days() -> None:
     journey = journey_of(BUSY)
     days = list_open_days(journey, MONDAY, 6)
     every, some = (
@@ -189,7 +189,7 @@ def test_a_visit_scores_the_same_whatever_days_are_simulated_with_it() -> None:
     assert some.equals(every.filter(every["day"].is_in([day.number for day in days[3:5]])))
 
 
-def test_scores_of_steps_and_visits_come_out_in_the_tables_of_a_run() -> None:
+def test_run_tables_contain_step_and_visit_scores() -> None:
     found = journeysim.run(journey_of(BUSY), replications=2, jobs=1)
     for replication in range(2):
         visits = found.visits.filter(found.visits["replication"] == replication)
@@ -211,7 +211,7 @@ def test_scores_of_steps_and_visits_come_out_in_the_tables_of_a_run() -> None:
     assert "score" not in visits_from_steps(found.steps.drop("score", "visit_score")).columns
 
 
-def test_rules_reach_the_scores_and_change_nothing_else() -> None:
+def test_experience_rules_affect_only_score_metrics() -> None:
     def metrics(experience: ExperienceRules) -> dict[tuple[str, str, str], float]:
         journey = journey_of(BUSY)
         days = list_open_days(journey, MONDAY, 2)

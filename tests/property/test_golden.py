@@ -1,4 +1,4 @@
-"""An improvement where nobody comes changes nothing but what it costs, whatever the luck."""
+"""Improving an unvisited touchpoint changes only the cost, for any random seed."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from journeysim.search import golden
 @pytest.mark.slow
 @settings(max_examples=3, deadline=None)
 @given(seed=st.integers(0, 2**40), months=st.integers(1, 2))
-def test_a_notch_that_nobody_feels_loses_exactly_its_cost(tmp_path_factory, seed, months):
+def test_npv_of_unused_improvement_equals_minus_its_cost(tmp_path_factory, seed, months):
     folder = tmp_path_factory.mktemp("golden")
     (folder / "map.yaml").write_text(MAP)
     text = SCENARIO.replace("seed: 3", f"seed: {seed}").replace("months: 2", f"months: {months}")
     scenario = parse_scenario(text, folder=folder)
     found = golden(scenario, replications=2, fresh=2, execution=Execution(jobs=1))
     notches = [gain.notch for gain in found.ranking]
-    # Nobody is led to the desk.
+    # No customer is routed to the desk.
     unfelt = [one for one in notches if one.touches == ("desk",)]
     assert len(unfelt) == 2
     felt = [one for one in notches if one.touches == ("counter",)]

@@ -1,4 +1,4 @@
-"""Expected visits and checks on random maps, against sums taken another way."""
+"""Expected step counts and warnings on random maps, compared with an independent calculation."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from journeysim.journey.checks.routes import compute_case_state_steps
 def steps_by_hand(
     data: Data, segment: str, need: str, start: str | None = None, *, contacts: bool
 ) -> dict[str, float]:
-    """Expected steps by following the mass of one customer, rule by rule, until next to nothing is inside.
+    """Compute expected steps by propagating one customer's probability mass until almost none remains.
 
     With ``contacts``, a later contact of the case begins as a visit without failures so far.
     """
@@ -52,7 +52,7 @@ def steps_by_hand(
 
 
 @given(journey_maps())
-def test_expected_visits_equal_the_mass_followed_step_by_step(data: Data) -> None:
+def test_expected_steps_match_mass_propagation(data: Data) -> None:
     journey = parse_journey(to_text(data), "x")
     visits = compute_visit_steps(journey)
     kinds = [(segment, need) for segment in data["segments"] for need in data["needs"]]
@@ -62,7 +62,7 @@ def test_expected_visits_equal_the_mass_followed_step_by_step(data: Data) -> Non
 
 
 @given(journey_maps(), st.integers(0, 4))
-def test_expected_visits_of_a_case_follow_its_later_contacts(data: Data, place: int) -> None:
+def test_expected_case_steps_include_follow_ups(data: Data, place: int) -> None:
     for rule in (rule for point in data["touchpoints"].values() for rule in point.get("next", [])):
         rule.pop("patience", None)  # tests/unit/branch/cases/test_outcomes.py covers withdrawals
     journey = parse_journey(to_text(data), "x")
@@ -77,13 +77,13 @@ def test_expected_visits_of_a_case_follow_its_later_contacts(data: Data, place: 
 
 
 @given(journey_maps(files=True))
-def test_what_is_visited_is_reached(data: Data) -> None:
+def test_visited_touchpoints_have_no_unreachable_warning(data: Data) -> None:
     journey = parse_journey(to_text(data), "x", FILES)
     mix = compute_arrival_mix(journey)
     assert np.isclose(mix.sum(), 1)
     visited = compute_case_steps(journey) @ mix.ravel() > 0
     names = [name for name, here in zip(journey.touchpoints, visited, strict=True) if here]
-    doubtful = [one.path for one in journey.warnings if "the probability is 0" in one.problem]
+    doubtful = [one.path for one in journey.warnings if "because its probability is 0" in one.problem]
     assert not {f"touchpoints.{name}" for name in names} & set(doubtful)
 
 

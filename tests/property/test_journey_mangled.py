@@ -1,4 +1,4 @@
-"""No input, however mangled, ends in anything but a journey or an InputError with places and words."""
+"""Fuzz tests: any journey map input is either accepted or raises a well-formed InputError."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ VALUES: st.SearchStrategy[Any] = st.recursive(
 
 
 def read_or_refuse(text: str | bytes, folder: Path = ROOT / "journeys") -> Journey | None:
-    """Read a map; None if it is refused as it should be: with words that can be printed, in file order."""
+    """Parse a map, or return None after checking that its errors are printable and in file order."""
     try:
         return parse_journey(text, "map.yaml", folder)
     except InputError as error:
@@ -89,7 +89,7 @@ def read_or_refuse(text: str | bytes, folder: Path = ROOT / "journeys") -> Journ
 
 @st.composite
 def mangled_texts(draw: st.DrawFn) -> str:
-    """Text of a shipped map with a few cuts, copies and insertions."""
+    """Draw the text of a shipped map with a few deletions, duplications and insertions."""
     text = draw(st.sampled_from(SHIPPED)).read_text(encoding="utf-8")
     for _ in range(draw(st.integers(1, 4))):
         start = draw(st.integers(0, len(text)))
@@ -100,7 +100,7 @@ def mangled_texts(draw: st.DrawFn) -> str:
 
 
 def spots(data: Any) -> list[tuple[Any, Any]]:
-    """Every (container, key) in plain data."""
+    """Return every (container, key) pair in nested dicts and lists."""
     found: list[tuple[Any, Any]] = []
     waiting = [data]
     while waiting:
@@ -145,22 +145,22 @@ def mangled_maps(draw: st.DrawFn) -> Data:
 
 
 @given(mangled_texts())
-def test_mangled_shipped_map_is_read_or_refused(text: str) -> None:
+def test_mangled_shipped_map_is_accepted_or_rejected(text: str) -> None:
     read_or_refuse(text)
 
 
 @given(mangled_maps())
-def test_mangled_values_are_read_or_refused(data: Data) -> None:
+def test_mangled_values_are_accepted_or_rejected(data: Data) -> None:
     read_or_refuse(to_text(data), FILES)
 
 
 @given(st.binary(max_size=200))
-def test_random_bytes_are_refused(raw: bytes) -> None:
+def test_random_bytes_are_rejected(raw: bytes) -> None:
     assert read_or_refuse(raw) is None
 
 
 @given(st.text(st.characters(exclude_categories=[]), max_size=100))
-def test_random_text_is_refused(text: str) -> None:
+def test_random_text_is_rejected(text: str) -> None:
     assert read_or_refuse(text) is None
 
 
@@ -205,12 +205,12 @@ def test_random_text_is_refused(text: str) -> None:
     ],
     ids=lambda text: repr(text[:12]),
 )
-def test_hostile_text_is_refused(text: str) -> None:
+def test_hostile_text_is_rejected(text: str) -> None:
     assert read_or_refuse(text) is None
 
 
 @pytest.mark.parametrize("encoding", ["utf-32", "latin-1", "gb18030"])
-def test_other_encodings_are_refused_with_a_place(encoding: str) -> None:
+def test_other_encodings_are_rejected_with_a_location(encoding: str) -> None:
     raw = "journey: é柜".encode(encoding, "ignore")
     with pytest.raises(InputError) as caught:
         parse_journey(raw, "map.yaml")
@@ -218,12 +218,12 @@ def test_other_encodings_are_refused_with_a_place(encoding: str) -> None:
     assert "UTF-8" in str(caught.value) or "character" in str(caught.value)
 
 
-def test_byte_order_mark_is_no_content() -> None:
+def test_byte_order_mark_is_ignored() -> None:
     assert parse_document(b"\xef\xbb\xbfa: 1", "x").data == {"a": 1}
 
 
 @pytest.mark.parametrize("name", ["missing.yaml", ".", "a\0b", "x" * 5000, "missing/\ud800.yaml"])
-def test_unreadable_file_is_refused(tmp_path: Path, name: str) -> None:
+def test_unreadable_file_is_rejected(tmp_path: Path, name: str) -> None:
     with pytest.raises(InputError) as caught:
         load_journey(f"{tmp_path}/{name}")
     str(caught.value).encode("utf-8")

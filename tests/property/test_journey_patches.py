@@ -1,4 +1,4 @@
-"""Patches on random maps: what is set is there, what is set back is as before, nothing else moves."""
+"""Patches on random maps set the given value, are reversible and change nothing else."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from journeysim.journey import (
 
 
 def addressable(data: Any, loc: Loc = ()) -> list[Loc]:
-    """Every location that a path of ids can reach: no list but ``next``, and in it only what is unique."""
+    """Return every location that a patch path can address. In lists, only unique ``next`` rules qualify."""
     found: list[Loc] = []
     if isinstance(data, dict):
         for key, value in data.items():
@@ -48,7 +48,7 @@ def addressable_rule(rule: Any, loc: Loc) -> list[Loc]:
 
 
 def path_of(data: Data, loc: Loc) -> str:
-    """Path of a location, rules by their name or target."""
+    """Return the patch path of a location, identifying routing rules by name or target."""
     parts: list[str] = []
     for depth, part in enumerate(loc):
         rule = get_nested(data, loc[: depth + 1])
@@ -58,9 +58,7 @@ def path_of(data: Data, loc: Loc) -> str:
 
 
 @given(journey_maps(), st.data(), VALUES)
-def test_a_value_set_and_set_back_leaves_the_map_as_it_was(
-    data: Data, draw: st.DataObject, value: Any
-) -> None:
+def test_set_is_reversible(data: Data, draw: st.DataObject, value: Any) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
     path, before = path_of(data, loc), copy.deepcopy(data)
     after = apply_patches(Document(data, ""), [Patch(path, value)]).data
@@ -68,14 +66,14 @@ def test_a_value_set_and_set_back_leaves_the_map_as_it_was(
     assert get_nested(after, loc) == value
     if loc[-1] not in {"to", "name"} and not (isinstance(loc[-1], int)):
         assert apply_patches(Document(after, ""), [Patch(path, get_nested(data, loc))]).data == data
-    # Nothing but the value has moved.
+    # Only the patched value has changed.
     container, last = get_nested(after, loc[:-1]), loc[-1]
     container[last] = get_nested(data, loc)
     assert after == data
 
 
 @given(journey_maps(), st.data())
-def test_removing_takes_one_thing_away_and_places_still_fit(data: Data, draw: st.DataObject) -> None:
+def test_remove_deletes_one_entry_and_preserves_locations(data: Data, draw: st.DataObject) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
     document = parse_document(to_text(data), "map.yaml")
     after = apply_patches(document, [Patch(path_of(data, loc), REMOVE)])
@@ -91,7 +89,7 @@ def test_removing_takes_one_thing_away_and_places_still_fit(data: Data, draw: st
 
 
 @given(journey_maps())
-def test_setting_what_is_there_changes_nothing(data: Data) -> None:
+def test_setting_the_current_value_changes_nothing(data: Data) -> None:
     journey = parse_journey(to_text(data), "map.yaml")
     patches = {path_of(data, loc): get_nested(data, loc) for loc in addressable(data) if len(loc) == 3}
     again = journey.patched(patches)
@@ -107,7 +105,7 @@ PARTS = st.sampled_from([word.replace("_0", " 0") for word in re.split("[ ,]", W
 
 
 @given(journey_maps(), st.lists(PARTS, max_size=6), st.text(max_size=12), VALUES, st.booleans())
-def test_any_path_and_value_ends_in_a_map_or_in_words(
+def test_any_patch_gives_a_map_or_an_input_error(
     data: Data, parts: list[str], text: str, value: Any, whole: bool
 ) -> None:
     journey = parse_journey(to_text(data), "map.yaml")

@@ -1,4 +1,4 @@
-"""A log may hold anything: it is read, or refused in words."""
+"""Fuzz test: a ticket log with arbitrary cells is either read or raises an InputError."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ CELLS = [
     column=st.none() | st.tuples(st.integers(0, 5), st.sampled_from(CELLS)),
     head=st.permutations(HEAD),
 )
-def test_whatever_stands_in_its_cells(tmp_path_factory: pytest.TempPathFactory, cells, column, head) -> None:
+def test_mangled_log_is_read_or_rejected(
+    tmp_path_factory: pytest.TempPathFactory, cells, column, head
+) -> None:
     rows = forty()
     for row, at, cell in cells:
         rows[row][at] = cell.encode("utf-8", "replace").decode()

@@ -1,4 +1,4 @@
-"""What a market does to the days of its branches: who comes, under which map, and what is kept of it."""
+"""Branch days within a market: which customers visit, which map applies and what is recorded."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ CALLS_BACK: dict[str, Any] = {
     },
     "needs.cash.start": "greeting",
 }
-"""Half of those who come to the machine come again to the counter, five days later."""
+"""Half of the machine's users return to the counter 5 days later."""
 NO_GREETING = {"remove": ["touchpoints.greeting"], "set": {"needs.cash.start": "counter"}}
 NO_MACHINE = {
     "remove": ["touchpoints.machine"],
@@ -67,7 +67,7 @@ def two_branches() -> Run:
     return run(scenario_of(options, BRANCHES), jobs=1)
 
 
-def test_each_customer_comes_to_the_branch_that_is_near(two_branches: Run) -> None:
+def test_customers_visit_their_nearest_branch(two_branches: Run) -> None:
     market = two_branches.scenario.options[0].market
     assert market is not None
     for replication in (0, 1):
@@ -80,7 +80,7 @@ def test_each_customer_comes_to_the_branch_that_is_near(two_branches: Run) -> No
         assert (names[steps["customer_id"].to_numpy()] == steps["segment"].to_numpy()).all()
 
 
-def test_visits_of_two_branches_are_kept_apart(two_branches: Run) -> None:
+def test_visits_are_recorded_per_branch(two_branches: Run) -> None:
     visits = two_branches.visits
     whose = ["option", "replication", "branch", "visit_id"]
     assert visits.select(whose).n_unique() == visits.height
@@ -96,7 +96,7 @@ def test_visits_of_two_branches_are_kept_apart(two_branches: Run) -> None:
     assert monthly["value"].sum() == visits.filter(pl.col("option") == "Today").height
 
 
-def test_branches_add_up(two_branches: Run) -> None:
+def test_branch_metrics_sum_to_the_total(two_branches: Run) -> None:
     visits = two_branches.visits.filter(pl.col("option") == "Today")
     found = two_branches.options[0]
     branches = found.by("branch")
@@ -111,13 +111,13 @@ def test_branches_add_up(two_branches: Run) -> None:
     vip = visits.filter(pl.col("segment") == "vip")
     days = len(two_branches.scenario.options[0].days)
     assert found.by("segment")["vip"]["visits_per_day"].mean == pytest.approx(vip.height / 2 / days)
-    # What the market says of customers is not what visits say of visitors.
+    # The satisfied share is measured over all customers in the market, not over visits.
     months = two_branches.months.filter(pl.col("option") == "Today", pl.col("month") == 3)
     satisfied = months.filter(pl.col("scope") == "all", pl.col("metric") == "satisfied_fraction")["value"]
     assert found.metrics["satisfied_fraction"].mean == pytest.approx(satisfied.mean())
 
 
-def test_a_branch_has_changes_of_its_own(two_branches: Run) -> None:
+def test_branch_patch_affects_only_that_branch(two_branches: Run) -> None:
     changed_by = two_branches.differences.filter(pl.col("difference") != 0, pl.col("month") == 0)
     utilisation = changed_by.filter(pl.col("scope") == "branch", pl.col("metric") == "utilisation")
     assert "Station" in utilisation["name"].to_list()
@@ -130,7 +130,7 @@ def test_a_branch_has_changes_of_its_own(two_branches: Run) -> None:
     )
 
 
-def test_branches_that_are_alike_are_written_once_and_simulated_in_threads_all_the_same() -> None:
+def test_repeated_branches_can_be_patched_and_run_in_threads() -> None:
     many = {"branches": {"Branch": {"customers": 60, "count": 3}, "Station": {"customers": 120}}}
     options = {
         "Today": {},
@@ -154,12 +154,12 @@ def test_branches_that_are_alike_are_written_once_and_simulated_in_threads_all_t
         [three] * 3 + [today],
         [today, three, today, today],
     ]
-    # One replication leaves a core without work, which then simulates branches.
+    # With one replication, the spare core simulates branches in parallel.
     alone, helped = (run(scenario, replications=1, jobs=jobs).metrics for jobs in (1, 2))
     assert_frame_equal(alone, helped)
 
 
-def test_steps_name_customers_and_count_days_from_the_first(two_branches: Run) -> None:
+def test_steps_have_customer_ids_and_day_numbers(two_branches: Run) -> None:
     steps = two_branches.steps
     assert steps["customer_id"].null_count() == 0
     assert steps["customer_id"].min() >= 0
@@ -168,7 +168,7 @@ def test_steps_name_customers_and_count_days_from_the_first(two_branches: Run) -
     assert steps["date"].max() < date(2027, 4, 4)
 
 
-def test_a_rival_with_a_map_is_simulated_for_its_own_customers() -> None:
+def test_rival_with_a_map_is_simulated() -> None:
     options = {"Today": {}, "Worse": {"set": {"staff.tellers.attentive": 0.0}}}
     rivals = {"Simulated": {"share": 0.4, "journey": SECOND}, "Other": {"share": 0.25}}
     found = run(scenario_of(options, {"rivals": rivals}, replications=1), jobs=1)
@@ -179,7 +179,7 @@ def test_a_rival_with_a_map_is_simulated_for_its_own_customers() -> None:
     assert sum(bank["customers_end"].mean for bank in banks.values()) == 857
 
 
-def test_nobody_joins_a_bank_before_it_opens() -> None:
+def test_bank_has_no_customers_before_it_opens() -> None:
     rivals = {**MARKET["rivals"], "New": {"score": {"mean": 0.6, "sd": 0.3}, "heard": 0.9}}
     options = {"Today": {}, "Opens": {"set": {"market.rivals.New.opens": "2027-02-10"}}}
     found = run(
@@ -187,7 +187,7 @@ def test_nobody_joins_a_bank_before_it_opens() -> None:
     )
     new = found.months.filter(pl.col("name") == "New", pl.col("metric") == "customers")
     by_month = new.group_by("option", "month").agg(pl.col("value").sum()).sort("option", "month")
-    # The tenth of February is in the second month, which ends on the third of March.
+    # 10 February is in the second month, which ends on 3 March.
     assert by_month.filter(pl.col("option") == "Today")["value"].to_list() == [0, 0, 0, 0]
     opens = by_month.filter(pl.col("option") == "Opens")["value"].to_list()
     assert opens[0] == 0
@@ -212,7 +212,7 @@ def follow_ups() -> Run:
     return run(scenario_of(options, plan=CALLS_BACK, replications=1), jobs=1)
 
 
-def test_before_a_period_its_days_are_the_baselines(follow_ups: Run) -> None:
+def test_days_before_a_period_match_the_baseline(follow_ups: Run) -> None:
     before = pl.col("date") < date(2027, 1, 18)
     today = of(follow_ups, "Today")
     for option in ("No machine for a while", "More tellers for a while"):
@@ -225,32 +225,32 @@ def test_before_a_period_its_days_are_the_baselines(follow_ups: Run) -> None:
     assert "machine" in mine.filter(pl.col("date") > date(2027, 2, 10))["touchpoint"]
 
 
-def test_contacts_come_after_the_burn_in_and_across_a_period(follow_ups: Run) -> None:
+def test_follow_ups_carry_over_warm_up_and_period_boundaries(follow_ups: Run) -> None:
     again = pl.col("case_id") != pl.col("visit_id")
     first = pl.col("step") == 1
-    # The burn-in's last visits have contacts in the horizon, whatever the option; its first days show them.
+    # In every option, the last warm-up visits cause follow-ups in the first days of the horizon.
     early = follow_ups.steps.filter(again, first, pl.col("day") < 2).group_by("option").len()
-    # Where contacts are not known to an option's map, none comes.
+    # A follow-up is dropped if the option's map does not have its rule.
     assert set(early["option"]) == set(follow_ups.steps["option"]) - {"No machine"}
     assert early["len"].n_unique() == 1
     for option in ("With desk", "No greeting", "More tellers for a while"):
         contacts = of(follow_ups, option).filter(again, first)
         assert set(contacts["touchpoint"]) == {"counter"}
-        # No open week is without contacts of the week before.
+        # Every open week has follow-ups from the previous week.
         weeks = contacts["date"].dt.week().unique().sort().to_list()
         assert len(weeks) == of(follow_ups, option)["date"].dt.week().n_unique()
-    # What the period's map does not know does not come within it, nor, without visits to lead to it, after.
+    # The period's map has no follow-up rule, so there are no follow-ups during or just after the period.
     gap = of(follow_ups, "No machine for a while").filter(again)["date"].unique().sort()
     assert not gap.is_between(date(2027, 1, 18), date(2027, 2, 14)).any()
 
 
-def test_cases_belong_to_one_customer(follow_ups: Run) -> None:
+def test_case_belongs_to_one_customer(follow_ups: Run) -> None:
     people = follow_ups.steps.group_by("option", "case_id").agg(pl.col("customer_id").n_unique())
     assert people["customer_id"].max() == 1
 
 
 def two_months(**leaving: Any) -> tuple[Projection, list[Month]]:
-    """Two months with all steps, contacts and bookings among them, and everybody at the begin of each."""
+    """Simulate 2 months with follow-ups and appointments, recording steps and monthly states."""
     plan = {**CALLS_BACK, "arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
     option = scenario_of(
         plan=plan,
@@ -272,8 +272,8 @@ def steps_by_month(found: Projection) -> list[pl.DataFrame]:
     return [steps.filter(~second), steps.filter(second)]
 
 
-def test_only_who_is_a_customer_now_comes() -> None:
-    """Contacts and bookings of who has left do not come."""
+def test_only_current_customers_visit() -> None:
+    """Follow-ups and appointments of churned customers are dropped."""
     found, months = two_months(per_year=0.95)
     ours = [month.before.bank == OURS for month in months]
     assert (ours[0] & ~ours[1]).sum() > 20
@@ -283,7 +283,7 @@ def test_only_who_is_a_customer_now_comes() -> None:
     assert steps[1].filter(pl.col("case_id") != pl.col("visit_id")).height > 5
 
 
-def test_nobody_goes_on_with_the_case_of_who_lived_there_before() -> None:
+def test_newcomer_does_not_inherit_open_cases() -> None:
     found, months = two_months(died=10)
     new = months[1].before.tenure == 0
     assert new.sum() > 100
@@ -292,11 +292,11 @@ def test_nobody_goes_on_with_the_case_of_who_lived_there_before() -> None:
     going_on = next_month.filter(pl.col("case_id").is_in(begun))
     assert going_on.height > 5
     assert not new[going_on["customer_id"].to_numpy()].any()
-    # Cases of their own they have.
+    # Newcomers do open their own cases.
     assert new[next_month["customer_id"].to_numpy()].any()
 
 
-def test_appointments_are_taken_by_customers() -> None:
+def test_appointments_scale_with_customers() -> None:
     plan = {"arrivals.appointments": {"file": "booked.csv", "time": "slot", "no_show": 0.1}}
     data = Path(__file__).parents[1] / "data"
     options = {"Today": {}, "Fewer": {"set": {"staff.tellers.attentive": 0}}}
@@ -310,13 +310,13 @@ def test_appointments_are_taken_by_customers() -> None:
 
 
 class MachineForAll(OwnRules):
-    """Sends everybody on to the machine."""
+    """Custom rules that route every customer from the counter to the machine."""
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:
         return "machine" if touchpoint == "counter" else None
 
 
-def test_rules_of_ones_own_hold_in_the_horizon() -> None:
+def test_custom_rules_apply_in_the_horizon() -> None:
     small = scenario_of(replications=1)
     ruled, plain = run(small, jobs=1, rules=MachineForAll()), run(small, jobs=1)
     served = ruled.steps.filter(pl.col("touchpoint") == "counter", pl.col("outcome") == "served")
@@ -324,7 +324,7 @@ def test_rules_of_ones_own_hold_in_the_horizon() -> None:
     assert served.height == after.height > plain.steps.filter(pl.col("touchpoint") == "machine").height
 
 
-def test_every_visit_ends_in_one_outcome_and_is_of_a_customer_at_most_as_often_as_seen(
+def test_branch_outcome_shares_match_visits(
     two_branches: Run,
 ) -> None:
     visits = two_branches.visits.filter(pl.col("option") == "Today")
@@ -339,7 +339,7 @@ def test_every_visit_ends_in_one_outcome_and_is_of_a_customer_at_most_as_often_a
 
 @pytest.fixture
 def everything(tmp_path: Path) -> Scenario:
-    """A scenario with all that may be named: maps of branches and rivals, ties, bookings, a period."""
+    """A scenario with branch and rival maps, a network file, appointments and a period."""
     ties = "".join(f"{k},{(7 * k + 1) % 857}\n" for k in range(857) if k != (7 * k + 1) % 857)
     (tmp_path / "ties.csv").write_text("from,to\n" + ties)
     (tmp_path / "booked.csv").write_text("slot\n09:10\n09:30\n10:15\n")
@@ -355,7 +355,7 @@ def everything(tmp_path: Path) -> Scenario:
 
 
 @pytest.mark.slow
-def test_what_is_kept_says_all_and_goes_on_as_if_never_stopped(everything: Scenario, tmp_path: Path) -> None:
+def test_saved_run_is_self_contained_and_resumes_identically(everything: Scenario, tmp_path: Path) -> None:
     at_once = run(everything, jobs=1)
     kept = run(everything, jobs=1, replications=1, out=tmp_path / "runs")
     extended = run(everything, jobs=1, out=tmp_path / "runs")

@@ -1,4 +1,4 @@
-"""Rules of the market on anybody: bounds, monotony, and that nobody is their number."""
+"""Properties of the market rules on random states: bounds, monotonicity and permutation invariance."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ BANK_FIELDS = ("heard", "known", "memory")
 
 @st.composite
 def states(draw: st.DrawFn) -> State:
-    """People of all sorts; everything from one seed, as thousands of draws would be slow."""
+    """Draw a varied population from a single seed, because thousands of Hypothesis draws would be slow."""
     random = np.random.default_rng(draw(st.integers(0, 10_000)))
     state = state_of(random.integers(0, BANKS, PEOPLE).tolist(), BANKS)
     extreme = draw(st.booleans())
@@ -83,7 +83,7 @@ def heard_stories(draw: st.DrawFn) -> CombinedExposures:
 
 
 def permuted(state: State, order: np.ndarray[Any, Any]) -> State:
-    """The same people under other numbers: number k is who was ``order[k]``."""
+    """Return the state with people renumbered, so that person k is the former person ``order[k]``."""
     return State(
         **{
             f.name: np.ascontiguousarray(getattr(state, f.name)[:, order])
@@ -107,7 +107,7 @@ BELOW_ONE = st.one_of(st.floats(0, 0.999999), st.sampled_from([0.0, 0.12]))
 
 @settings(max_examples=60)
 @given(states(), heard_stories(), BELOW_ONE, BELOW_ONE, SHARE)
-def test_hearing_stays_within_bounds(
+def test_reputation_stays_within_bounds(
     state: State, heard: CombinedExposures, strong: float, weak: float, fading: float
 ) -> None:
     rules = behaviour_with(hearing__strong=strong, hearing__weak=weak, hearing__fading=fading).hearing
@@ -117,7 +117,9 @@ def test_hearing_stays_within_bounds(
 
 @settings(max_examples=40)
 @given(states(), heard_stories(), st.randoms(use_true_random=False))
-def test_the_order_of_stories_does_not_matter(state: State, heard: CombinedExposures, random: Any) -> None:
+def test_exposure_order_does_not_affect_reputation(
+    state: State, heard: CombinedExposures, random: Any
+) -> None:
     order = np.array(random.sample(range(heard.first_hand_count), heard.first_hand_count), dtype=np.int64)
     turned = CombinedExposures(
         heard.recipient[order],
@@ -136,9 +138,7 @@ def test_the_order_of_stories_does_not_matter(state: State, heard: CombinedExpos
 
 @settings(max_examples=40)
 @given(states(), heard_stories(), st.integers(0, 1999))
-def test_a_good_story_more_or_a_bad_one_less_never_lowers_what_is_heard(
-    state: State, heard: CombinedExposures, which: int
-) -> None:
+def test_reputation_is_monotonic_in_exposures(state: State, heard: CombinedExposures, which: int) -> None:
     rules = behaviour_with().hearing
     if heard.first_hand_count == 0:
         return
@@ -167,7 +167,7 @@ def test_a_good_story_more_or_a_bad_one_less_never_lowers_what_is_heard(
 @settings(max_examples=60)
 @given(states(), st.lists(st.tuples(st.integers(0, PEOPLE - 1), UNIT, UNIT), min_size=1, max_size=80), SHARE,
        SHARE, WILD, SHARE)  # fmt: skip
-def test_opinions_and_memories_stay_within_bounds(
+def test_satisfaction_and_memory_stay_within_bounds(
     state: State,
     lived: list[tuple[int, float, float]],
     first: float,
@@ -196,12 +196,12 @@ def test_opinions_and_memories_stay_within_bounds(
 
 @settings(max_examples=40)
 @given(states(), st.integers(0, 100), st.lists(UNIT, min_size=PEOPLE, max_size=PEOPLE))
-def test_people_are_who_they_are_whatever_their_number(state: State, seed: int, score: list[float]) -> None:
+def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, score: list[float]) -> None:
     random = np.random.default_rng(seed)
     order = random.permutation(PEOPLE)
     number_now = np.argsort(order)
     person = random.integers(0, PEOPLE, PEOPLE)
-    # Luck belongs to addresses, which stay; so nobody's visit has other luck for the visitor's new number.
+    # Draws are keyed by draw id, which is unchanged, so renumbering a visitor does not change them.
     visits = visits_of(person.tolist(), score, state.bank[person].tolist(), np.abs([score] * 3))
     renamed = replace(visits, person=number_now[person])
     behaviour = behaviour_with()
@@ -235,7 +235,7 @@ def test_people_are_who_they_are_whatever_their_number(state: State, seed: int, 
 
 @settings(max_examples=40)
 @given(states(), WILD, WILD, WILD, WILD, WILD, BELOW_ONE, st.lists(UNIT, min_size=BANKS, max_size=BANKS))
-def test_no_constant_leads_to_numbers_that_are_none(
+def test_extreme_parameters_give_valid_probabilities(
     state: State,
     by_harm: float,
     heard: float,
@@ -283,7 +283,7 @@ def test_no_constant_leads_to_numbers_that_are_none(
 
 
 @given(WILD, WILD, st.lists(st.floats(1e-9, 1 - 1e-9), min_size=1, max_size=20))
-def test_more_are_told_where_the_mean_is_larger(mean: float, more: float, u: list[float]) -> None:
+def test_people_told_is_monotonic_in_the_mean(mean: float, more: float, u: list[float]) -> None:
     numbers = np.array(u)
     fewer, many = (told_quantile(numbers, found, 0.6) for found in (mean, mean + more))
     assert (fewer <= many).all()
@@ -308,7 +308,7 @@ WILDLY: dict[str, dict[str, Any]] = {
 
 @pytest.mark.parametrize("name", list(WILDLY))
 @pytest.mark.filterwarnings("error")
-def test_a_market_of_wild_people_is_projected_all_the_same(name: str) -> None:
+def test_projection_survives_extreme_behaviour(name: str) -> None:
     behaviour = behaviour_with(**WILDLY[name])
     market = replace(
         scored_market(ScoreDistribution(0.0, 0.8), ScoreDistribution(0.2, 2.0), months=2), burn_in_months=1

@@ -1,4 +1,4 @@
-"""No market, however mangled, ends in anything but a scenario or an InputError with places and words."""
+"""Fuzz tests: any market section is either accepted or raises a well-formed InputError."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ WHOLE: dict[str, Any] = {
         },
     },
 }
-# Words that may stand somewhere in a market, each of the wrong kind nearly everywhere.
+# Values that are valid somewhere in a market but have the wrong type almost everywhere else.
 ODD = st.one_of(
     NUMBERS,
     st.sampled_from(
@@ -48,7 +48,7 @@ KEYS = st.sampled_from(
 
 
 def own_spots(value: dict[str, Any]) -> list[Any]:
-    """Places to mangle, but for those within the maps, which have tests of their own."""
+    """Return the locations to mangle, excluding those in journey maps, which have their own tests."""
     maps = [id(place) for place, _ in spots(value) if "touchpoints" in place]
     found = []
     for container, key in spots(value):
@@ -68,7 +68,7 @@ def _within_map(value: Any, container: Any) -> bool:
 @pytest.mark.slow
 @settings(max_examples=40)
 @given(st.data())
-def test_mangled_markets_are_read_or_refused(data: st.DataObject) -> None:
+def test_mangled_market_is_accepted_or_rejected(data: st.DataObject) -> None:
     value = copy.deepcopy(WHOLE)
     for _ in range(data.draw(st.integers(1, 3))):
         places = own_spots(value)
@@ -112,7 +112,7 @@ PATHS = st.one_of(
 
 @settings(max_examples=40)
 @given(PATHS, ODD, st.booleans())
-def test_any_path_into_a_market_is_set_or_refused(path: str, value: Any, of_option: bool) -> None:
+def test_any_market_path_is_set_or_rejected(path: str, value: Any, of_option: bool) -> None:
     patched = {"set": {path: value}} if value != [] else {"remove": [path]}
     data = {"scenario": "S", "journey": SMALL, "market": WHOLE["market"]}
     data |= {"options": {"Today": {}, "Other": patched}} if of_option else patched

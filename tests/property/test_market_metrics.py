@@ -1,4 +1,4 @@
-"""Metrics of a market against the months, visits and steps that they are made of, and money by hand."""
+"""Recompute market and financial metrics from the months, visits and steps tables."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def months(found: Run, metric: str, replication: int, scope: str = "all", name: 
 
 
 @pytest.mark.parametrize("replication", [0, 1])
-def test_metrics_are_what_the_months_come_to(found: Run, replication: int) -> None:
+def test_metrics_aggregate_monthly_values(found: Run, replication: int) -> None:
     def by_month(metric: str, scope: str = "all", name: str = "") -> list[float]:
         return months(found, metric, replication, scope, name)
 
@@ -68,7 +68,7 @@ def test_metrics_are_what_the_months_come_to(found: Run, replication: int) -> No
     assert whole("share_end") == pytest.approx(customers[-1] / 857)
     assert whole("satisfaction_mean") == by_month("satisfaction_mean")[-1]
     assert by_month("retained") == sorted(by_month("retained"), reverse=True)
-    # Whoever was there at the start and stays is not lost; who came meanwhile may be.
+    # Customers lost also include those who joined after the start.
     assert at_start - by_month("retained")[-1] <= sum(lost)
     for word in ("good", "bad"):
         assert whole(f"told_{word}") == sum(by_month(f"told_{word}")) > 0
@@ -84,7 +84,7 @@ def test_metrics_are_what_the_months_come_to(found: Run, replication: int) -> No
 
 
 @pytest.mark.parametrize("replication", [0, 1])
-def test_visits_and_scores_are_those_of_the_steps(found: Run, replication: int) -> None:
+def test_monthly_visits_and_scores_match_steps(found: Run, replication: int) -> None:
     visits = found.visits.filter(pl.col("option") == "Today", pl.col("replication") == replication)
     first = pl.date(2027, 1, 4)
     by_month = (
@@ -105,7 +105,7 @@ def test_visits_and_scores_are_those_of_the_steps(found: Run, replication: int) 
 
 
 @pytest.mark.parametrize("replication", [0, 1])
-def test_money_by_hand(found: Run, replication: int) -> None:
+def test_financial_metrics_match_hand_calculation(found: Run, replication: int) -> None:
     rules = behaviour_with().money
     margin = {"regular": 900.0, "vip": 9000.0}
     earned = {
@@ -126,7 +126,7 @@ def test_money_by_hand(found: Run, replication: int) -> None:
 
 
 @pytest.mark.parametrize("replication", [0, 1])
-def test_the_last_rates_are_carried_on_over_three_years(found: Run, replication: int) -> None:
+def test_npv_extrapolates_final_rates_to_three_years(found: Run, replication: int) -> None:
     rules = behaviour_with().money
     cash = np.zeros(36)
     people = round(300 / 0.35)
@@ -143,7 +143,7 @@ def test_the_last_rates_are_carried_on_over_three_years(found: Run, replication:
             customers.append(customers[-1] * (1 - loss) + won[-1])
         cash += np.array(customers) * margin / 12 * (1 - rules.retention_share)
         cash -= np.array(won) * rules.acquisition * rules.retention_share * margin
-    # Two tellers for two hours on the Mondays and Tuesdays of each month, and later the overtime of late.
+    # Two tellers work 2 hours each Monday and Tuesday. Later months use the recent overtime rate.
     first = [date(2027 + k // 12, k % 12 + 1, 4) for k in range(37)]
     days = [
         sum((begin + timedelta(days=k)).weekday() < 2 for k in range((end - begin).days))
@@ -157,7 +157,7 @@ def test_the_last_rates_are_carried_on_over_three_years(found: Run, replication:
     assert of(found, "worth_3_years", replication) == pytest.approx((cash * today).sum(), rel=1e-4)
 
 
-def test_what_an_option_costs_is_taken_off_and_nothing_else(found: Run) -> None:
+def test_option_cost_affects_only_financial_metrics(found: Run) -> None:
     changed_by = found.differences.filter(
         pl.col("month") == 0, pl.col("difference") != 0, pl.col("scope") != "ahead"
     )

@@ -1,4 +1,4 @@
-"""Runs with a market: what cannot change a number, and what is conserved whatever happens."""
+"""Invariance and conservation properties of runs with a market."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ OPTIONS: dict[str, Any] = {
 
 
 def metrics_of(found: Run, *options: str) -> pl.DataFrame:
-    """Metrics of some options, in an order of their own."""
+    """Return the metrics of the given options in a canonical order."""
     order = ["option", "replication", "scope", "name", "metric", "month"]
     wanted = options or tuple(option.name for option in found.options)
     return found.metrics.filter(pl.col("option").is_in(wanted)).sort(order)
@@ -38,7 +38,7 @@ def plain() -> Run:
     return run(scenario_of(OPTIONS), jobs=1)
 
 
-def test_where_nothing_is_told_ties_change_nothing() -> None:
+def test_network_has_no_effect_without_word_of_mouth() -> None:
     tied, alone = (
         run(scenario_of(market={"network": network}, set=SILENT), jobs=1)
         for network in ({"small_world": {"ties": 8, "rewire": 0.25}}, "none")
@@ -48,7 +48,7 @@ def test_where_nothing_is_told_ties_change_nothing() -> None:
     assert tied.options[0].metrics["told_bad"].mean == 0
 
 
-def test_an_option_that_changes_nothing_differs_by_exactly_zero(plain: Run) -> None:
+def test_unchanged_option_differs_by_exactly_zero(plain: Run) -> None:
     same = plain.differences.filter(pl.col("option") == "Same")
     seen = same.filter(pl.col("n") > 1)
     assert seen.height > 200
@@ -57,25 +57,25 @@ def test_an_option_that_changes_nothing_differs_by_exactly_zero(plain: Run) -> N
     assert more.filter(pl.col("difference") != 0).height > 30
 
 
-def test_the_order_and_number_of_options_change_no_other(plain: Run) -> None:
+def test_options_do_not_affect_each_other(plain: Run) -> None:
     fewer = dict(reversed(list(OPTIONS.items())[:2]))
     found = run(scenario_of(fewer, baseline="Today"), jobs=1)
     assert_frame_equal(metrics_of(found), metrics_of(plain, "Today", "More"), check_exact=True)
 
 
 @pytest.mark.slow
-def test_the_number_of_jobs_changes_nothing(plain: Run) -> None:
+def test_number_of_jobs_does_not_affect_results(plain: Run) -> None:
     found = run(scenario_of(OPTIONS), jobs=2)
     assert_frame_equal(found.metrics, plain.metrics, check_exact=True)
     assert_frame_equal(found.steps, plain.steps, check_exact=True)
 
 
-def test_the_order_of_rivals_changes_nothing(plain: Run) -> None:
+def test_rival_order_does_not_affect_results(plain: Run) -> None:
     turned = {"rivals": dict(reversed(list(MARKET["rivals"].items())))}
     one, other = metrics_of(plain), metrics_of(run(scenario_of(OPTIONS, turned), jobs=1))
     keys = ["option", "replication", "scope", "name", "metric", "month"]
     assert_frame_equal(one.select(keys), other.select(keys))
-    # Not to the last bit: sums over banks are in another order, and the warm-up calibrates to 1e-6.
+    # The match is not exact: sums over banks are reordered, and the warm-up calibrates to 1e-6.
     assert_frame_equal(one, other, check_exact=False, rel_tol=1e-6, abs_tol=1e-6)
     counts = pl.col("metric").is_in(["visits", "told_bad"])
     assert_frame_equal(one.filter(counts), other.filter(counts), check_exact=True)
@@ -103,7 +103,7 @@ def test_customers_and_people_are_conserved_every_month(plain: Run) -> None:
     assert_allclose(values("bank", "gained")["value"].list.sum(), values("bank", "lost")["value"].list.sum())
 
 
-def test_flows_between_banks_are_what_each_gains_and_loses(plain: Run) -> None:
+def test_flows_between_banks_match_gains_and_losses(plain: Run) -> None:
     whole = plain.metrics.filter(pl.col("month") == 0)
     went, moves = whole.filter(pl.col("scope") == "flow"), whole.filter(pl.col("scope") == "bank")
     banks = moves["name"].unique(maintain_order=True).to_list()

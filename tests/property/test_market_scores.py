@@ -1,4 +1,4 @@
-"""Banks given by scores: better ones never cost us a customer under the same luck."""
+"""Under common random numbers, a better score distribution never loses a bank a customer."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def scoring(market: Market, shape: ScoreDistribution) -> Market:
     return replace(market, banks=(replace(market.banks[OURS], scores=shape), *market.banks[1:]))
 
 
-# Who complains is won back: a slightly better visit that makes nobody complain may then leave more harm.
-# And who is satisfied is drawn more by a rival that serves better still.
+# Disable recovery, because a slightly better visit that causes no complaint can leave more harm.
+# # Disable rival pull, because a better rival attracts satisfied customers more strongly.
 ALONE = behaviour_with(
     telling__probability=0.0,
     complaints__media_reach=0,
@@ -35,9 +35,7 @@ TALKING = behaviour_with(leaving__per_year=0.6)
 
 @settings(max_examples=15)
 @given(MEANS, SDS, st.floats(0, 1), st.integers(0, 5))
-def test_better_scores_cost_nobody_as_a_customer(
-    mean: float, sd: float, more: float, replication: int
-) -> None:
+def test_better_scores_lose_no_customer(mean: float, sd: float, more: float, replication: int) -> None:
     market = scored_market(ScoreDistribution(mean, sd), ScoreDistribution(0.1, 0.5))
     options = [
         MarketOption(name, scoring(market, ScoreDistribution(mean + shift, sd)), ALONE)
@@ -50,7 +48,7 @@ def test_better_scores_cost_nobody_as_a_customer(
     ].all()
 
 
-def test_better_scores_keep_some_who_would_have_left() -> None:
+def test_better_scores_increase_retention() -> None:
     market = scored_market(ScoreDistribution(0.0, 0.5), ScoreDistribution(0.1, 0.5))
     options = [
         MarketOption(str(mean), scoring(market, ScoreDistribution(mean, 0.5)), ALONE) for mean in (0.0, 0.5)
@@ -60,7 +58,7 @@ def test_better_scores_keep_some_who_would_have_left() -> None:
 
 
 @pytest.mark.parametrize("replication", range(4))
-def test_better_scores_keep_no_fewer_where_people_talk(replication: int) -> None:
+def test_retention_is_monotonic_in_scores_with_word_of_mouth(replication: int) -> None:
     market = scored_market(ScoreDistribution(0.0, 0.5), ScoreDistribution(0.1, 0.5), months=6)
     means = np.linspace(-0.4, 0.6, 6)
     options = [

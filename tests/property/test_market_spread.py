@@ -1,4 +1,4 @@
-"""Networks and word of mouth of any size: what must hold whatever the numbers."""
+"""Invariants of social networks and word of mouth, for any size and parameters."""
 
 from __future__ import annotations
 
@@ -33,21 +33,21 @@ def networks(draw: st.DrawFn) -> Network:
 
 
 @given(networks())
-def test_every_network_is_a_proper_one(network):
+def test_generated_networks_are_valid(network):
     assert_proper(network)
 
 
 @given(st.integers(1, 6), st.integers(0, 60), shares, seeds)
-def test_rewiring_keeps_the_number_of_ties(half, more, rewire, seed):
+def test_rewiring_preserves_the_number_of_ties(half, more, rewire, seed):
     people = 2 * half + 1 + more
     network = small_world(people, 2 * half, rewire, RandomStreams(seed, 0))
     assert network.tie.size == people * 2 * half
-    # Everybody keeps the near end of their own ties.
+    # Rewiring moves only the far end of each tie.
     assert network.ties.min() >= half
 
 
 @given(st.integers(1, 6), st.integers(0, 60), seeds)
-def test_scale_free_networks_have_the_ties_that_their_growth_gives(half, more, seed):
+def test_scale_free_network_has_the_expected_number_of_ties(half, more, seed):
     people = 2 * half + 1 + more
     network = scale_free(people, 2 * half, RandomStreams(seed, 0))
     assert network.tie.size // 2 == half * (half + 1) // 2 + (people - half - 1) * half
@@ -55,7 +55,7 @@ def test_scale_free_networks_have_the_ties_that_their_growth_gives(half, more, s
 
 
 @given(networks(), st.data())
-def test_relabelling_and_reordering_ties_change_nothing_else(network, data):
+def test_network_is_invariant_to_relabelling_and_tie_order(network, data):
     owner = np.repeat(np.arange(network.people), network.ties)
     once = owner < network.tie
     order = np.array(data.draw(st.permutations(range(int(once.sum())))), dtype=np.int64)
@@ -70,7 +70,7 @@ def test_relabelling_and_reordering_ties_change_nothing_else(network, data):
 
 
 @given(networks(), st.lists(st.tuples(st.integers(0, 59), st.integers(-1, 70)), max_size=20), seeds)
-def test_everybody_told_is_somebody_else_and_ties_come_first(network, told, seed):
+def test_recipients_are_distinct_and_neighbours_come_first(network, told, seed):
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
     heard = sample_recipients(network, teller, number, stories(len(told)), RandomStreams(seed, 0).key("told"))
@@ -87,7 +87,7 @@ def test_everybody_told_is_somebody_else_and_ties_come_first(network, told, seed
 @given(
     networks(), st.lists(st.tuples(st.integers(0, 59), st.integers(0, 9)), max_size=12), shares, shares, seeds
 )
-def test_stories_are_passed_on_along_ties_to_who_has_not_heard_them(network, told, one, other, seed):
+def test_cascade_follows_ties_to_new_recipients(network, told, one, other, seed):
     teller = np.array([person % network.people for person, _ in told], dtype=np.int64)
     number = np.array([count for _, count in told], dtype=np.int64)
     luck, address = RandomStreams(seed, 0), stories(len(told))

@@ -1,4 +1,4 @@
-"""Who comes and who finds it closed hangs on when the doors are open, not on how a map writes that."""
+"""Expected and missed visits depend on the opening hours, not on how the map writes them."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from journeysim.units import REFERENCE_MONDAY, to_ticks
 
 WEEK = [REFERENCE_MONDAY + timedelta(days=day) for day in range(7)]
 RATES = np.arange(1.0, 25.0)
-"""Visits in each hour of the clock."""
+"""Arrival rate for each hour of the day."""
 
 
 def hours_text(is_open: list[bool], first: int) -> str:
-    """The open hours of a clock, written from an hour on at which a part begins."""
+    """Format the open hours as time ranges, starting from the hour ``first``."""
     around = [(hour % 24, is_open[hour % 24]) for hour in range(first, first + 24)]
     parts = [[hour for hour, _ in part] for opened, part in groupby(around, lambda each: each[1]) if opened]
     return ", ".join(f"{part[0]:02d}:00-{part[-1] + 1:02d}:00" for part in parts)
@@ -27,9 +27,9 @@ def hours_text(is_open: list[bool], first: int) -> str:
 
 @st.composite
 def openings(draw: st.DrawFn) -> tuple[list[bool], str]:
-    """Hours of the clock at which a place is open every day, and one of the ways to write them."""
+    """Draw a daily pattern of open hours and one way of writing it."""
     is_open = draw(st.lists(st.booleans(), min_size=24, max_size=24).filter(any))
-    # By the clock, or as a night: after the longest time that it is closed.
+    # Start at midnight, or after the longest closure as for overnight hours.
     closed_before = [next(back for back in range(24) if is_open[hour - back - 1]) for hour in range(24)]
     night = max((hour for hour in range(24) if is_open[hour]), key=lambda hour: closed_before[hour])
     return is_open, hours_text(is_open, draw(st.sampled_from([0, night])))
@@ -41,7 +41,7 @@ def open_every_day(hours: str) -> dict[str, object]:
 
 
 @given(openings(), openings())
-def test_who_comes_and_who_finds_it_closed_are_all_who_would_come(
+def test_met_and_missed_visits_sum_to_usual_demand(
     usual: tuple[list[bool], str], now: tuple[list[bool], str]
 ) -> None:
     maps = [journey_of(open_every_day(hours)) for _, hours in (usual, now)]
@@ -55,8 +55,8 @@ def test_who_comes_and_who_finds_it_closed_are_all_who_would_come(
 
 
 @given(openings())
-def test_a_day_is_as_long_as_its_hours(opening: tuple[list[bool], str]) -> None:
-    """Staff are paid, and customers come, as long as the doors are open."""
+def test_paid_time_and_arrivals_match_opening_hours(opening: tuple[list[bool], str]) -> None:
+    """Staff are paid, and customers arrive, only while the branch is open."""
     is_open, hours = opening
     plan = plan_day(journey_of(open_every_day(hours)), REFERENCE_MONDAY)
     assert plan is not None

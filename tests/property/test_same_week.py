@@ -1,4 +1,4 @@
-"""A week means one thing, however the map writes it: the same days, costs and kinds of days."""
+"""Equivalent ways of writing a week give the same arrivals, rosters, paid hours and day types."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Data = dict[str, Any]
 
 
 class Week:
-    """A random week: who comes in which hour on which weekday, and who works when."""
+    """A random week of hourly arrival rates and shifts."""
 
     def __init__(self, random: Random) -> None:
         self.open = list(WEEKDAYS[: random.choice([5, 6])])
@@ -34,11 +34,11 @@ class Week:
         self.lunch = {"break": random.choice(["30 min", "45 min", "1 h"]), "between": "12:00-14:00"}
 
     def on(self, day: str) -> dict[str, float]:
-        """Arrivals an hour on a weekday."""
+        """Return the hourly arrival rates on a weekday."""
         return {time: rate * (self.factor if day in self.busy else 1) for time, rate in self.per_hour.items()}
 
     def arrivals(self, folder: Path) -> Iterator[tuple[Data, Data]]:
-        """Names of days and arrivals, written in every way; on pay days twice as many come."""
+        """Yield equivalent (days, arrivals) sections. Arrivals double on pay days."""
         own, usual = {day: self.on(day) for day in self.open}, ", ".join(self.open)
         busy, paid = dict.fromkeys(self.busy, self.factor), dict.fromkeys(PAY_DAYS, 2)
         yield {}, {"per_hour": self.per_hour, "day_factor": busy | paid}
@@ -56,7 +56,7 @@ class Week:
         yield {}, {"counts": {"file": "counts.csv"}, "day_factor": paid}
 
     def rosters(self, folder: Path) -> Iterator[Data]:
-        """Who works, written in every way: one more on busy days."""
+        """Yield equivalent rosters, each with one extra teller on busy days."""
         shift, usual = {"hours": f"{OPENS:02}:00-{SHUTS}:00", **self.lunch}, ", ".join(self.open)
         others = [day for day in self.open if day not in self.busy]
         together = {
@@ -97,7 +97,7 @@ def journey_of(days: Data, arrivals: Data, roster: Data, opened: list[str], fold
 
 
 def meaning(journey: Journey) -> Any:
-    """Who comes and who works on each date, paid hours, and kinds of days; without names."""
+    """Return daily arrival rates and staff counts, weekly paid hours and day types, without names."""
     minutes = range(60 * OPENS, 60 * SHUTS, 15)
     dates = [day for day in FOUR_WEEKS if journey.hours_on(day) is not None]
     steps = [(journey.per_hour_on(day), journey.roster_on("tellers", day)) for day in dates]
@@ -109,7 +109,7 @@ def meaning(journey: Journey) -> Any:
 
 
 @pytest.mark.parametrize("seed", range(2))
-def test_a_week_is_the_same_however_it_is_written(seed: int, tmp_path: Path) -> None:
+def test_equivalent_weeks_compile_identically(seed: int, tmp_path: Path) -> None:
     random = Random(seed)
     week = Week(random)
     arrivals, rosters = list(week.arrivals(tmp_path)), list(week.rosters(tmp_path))

@@ -1,4 +1,4 @@
-"""Both engines, for tests of what the rules say."""
+"""A fixture that runs a test on both engines."""
 
 from __future__ import annotations
 

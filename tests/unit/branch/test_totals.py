@@ -1,4 +1,4 @@
-"""Day sums and metrics of days small enough to work out by hand."""
+"""Totals and metrics of small days, checked against hand calculations."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.units import to_ticks
 def minutes_of(
     data: dict[str, Any], *came: float, target_min: float = 5
 ) -> tuple[BranchTotals, dict[tuple[str, str], float]]:
-    """Totals of a Monday with arrivals at the given minutes after nine, and metrics by (name, metric)."""
+    """Return the totals and metrics of a Monday with arrivals at the given minutes after 09:00."""
     journey = with_log(journey_of(data), [(540 + minute, "all", "any") for minute in came])
     totals = batch_of(journey).compute_totals(target_min)
     return totals, {(metric.name, metric.metric): metric.value for metric in compute_metrics(totals)}
@@ -27,15 +27,15 @@ def five_minutes(**changes: Any) -> dict[str, Any]:
     )
 
 
-def test_waits_of_a_morning() -> None:
-    """Three come at once to one teller: waits of 0, 5 and 10 minutes."""
+def test_wait_metrics() -> None:
+    """Three customers arrive together at 1 teller and wait 0, 5 and 10 minutes."""
     totals, metrics = minutes_of(five_minutes(), 0, 0, 0)
     for name in ("", "all", "counter"):
         assert metrics[name, "visits_per_day"] == 3
         assert metrics[name, "served_fraction"] == 1
         assert metrics[name, "wait_mean_min"] == 5
         assert metrics[name, "wait_served_mean_min"] == 5
-        # Within the target counts its last moment.
+        # A wait equal to the target counts as within it.
         assert metrics[name, "wait_within_target_fraction"] == pytest.approx(2 / 3)
         assert metrics[name, "waited_fraction"] == pytest.approx(2 / 3)
         assert metrics[name, "service_mean_min"] == 5
@@ -48,8 +48,8 @@ def test_waits_of_a_morning() -> None:
     assert totals.longest_wait.tolist() == [to_ticks(10)] * 3
 
 
-def test_between_two_parts_of_a_day_who_is_inside_is_served_and_nobody_else_is_paid_for() -> None:
-    """Two come just before the doors shut at ten, for an hour: eight minutes of overtime."""
+def test_service_during_a_midday_closure_is_overtime() -> None:
+    """Two customers arrive just before a 1 hour closure at 10:00, causing 8 minutes of overtime."""
     data = five_minutes(hours={"every day": "09:00-10:00, 11:00-12:00"}, staff__tellers__cost_per_hour=60)
     _, metrics = minutes_of(data, 0, 58, 59, 130)
     assert metrics["", "served_fraction"] == 1
@@ -59,19 +59,19 @@ def test_between_two_parts_of_a_day_who_is_inside_is_served_and_nobody_else_is_p
     assert metrics["tellers", "staff_cost_per_day"] == 120 + 8
 
 
-def test_nobody_is_left_unserved_because_a_shift_ends_a_minute_before_closing() -> None:
-    """Three come at once, ten minutes before closing; the last is served until five past."""
+def test_queue_is_cleared_if_the_shift_ends_before_closing() -> None:
+    """Three customers arrive 10 minutes before closing, and the last service ends at 11:05."""
     data = five_minutes(staff__tellers__count={"09:00": 1, "10:59": 0})
     _, metrics = minutes_of(data, 110, 110, 110)
     assert metrics["", "served_fraction"] == 1
     assert metrics["tellers", "overtime_min_per_day"] == 6
 
 
-def test_who_turns_away_has_not_joined_and_who_gives_up_has_waited() -> None:
+def test_waits_include_reneging_but_not_rejected_customers() -> None:
     data = five_minutes(
         queues__line={"capacity": 1, "patience": {"constant": "2 min"}},
     )
-    # Served at 0; waits from 1 and gives up at 3; finds no room at 2.
+    # The first is served at 0, the second waits from 1 to 3 and reneges, and the third is rejected.
     _, metrics = minutes_of(data, 0, 1, 2)
     for name in ("", "counter"):
         assert metrics[name, "served_fraction"] == pytest.approx(1 / 3)
@@ -86,7 +86,7 @@ def test_who_turns_away_has_not_joined_and_who_gives_up_has_waited() -> None:
     assert metrics["", "time_in_branch_mean_min"] == pytest.approx((5 + 2 + 0) / 3)
 
 
-def test_waits_of_a_visit_are_summed_over_its_queues() -> None:
+def test_visit_wait_is_summed_over_queues() -> None:
     data = five_minutes(
         staff__clerks={"count": 1, "serves": ["desk_line"]},
         queues={"line": {}, "desk_line": {}},
@@ -104,14 +104,14 @@ def test_waits_of_a_visit_are_summed_over_its_queues() -> None:
     assert metrics["", "visits_per_day"] == metrics["desk", "visits_per_day"] == 2
 
 
-def test_nothing_observed_is_not_a_number() -> None:
+def test_metrics_without_observations_are_nan() -> None:
     _, metrics = minutes_of(five_minutes())
     observed = {name for (_, name), value in metrics.items() if not isnan(value)}
     assert observed == {"visits_per_day", "utilisation", "overtime_min_per_day", "staff_cost_per_day"}
     assert metrics["", "visits_per_day"] == 0
 
 
-def test_a_place_without_a_queue_has_no_queue_length() -> None:
+def test_touchpoint_without_a_queue_has_nan_queue_metrics() -> None:
     data = five_minutes(touchpoints__counter={"stage": "T", "service": {"constant": "5 min"}})
     _, metrics = minutes_of(data, 0)
     for metric in (
@@ -126,21 +126,21 @@ def test_a_place_without_a_queue_has_no_queue_length() -> None:
     assert metrics["", "served_fraction"] == 1
 
 
-def test_an_empty_line_that_was_seen_has_length_0() -> None:
+def test_empty_queue_has_length_0() -> None:
     _, metrics = minutes_of(five_minutes(), 0)
     assert metrics["", "queue_length_max"] == metrics["", "queue_length_mean"] == 0
     assert metrics["", "wait_p90_min"] == 0
 
 
 def test_queue_length_counts_opening_hours_only() -> None:
-    # Closing at 11:00: one waits from 10:58 to 11:03, of which two minutes while open.
+    # A customer waits from 10:58 to 11:03, of which 2 minutes are before closing.
     _, metrics = minutes_of(five_minutes(), 118, 118)
     assert metrics["", "wait_mean_min"] == 2.5
     assert metrics["", "queue_length_mean"] == 2 / 120
 
 
 class TestStaff:
-    """Rule 4's utilisation and overtime."""
+    """Utilisation and overtime (rule 4)."""
 
     def test_work_after_closing_is_overtime(self) -> None:
         totals, metrics = minutes_of(five_minutes(staff__tellers__cost_per_hour=60), 118, 118)
@@ -149,13 +149,13 @@ class TestStaff:
         assert metrics["tellers", "overtime_min_per_day"] == metrics["", "overtime_min_per_day"] == 8
         assert metrics["tellers", "staff_cost_per_day"] == metrics["", "staff_cost_per_day"] == 128
 
-    def test_who_is_absent_is_paid(self) -> None:
+    def test_absent_staff_are_paid(self) -> None:
         group = {"staff__tellers__count": 3, "staff__tellers__cost_per_hour": 60}
         _, all_there = minutes_of(five_minutes(**group), 0)
         _, two = minutes_of(five_minutes(**group, staff__tellers__absent={"every day": 1}), 0)
         assert two["tellers", "staff_cost_per_day"] == all_there["tellers", "staff_cost_per_day"] == 360
 
-    def test_who_is_on_leave_is_paid_where_they_help(self) -> None:
+    def test_staff_on_leave_are_paid_in_the_group_they_help(self) -> None:
         help_out = {"count": 1, "shifts": {"a": {"people": "Ben", "on": "every day"}}}
         group = {"staff__tellers": {**help_out, "serves": ["line"], "cost_per_hour": 60}}
         desk = {"people": {"Ben": {"hours": 40, "also": "tellers"}}, "count": 1, "serves": ["line"]}
@@ -163,16 +163,16 @@ class TestStaff:
         _, away = minutes_of(five_minutes(**group, staff__desk=desk | {"absent": {"every day": "Ben"}}), 0)
         assert away["tellers", "staff_cost_per_day"] == there["tellers", "staff_cost_per_day"] == 240
 
-    def test_who_is_busy_beyond_the_roster_works_overtime(self) -> None:
+    def test_busy_time_beyond_the_roster_is_overtime(self) -> None:
         data = five_minutes(staff__tellers__count={"09:00": 3, "09:02": 1, "09:04": 2})
         totals, metrics = minutes_of(data, 0, 0, 0)
-        # Two beyond from 2 to 4, one from 4 to 5.
+        # Busy tellers exceed the roster by 2 from minute 2 to 4, and by 1 from 4 to 5.
         assert totals.staff[0, GroupSum.OVERTIME_TICKS] == to_ticks(2 * 2 + 1)
         assert totals.staff[0, GroupSum.BUSY_TICKS] == to_ticks(15 - 5)
         assert totals.staff[0, GroupSum.ROSTERED_TICKS] == to_ticks(3 * 2 + 1 * 2 + 2 * 116)
         assert metrics["tellers", "utilisation"] == pytest.approx(10 / 240)
 
-    def test_people_and_machines_are_told_apart(self) -> None:
+    def test_overall_utilisation_and_overtime_exclude_machines(self) -> None:
         data = five_minutes(
             staff={
                 "tellers": {"count": 1, "serves": ["line"], "cost_per_hour": 30},
@@ -189,41 +189,41 @@ class TestStaff:
         assert metrics["", "overtime_min_per_day"] == 0
         assert metrics["", "staff_cost_per_day"] == pytest.approx(60 + 36 + 0.6)
 
-    def test_where_there_are_only_machines_they_count(self) -> None:
+    def test_overall_utilisation_uses_machines_if_there_are_no_people(self) -> None:
         _, metrics = minutes_of(five_minutes(staff__tellers__kind="machine"), 0)
         assert metrics["", "utilisation"] == 5 / 120
 
-    def test_nobody_rostered_has_no_utilisation(self) -> None:
+    def test_empty_roster_has_nan_utilisation(self) -> None:
         _, metrics = minutes_of(five_minutes(staff__tellers__count=0), 0)
         assert isnan(metrics["tellers", "utilisation"])
         assert metrics["", "rejected_fraction"] == 1
 
 
-def test_waits_beyond_four_hours_reach_up_to_the_longest() -> None:
+def test_percentile_above_4_hours_is_interpolated() -> None:
     data = five_minutes(
         hours={"open": "09:00", "close": "18:00"}, touchpoints__counter__service={"constant": "500 min"}
     )
-    # Waits of 0, 500 and 999 minutes; the ninth tenth lies 1.7 customers into the two that waited.
+    # Waits are 0, 500 and 999 min. The 90th percentile is 1.7 customers into the 2 who waited.
     _, metrics = minutes_of(data, 0, 0, 1)
     assert metrics["", "wait_p90_min"] == pytest.approx(240 + (999 - 240) * 0.85)
 
 
-def test_half_hours_after_midnight_go_by_the_clock() -> None:
+def test_half_hours_wrap_around_midnight() -> None:
     _, metrics = minutes_of(five_minutes(hours={"every day": "22:00-06:00"}), 14 * 60, 16 * 60 + 40)
     visits = {name: value for (name, metric), value in metrics.items() if metric == "visits_per_day"}
     assert visits["23:00"] == visits["01:30"] == 1
 
 
-def test_segments_add_up_to_all() -> None:
+def test_segments_sum_to_the_total() -> None:
     totals = batch_of(journey_of(BUSY), 5).compute_totals(5)
     assert totals.sums[0].tolist() == totals.sums[1:3].sum(axis=0).tolist()
     assert totals.histogram[0].tolist() == totals.histogram[1:3].sum(axis=0).tolist()
-    # What queues and services took is the same counted by visit or by step.
+    # Queue and service times have the same totals by visit and by step.
     for column in (VisitSum.WAIT_TICKS, VisitSum.SERVICE_TICKS, VisitSum.QUEUE_TICKS, VisitSum.PRESENT_TICKS):
         assert totals.sums[0, column] == totals.sums[3:, column].sum()
 
 
-def test_metrics_come_by_scope_in_map_order_and_each_once() -> None:
+def test_metrics_are_unique_and_in_map_order() -> None:
     journey = journey_of(BUSY)
     batch = batch_of(journey, 2)
     result = simulate_replication(journey, batch.days, seed=1, replication=0, target_wait_min=5)
@@ -238,7 +238,7 @@ def test_metrics_come_by_scope_in_map_order_and_each_once() -> None:
     ]
 
 
-def test_a_map_without_staff_has_no_staff_metrics() -> None:
+def test_map_without_staff_has_no_staff_metrics() -> None:
     data = changed(
         one_queue(),
         {"staff": {}, "queues": {}, "touchpoints.counter": {"stage": "T", "service": {"constant": "5 min"}}},

@@ -1,4 +1,4 @@
-"""Days of one branch under different maps are summed by the names of touchpoints and staff."""
+"""Totals from different maps of one branch are added by touchpoint and staff group name."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ DEARER = changed(
         "queues": {"line": {}, "desk_line": {}},
     },
 )
-"""Another branch altogether: a desk in place of the machine, tellers who cost more."""
+"""A different map, with a desk instead of the machine and more expensive tellers."""
 DAYS = list_open_days(journey_of(SMALL), date(2027, 1, 4), 8, [])
 
 
@@ -66,7 +66,7 @@ def by_name(totals: BranchTotals) -> dict[tuple[str, str, str], float]:
     return {(metric.scope, metric.name, metric.metric): metric.value for metric in compute_metrics(totals)}
 
 
-def test_sums_of_two_maps_are_by_name() -> None:
+def test_totals_of_two_maps_are_merged_by_name() -> None:
     small, dearer = totals_of(SMALL), totals_of(DEARER)
     both = small + dearer
     assert both.touchpoints == ("counter", "machine", "desk")
@@ -84,7 +84,7 @@ def test_sums_of_two_maps_are_by_name() -> None:
     assert_array_equal(both.sums[:3], small.sums[:3] + dearer.sums[:3])
 
 
-def test_the_order_of_the_maps_changes_nothing_but_the_order_of_the_names() -> None:
+def test_addition_order_affects_only_name_order() -> None:
     small, dearer = totals_of(SMALL), totals_of(DEARER)
     first, second = by_name(small + dearer), by_name(dearer + small)
     assert first.keys() == second.keys()
@@ -92,7 +92,7 @@ def test_the_order_of_the_maps_changes_nothing_but_the_order_of_the_names() -> N
         assert second[key] == pytest.approx(value, rel=1e-12, nan_ok=True), key
 
 
-def test_sums_of_one_map_are_plain_sums() -> None:
+def test_totals_of_one_map_add_elementwise() -> None:
     small = totals_of(SMALL)
     both = small + small
     assert_array_equal(both.sums, 2 * small.sums)
@@ -102,7 +102,7 @@ def test_sums_of_one_map_are_plain_sums() -> None:
     assert (small + free).cost_per_hour[0] == pytest.approx(small.cost_per_hour[0] / 2)
 
 
-def test_scores_of_two_maps_are_by_name() -> None:
+def test_scores_of_two_maps_are_merged_by_name() -> None:
     small, dearer = scores_of(SMALL), scores_of(DEARER)
     both = small + dearer
     assert both.touchpoints == ("counter", "machine", "desk")

@@ -39,23 +39,23 @@ def visit_score(encounter):
 
 
 @pytest.mark.parametrize(("days", "acceptable"), [(7, 70), (7, 9), (7, 7), (14, 13), (14, 7)])
-def test_the_delay_caps_the_first_encounter_and_earns_no_bonus(days, acceptable):
+def test_delay_caps_the_first_encounter_score(days, acceptable):
     found = scores_of_signing({AFTER: f"{days} days", ACCEPTABLE: {"constant": f"{acceptable} days"}})
     assert found == pytest.approx([visit_score(min(ENCOUNTER, delay_score(days, acceptable)))], abs=1e-4)
 
 
-def test_a_delay_without_an_acceptable_wait_is_not_felt():
+def test_delay_without_an_acceptable_wait_has_no_effect():
     assert scores_of_signing({AFTER: "14 days"}) == pytest.approx([visit_score(ENCOUNTER)], abs=1e-5)
 
 
 @pytest.mark.parametrize("acceptable", [10, 70])
-def test_a_contact_without_an_encounter_feels_only_a_delay_that_is_too_long(acceptable):
+def test_contact_without_an_encounter_scores_only_excess_delay(acceptable):
     changes = {AFTER: "14 days", ACCEPTABLE: {"constant": f"{acceptable} days"}}
     found = scores_of_signing(changes, ["touchpoints.sign.queue"])
     assert found == pytest.approx([min(0, delay_score(14, acceptable))], abs=1e-4)
 
 
-def test_a_withdrawal_counts_as_one_more_visit_that_gave_up():
+def test_withdrawal_is_scored_as_an_abandoned_visit():
     result = simulate({PATIENCE: {"constant": "1 day"}})
     found = {row.metric: row.value for row in result.metrics if row.scope == "all"}
     assert found["score_mean"] == pytest.approx((visit_score(ENCOUNTER) - 0.6) / 2, abs=1e-5)

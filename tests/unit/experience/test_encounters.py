@@ -1,4 +1,4 @@
-"""An encounter is judged by its quality, on the curve of its Kano kind."""
+"""Encounter scores: quality is mapped to a score by the curve of the touchpoint's Kano category."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ BEST = {"linear": 0.7, "attractive": 0.5, "must_be": 0.5}
 WORST = {"linear": -0.8, "attractive": 0.0, "must_be": -0.9}
 
 
-def test_quality_is_even_between_the_bounds_of_its_kind() -> None:
+def test_quality_is_uniform_within_its_bounds() -> None:
     scores = by_hand([[Step("counter")]] * 4000, map_changes={"staff.tellers.attentive": 0.7}).scores()
     quality = (scores.encounter_moment - WORST["linear"]) / (BEST["linear"] - WORST["linear"])
     assert scores.indifferent.mean() == pytest.approx(0.3, abs=0.03)
@@ -26,13 +26,13 @@ def test_quality_is_even_between_the_bounds_of_its_kind() -> None:
 
 
 @pytest.mark.parametrize("kano", KANO_CATEGORIES)
-def test_curves_run_between_the_scores_of_their_kind(kano: Kano) -> None:
+def test_curves_span_the_worst_and_best_scores(kano: Kano) -> None:
     score = encounter_score(np.array([0.0, 1.0]), kano, RULES)
     assert score == pytest.approx([WORST[kano], BEST[kano]])
 
 
 @pytest.mark.parametrize("x", [0.0, 0.2, 0.5, 0.9])
-def test_curves_are_those_of_wang_and_ji(x: float) -> None:
+def test_curves_match_wang_and_ji(x: float) -> None:
     e, quality = math.e, np.array([x])
     for kano, curve in {
         "linear": lambda best, worst: (best - worst) * x + worst,
@@ -43,7 +43,7 @@ def test_curves_are_those_of_wang_and_ji(x: float) -> None:
         assert score == pytest.approx(curve(BEST[kano], WORST[kano]))
 
 
-def test_what_is_taken_for_granted_pleases_early_and_what_delights_pleases_late() -> None:
+def test_must_be_curve_is_concave_and_attractive_is_convex() -> None:
     half = np.array([0.5])
     shares = [
         (encounter_score(half, kano, RULES)[0] - WORST[kano]) / (BEST[kano] - WORST[kano])
@@ -54,6 +54,6 @@ def test_what_is_taken_for_granted_pleases_early_and_what_delights_pleases_late(
 
 
 @pytest.mark.parametrize("kano", ["linear", "must_be"])
-def test_a_machine_that_works_pleases_a_little(kano: Kano) -> None:
-    """A score of .2 on the curve that a map says nothing about, and on the one that shipped maps give it."""
+def test_working_machine_scores_slightly_positive(kano: Kano) -> None:
+    """The score is about 0.2 on both the default curve and the curve used in the shipped maps."""
     assert encounter_score(np.array([RULES.machine]), kano, RULES)[0] == pytest.approx(0.2, abs=0.06)

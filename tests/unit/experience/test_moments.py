@@ -1,4 +1,4 @@
-"""Which moments a visit has."""
+"""The wait and encounter moments that each step contributes to a visit's score."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ SURE = rules(
     encounters__attentive={"low": 0.8, "high": 0.8},
     encounters__indifferent={"low": 0.8, "high": 0.8},
 )
-"""Every encounter with staff has quality .8."""
+"""Rules under which every encounter with staff has quality 0.8."""
 LINEAR = -0.8 + 1.5 * 0.8
 GREETING = 0.5 * math.expm1(0.8) / math.expm1(1)
 MUST_BE = -0.9 + 1.4 * (1 - math.exp(-0.8)) * math.e / (math.e - 1)
@@ -24,13 +24,13 @@ MACHINE = -0.8 + 1.5 * 0.7
 
 
 def of_wait(minutes: float, factor: float = 1.0) -> float:
-    """Score of a wait where ten minutes are acceptable."""
+    """Return the score of a wait, given an acceptable wait of 10 minutes."""
     perceived = perceived_wait_min(np.array([minutes]), factor, SURE.waiting)
     return float(wait_score(perceived, np.array([10.0]), SURE.waiting)[0])
 
 
 def moments(*steps: Step, **changes: object) -> list[tuple[float, float]]:
-    """Wait and encounter moment of each step of a visit; NaN where there is none."""
+    """Return the (wait, encounter) scores of each step of a visit, with NaN for a missing moment."""
     visits = by_hand([steps], SURE, changes)
     scores = visits.scores(10.0)
     return list(zip(scores.wait_moment.tolist(), scores.encounter_moment.tolist(), strict=True))
@@ -41,34 +41,34 @@ def expect(moments: list[tuple[float, float]], *expected: tuple[float | None, fl
     assert np.array(moments) == pytest.approx(np.array(expected_moments), abs=2e-6, nan_ok=True)
 
 
-def test_a_queue_joined_is_a_wait_and_a_service_an_encounter() -> None:
+def test_served_step_has_a_wait_and_an_encounter() -> None:
     expect(moments(Step("counter", 4.0)), (of_wait(4.0, 0.81), LINEAR))
     expect(moments(Step("counter", 0.0)), (math.tanh(1.0), LINEAR))
     expect(moments(Step("adviser", 4.0)), (of_wait(4.0), MUST_BE))
 
 
-def test_a_short_wait_before_a_greeting_or_a_machine_goes_unnoticed() -> None:
+def test_short_wait_for_a_greeting_or_machine_is_ignored() -> None:
     expect(moments(Step("door", 1.0)), (None, GREETING))
     expect(moments(Step("door", 1.01)), (of_wait(1.01), GREETING))
     expect(moments(Step("machine", 0.5)), (None, MACHINE))
     expect(moments(Step("machine", 3.0)), (of_wait(3.0), MACHINE))
 
 
-def test_a_machine_in_place_of_a_greeter_pleases_nobody() -> None:
+def test_machine_replacing_a_greeter_scores_zero() -> None:
     greeted_by_machine = {"staff.greeters.kind": "machine"}
     expect(moments(Step("door"), **greeted_by_machine), (None, 0.0))
-    # What is self-service by design may please by itself.
+    # A touchpoint that is designed as self-service can still score above 0.
     by_design = greeted_by_machine | {"touchpoints.door.channel": "self-service"}
     expect(moments(Step("door"), **by_design), (None, 0.5 * math.expm1(0.7) / math.expm1(1)))
 
 
-def test_a_service_that_failed() -> None:
+def test_failed_service_gets_the_failure_score() -> None:
     expect(moments(Step("machine", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0), -0.8))
     expect(moments(Step("counter", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0, 0.81), -0.8))
 
 
 @pytest.mark.parametrize("outcome", [StepOutcome.RENEGED, StepOutcome.CLOSED])
-def test_a_wait_for_nothing(outcome: StepOutcome) -> None:
+def test_abandoned_wait_scores_at_most_the_abandonment_score(outcome: StepOutcome) -> None:
     expect(moments(Step("counter", 3.0, None, outcome)), (-0.6, None))
     expect(moments(Step("counter", 20.0, None, outcome)), (of_wait(20.0, 0.81), None))
     expect(moments(Step("door", 0.5, None, outcome)), (-0.6, None))
@@ -76,12 +76,12 @@ def test_a_wait_for_nothing(outcome: StepOutcome) -> None:
 
 
 @pytest.mark.parametrize("outcome", [StepOutcome.BALKED, StepOutcome.REJECTED])
-def test_who_never_joined(outcome: StepOutcome) -> None:
+def test_balking_and_rejection_get_the_abandonment_score(outcome: StepOutcome) -> None:
     expect(moments(Step("counter", 0.0, None, outcome)), (-0.6, None))
     expect(moments(Step("machine", 0.0, None, outcome)), (-0.6, None))
 
 
-def test_nobody_meets_the_back_office_but_the_customer_waits_for_its_work() -> None:
+def test_back_office_work_is_scored_as_waiting() -> None:
     expect(
         moments(Step("counter"), Step("check", 3.0, 2.0)),
         (math.tanh(1.0), LINEAR),
@@ -94,7 +94,7 @@ def test_nobody_meets_the_back_office_but_the_customer_waits_for_its_work() -> N
     )
 
 
-def test_a_contact_that_begins_in_the_back_office_begins_without_the_customer() -> None:
+def test_contact_starting_in_the_back_office_has_no_initial_wait() -> None:
     expect(
         moments(Step("check", 90.0, 5.0), Step("adviser", 30.0), Step("counter", 4.0)),
         (None, None),
@@ -104,13 +104,13 @@ def test_a_contact_that_begins_in_the_back_office_begins_without_the_customer() 
     expect(moments(Step("check", 90.0, None, StepOutcome.CLOSED)), (None, None))
 
 
-def test_nobody_serves_where_there_is_no_queue_unless_the_map_says_so() -> None:
+def test_touchpoint_without_a_queue_has_no_staff_encounter_by_default() -> None:
     expect(moments(Step("menu"), Step("app")), (None, None), (None, MACHINE))
     expect(moments(Step("menu"), **{"touchpoints.menu.reason": "staff"}), (None, LINEAR))
 
 
-def test_a_wait_for_a_greeting_or_a_machine_makes_the_meeting_no_better_than_itself() -> None:
-    """It is no moment beside it: quick work behind the scenes must not make a visit better than none."""
+def test_wait_for_a_machine_or_back_office_caps_the_encounter() -> None:
+    """The wait is not a separate moment, so fast back-office work cannot improve a visit's score."""
 
     def score(*steps: Step) -> float:
         return float(by_hand([steps], SURE).scores(10.0).score[0])
@@ -134,14 +134,14 @@ def test_a_wait_for_a_greeting_or_a_machine_makes_the_meeting_no_better_than_its
     )
 
 
-def test_the_back_office_alone_is_judged_by_its_time() -> None:
+def test_back_office_only_visit_is_scored_by_its_duration() -> None:
     scores = by_hand([[Step("menu"), Step("check", 4.0, 4.0)]], SURE).scores(10.0)
     assert scores.score[0] == pytest.approx(of_wait(8.0), abs=2e-6)
 
 
-def test_harm_is_what_the_worst_moment_of_each_cause_did() -> None:
+def test_harm_is_the_worst_moment_of_each_cause() -> None:
     def harm(*steps: Step, **changes: object) -> list[float]:
-        """By waiting, by indifferent staff and by the product."""
+        """Return the harm caused by waiting, indifferent staff and the product."""
         harm: list[float] = by_hand([steps], SURE, changes).scores(10.0).harm[:, 0].round(5).tolist()
         return harm
 
@@ -151,22 +151,22 @@ def test_harm_is_what_the_worst_moment_of_each_cause_did() -> None:
         [-of_wait(30.0), 0, 0], abs=2e-6
     )
     assert harm(Step("counter", **failed)) == [0, 0.8, 0]
-    # A machine is nobody to talk to, also where it works; what a back office does it with is all the same.
+    # Even a working machine causes some staff harm, unless it is in the back office.
     assert harm(Step("machine")) == [0, 0.064, 0]
     assert harm(Step("machine", **failed)) == [0, 0.064, 0.8]
     assert harm(Step("counter"), Step("check"), **{"staff.checkers.kind": "machine"}) == [0, 0, 0]
     assert harm(Step("machine", **failed), **{"touchpoints.machine.reason": "staff"}) == [0, 0.8, 0]
-    # Who gives up remembers the wait.
+    # Reneging counts as harm from waiting.
     assert harm(Step("counter", 1.0, None, StepOutcome.RENEGED)) == [0.6, 0, 0]
 
 
-def test_a_moment_of_truth_weighs_more() -> None:
+def test_moment_of_truth_has_more_weight() -> None:
     assert by_hand([[Step("door")]], SURE).scores().score[0] == pytest.approx(
         0.4 * 1.5 * GREETING + 0.6 * GREETING, abs=2e-6
     )
 
 
-def test_each_coming_to_a_touchpoint_has_luck_of_its_own_and_more_steps_move_nobodys() -> None:
+def test_encounter_draws_are_keyed_by_touchpoint_and_occurrence() -> None:
     attentive = by_hand([[Step("counter")]] * 50).scores().encounter_moment
     two = by_hand([[Step("door"), Step("counter"), Step("counter")]] * 50).scores()
     again = two.encounter_moment.reshape(50, 3)

@@ -1,4 +1,4 @@
-"""Scores of visits: acceptable waits, roundings, sums and metrics."""
+"""Visit scores: acceptable waits, rounding, totals and metrics."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ def scored_with(visits: ByHand, acceptable: int) -> np.ndarray:
     ).wait_moment
 
 
-def test_where_the_map_says_nothing_the_rules_say_what_wait_is_acceptable() -> None:
+def test_acceptable_wait_defaults_to_the_experience_rules() -> None:
     visits = by_hand([[Step("counter", 10.0)]] * 4001, rules(**PLAIN))
     of_rules = scored_with(visits, NEVER)
     assert np.unique(of_rules).size > 3900
-    # The median customer accepts 15 minutes, and a score falls with what is accepted.
+    # The median acceptable wait is 15 minutes, and the score is monotonic in the acceptable wait.
     assert np.median(of_rules) == pytest.approx(scored_with(visits, 15 << 20)[0], abs=0.02)
     sigma = by_hand(
         [[Step("counter", 10.0)]] * 9, rules(**PLAIN, waiting__acceptable={"median": "15 min", "sigma": 0})
@@ -47,12 +47,12 @@ def test_where_the_map_says_nothing_the_rules_say_what_wait_is_acceptable() -> N
     assert scored_with(sigma, NEVER) == pytest.approx(scored_with(sigma, 15 << 20))
 
 
-def test_who_accepts_no_wait_at_all() -> None:
+def test_zero_acceptable_wait() -> None:
     visits = by_hand([[Step("counter", 0.0)], [Step("counter", 0.01)]])
     assert scored_with(visits, 0).tolist() == [pytest.approx(math.tanh(1.0), abs=1e-6), -1.0]
 
 
-def test_scores_are_whole_parts() -> None:
+def test_scores_are_rounded_to_the_fixed_point_scale() -> None:
     scores = by_hand(VISITS, rules()).scores()
     for moments in (
         scores.score, scores.harm, scores.wait_moment, scores.encounter_moment, scores.step_score,
@@ -62,7 +62,7 @@ def test_scores_are_whole_parts() -> None:
         assert known.size
 
 
-def test_the_score_of_a_step_is_the_mean_of_its_moments() -> None:
+def test_step_score_is_the_mean_of_its_moments() -> None:
     apart = [[step for step in visit if step.touchpoint == "counter"] or [Step("menu")] for visit in VISITS]
     scores = by_hand(apart).scores()
     both = np.column_stack([scores.wait_moment, scores.encounter_moment])
@@ -71,7 +71,7 @@ def test_the_score_of_a_step_is_the_mean_of_its_moments() -> None:
     assert scores.step_score == pytest.approx(expected, abs=1e-6, nan_ok=True)
 
 
-def test_sums_count_what_the_visits_show() -> None:
+def test_totals_match_visit_scores() -> None:
     visits = by_hand(VISITS, rules())
     scores = visits.scores()
     totals = sum_scores(visits.plan, visits.arrivals, visits.steps, scores)

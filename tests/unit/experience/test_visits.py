@@ -1,4 +1,4 @@
-"""What is remembered of a visit, and what effort takes off, by hand."""
+"""The peak-end score of a visit and its effort penalty, checked against hand calculations."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from journeysim.branch import StepOutcome
 
 
 def remembered(moments: list[tuple[float, float]]) -> float:
-    """Score of a visit with these moments, each with its weight: four parts peak, three end, three mean."""
+    """Return the score of a visit from (score, weight) moments: 40% peak, 30% end and 30% mean."""
     if not moments:
         return 0.0
     weighed = [float(np.clip(score * weight, -1, 1)) for score, weight in moments]
@@ -22,8 +22,8 @@ def remembered(moments: list[tuple[float, float]]) -> float:
 
 
 @pytest.mark.parametrize("personal", [1.0, 1.5])
-def test_peak_end_and_mean_make_the_score(personal: float) -> None:
-    """The greeting is a moment of truth; for some segments encounters weigh more."""
+def test_score_combines_peak_end_and_mean(personal: float) -> None:
+    """The greeting is a moment of truth, and a segment can give encounters extra weight."""
     waits = (0.0, 4.0, 9.0, 14.0, 40.0)
     visits = [
         [Step("door"), Step("counter", one), Step("adviser", two)] for one, two in product(waits, waits)
@@ -46,7 +46,7 @@ def test_peak_end_and_mean_make_the_score(personal: float) -> None:
             moments += [
                 (one, of) for one, of in ((wait, truth), (met, truth * personal)) if not np.isnan(one)
             ]
-        # A third time to be handed on, and a failure, are an effort.
+        # The third handover and the failure each add an effort penalty.
         effort = 0.02 + 0.05 if len(visit) == 4 else 0.0
         expected = remembered(moments) - effort
         if visit[0].touchpoint == "door" and not scores.indifferent[mine[0]]:
@@ -57,12 +57,12 @@ def test_peak_end_and_mean_make_the_score(personal: float) -> None:
     assert peaks == {True, False}
 
 
-def test_a_visit_without_moments_is_neutral() -> None:
+def test_visit_without_moments_is_neutral() -> None:
     assert by_hand([[Step("menu")]]).scores().score.tolist() == [0]
 
 
-def test_handovers_count_who_was_met_one_after_the_other() -> None:
-    """Two have been before; what is remembered of each visit is taken to be nothing."""
+def test_handovers_count_changes_of_server() -> None:
+    """Each visit starts with 2 handovers. The peak, end and mean weights are 0, leaving only effort."""
     before = [Step("door"), Step("counter"), Step("adviser")]
     visits = [
         before,
@@ -80,7 +80,7 @@ def test_handovers_count_who_was_met_one_after_the_other() -> None:
     assert -scores.score == pytest.approx([0, 0, 0.1, 0.21, 0, 0, 0], abs=1e-6)
 
 
-def test_an_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
+def test_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
     """The greeting is inserted at every position of visits with good and bad waits, and other greetings."""
     quality = {"low": 0.62, "high": 0.62}
     fixed = rules(**PLAIN, encounters__attentive=quality, encounters__indifferent=quality)
@@ -97,14 +97,14 @@ def test_an_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
     assert (greeted > without).any()
 
 
-def test_effort_is_taken_off_the_score_up_to_a_most() -> None:
+def test_effort_penalty_is_capped() -> None:
     visit = [[Step("counter")]]
     usual = by_hand(visit).scores().score[0]
     for contact, effort in ((2, 0.1), (3, 0.2), (9, 0.5)):
         assert by_hand(visit, contact=contact).scores().score[0] == pytest.approx(usual - effort, abs=2e-6)
 
 
-def test_disposition_and_mood_are_added_and_scores_stay_within_bounds() -> None:
+def test_disposition_and_mood_are_added_and_clipped() -> None:
     visits = [[Step("counter", 2.0)]] * 3000
     plain = by_hand(visits).scores().score
     with_disposition = by_hand(visits).scores(disposition=np.array([0.1, 5.0, -5.0] * 1000)).score

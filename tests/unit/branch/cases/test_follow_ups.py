@@ -1,4 +1,4 @@
-"""Rule 10: contacts on later days, their cases, and what is left open."""
+"""Follow-up contacts on later days, their cases, and cases that remain open (rule 10)."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ WEEKDAYS = ("mon", "tue", "wed", "thu", "fri")
 
 
 def calls(after: Any = "2 days", **changes: Any) -> dict[str, Any]:
-    """Open Monday to Friday for two hours; every customer of the counter comes again, to the desk."""
+    """Return a map that opens 2 hours each weekday, where every counter visit has a follow-up at the desk."""
     data = {
         "journey": "Two contacts",
         "hours": {day: {"open": "09:00", "close": "11:00"} for day in WEEKDAYS},
@@ -49,7 +49,7 @@ def run(data: dict[str, Any], days: int, closed: Collection[date] = (), seed: in
 
 
 def cases(result: ReplicationResult) -> pl.DataFrame:
-    """One row a case: dates and touchpoints of its contacts in order."""
+    """Return one row per case, with the dates and touchpoints of its contacts in order."""
     assert result.steps is not None
     contacts = result.steps.group_by("visit_id", maintain_order=True).agg(pl.all().first())
     return contacts.group_by("case_id", maintain_order=True).agg("date", "touchpoint", "segment", "need")
@@ -66,7 +66,7 @@ def next_open(day: date, closed: Collection[date] = ()) -> date:
 
 
 class TestDaysBefore:
-    """Days that are not counted, so that a run begins with the later contacts of earlier cases."""
+    """Warm-up days, which let a run start with follow-ups from earlier cases."""
 
     def settled(self, data: dict[str, Any], days: int) -> ReplicationResult:
         journey = journey_of(data)
@@ -76,8 +76,8 @@ class TestDaysBefore:
             journey, all_days, seed=1, replication=0, target_wait_min=5, keep_steps=True
         )
 
-    def test_later_contacts_come_from_the_first_day_on(self) -> None:
-        # Half of all contacts lead to another one ten days later: two contacts a case, ten days on average.
+    def test_follow_ups_arrive_from_the_first_day(self) -> None:
+        # Half of all contacts cause another 10 days later, so a case averages 2 contacts and 10 days.
         again = [{"to": "counter", "after": "10 days", "probability": 0.5}, {"to": "leave"}]
         data = calls(touchpoints__counter__next=again, arrivals__per_hour=100)
         data["touchpoints"].pop("desk")
@@ -89,7 +89,7 @@ class TestDaysBefore:
         assert told(result)["", "contacts_per_case"] == pytest.approx(2, abs=0.1)
         assert told(result)["", "days_to_resolution_mean"] == pytest.approx(10, rel=0.1)
 
-    def test_they_move_nobody_who_comes_for_the_first_time(self) -> None:
+    def test_warm_up_does_not_affect_first_contacts(self) -> None:
         plain, settled = run(calls(), 3).steps, self.settled(calls(), 3).steps
         assert plain is not None
         assert settled is not None
@@ -97,7 +97,7 @@ class TestDaysBefore:
         assert first.equals(plain.filter(pl.col("touchpoint") == "counter"))
         assert settled.height > plain.height
 
-    def test_there_are_none_without_later_contacts(self) -> None:
+    def test_no_warm_up_without_follow_ups(self) -> None:
         data = calls(touchpoints__counter__next=[{"to": "desk"}])
         journey = journey_of(data)
         assert list_warm_up_days(journey, list_open_days(journey, MONDAY, 1)[0]) == ()
@@ -115,7 +115,7 @@ class TestDaysBefore:
         ("6 days", 6),
     ],
 )
-def test_the_delay_is_rounded_up_to_whole_days_and_moved_to_the_next_open_day(after: Any, days: int) -> None:
+def test_delay_is_rounded_up_to_the_next_open_day(after: Any, days: int) -> None:
     closed = {date(2027, 1, 13), date(2027, 1, 18)}
     result = run(calls(after), 20, closed)
     gaps = set()
@@ -123,12 +123,12 @@ def test_the_delay_is_rounded_up_to_whole_days_and_moved_to_the_next_open_day(af
         if len(dates) == 2:
             assert dates[1] == next_open(dates[0] + timedelta(days=days), closed)
             gaps.add((dates[0].weekday(), (dates[1] - dates[0]).days))
-    # Over the weekend and over the closed days as well.
+    # The gaps vary because some span a weekend or a closed day.
     assert len({gap for _, gap in gaps}) > 1
     assert {weekday for weekday, _ in gaps} == {0, 1, 2, 3, 4}
 
 
-def test_who_stood_in_a_line_at_opening_chooses_one_like_all_others_when_coming_again() -> None:
+def test_follow_up_of_initial_customer_chooses_a_line_normally() -> None:
     data = calls(
         arrivals__per_hour=0,
         staff={"people": {"count": 1, "serves": ["door", "left", "right"]}},
@@ -144,12 +144,12 @@ def test_who_stood_in_a_line_at_opening_chooses_one_like_all_others_when_coming_
     assert steps is not None
     later = steps.filter(pl.col("touchpoint") == "desk")
     assert later.height == 8
-    # Without rates any time is as likely.
+    # With zero arrival rates, follow-up times are uniform over the day.
     assert later["joined_min"].n_unique() == 8
     assert set(later["queue"]) <= {"left", "right"}
 
 
-def test_a_later_contact_belongs_to_the_case_of_the_first() -> None:
+def test_follow_up_belongs_to_the_first_contacts_case() -> None:
     result = run(calls(), 10)
     steps = result.steps
     assert steps is not None
@@ -160,14 +160,14 @@ def test_a_later_contact_belongs_to_the_case_of_the_first() -> None:
     assert (later["case_id"] != later["visit_id"]).all()
     assert set(later["case_id"]) < set(first["case_id"])
     assert later["case_id"].n_unique() == later.height
-    # It is a visit of its own, of the same person with the same need; starts where the rule says.
+    # A follow-up is a new visit with the same segment and need, starting at the rule's target.
     assert (later["step"] == 1).all()
     whose = ["case_id", "segment", "need"]
     assert later.select(whose).join(first.select(whose), on=whose, how="semi").height == later.height
 
 
-def test_cases_that_are_still_open_are_left_out() -> None:
-    # Monday's come again on Wednesday; Tuesday's and Wednesday's would after the last day.
+def test_open_cases_are_excluded_from_case_metrics() -> None:
+    # Monday's customers return on Wednesday. Later customers would return after the last day.
     result = run(calls(), 3)
     by_case = cases(result)
     open_cases = by_case.filter(pl.col("date").list.len() == 1)
@@ -176,21 +176,21 @@ def test_cases_that_are_still_open_are_left_out() -> None:
     assert metrics["", "contacts_per_case"] == 2
     assert metrics["", "days_to_resolution_mean"] == 2
     assert metrics["a", "contacts_per_case"] == metrics["b", "contacts_per_case"] == 2
-    # They are visits like any other.
+    # Contacts of open cases still count as visits.
     assert result.steps is not None
     assert metrics["", "visits_per_day"] * 3 == pytest.approx(result.steps.height)
     assert metrics["", "served_fraction"] == 1
 
 
-def test_where_every_case_is_open_nothing_is_observed() -> None:
+def test_case_metrics_are_nan_if_all_cases_are_open() -> None:
     metrics = told(run(calls(), 1))
     assert isnan(metrics["", "contacts_per_case"])
     assert isnan(metrics["", "days_to_resolution_mean"])
     assert metrics["", "visits_per_day"] > 0
 
 
-def test_contacts_and_days_are_means_over_closed_cases() -> None:
-    """Half of the cases take one contact; the others two, the second after one day or after two."""
+def test_case_metrics_are_means_over_closed_cases() -> None:
+    """Half of the cases have 1 contact. The others have a second contact 1 or 2 days later."""
     data = calls(
         touchpoints__counter__next=[
             {"to": "leave", "when": {"need": "cash"}},
@@ -218,7 +218,7 @@ def test_contacts_and_days_are_means_over_closed_cases() -> None:
     assert set(zip(loans["segment"], loans["gap"].dt.total_days(), strict=True)) == {("a", 1), ("b", 2)}
 
 
-def test_a_case_takes_as_many_contacts_as_it_needs() -> None:
+def test_case_can_have_several_follow_ups() -> None:
     data = calls("1 day")
     data["touchpoints"]["desk"]["next"] = [{"to": "window", "after": "1 day"}]
     data["touchpoints"]["window"] = {"stage": "T", "service": {"constant": "1 min"}}
@@ -227,7 +227,7 @@ def test_a_case_takes_as_many_contacts_as_it_needs() -> None:
     assert ["counter", "desk", "window"] in taken
     metrics = told(result)
     assert (metrics["", "contacts_per_case"], metrics["", "days_to_resolution_mean"]) == (3, 2)
-    # On the fifth day come those of that day and the later contacts of the two before.
+    # The fifth day has its own arrivals and follow-ups from the previous 2 days.
     assert result.steps is not None
     first = result.steps.filter(pl.col("day") == 2)["case_id"].to_list()
     last = result.steps.filter(pl.col("day") == 4)
@@ -235,8 +235,8 @@ def test_a_case_takes_as_many_contacts_as_it_needs() -> None:
     assert set(last.filter(pl.col("touchpoint") == "window")["case_id"]) <= set(first)
 
 
-def test_contacts_that_meet_on_one_day_keep_apart() -> None:
-    """Thursday's contacts, due on Saturday, and Friday's, due on Sunday, all come on Monday."""
+def test_follow_ups_due_on_the_same_day_are_distinct() -> None:
+    """Follow-ups from Thursday and Friday fall due at the weekend, so all arrive on Monday."""
     result = run(calls(), 6)
     assert result.steps is not None
     monday = result.steps.filter((pl.col("day") == 7) & (pl.col("touchpoint") == "desk"))
@@ -246,7 +246,7 @@ def test_contacts_that_meet_on_one_day_keep_apart() -> None:
     assert monday["joined_min"].n_unique() == monday.height
 
 
-def test_a_later_contact_remembers_neither_failures_nor_waits() -> None:
+def test_follow_up_resets_failures_and_waits() -> None:
     data = calls(
         staff={"tellers": {"count": 1, "serves": ["line"]}},
         queues={"line": {}},
@@ -277,18 +277,18 @@ def test_a_later_contact_remembers_neither_failures_nor_waits() -> None:
 
 
 class TestTimeOfDay:
-    """At a time drawn from the arrival profile."""
+    """A follow-up's arrival time is drawn from the day's arrival profile."""
 
     @pytest.mark.parametrize(
         ("changes", "contacts", "minutes"),
         [
-            # Ten arrivals from 09:00, five from 10:50.
+            # There are 10 arrivals from 09:00 and 5 from 10:50.
             ({"per_hour": {"09:00": 60, "09:10": 0, "10:50": 30}}, [0, 10, 10, 15], [540, 550, 650, 660]),
-            # On Tuesday the branch opens at ten: rates before do not count.
+            # The branch opens at 10:00 on Tuesday, so earlier rates are ignored.
             ({"per_hour": {"09:00": 60, "10:30": 20}}, [0, 30, 40], [600, 630, 660]),
         ],
     )
-    def test_it_is_the_quantile_of_the_days_rates(
+    def test_time_is_a_quantile_of_the_arrival_profile(
         self, changes: dict[str, Any], contacts: list[float], minutes: list[float]
     ) -> None:
         hours = {"mon": {"open": "09:00", "close": "11:00"}, "tue": {"open": "09:00", "close": "11:00"}}
@@ -300,7 +300,7 @@ class TestTimeOfDay:
         assert expected.size > 10
         assert again.tick / TICKS_PER_MINUTE == pytest.approx(expected, abs=1e-6)
 
-    def test_of_recorded_arrivals_it_lies_between_those_of_all_dates(self) -> None:
+    def test_time_interpolates_recorded_arrivals_of_all_dates(self) -> None:
         journey = journey_of(calls("1 day"))
         dates = (MONDAY, MONDAY + timedelta(days=1))
         day, minute = np.array([0] * 99 + [1] * 4), np.array([*range(545, 644), 539, 541, 600, 650.0])
@@ -312,7 +312,7 @@ class TestTimeOfDay:
         expected = np.interp(numbers * (len(edges) - 1), range(len(edges)), edges)
         assert again.tick / TICKS_PER_MINUTE == pytest.approx(expected, abs=1e-6)
 
-    def test_contacts_come_when_others_do(self) -> None:
+    def test_follow_up_times_match_the_arrival_profile(self) -> None:
         data = calls("1 day", arrivals__per_hour={"09:00": 90, "09:20": 0, "10:30": 30})
         steps = run(data, 60).steps
         assert steps is not None
@@ -326,9 +326,9 @@ class TestTimeOfDay:
 
 
 class TestLuck:
-    """Luck goes with the contact, whatever else is simulated."""
+    """A follow-up's random draws do not depend on what else is simulated."""
 
-    def test_an_option_leaves_contacts_as_they_were(self) -> None:
+    def test_follow_ups_are_identical_across_options(self) -> None:
         data = calls(
             "1 day",
             staff={"tellers": {"count": 1, "serves": ["line"]}},
@@ -346,7 +346,7 @@ class TestLuck:
         )
         assert mine.join(theirs, on=columns, how="semi").height == mine.height < theirs.height
 
-    def test_contacts_have_luck_of_their_own(self) -> None:
+    def test_contacts_have_independent_draws(self) -> None:
         data = calls("1 day", touchpoints__counter__service={"exponential": {"mean": "4 min"}})
         data["touchpoints"]["desk"]["next"] = [{"to": "counter"}]
         data["touchpoints"]["counter"]["next"] = [{"to": "desk", "after": "1 day", "probability": 0.7}]
@@ -360,20 +360,20 @@ class TestLuck:
         pairs = np.array([m[:2] for m in by_case["minutes"].to_list() if len(m) > 1])
         assert abs(np.corrcoef(pairs.T)[0, 1]) < 4 / np.sqrt(len(pairs))
 
-    def test_a_day_more_changes_no_day_before(self) -> None:
+    def test_extra_days_do_not_affect_earlier_days(self) -> None:
         few, many = (run(calls(), days).steps for days in (6, 9))
         assert few is not None
         assert many is not None
         assert few.equals(many.filter(pl.col("day") <= 7))
 
 
-def test_nothing_of_cases_is_told_of_touchpoints() -> None:
+def test_touchpoints_have_no_case_metrics() -> None:
     metrics = {(m.scope, m.metric) for m in run(calls(), 3).metrics}
     assert ("touchpoint", "contacts_per_case") not in metrics
     assert ("segment", "days_to_resolution_mean") in metrics
 
 
-def test_a_map_without_later_contacts_has_one_a_case() -> None:
+def test_map_without_follow_ups_has_one_contact_per_case() -> None:
     data = calls()
     data["touchpoints"]["counter"]["next"] = [{"to": "desk"}]
     metrics = told(run(data, 3))

@@ -23,11 +23,11 @@ from journeysim.journey import compute_case_steps, load_journey
 MONDAY = date(2027, 1, 4)
 SCALE = 100
 BUSY = {"arrivals.scale": SCALE, "staff.advisers.count": 1000}
-"""24,000 cases in 20 days, for which nobody waits: a share has a standard error of 0.3 points."""
+"""Gives 24,000 cases in 20 days with no waiting, so a share has a standard error of 0.003."""
 
 
 def simulate(journey, days=None, engine="compiled"):
-    """Return the metrics of cases by name: that of the metric, the outcome, the step or the exit."""
+    """Return case metrics, keyed by the name of the metric, outcome, funnel step or exit."""
     opened = list_open_days(journey, MONDAY, days)
     all_days = (*list_warm_up_days(journey, opened[0]), *opened)
     result = simulate_replication(journey, all_days, seed=1, replication=0, target_wait_min=10, engine=engine)
@@ -36,7 +36,7 @@ def simulate(journey, days=None, engine="compiled"):
 
 
 def at_scale(changes=None, remove=()):
-    """Return the metrics at the map's own volume, measured at a hundred times that."""
+    """Simulate at 100 times the map's volume and return the metrics scaled back down."""
     found = simulate(mortgage(BUSY | (changes or {}), remove))
     return {
         name: value if name.endswith(("fraction", "mean")) else value / SCALE for name, value in found.items()
@@ -47,7 +47,7 @@ def assert_near(found, expected):
     assert {name: found[name] for name in expected} == pytest.approx(expected, rel=0.035)
 
 
-def test_without_patience_seven_in_ten_sign():
+def test_70_percent_sign_without_withdrawals():
     found = at_scale(remove=[PATIENCE])
     assert_near(found, {"signed": 8.4, "declined": 3.6, "value_per_day": 15_120, "step_cost_per_day": 300})
     assert found["withdrawn"] == found["unserved"] == found["other"] == 0
@@ -78,7 +78,7 @@ def test_weekends_count_as_elapsed_time(after, share):
     assert_near(at_scale({AFTER: after, PATIENCE: {"constant": "4.5 days"}}), {"success_fraction": share})
 
 
-def test_a_failed_service_is_paid_and_is_no_success():
+def test_failed_service_has_a_cost_and_is_not_a_success():
     found = at_scale(
         {"touchpoints.sign.fails": 0.25, "touchpoints.sign.cost": 0.004, "touchpoints.talk.cost": 0},
         [PATIENCE],
@@ -86,7 +86,7 @@ def test_a_failed_service_is_paid_and_is_no_success():
     assert_near(found, {"signed": 6.3, "sign: unserved (failed)": 2.1, "step_cost_per_day": 8.4 * 0.004})
 
 
-def test_the_funnel_counts_a_case_once_at_each_step_and_adds_up():
+def test_funnel_counts_each_case_once_per_step():
     again = [{"to": "sign", "after": "1 day", "probability": 0.5}, {"to": "leave", "outcome": "signed"}]
     changes = {"touchpoints.sign.next": again, "segments.regular.patience": {"constant": "10 min"}}
     found = simulate(mortgage(changes | {"staff.advisers.count": 2}))
@@ -99,7 +99,7 @@ def test_the_funnel_counts_a_case_once_at_each_step_and_adds_up():
 
 
 @pytest.mark.parametrize(("channel", "outcome"), [("", "unserved"), ("app", "signed")])
-def test_after_abandoning_a_queue_only_another_channel_completes_a_case(channel, outcome):
+def test_only_another_channel_completes_a_case_after_abandonment(channel, outcome):
     last = {"stage": "End", "channel": channel, "service": {"constant": "1 min"}}
     changes = {
         "queues.desk": {"patience": {"constant": "1 min"}},
@@ -113,7 +113,7 @@ def test_after_abandoning_a_queue_only_another_channel_completes_a_case(channel,
     assert found[outcome] >= 0.95 * found["sign"] > 0
 
 
-def test_an_outcome_without_a_kind_is_counted_but_is_no_success_and_has_no_value():
+def test_outcome_without_a_kind_is_counted_but_has_no_value():
     found = simulate(mortgage(remove=["outcomes.signed.kind"]), 5)
     assert found["signed"] > 0
     assert found["successes_per_day"] == found["value_per_day"] == 0
@@ -134,16 +134,16 @@ QUERY = {
 NO_OUTCOMES = [PATIENCE, "outcomes", "touchpoints.talk.next.drops.outcome", "touchpoints.sign.next"]
 
 
-def test_warm_up_covers_the_slowest_need_and_other_needs_do_not_dilute_the_success_rate():
+def test_success_rate_is_not_diluted_by_other_needs():
     assert_near(at_scale(QUERY, [PATIENCE]), {"signed": 4.2, "success_fraction": 0.7})
 
 
-@pytest.mark.parametrize("changes", [QUERY, {AFTER: "56 days", DROPS: 0.995}], ids=["beside a query", "rare"])
+@pytest.mark.parametrize("changes", [QUERY, {AFTER: "56 days", DROPS: 0.995}], ids=["with a query", "rare"])
 def test_warm_up_covers_the_slowest_need_in_a_map_without_outcomes(changes):
     assert 56 <= count_warm_up_days(mortgage(changes, NO_OUTCOMES)) <= 70
 
 
-def test_a_warm_up_that_was_long_enough_keeps_its_length():
+def test_sufficient_warm_up_is_not_extended():
     """The estimate is 15 days between contacts, times ln 0.02 / ln (1 - 1 / 1.7), plus one."""
     assert count_warm_up_days(mortgage({AFTER: "14 days"}, NO_OUTCOMES)) == 67
 
@@ -162,7 +162,7 @@ def recorded(tmp_path, days, changes):
 
 
 @pytest.mark.parametrize("delay", [7, 28])
-def test_a_faster_decision_creates_no_sales_on_recorded_arrivals(tmp_path, delay):
+def test_faster_decision_adds_no_sales_on_recorded_arrivals(tmp_path, delay):
     journey, applicants = recorded(tmp_path, 42, {AFTER: f"{delay} days"})
     assert detect_short_log(journey, list_open_days(journey, MONDAY)) is None
     found = simulate(journey)
@@ -171,12 +171,12 @@ def test_a_faster_decision_creates_no_sales_on_recorded_arrivals(tmp_path, delay
     assert found["step_cost_per_day"] == pytest.approx(25 * applicants)
 
 
-def test_a_log_shorter_than_a_case_is_reported(tmp_path):
+def test_log_shorter_than_a_case_is_reported(tmp_path):
     journey, _ = recorded(tmp_path, 12, {})
     assert detect_short_log(journey, list_open_days(journey, MONDAY)) == (12, 14)
 
 
-def test_open_cases_go_on_under_a_map_without_the_delay_or_count_as_withdrawn():
+def test_open_cases_continue_or_withdraw_after_a_map_change():
     before = mortgage({DROPS: 0}, [PATIENCE])
     at_once = before.patched({"touchpoints.talk.next": [{"to": "sign"}], "arrivals.scale": 0.001})
     no_signing = at_once.patched(
@@ -214,7 +214,7 @@ def test_expected_visits_allow_for_withdrawals(patience):
     assert compute_case_steps(journey)[1, 0] == pytest.approx(waiting, abs=0.015)
 
 
-def test_engines_agree_on_all_metrics_of_cases():
+def test_engines_agree_on_case_metrics():
     journey = mortgage({"staff.advisers.count": 1, "segments.regular.patience": {"constant": "20 min"}})
     one, other = (simulate(journey, 5, engine) for engine in ("compiled", "simpy"))
     assert min(one["unserved"], one["withdrawn"], one["signed"]) > 0
@@ -222,7 +222,7 @@ def test_engines_agree_on_all_metrics_of_cases():
 
 
 @pytest.mark.parametrize("engine", ["compiled", "simpy"])
-def test_a_population_comes_back_after_an_outcome(engine):
+def test_finite_population_returns_after_an_outcome(engine):
     arrivals = {"population": {"count": 3, "back_after": {"constant": "30 min"}}}
     found = simulate(mortgage({"arrivals": arrivals, "touchpoints.talk.next": [{"to": "sign"}]}), 3, engine)
     assert found["signed"] == found["visits_per_day"] > 12

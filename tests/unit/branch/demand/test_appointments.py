@@ -1,4 +1,4 @@
-"""Appointments of an option beside the baseline's, against numbers worked out by hand."""
+"""An option's appointment slots compared with the baseline's, checked against hand calculations."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from journeysim.branch import compare_slots, compile_plan_with_bookings
 
 WEEKS = [date(2027, 1, 4) + timedelta(days=day) for day in range(28)]
 BOOKED = {"arrivals.appointments": {"every": "1 h", "taken": 0.5}}
-"""Two tellers have four slots on Mondays and Tuesdays each, of which four a week are taken."""
+"""Two tellers offer 4 slots each Monday and Tuesday, and 4 slots a week are booked."""
 
 
 def slots_of(changes: dict[str, Any], taken: float = 0.5):
-    """Slots today and with changes, and the share taken of the plan's."""
+    """Return the baseline's slots, the option's slots and the booked share in the compiled plan."""
     usual = changed(SMALL, BOOKED | {"arrivals.appointments.taken": taken})
     maps = journey_of(usual), journey_of(changed(usual, changes))
     slots, rule = compare_slots(*maps, WEEKS), compile_plan_with_bookings(*maps, WEEKS).appointments
@@ -28,42 +28,40 @@ def slots_of(changes: dict[str, Any], taken: float = 0.5):
 
 
 @pytest.mark.parametrize(
-    ("changes", "taken", "lacking"),
+    ("changes", "taken", "shortfall"),
     [
         ({}, 0.5, 0),
-        # As many are wanted as before, whoever is there for them.
+        # Demand for appointments does not depend on the number of slots.
         ({"staff.tellers.count": 4}, 0.25, 0),
         ({"staff.tellers.count": 1}, 1.0, 0),
         ({"arrivals.appointments.every": "30 min"}, 0.25, 0),
         ({"arrivals.day_of_week.tue": 0}, 1.0, 0),
         ({"arrivals.day_of_week.tue": 0, "staff.tellers.count": 1}, 1.0, 4 * 2),
-        # An option that says what is taken means it, but who wanted one still does.
+        # An option's explicit booked share is used, but the baseline's demand still applies.
         ({"arrivals.appointments.taken": 0.25}, 0.25, 0),
         ({"arrivals.appointments.taken": 0.75}, 0.75, 0),
         ({"arrivals.appointments.taken": 0.75, "staff.tellers.count": 4}, 0.75, 0),
         ({"arrivals.appointments.taken": 0.75, "staff.tellers.count": 1}, 1.0, 0),
     ],
 )
-def test_as_many_appointments_are_wanted_as_on_the_baseline(
-    changes: dict[str, Any], taken: float, lacking: float
-):
+def test_appointment_demand_matches_the_baseline(changes: dict[str, Any], taken: float, shortfall: float):
     _usual, now, in_plan = slots_of(changes)
     assert in_plan == pytest.approx(taken)
-    assert now.lacking == pytest.approx(lacking)
+    assert now.shortfall == pytest.approx(shortfall)
 
 
-def test_where_all_slots_are_taken_so_are_more_of_them():
+def test_fully_booked_baseline_fills_extra_slots():
     assert slots_of({"staff.tellers.count": 4}, taken=1)[-1] == 1
-    assert slots_of({"staff.tellers.count": 1}, taken=1)[1].lacking == 4 * 4
+    assert slots_of({"staff.tellers.count": 1}, taken=1)[1].shortfall == 4 * 4
 
 
-def test_with_fewer_slots_one_is_free_later():
-    # Who asks on a Monday comes the next day, on a Tuesday after six; without Tuesdays after 7 and 6.
+def test_fewer_slots_increase_lead_time():
+    # Lead times are 1 day from Monday and 6 from Tuesday, or 7 and 6 if Tuesday is closed.
     usual, now, _ = slots_of({"arrivals.day_of_week.tue": 0}, taken=0.4)
     assert (usual.compute_lead_days(), now.compute_lead_days()) == pytest.approx((3.5, 6.5), rel=0.05)
 
 
-def test_without_slots_there_is_nothing_to_compare():
+def test_comparison_is_none_without_slots():
     without = journey_of(SMALL)
     assert compare_slots(without, without, WEEKS) is None
     assert compare_slots(journey_of(changed(SMALL, BOOKED)), without, WEEKS) is None

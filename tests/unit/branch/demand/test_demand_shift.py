@@ -1,4 +1,4 @@
-"""Whom an option's map expects, against numbers worked out by hand."""
+"""Expected visits under an option's map, checked against hand calculations."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ USUAL = 2 * 32 * SHARES
 def expected(
     changes: dict[str, Any], baseline: dict[str, Any] | None = None, *, passes: bool = False
 ) -> ExpectedVisits:
-    """Visits of a week after changes to the small map."""
+    """Return the expected weekly visits after applying changes to the small map."""
     usual = changed(SMALL, baseline or {})
     maps = journey_of(usual), journey_of(changed(usual, changes))
     return ExpectedVisits.between(*maps, WEEK, 0.8, passes=passes)
 
 
-def test_an_equal_map_expects_exactly_the_same():
+def test_identical_map_has_identical_demand():
     same = expected({}, {"hours": {"mon-tue": "09:00-10:10, 10:20-11:00"}})
     assert (same.ratio == 1).all()
     assert (same.crowding(1.0) == 1).all()
@@ -40,29 +40,29 @@ def test_an_equal_map_expects_exactly_the_same():
     [
         ({"arrivals.scale": 1.5}, 1.5 * USUAL),
         ({"arrivals.scale": 0.5}, 0.5 * USUAL),
-        # Four in five of those who used to come in the last half hour.
+        # 80% of the customers from the last half hour come at another time.
         ({"hours.close": "10:30"}, 2 * (26 + 0.8 * 6) * SHARES),
         ({"arrivals.day_of_week.tue": 0}, (32 + 0.8 * 32) * SHARES),
-        # Half of everybody, also of those who would come at another time.
+        # The scale also applies to customers who come at another time.
         ({"hours.close": "10:30", "arrivals.scale": 0.5}, (26 + 0.8 * 6) * SHARES),
-        # The map has them at other hours itself.
+        # The map itself moves the displaced arrivals to other hours.
         (
             {"hours.open": "08:00", "hours.close": "10:00", "arrivals.per_hour": {"08:00": 12, "09:00": 20}},
             USUAL,
         ),
-        # Half of the 24 who miss their time are at the new hour already; a fifth stays away.
+        # Of the 24 displaced customers, half are already in the new hour's rate and 20% are lost.
         (
             {"hours.open": "08:00", "hours.close": "10:00", "arrivals.per_hour": {"08:00": 6, "09:00": 20}},
             2 * (20 + 0.8 * 12) * SHARES,
         ),
-        # Without the counter on Mondays: all needs begin there.
+        # The counter, where all needs start, is unstaffed on Mondays.
         ({"staff.tellers.absent": {"mon": 2}}, (32 + 0.8 * 32) * SHARES),
         ({"staff.tellers.count": 0}, 0 * SHARES),
-        # Eight in ten regular customers and half of the VIPs need cash, .4 of them the machine.
+        # 80% of regular customers and 50% of VIPs need cash, and 40% of those use the machine.
         ({"staff.machines.count": 0}, 64 * SHARES * (1 - 0.4 * np.array([0.8, 0.5]))),
     ],
 )
-def test_who_comes_is_what_the_map_says(changes: dict[str, Any], coming: np.ndarray):
+def test_visit_ratio_follows_the_map(changes: dict[str, Any], coming: np.ndarray):
     visits = expected(changes)
     assert_allclose(visits.usual, USUAL)
     assert_allclose(visits.ratio, coming / USUAL)
@@ -77,12 +77,12 @@ def test_who_comes_is_what_the_map_says(changes: dict[str, Any], coming: np.ndar
         ({"arrivals.day_of_week.tue": 0}, False, 32, 0.2 * 32),
         ({"arrivals.scale": 0}, False, 64, 64),
         ({"staff.tellers.count": 0}, False, 64, 64),
-        # What is closed for a month has other months.
+        # After a temporary closure, customers can come in a later month.
         ({"arrivals.scale": 0}, True, 64, 0.2 * 64),
         ({"staff.tellers.count": 0}, True, 64, 0.2 * 64),
     ],
 )
-def test_a_fifth_of_those_who_miss_their_time_is_lost(
+def test_20_percent_of_displaced_visits_are_lost(
     changes: dict[str, Any], passes: bool, missed: float, lost: float
 ):
     visits = expected(changes, passes=passes)
@@ -94,33 +94,33 @@ def test_a_fifth_of_those_who_miss_their_time_is_lost(
 @pytest.mark.parametrize(
     ("changes", "missed", "added"),
     [
-        # Tuesday's 32 find it closed. Wednesday has 32 as well: four in five of them, and others.
+        # Tuesday's 32 customers are displaced. Wednesday's 32 include 80% of them; the rest are new.
         ({"arrivals.day_of_week.tue": 0, "arrivals.day_of_week.wed": 1}, 32, 0.2 * 32),
         ({"arrivals.day_of_week.tue": 0, "arrivals.day_of_week.wed": 0.5}, 32, 0),
         ({"arrivals.day_of_week.wed": 1}, 0, 32),
-        # A day begins and ends an hour earlier.
+        # The day starts and ends an hour earlier.
         (
             {"hours.open": "08:00", "hours.close": "10:00", "arrivals.per_hour": {"08:00": 12, "09:00": 20}},
             24,
             0.2 * 24,
         ),
-        # The last rate goes on, and nobody comes before the first.
+        # The last rate continues until closing, and there are no arrivals before the first rate.
         ({"hours.close": "12:00"}, 0, 24),
         ({"hours.open": "08:00"}, 0, 0),
     ],
 )
-def test_who_misses_their_time_is_as_likely_to_stay_away_whatever_else_opens(
+def test_lost_share_does_not_depend_on_new_opening_hours(
     changes: dict[str, Any], missed: float, added: float
 ):
     visits = expected(changes)
     assert visits.missed.sum() == pytest.approx(missed)
     assert visits.lost.sum() == pytest.approx(0.2 * missed)
     assert visits.added.sum() == pytest.approx(added)
-    # Nobody counts twice.
+    # No visit is counted twice.
     assert (visits.walk_ins + visits.moved).sum() == pytest.approx(64 - 0.2 * missed + added)
 
 
-def test_an_option_may_tell_the_same_people_apart_otherwise():
+def test_option_can_redefine_segments():
     business = {"segments.regular.share": 0.7, "segments.business": {"share": 0.1}, "hours.close": "10:30"}
     business |= {f"needs.{need}.share": 0.5 for need in ("cash", "loan")}
     visits = expected(business)
@@ -128,7 +128,7 @@ def test_an_option_may_tell_the_same_people_apart_otherwise():
     assert visits.lost.sum() == pytest.approx(0.2 * 12)
 
 
-def test_who_stays_comes_as_often_as_before():
+def test_crowding_preserves_visit_frequency():
     half = expected({"arrivals.scale": 0.5})
     assert_allclose(half.crowding(half.ratio), 2)
     early = expected({"hours.close": "10:30"})
@@ -136,10 +136,10 @@ def test_who_stays_comes_as_often_as_before():
 
 
 BOOKED = {"arrivals.appointments": {"every": "1 h", "taken": 0.75}}
-"""Two tellers have two slots each on two days, and six appointments are wanted."""
+"""Two tellers have 2 slots each on 2 days, and demand is 6 appointments."""
 
 
-def test_appointments_are_wanted_as_before_and_who_gets_none_is_lost():
+def test_unmet_appointment_demand_is_lost():
     busier = expected({"arrivals.scale": 2}, BOOKED)
     assert_allclose(busier.booked, 6 * SHARES)
     assert_allclose(busier.ratio, (2 * 64 + 6) / (64 + 6))
@@ -148,18 +148,18 @@ def test_appointments_are_wanted_as_before_and_who_gets_none_is_lost():
     assert_allclose(fewer.unbooked, 2 * SHARES)
     assert_allclose(fewer.ratio, 68 / 70)
     assert fewer.let_in == pytest.approx(68 / 70)
-    # The others come as often as before.
+    # The remaining customers visit as often as before.
     assert_allclose(fewer.crowding(fewer.ratio), 70 / 68)
 
 
-def test_most_who_get_no_appointment_for_a_while_get_one_later():
+def test_temporary_appointment_shortfall_is_mostly_deferred():
     fewer = expected({"staff.tellers.count": 1}, BOOKED, passes=True)
     assert fewer.unbooked.sum() == pytest.approx(2)
     assert fewer.turned_away == pytest.approx(0.2 * 2)
     assert_allclose(fewer.ratio, (68 + 0.8 * 2) / 70)
 
 
-def test_who_may_come_without_an_appointment_is_not_lost():
+def test_walk_ins_can_replace_appointments():
     usual = journey_of(changed(SMALL, BOOKED))
 
     def without_any(scale: float) -> ExpectedVisits:
@@ -171,7 +171,7 @@ def test_who_may_come_without_an_appointment_is_not_lost():
     assert without_any(1).turned_away == pytest.approx(6)
 
 
-def test_whose_appointment_in_a_file_is_when_it_is_closed_is_like_others_then(tmp_path: Path):
+def test_listed_appointments_on_closed_days_are_displaced(tmp_path: Path):
     (tmp_path / "booked.csv").write_text("slot\n09:10\n10:20\n10:40\n")
     usual = changed(SMALL, {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}})
     maps = (journey_of(data, tmp_path) for data in (usual, changed(usual, {"arrivals.day_of_week.tue": 0})))
@@ -193,19 +193,19 @@ NIGHT = one_queue(hours={"every day": "22:00-06:00"}, arrivals__per_hour={"22:00
         ({"every day": "22:00-01:00, 02:00-06:00"}, 7 * 20),
         ({"every day": "22:00-23:30, 00:30-06:00"}, 7 * 20),
         ({"mon-sun": "22:00-06:00", "fri": "22:00-24:00"}, 80),
-        # Of the night from Sunday to Monday nothing is left.
+        # The night from Sunday to Monday is lost entirely.
         ({"tue-sun": "00:00-06:00"}, 7 * 40 + 80),
     ],
 )
-def test_of_a_night_those_are_missed_who_come_while_it_is_closed(hours: dict[str, str], missed: float):
+def test_overnight_closure_displaces_arrivals(hours: dict[str, str], missed: float):
     maps = journey_of(NIGHT), journey_of(changed(NIGHT, {"hours": hours}))
     visits = ExpectedVisits.between(*maps, WEEK, 0.8)
     assert visits.missed.sum() == pytest.approx(missed)
     assert visits.lost.sum() == pytest.approx(0.2 * missed)
 
 
-def test_of_recorded_nights_those_are_missed_who_came_while_it_is_closed(tmp_path: Path):
-    # On each night three came before midnight and five after it; on Fridays twice as many.
+def test_overnight_closure_displaces_recorded_arrivals(tmp_path: Path):
+    # Each night has 3 arrivals before midnight and 5 after it, doubled on Fridays.
     moments = [
         datetime(2027, 1, 4 + night, 22) + timedelta(minutes=50 * number)  # noqa: DTZ001
         for night in range(14)

@@ -1,4 +1,4 @@
-"""A fixed number who come again and again."""
+"""Finite-source arrivals: a fixed population whose members return repeatedly."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ DAY_MIN = 24 * 60
 
 
 def machines(count: int = 5, back_after: Any = "90 min", **changes: Any) -> dict[str, Any]:
-    """A map of two servers to whom only these come."""
+    """Return a map with 2 servers whose only arrivals are from the finite population."""
     away = {"constant": back_after} if isinstance(back_after, str) else back_after
     return one_queue(arrivals={"population": {"count": count, "back_after": away}}, **changes)
 
 
 def visits(data: dict[str, Any], days: int = 1, **options: Any) -> pl.DataFrame:
-    """Who was there, from when to when, in minutes from the first midnight on."""
+    """Return each visit's customer, segment, start and end, in minutes since the first midnight."""
     steps = pl.concat([batch.to_table() for batch in batches_of(journey_of(data), days, **options)])
     since_first = pl.col("joined_min", "ended_min") + DAY_MIN * pl.col("day")
     return steps.select("customer_id", "segment", since_first)
 
 
 @pytest.mark.parametrize("hours", [ALWAYS, {"every day": "00:00-24:00", "thu": "00:00-18:00"}])
-def test_each_is_back_after_its_time_away_across_midnight_too(engine: str, hours: dict[str, str]) -> None:
+def test_members_return_after_time_away_across_midnight(engine: str, hours: dict[str, str]) -> None:
     came = visits(machines(hours=hours), 4, engine=engine)
     assert came["customer_id"].unique().sort().to_list() == [0, 1, 2, 3, 4]
     for (_,), of_one in came.group_by("customer_id"):
@@ -39,31 +39,31 @@ def test_each_is_back_after_its_time_away_across_midnight_too(engine: str, hours
             assert back - left == pytest.approx(90, abs=1e-4)
 
 
-def test_a_visit_counts_on_the_day_on_which_it_begins() -> None:
-    """Machines are in the branch most of the time, so that few of the visits that were drawn take place."""
+def test_visit_counts_on_its_start_day() -> None:
+    """The machines spend most of their time in repair, so few of the sampled visits take place."""
     data = machines(hours=ALWAYS, touchpoints__counter__service={"constant": "6 h"})
     (batch,) = batches_of(journey_of(data), 14)
     table = batch.to_table()
     assert table["joined_min"].is_between(0, DAY_MIN, closed="left").all()
-    # Two servers mend four a day each.
+    # Each of the 2 servers repairs 4 machines a day.
     assert table.group_by("day").len()["len"].to_list() == [8] * 14
 
 
-def test_days_that_end_begin_with_all_of_them_away(engine: str) -> None:
-    """The time until the first comes goes on from day to day, as if nothing had to be mended."""
+def test_all_members_are_away_at_opening(engine: str) -> None:
+    """The time to the first arrival carries over between days, as if repairs took no time."""
     came = visits(machines(count=1, back_after="50 min"), 3, engine=engine)
     minutes = came["joined_min"].to_list()
     first = [min(minute - opens for minute in minutes if minute >= opens) for opens in (540, 1980, 3420)]
     assert [(before - after) % 50 for before, after in pairwise(first)] == pytest.approx([20, 20], abs=1e-4)
 
 
-def test_there_are_as_many_of_each_segment_as_its_share_says() -> None:
+def test_population_is_split_by_segment_share() -> None:
     segments = {"press": {"share": 0.6}, "lathe": {"share": 0.4}}
     came = visits(machines(10, segments=segments, hours=ALWAYS)).unique("customer_id")
     assert dict(came["segment"].value_counts().rows()) == {"press": 6, "lathe": 4}
 
 
-def test_one_more_leaves_the_luck_of_the_others() -> None:
+def test_extra_member_does_not_affect_other_draws() -> None:
     services = []
     for count in (3, 4):
         came = visits(machines(count, staff__tellers__count=9)).filter(pl.col("customer_id") < 3)
@@ -71,7 +71,7 @@ def test_one_more_leaves_the_luck_of_the_others() -> None:
     assert services[0] == services[1]
 
 
-def test_they_come_beside_the_others() -> None:
+def test_population_combines_with_walk_ins() -> None:
     data = machines()
     data["arrivals"]["per_hour"] = 20
     (batch,) = batches_of(journey_of(data))
@@ -86,7 +86,7 @@ def test_they_come_beside_the_others() -> None:
     assert metrics["away_fraction"] == pytest.approx(1 - here / (5 * 120))
 
 
-def test_scale_brings_them_more_often() -> None:
+def test_scale_increases_visit_frequency() -> None:
     data = machines(count=200, back_after="10 h", staff__tellers__count=200, hours=ALWAYS)
     usual = visits(data).height
     data["arrivals"]["scale"] = 2
@@ -96,7 +96,7 @@ def test_scale_brings_them_more_often() -> None:
 
 
 @pytest.mark.parametrize("engine", ["compiled", "simpy"])
-def test_rules_see_when_they_came(engine: str) -> None:
+def test_custom_rules_see_arrival_times(engine: str) -> None:
     seen = []
 
     class Watching(OwnRules):

@@ -1,4 +1,4 @@
-"""Places that never close: who waits at midnight still waits at 00:01."""
+"""Round-the-clock operation: queues and services carry over midnight."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ ALWAYS = {"open": "00:00", "close": "24:00"}
 
 
 def came(data: dict[str, Any], *minutes: float) -> Journey:
-    """A map with arrivals in minutes after the midnight that begins a Tuesday."""
+    """Return a map with recorded arrivals at the given minutes after 00:00 on Tuesday."""
     journey = with_log(journey_of(data), [(minute % 1440, "a", "cash") for minute in minutes])
     log = journey.arrivals.recorded
     assert log is not None
@@ -37,13 +37,13 @@ def came(data: dict[str, Any], *minutes: float) -> Journey:
 
 
 def starts(journey: Journey, engine: str) -> list[tuple[float, float | None]]:
-    """When each joined and was served, by the clock of the day on which the visit began."""
+    """Return each step's join and start times, relative to the day on which the visit began."""
     tables = [batch.to_table() for batch in batches_of(journey, 2, engine=engine)]
     return [row for table in tables for row in table.select("joined_min", "started_min").rows()]
 
 
-def test_who_waits_at_midnight_waits_on(engine: str) -> None:
-    # Two tellers on Monday, one on Tuesday. Both are busy until 00:20; then one takes the third and the last.
+def test_queue_carries_over_midnight(engine: str) -> None:
+    # Both of Monday's tellers are busy until 00:20. Tuesday's single teller then serves the other two.
     data = counter(
         hours=ALWAYS,
         staff__tellers__count={"every day": 1, "mon": 2},
@@ -52,20 +52,20 @@ def test_who_waits_at_midnight_waits_on(engine: str) -> None:
     assert starts(came(data, -10, -10, -5, 5), engine) == [(1430, 1430), (1430, 1430), (1435, 1460), (5, 50)]
 
 
-def test_long_run_waits_are_those_of_a_queue_that_never_ends() -> None:
-    """M/M/1 with a load of .8: E[W] is four services. Days that begin with nobody inside have 33 minutes."""
+def test_long_run_wait_matches_steady_state() -> None:
+    """An M/M/1 queue at load 0.8 has a mean wait of 40 min, or 33 min if every day starts empty."""
     service = {"exponential": {"mean": "10 min"}}
     data = counter(hours=ALWAYS, arrivals__per_hour=4.8, touchpoints__counter__service=service)
     waits = np.concatenate([batch.steps.compute_waits() for batch in batches_of(journey_of(data), 500)])
     assert waits.mean() / TICKS_PER_MINUTE == pytest.approx(40, rel=0.1)
 
 
-def test_who_goes_at_midnight_serves_who_waits(engine: str) -> None:
+def test_server_leaving_at_midnight_clears_the_queue(engine: str) -> None:
     data = counter(hours=ALWAYS, staff__tellers__count={"16:00": 1})
     assert starts(came(data, -3, -2, 1, 960), engine) == [(1437, 1437), (1438, 1442), (1, None), (960, 960)]
 
 
-def test_nobody_works_overtime_at_midnight() -> None:
+def test_no_overtime_at_midnight() -> None:
     (both,) = batches_of(came(counter(hours=ALWAYS, staff__tellers__cost_per_hour=1), -1, 9), 2)
     metrics = {
         (metric.name, metric.metric): metric.value for metric in compute_metrics(both.compute_totals(5))
@@ -74,15 +74,15 @@ def test_nobody_works_overtime_at_midnight() -> None:
     assert metrics["tellers", "utilisation"] == 5 / 1440
 
 
-def test_a_run_does_not_begin_with_nobody_inside() -> None:
-    # Each hour brings more work than one teller does, so that the line only grows.
+def test_run_does_not_start_empty() -> None:
+    # Demand exceeds the teller's capacity, so the queue keeps growing.
     journey = journey_of(counter(hours=ALWAYS, arrivals__per_hour=13))
     first = batches_of(journey)[0].to_table()
     assert first["date"].unique().to_list() == [MONDAY]
     assert first["started_min"][0] > 60
 
 
-def test_rules_go_by_the_clock_of_the_day() -> None:
+def test_custom_rules_see_time_of_day() -> None:
     seen = []
 
     class Watching(OwnRules):
@@ -96,5 +96,5 @@ def test_rules_go_by_the_clock_of_the_day() -> None:
 
 
 @pytest.mark.parametrize(("hours", "goes_on"), [(ALWAYS, True), ({"every day": "22:00-06:00"}, False)])
-def test_a_night_that_ends_is_no_day_that_goes_on(hours: dict[str, str], goes_on: bool) -> None:
+def test_only_24_hour_days_are_continuous(hours: dict[str, str], goes_on: bool) -> None:
     assert journey_of(counter(hours=hours)).goes_on(MONDAY) is goes_on

@@ -1,4 +1,4 @@
-"""An analyst's own rules: what they see, what follows from their answers, and what is refused."""
+"""Custom rules: the state they see, the effect of their return values, and invalid return values."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ Asked = Callable[[VisitSoFar, str], Any]
 def rules(
     goes_to: Asked | None = None, priority: Asked | None = None, service_min: Asked | None = None
 ) -> OwnRules:
-    """Rules of which some are as given."""
+    """Return custom rules with the given methods overridden."""
     own_rules = OwnRules()
     answers = {"goes_to": goes_to, "priority": priority, "service_min": service_min}
     for name, answer in answers.items():
@@ -48,7 +48,7 @@ def simulated(journey: Journey, own: OwnRules | None, days: int = 1) -> Replicat
 
 
 def by_hand(data: dict[str, Any], own: OwnRules | None, *came: tuple[float, str]) -> pl.DataFrame:
-    """Steps of a day with the given arrivals, minutes after opening; visits numbered by row."""
+    """Return the steps of a day with the given arrivals, with times in minutes after opening."""
     journey = with_log(journey_of(data), [(OPENS + minute, segment, "cash") for minute, segment in came])
     steps = simulated(journey, own).steps
     assert steps is not None
@@ -62,7 +62,7 @@ def places(steps: pl.DataFrame) -> list[tuple[str, float | None, float]]:
 
 
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
-def test_rules_without_an_answer_change_nothing(at_close: str) -> None:
+def test_rules_returning_none_change_nothing(at_close: str) -> None:
     journey = journey_of(changed(BUSY, {"hours.at_close": at_close}))
     silent = rules(*[lambda visit, touchpoint: None] * 3)
     with_rules, without = (simulated(journey, own, 2) for own in (silent, None))
@@ -71,7 +71,7 @@ def test_rules_without_an_answer_change_nothing(at_close: str) -> None:
 
 
 class TestRouting:
-    def test_a_touchpoint_takes_the_place_of_the_maps(self) -> None:
+    def test_rule_overrides_the_maps_route(self) -> None:
         data = with_desk(counter(), touchpoints__form={"stage": "T", "service": {"constant": "1 min"}})
         data["touchpoints"]["desk"]["next"] = [{"to": "form", "probability": 0}, {"to": "leave"}]
         own = rules(goes_to=lambda visit, touchpoint: {"counter": "form", "form": "desk"}.get(touchpoint))
@@ -79,12 +79,12 @@ class TestRouting:
             ("counter", 0, 5), ("form", 5, 6), ("desk", 6, 9),
         ]  # fmt: skip
 
-    def test_a_customer_may_leave(self) -> None:
+    def test_rule_can_end_the_visit(self) -> None:
         own = rules(goes_to=lambda visit, touchpoint: "leave" if visit.segment == "b" else None)
         steps = by_hand(with_desk(counter()), own, (0, "a"), (10, "b"))
         assert steps["touchpoint"].to_list() == ["counter", "desk", "counter"]
 
-    def test_who_never_comes_there_by_the_map_has_luck_there_as_well(self) -> None:
+    def test_rerouted_customer_gets_the_same_draws(self) -> None:
         data = with_desk(
             counter(),
             touchpoints__counter__next=[{"to": "desk", "when": {"segment": "a"}}, {"to": "leave"}],
@@ -93,10 +93,10 @@ class TestRouting:
         everybody = with_desk(counter(), touchpoints__desk__service={"exponential": {"mean": "3 min"}})
         own = rules(goes_to=lambda visit, touchpoint: "desk" if touchpoint == "counter" else None)
         came = ((0, "a"), (1, "b"), (2, "c"))
-        # As if the map had sent them there.
+        # The steps are the same as if the map had routed them there.
         assert by_hand(data, own, *came).equals(by_hand(everybody, None, *came))
 
-    def test_coming_again_is_a_new_step_with_new_luck(self) -> None:
+    def test_repeated_step_has_new_draws(self) -> None:
         data = counter(touchpoints__counter__service={"exponential": {"mean": "3 min"}})
         own = rules(goes_to=lambda visit, touchpoint: "counter" if len(visit.steps) < 3 else None)
         once = by_hand(data, None, (0, "a"))
@@ -104,18 +104,18 @@ class TestRouting:
         assert thrice["step"].to_list() == [1, 2, 3]
         assert places(thrice)[0] == places(once)[0]
         assert (thrice["ended_min"] - thrice["started_min"]).n_unique() == 3
-        # What the rule said the first time is not what holds the second time.
+        # The rule's first return value is not reused for the second step.
         own = rules(goes_to=lambda visit, touchpoint: "counter" if len(visit.steps) == 1 else None)
         assert by_hand(data, own, (0, "a")).equals(thrice[:2])
 
-    def test_going_round_in_circles_is_told(self) -> None:
+    def test_routing_loop_raises(self) -> None:
         own = rules(goes_to=lambda visit, touchpoint: "counter")
         data = counter(touchpoints__counter__service={"constant": "1 s"})
         with pytest.raises(RouteError, match="counter -> counter"):
             by_hand(data, own, (0, "a"))
 
-    def test_steps_that_are_over_are_written_down_once(self) -> None:
-        # A thousand steps, each shown with all before it, would take minutes.
+    def test_completed_steps_are_built_once(self) -> None:
+        # Rebuilding the history at each step would take minutes for a visit with 1,000 steps.
         calls: list[tuple[CompletedStep, ...]] = []
 
         def goes_to(visit: VisitSoFar, touchpoint: str) -> str:
@@ -126,7 +126,7 @@ class TestRouting:
         assert [len(steps) for steps in calls] == [1, 2, 3]
         assert calls[0][0] is calls[2][0]
 
-    def test_a_failed_service_goes_where_the_map_says(self) -> None:
+    def test_failed_service_follows_the_map(self) -> None:
         data = with_desk(counter(touchpoints__counter__fails=1, touchpoints__counter__if_failed="desk"))
         questions: list[str] = []
 
@@ -137,7 +137,7 @@ class TestRouting:
         assert by_hand(data, rules(goes_to=goes_to), (0, "a"))["touchpoint"].to_list() == ["counter", "desk"]
         assert questions == ["desk"]
 
-    def test_the_answer_keeps_no_server_and_opens_no_contact(self) -> None:
+    def test_rule_overrides_keep_server_and_follow_up(self) -> None:
         data = with_desk(counter(), touchpoints__counter__next=[{"to": "desk", "keep_server": True}])
         own = rules(goes_to=lambda visit, touchpoint: "desk" if touchpoint == "counter" else None)
         assert by_hand(data, None, (0, "a"), (0, "a"))["started_min"].to_list() == [0, 5, 8, 13]
@@ -149,11 +149,11 @@ class TestRouting:
         assert touchpoints == [{"counter", "desk"}, {"counter"}]
 
     @pytest.mark.parametrize("answer", ["nowhere", "Counter", 3, ["desk"]])
-    def test_a_touchpoint_that_the_map_does_not_have_is_refused(self, answer: Any) -> None:
+    def test_unknown_touchpoint_is_rejected(self, answer: Any) -> None:
         own = rules(goes_to=lambda visit, touchpoint: answer)
         with pytest.raises(RuleError) as caught:
             by_hand(with_desk(counter()), own, (0, "a"))
-        message = f"goes_to at counter: one of leave, counter, desk is required, found {answer!r}"
+        message = f"goes_to at counter: expected one of leave, counter, desk, found {answer!r}"
         assert str(caught.value) == message
         assert isinstance(caught.value, JourneySimError)
 
@@ -165,33 +165,33 @@ class TestPriority:
             queues__line__discipline="priority", **{"segments__b": {"share": 0.25, "priority": 2}} | changes
         )
 
-    def test_it_takes_the_place_of_the_segments(self) -> None:
+    def test_rule_overrides_segment_priority(self) -> None:
         came = ((0, "a"), (1, "a"), (2, "b"), (3, "c"))
         own = rules(priority=lambda visit, touchpoint: {"b": 0, "c": 7}.get(visit.segment))
         assert by_hand(self.line(), None, *came)["started_min"].to_list() == [0, 5, 15, 10]
         assert by_hand(self.line(), own, *came)["started_min"].to_list() == [0, 10, 5, 15]
 
-    def test_equals_go_by_joining_whoever_gave_the_priority(self) -> None:
+    def test_equal_priorities_are_served_fifo(self) -> None:
         own = rules(priority=lambda visit, touchpoint: 1 if visit.segment == "b" else None)
         came = ((0, "a"), (1, "a"), (2, "b"), (3, "a"), (4, "b"))
         assert by_hand(self.line(), own, *came)["started_min"].to_list() == [0, 5, 10, 15, 20]
 
-    def test_a_head_start_holds_within_the_new_priority(self) -> None:
+    def test_head_start_applies_within_custom_priority(self) -> None:
         data = self.line(segments__b__head_start="90 s")
         own = rules(priority=lambda visit, touchpoint: 1)
-        # All of one priority: b counts as having come at 1.5 and 4.5.
+        # Priorities are equal, and the head start makes b's effective join times 1.5 and 4.5.
         came = ((0, "a"), (1, "a"), (2, "a"), (3, "b"), (4, "a"), (6, "b"))
         assert by_hand(data, own, *came)["started_min"].to_list() == [0, 5, 15, 10, 20, 25]
         came = ((0, "a"), (2, "a"), (3, "b"))
         assert by_hand(data, own, *came)["started_min"].to_list() == [0, 10, 5]
 
-    def test_it_says_nothing_where_people_go_by_joining(self) -> None:
+    def test_rule_is_not_called_for_fifo_queues(self) -> None:
         questions = []
         own = rules(priority=lambda visit, touchpoint: questions.append(touchpoint))
         by_hand(counter(), own, (0, "a"), (1, "b"), (2, "c"))
         assert questions == []
 
-    def test_an_expected_wait_counts_those_of_equal_or_better_new_priority(self) -> None:
+    def test_expected_wait_uses_custom_priority(self) -> None:
         data = self.line(
             queues__line={"discipline": "priority", "balk": {"expected_wait": True}},
             segments__a={"share": 0.5, "acceptable_wait": {"constant": "9 min"}},
@@ -202,13 +202,13 @@ class TestPriority:
         assert by_hand(data, better, *came)["outcome"].to_list() == ["served"] * 3
 
     @pytest.mark.parametrize("answer", [1.5, "first", nan, [1]])
-    def test_what_is_no_whole_number_is_refused(self, answer: Any) -> None:
+    def test_non_integer_priority_is_rejected(self, answer: Any) -> None:
         own = rules(priority=lambda visit, touchpoint: answer)
         with pytest.raises(RuleError) as caught:
             by_hand(self.line(), own, (0, "a"), (1, "a"))
-        assert str(caught.value) == f"priority at counter: a whole number is required, found {answer!r}"
+        assert str(caught.value) == f"priority at counter: expected an integer, found {answer!r}"
 
-    def test_numpys_numbers_are_numbers(self) -> None:
+    def test_numpy_scalars_are_accepted(self) -> None:
         came = ((0, "a"), (1, "a"), (2, "b"))
         own = rules(
             priority=lambda visit, touchpoint: np.int64(visit.segment != "b"),
@@ -218,16 +218,16 @@ class TestPriority:
 
 
 class TestServiceTime:
-    def test_it_takes_the_place_of_the_drawn_one(self) -> None:
+    def test_rule_overrides_sampled_service_time(self) -> None:
         own = rules(service_min=lambda visit, touchpoint: 2.5 if visit.segment == "b" else None)
         steps = by_hand(counter(), own, (0, "a"), (0, "b"), (0, "a"))
         assert places(steps) == [("counter", 0, 5), ("counter", 5, 7.5), ("counter", 7.5, 12.5)]
 
-    def test_it_may_be_nothing(self) -> None:
+    def test_service_time_can_be_zero(self) -> None:
         own = rules(service_min=lambda visit, touchpoint: 0)
         assert places(by_hand(counter(), own, (0, "a"), (0, "b"))) == [("counter", 0, 0)] * 2
 
-    def test_it_holds_for_the_service_that_starts_now(self) -> None:
+    def test_override_applies_to_the_current_step_only(self) -> None:
         data = counter(touchpoints__counter__next=[{"to": "counter", "probability": 0.5}, {"to": "leave"}])
         own = rules(
             goes_to=lambda visit, touchpoint: "counter" if len(visit.steps) < 3 else "leave",
@@ -238,16 +238,16 @@ class TestServiceTime:
         ]  # fmt: skip
 
     @pytest.mark.parametrize("answer", [-0.5, nan, inf, 15_000, "5", "5 min", [5]])
-    def test_what_cannot_be_is_refused(self, answer: Any) -> None:
+    def test_invalid_service_time_is_rejected(self, answer: Any) -> None:
         own = rules(service_min=lambda visit, touchpoint: answer)
         with pytest.raises(RuleError) as caught:
             by_hand(counter(), own, (0, "a"))
-        message = f"service_min at counter: minutes from 0 to 14400 are required, found {answer!r}"
+        message = f"service_min at counter: expected a number of minutes from 0 to 14400, found {answer!r}"
         assert str(caught.value) == message
 
 
 class TestWhatRulesSee:
-    def test_the_visit_so_far(self) -> None:
+    def test_visit_history(self) -> None:
         data = with_desk(counter(touchpoints__counter__service=by_segment(a=5, b=4, c=1)))
         calls: list[tuple[str, str, VisitSoFar]] = []
 
@@ -267,7 +267,7 @@ class TestWhatRulesSee:
         desk = CompletedStep("desk", OPENS + 9, OPENS + 9, OPENS + 12, "served")
         assert [v.steps for _, _, v in second] == [(), (counted,), (counted,), (counted, desk)]
 
-    def test_failures_and_waits_that_were_given_up(self) -> None:
+    def test_history_includes_failures_and_abandonment(self) -> None:
         data = with_desk(
             counter(
                 queues__line__patience={"constant": "2 min"},
@@ -289,7 +289,7 @@ class TestWhatRulesSee:
             CompletedStep("form", OPENS + 6, OPENS + 6, OPENS + 7, "served"),
         )
 
-    def test_priority_is_asked_of_who_has_to_wait(self) -> None:
+    def test_priority_is_called_only_for_waiting_customers(self) -> None:
         data = counter(queues__line__discipline="priority")
         calls: list[tuple[float, str]] = []
 
@@ -301,7 +301,7 @@ class TestWhatRulesSee:
 
 
 class TestWhereCustomersBegin:
-    def test_a_touchpoint_takes_the_place_of_the_needs(self) -> None:
+    def test_rule_overrides_the_needs_start(self) -> None:
         class ShortWays(OwnRules):
             def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:
                 assert (touchpoint, visit.steps) == ("counter", ())
@@ -310,17 +310,17 @@ class TestWhereCustomersBegin:
         steps = by_hand(with_desk(counter()), ShortWays(), (0, "a"), (1, "b"), (2, "c"))
         assert steps.filter(step=1)["touchpoint"].to_list() == ["counter", "counter", "desk"]
 
-    def test_nobody_leaves_before_the_first_step(self) -> None:
+    def test_leave_is_rejected_as_a_start(self) -> None:
         class Shut(OwnRules):
             def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str:
                 return "leave"
 
-        with pytest.raises(RuleError, match="starts_at at counter: a touchpoint is required, found 'leave'"):
+        with pytest.raises(RuleError, match="starts_at at counter: expected a touchpoint, found 'leave'"):
             by_hand(counter(), Shut(), (0, "a"))
 
 
 @pytest.mark.parametrize(("minutes", "starts"), [(3, [0, None]), (inf, [0, 5]), (None, [0, None])])
-def test_patience_takes_the_place_of_the_maps(minutes: float | None, starts: list[float | None]) -> None:
+def test_rule_overrides_the_maps_patience(minutes: float | None, starts: list[float | None]) -> None:
     class Patience(OwnRules):
         def patience_min(self, visit: VisitSoFar, touchpoint: str) -> float | None:
             return minutes
@@ -332,7 +332,7 @@ def test_patience_takes_the_place_of_the_maps(minutes: float | None, starts: lis
 
 
 class TestTheBranch:
-    def test_lines_and_staff(self) -> None:
+    def test_queue_length_and_staff_counts(self) -> None:
         seen: list[tuple[float, int, int, int]] = []
 
         class Looking(OwnRules):
@@ -344,13 +344,13 @@ class TestTheBranch:
         by_hand(counter(staff__tellers__count=2), Looking(), *came)
         assert seen == [(0, 0, 2, 2), (1, 0, 2, 1), (2, 0, 2, 0), (3, 1, 2, 0), (11, 0, 2, 2)]
 
-    def test_a_name_that_is_not_there_is_refused_when_it_is_used(self) -> None:
+    def test_unknown_name_is_rejected_on_use(self) -> None:
         own = rules(goes_to=lambda visit, touchpoint: visit.free("teller"))
-        with pytest.raises(RuleError, match="free: one of tellers is required, found 'teller'"):
+        with pytest.raises(RuleError, match="free: expected one of tellers, found 'teller'"):
             by_hand(counter(), own, (0, "a"))
 
 
-def test_rules_are_asked_where_they_say() -> None:
+def test_asked_at_limits_where_rules_are_called() -> None:
     asked = []
     own = rules(service_min=lambda visit, touchpoint: asked.append(touchpoint))
     own.asked_at = ("desk",)
@@ -358,7 +358,7 @@ def test_rules_are_asked_where_they_say() -> None:
     assert asked == ["desk"]
 
 
-def test_a_number_that_has_the_name_of_a_rule_is_none() -> None:
+def test_non_callable_attribute_is_not_a_rule() -> None:
     class Hurried(OwnRules):
         def __init__(self) -> None:
             self.patience_min = 1.5  # type: ignore[method-assign, assignment]
@@ -369,7 +369,7 @@ def test_a_number_that_has_the_name_of_a_rule_is_none() -> None:
     assert by_hand(counter(), Hurried(), (0, "a"))["ended_min"].to_list() == [1.5]
 
 
-def test_a_visit_prints_what_it_knows() -> None:
+def test_visit_repr_shows_fields() -> None:
     printed = []
     own = rules(goes_to=lambda visit, touchpoint: printed.append(str(visit)))
     by_hand(counter(), own, (0, "a"))
@@ -377,14 +377,14 @@ def test_a_visit_prints_what_it_knows() -> None:
     assert "bound method" not in printed[0]
 
 
-def test_an_error_in_a_rule_comes_out_as_it_is() -> None:
+def test_exception_in_a_rule_propagates() -> None:
     own = rules(goes_to=lambda visit, touchpoint: 1 / 0)
     with pytest.raises(ZeroDivisionError) as caught:
         by_hand(counter(), own, (0, "a"), (1, "a"))
     assert caught.traceback[-1].path == Path(__file__)
 
 
-def test_a_rule_is_asked_once_also_where_a_day_takes_more_steps_than_expected() -> None:
+def test_rule_is_called_once_when_the_step_buffer_grows() -> None:
     moments = []
 
     def goes_to(visit: VisitSoFar, touchpoint: str) -> str:
@@ -398,11 +398,11 @@ def test_a_rule_is_asked_once_also_where_a_day_takes_more_steps_than_expected() 
 
 
 class TestLuck:
-    """Numbers by name: the visit's own, the same whatever else there is."""
+    """Named random numbers, which belong to a visit and are the same in every option."""
 
     @staticmethod
     def numbers(data: dict[str, Any], *names: str, days: int = 30) -> dict[tuple[int, str], list[float]]:
-        """Luck by moment of arrival (moments of different days differ as well) and name."""
+        """Return the random numbers by arrival tick, which identifies the visit, and by name."""
         by_visit: dict[tuple[int, str], list[float]] = {}
 
         def goes_to(visit: VisitSoFar, touchpoint: str) -> None:
@@ -414,13 +414,13 @@ class TestLuck:
         assert result.steps is not None
         return by_visit
 
-    def test_the_same_name_gives_the_same_number_again(self) -> None:
+    def test_same_name_gives_the_same_number(self) -> None:
         by_visit = self.numbers(with_desk(counter(arrivals__per_hour=10)), "x", days=3)
         assert by_visit
         assert {len(numbers) for numbers in by_visit.values()} == {2}
         assert all(len(set(numbers)) == 1 for numbers in by_visit.values())
 
-    def test_numbers_are_uniform_and_unrelated(self) -> None:
+    def test_numbers_are_uniform_and_independent(self) -> None:
         by_visit = self.numbers(counter(arrivals__per_hour=60), "x", "y", days=60)
         x, y = (
             np.array([v[0] for (_, name), v in by_visit.items() if name == which]) for which in ("x", "y")
@@ -446,7 +446,7 @@ class TestLuck:
         assert 0.8 * len(one) < len(common) < len(two)
         assert all({*one[key]} == {*two[key]} for key in common)
 
-    def test_it_is_apart_from_the_luck_of_the_map(self) -> None:
+    def test_numbers_are_independent_of_the_maps_streams(self) -> None:
         data = counter(arrivals__per_hour=60, touchpoints__counter__service={"exponential": {"mean": "3 s"}})
         pairs: list[tuple[float, float]] = []
 

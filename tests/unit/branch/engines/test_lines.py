@@ -1,4 +1,4 @@
-"""Which line is joined and who is next in it: line groups, head starts, people at opening; by hand."""
+"""Line choice and service order in hand-calculated cases: line groups, head starts and initial queues."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from journeysim.branch import Rank, list_open_days, simulate_replication
 
 
 def tills(**changes: Any) -> dict[str, Any]:
-    """Three tills, each with a line and a cashier of its own; a stands for five minutes, b for twenty."""
+    """Return a map of 3 tills, each with its own line and cashier. Service is 5 min for a and 20 for b."""
     data = counter(
         queues={name: {"line_group": "tills"} for name in ("first", "second", "third")},
         staff={f"at {name}": {"count": 1, "serves": [name]} for name in ("first", "second", "third")},
@@ -24,59 +24,59 @@ def tills(**changes: Any) -> dict[str, Any]:
 
 
 def places(steps: list[Row]) -> list[tuple[str | None, float | None]]:
-    """Line and start of each step."""
+    """Return the line and start time of each step."""
     return [(row.queue, row.started) for row in steps]
 
 
 class TestLineGroups:
-    """Rule 6: the shortest line that is served is joined, people in service counted; the first of equals."""
+    """Customers join the shortest staffed line, counting those in service; ties go to the first (rule 6)."""
 
-    def test_ties_go_to_the_first_named(self, engine: str) -> None:
+    def test_ties_go_to_the_first_line(self, engine: str) -> None:
         steps = rows(engine, tills(), *[(0, "b")] * 7)
         lines = ["first", "second", "third"]
         assert [row.queue for row in steps] == [*lines, *lines, "first"]
         assert [row.group for row in steps] == [f"at {row.queue}" for row in steps]
         assert [row.started for row in steps] == [0, 0, 0, 20, 20, 20, 40]
 
-    def test_the_order_is_that_of_the_queues_in_the_map(self, engine: str) -> None:
+    def test_tie_order_follows_the_map(self, engine: str) -> None:
         data = tills()
         data["queues"] = dict(reversed(data["queues"].items()))
         assert [row.queue for row in rows(engine, data, 0, 0, 0)] == ["third", "second", "first"]
 
-    def test_people_in_service_count(self, engine: str) -> None:
-        # At 6 the first till is empty again, the others still serve.
+    def test_line_length_includes_customers_in_service(self, engine: str) -> None:
+        # At minute 6 the first till is free and the others are still busy.
         steps = rows(engine, tills(), (0, "a"), (0, "b"), (0, "b"), (6, "b"), (7, "a"))
         assert places(steps)[3:] == [("first", 6), ("second", 20)]
-        # A line of two, one of them served, is longer than a line of one.
+        # A line with 1 waiting and 1 in service is longer than a line with only 1 in service.
         steps = rows(engine, tills(), (0, "a"), (0, "b"), (0, "b"), (1, "a"), (2, "a"))
         assert places(steps)[3:] == [("first", 5), ("first", 10)]
         steps = rows(engine, tills(), (0, "a"), (0, "b"), (0, "b"), (1, "a"), (2, "a"), (3, "a"), (4, "a"))
-        # They join the first, second, third and again the first line; that till then calls visit 4 over.
+        # They join lines 1, 2, 3 and 1. Visit 4 later jockeys to the first till.
         assert places(steps)[3:] == [("first", 5), ("first", 15), ("second", 20), ("first", 10)]
 
-    def test_who_falls_free_takes_from_the_longest_other_line(self, engine: str) -> None:
-        # Visits 3 and 6 stand in the first line, 4 in the second, 5 in the third; that till is free at 5.
+    def test_idle_server_takes_from_the_longest_other_line(self, engine: str) -> None:
+        # Visits 3 and 6 are in line 1, visit 4 in line 2 and visit 5 in line 3, whose till is free at 5.
         service = by_segment(a=5, b=20, c=1)
         data = tills(touchpoints__counter__service=service, segments__c__patience={"constant": "6 min"})
         came = [(0, "b"), (0, "b"), (0, "a"), (1, "c"), (2, "c"), (3, "a"), (4, "c")]
         steps = rows(engine, data, *came)
-        # Visit 3 would have moved at 10, but gives up at 7: its patience came with it.
+        # Visit 3 would have moved at 10, but its patience runs out at 7.
         assert places(steps)[3:] == [("first", None), ("second", None), ("third", 5), ("third", 10)]
         assert [row.ended for row in steps[3:5]] == [7, 8]
 
-    def test_a_line_is_joined_only_while_somebody_serves_it(self, engine: str) -> None:
+    def test_unstaffed_line_is_not_joined(self, engine: str) -> None:
         data = tills(**{"staff.at first.count": {"09:30": 1}})
         assert places(rows(engine, data, 0, 1, (31, "a"))) == [("second", 0), ("third", 1), ("first", 31)]
 
-    def test_a_second_window_that_opens_later_makes_nobody_wait(self, engine: str) -> None:
+    def test_no_customer_waits_for_a_window_that_opens_later(self, engine: str) -> None:
         data = tills(touchpoints__counter__service={"constant": "5 min"})
         data["staff"]["at second"]["count"] = {"09:50": 1}
         data["staff"]["at third"]["count"] = 0
         steps = rows(engine, data, 0, 1, 2)
         assert [row.started - row.joined for row in steps if row.started is not None] == [0, 4, 8]
 
-    def test_a_broken_machine_is_not_joined(self, engine: str) -> None:
-        # The second is broken from 09:01 on.
+    def test_line_of_a_broken_machine_is_not_joined(self, engine: str) -> None:
+        # The second till is down from 09:01.
         breakdown = {"uptime": {"constant": "1 min"}, "repair": {"constant": "3 h"}}
         data = tills(touchpoints__counter__service={"constant": "5 min"})
         data["staff"]["at second"] |= {"kind": "machine", "breakdown": breakdown}
@@ -84,14 +84,14 @@ class TestLineGroups:
         steps = rows(engine, data, 0, 2, 3)
         assert [row.started - row.joined for row in steps if row.started is not None] == [0, 3, 7]
 
-    def test_where_no_line_is_served_the_one_that_opens_first_is_joined(self, engine: str) -> None:
+    def test_first_line_to_open_is_joined_if_none_is_staffed(self, engine: str) -> None:
         staff = {"staff.at first.count": {"09:30": 1}, "staff.at second.count": {"09:20": 1}}
         steps = rows(engine, tills(**staff, **{"staff.at third.count": 0}), 0, 1)
         assert [row.queue for row in steps] == ["second", "second"]
         assert [row.started for row in steps] == [20, 25]
 
-    def test_who_waits_moves_over_when_the_server_leaves(self, engine: str) -> None:
-        # At 10 the first till closes while 3 and 6 wait there: 3 goes to the second line, 6 to the third.
+    def test_waiting_customers_move_when_their_server_leaves(self, engine: str) -> None:
+        # The first till closes at 10. Visit 3 moves to the second line and visit 6 to the third.
         data = tills(
             touchpoints__counter__service={"constant": "20 min"},
             segments__c__patience={"constant": "12 min"},
@@ -104,8 +104,8 @@ class TestLineGroups:
         ]  # fmt: skip
         assert steps[3].ended == 13
 
-    def test_who_moves_over_keeps_the_time_of_joining(self, engine: str) -> None:
-        # Two tills; the first, where 2 has waited since 1, closes at 10; 3 has waited at the second since 2.
+    def test_moved_customer_keeps_the_join_time(self, engine: str) -> None:
+        # Till 1, where visit 2 has waited since 1, closes at 10. Visit 3 has waited at till 2 since 2.
         data = tills(
             touchpoints__counter__service={"constant": "20 min"},
             queues__second__capacity=1,
@@ -115,12 +115,12 @@ class TestLineGroups:
             ("first", 0), ("second", 0), ("second", 20), ("second", 40),
         ]  # fmt: skip
 
-    def test_a_line_for_two_servers_may_be_twice_as_long(self, engine: str) -> None:
+    def test_line_length_is_compared_per_server(self, engine: str) -> None:
         data = tills(**{"staff.at first.count": 2, "staff.at third.count": 0})
         steps = rows(engine, data, *[(0, "b")] * 6)
         assert [row.queue for row in steps] == ["first", "second", "first", "first", "second", "first"]
 
-    def test_who_waits_for_one_line_alone_is_served_there(self, engine: str) -> None:
+    def test_customer_restricted_to_one_line_is_served_there(self, engine: str) -> None:
         data = tills(
             touchpoints__counter__queue="third", **{"staff.at third.count": {"09:00": 1, "09:04": 0}}
         )
@@ -128,36 +128,36 @@ class TestLineGroups:
         data["touchpoints"]["counter"]["next"] = [{"to": "window", "probability": 0.0}, {"to": "leave"}]
         assert places(rows(engine, data, 0, 1)) == [("third", 0), ("third", 5)]
 
-    def test_who_wraps_up_or_is_kept_serves_nobody(self, engine: str) -> None:
+    def test_wrap_up_and_held_servers_do_not_add_to_line_length(self, engine: str) -> None:
         data = tills(
             touchpoints__counter__next=[{"to": "form", "keep_server": True}],
             touchpoints__form={"stage": "T", "service": {"constant": "30 min"}},
         )
-        # From 5 to 35 the cashier of the first till is kept, but nobody stands there.
+        # The first cashier is held from 5 to 35, but that line counts as empty.
         steps = [row for row in rows(engine, data, (0, "a"), (0, "b"), (0, "b"), (6, "c")) if row.queue]
         assert places(steps)[3] == ("first", 35)
         data = tills(touchpoints__counter__wrap_up={"constant": "30 min"})
         assert places(rows(engine, data, (0, "a"), (0, "b"), (0, "b"), (6, "c")))[3] == ("first", 35)
 
-    def test_the_limits_are_those_of_the_line_joined(self, engine: str) -> None:
+    def test_limits_of_the_chosen_line_apply(self, engine: str) -> None:
         data = tills(queues__first__capacity=0, queues__third__balk={"at_length": 0, "probability": 0.0})
         for name in ("first", "second"):
             data["queues"][name]["balk"] = {"at_length": 5, "probability": 0.0}
         steps = rows(engine, data, *[(0, "b")] * 5)
-        # The fourth looks at the first line, of one person in service, and finds no room there.
+        # The fourth customer chooses the first line, which has no waiting room.
         assert [(row.queue, row.outcome) for row in steps[3:]] == [
             ("first", "rejected"),
             ("first", "rejected"),
         ]
 
-    def test_who_gave_up_or_was_sent_home_stands_there_no_more(self, engine: str) -> None:
+    def test_reneging_customer_leaves_the_line(self, engine: str) -> None:
         data = tills(segments__c__patience={"constant": "2 min"})
         came = [(0, "b"), (0, "b"), (0, "b"), (1, "c"), (4, "a")]
         steps = rows(engine, data, *came)
         assert (steps[3].queue, steps[3].outcome, steps[3].ended) == ("first", "reneged", 3)
         assert steps[4].queue == "first"
 
-    def test_a_touchpoint_may_name_one_line_of_a_group(self, engine: str) -> None:
+    def test_touchpoint_can_use_one_line_of_a_group(self, engine: str) -> None:
         data = tills(
             touchpoints__counter__next=[{"to": "again"}],
             touchpoints__again={"stage": "T", "queue": "third", "service": {"constant": "5 min"}},
@@ -166,39 +166,39 @@ class TestLineGroups:
         assert [(row.touchpoint, row.queue) for row in steps] == [
             ("counter", "first"), ("again", "third"), ("counter", "second"), ("again", "third"),
         ]  # fmt: skip
-        # Who is served at the third till for the other touchpoint counts in its line.
+        # A customer served at the third till for the other touchpoint counts towards its line length.
         steps = rows(engine, data, (0, "a"), (0, "b"), (5, "c"))
         assert [row.queue for row in steps if row.visit == 2] == ["first", "third"]
 
 
 class TestTakesLongestWait:
-    """Rule 3: by preference, or whoever has waited longest."""
+    """A server takes customers by queue preference or by longest wait (rule 3)."""
 
     @pytest.mark.parametrize(
         ("takes", "starts"), [("by_preference", [0, 10, 5, 13]), ("longest_wait", [0, 15, 5, 10])]
     )
-    def test_a_group_of_two_queues(self, engine: str, takes: str, starts: list[float]) -> None:
+    def test_group_serving_two_queues(self, engine: str, takes: str, starts: list[float]) -> None:
         data = counter(
             queues={"line": {}, "desk_line": {}},
             staff={"tellers": {"count": 1, "serves": ["desk_line", "line"], "takes": takes}},
             touchpoints__counter__next=[{"to": "desk", "when": {"segment": "a"}}, {"to": "leave"}],
             touchpoints__desk={"stage": "T", "queue": "desk_line", "service": {"constant": "3 min"}},
         )
-        # At 5 visit 0 goes on to the desk; the teller has taken visit 1 by then. At 10 both 0 and 2 wait.
+        # At 5 the teller takes visit 1 before visit 0 joins the desk. At 10 visits 0 and 2 are waiting.
         steps = rows(engine, data, (0, "a"), (1, "b"), (2, "c"))
         assert [row.started for row in steps] == starts
 
 
 class TestHeadStarts:
-    """Rule 3: joining time counts less the head start."""
+    """A head start is subtracted from the join time when ordering a queue (rule 3)."""
 
-    def test_it_counts_as_having_joined_earlier(self, engine: str) -> None:
+    def test_head_start_counts_as_joining_earlier(self, engine: str) -> None:
         data = counter(segments__b__head_start="3 min", segments__c__head_start="1 min")
         steps = rows(engine, data, (0, "a"), (1, "a"), (2, "c"), (3, "b"), (4, "b"), (4.5, "a"))
-        # Counted: 1, 1 (came at 2), 0 (at 3), 1 (at 4), 4.5. Of the three at 1 who truly came first.
+        # Effective join times are 1, 1, 0, 1 and 4.5. Ties go to the earlier actual arrival.
         assert [row.started for row in steps] == [0, 10, 15, 5, 20, 25]
 
-    def test_it_holds_within_a_priority_and_not_across(self, engine: str) -> None:
+    def test_head_start_applies_only_within_a_priority(self, engine: str) -> None:
         data = counter(
             queues__line__discipline="priority",
             segments__a={"share": 0.5, "priority": 1},
@@ -208,19 +208,19 @@ class TestHeadStarts:
         steps = rows(engine, data, (0, "a"), (1, "b"), (2, "a"), (3, "c"), (4.5, "c"))
         assert [row.started for row in steps] == [0, 20, 10, 5, 15]
 
-    def test_it_moves_nobody_ahead_of_who_is_served(self, engine: str) -> None:
+    def test_head_start_does_not_preempt_service(self, engine: str) -> None:
         data = counter(segments__b__head_start="50 min")
         assert times(rows(engine, data, 0, (1, "b"))) == [(0, 0, 5, "served"), (1, 5, 10, "served")]
 
-    def test_an_expected_wait_counts_who_is_of_equal_priority(self, engine: str) -> None:
-        # Whatever the head start: rule 5 speaks of priority.
+    def test_expected_wait_ignores_head_starts(self, engine: str) -> None:
+        # Rule 5 considers only priority.
         data = counter(
             segments__b={"share": 0.25, "head_start": "50 min", "acceptable_wait": {"constant": "9 min"}},
             queues__line__balk={"expected_wait": True},
         )
         assert [row.outcome for row in rows(engine, data, 0, 0, (1, "b"))] == ["served", "served", "balked"]
 
-    def test_ranks_of_a_plan_differ_by_head_start(self) -> None:
+    def test_plan_ranks_include_head_starts(self) -> None:
         data = counter(segments__b__head_start="3 min", queues__line__discipline="priority")
         plan = compile_plan(journey_of(data), MONDAY)
         assert plan is not None
@@ -228,9 +228,9 @@ class TestHeadStarts:
 
 
 class TestStartingLines:
-    """``start_with``: people who wait when the doors open."""
+    """Customers who are already waiting at opening (``start_with``)."""
 
-    def test_they_are_served_from_opening_on(self, engine: str) -> None:
+    def test_initial_customers_are_served_from_opening(self, engine: str) -> None:
         data = counter(queues__line__start_with={"touchpoint": "counter", "count": 3})
         assert times(rows(engine, data, 1)) == [
             (-3, 10, 15, "served"),
@@ -240,7 +240,7 @@ class TestStartingLines:
         ]
         assert {row.joined for row in rows(engine, data)} == {0}
 
-    def test_they_wait_for_their_own_touchpoint(self, engine: str) -> None:
+    def test_initial_customers_use_the_given_touchpoint(self, engine: str) -> None:
         data = counter(
             queues__line__start_with={"touchpoint": "window", "count": 2},
             touchpoints__window={"stage": "T", "queue": "line", "service": {"constant": "1 min"}},
@@ -248,7 +248,7 @@ class TestStartingLines:
         )
         assert times(rows(engine, data), "window") == [(-2, 1, 2, "served"), (-1, 0, 1, "served")]
 
-    def test_they_stand_in_their_own_line_of_a_group(self, engine: str) -> None:
+    def test_initial_customers_start_in_the_given_line(self, engine: str) -> None:
         data = tills(
             queues__second__start_with={"touchpoint": "counter", "count": 3},
             touchpoints__counter__service={"constant": "5 min"},
@@ -263,7 +263,7 @@ class TestStartingLines:
             ("second", 10), ("second", 5), ("second", 0),
         ]  # fmt: skip
 
-    def test_they_come_back_to_a_group_like_anybody(self, engine: str) -> None:
+    def test_initial_customers_choose_later_lines_normally(self, engine: str) -> None:
         data = tills(
             queues__second__start_with={"touchpoint": "counter", "count": 1},
             touchpoints__counter__next=[{"to": "window"}],
@@ -272,7 +272,7 @@ class TestStartingLines:
         )
         assert [row.queue for row in rows(engine, data)] == ["second", "first"]
 
-    def test_who_is_not_served_at_once_is_held_to_the_limits_of_the_line(self, engine: str) -> None:
+    def test_capacity_and_patience_apply_to_initial_customers(self, engine: str) -> None:
         data = counter(
             queues__line={"start_with": {"touchpoint": "counter", "count": 4}, "capacity": 2},
             segments__a__patience={"constant": "7 min"},
@@ -286,7 +286,7 @@ class TestStartingLines:
             (-1, 0, 5, "served"),
         ]
 
-    def test_they_come_every_day_by_the_shares_of_segments_and_needs(self) -> None:
+    def test_initial_customers_follow_segment_and_need_shares(self) -> None:
         data = counter(
             queues__line__start_with={"touchpoint": "counter", "count": 20},
             needs={
@@ -310,8 +310,8 @@ class TestStartingLines:
                 chosen = (steps[column] == name).mean()
                 assert chosen == pytest.approx(share, abs=4 * (share * (1 - share) / 4000) ** 0.5)
 
-    def test_their_luck_is_their_own(self) -> None:
-        """Other lines, other arrivals and more of them move none of those who stood here before."""
+    def test_initial_customers_have_stable_draws(self) -> None:
+        """Adding queues, arrivals or more initial customers leaves the existing draws unchanged."""
         data = counter(
             queues__line__start_with={"touchpoint": "counter", "count": 3},
             touchpoints__counter__service={"exponential": {"mean": "3 min"}},

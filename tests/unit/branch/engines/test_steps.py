@@ -1,4 +1,4 @@
-"""The steps table and the visits made from it."""
+"""The steps table and the visits table derived from it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ TABLE_COLUMNS = [name for name in STEPS_COLUMNS if name not in ("option", "repli
 
 
 def by_hand() -> pl.DataFrame:
-    """Two customers, one teller, five minutes, patience three; the one who gives up fills in a form."""
+    """Return the steps of 2 customers at 1 teller. The second reneges after 3 min and fills in a form."""
     data = one_queue(
         staff__tellers__count=1,
         queues__line__patience={"constant": "3 min"},
@@ -29,7 +29,7 @@ def by_hand() -> pl.DataFrame:
     return batch_of(with_log(journey_of(data), [(541, "all", "any"), (540, "all", "any")])).to_table()
 
 
-def test_the_table_says_all_that_happened() -> None:
+def test_steps_table_records_every_step() -> None:
     steps = by_hand()
     assert steps.columns == TABLE_COLUMNS
     assert steps.drop("day", "date", "case_id", "customer_id", "segment", "need").rows() == [
@@ -44,20 +44,20 @@ def test_the_table_says_all_that_happened() -> None:
     assert steps["customer_id"].null_count() == 3
 
 
-def test_columns_have_the_same_types_on_every_day() -> None:
+def test_schema_is_the_same_for_empty_days() -> None:
     full = batch_of(journey_of(BUSY), 3).to_table()
     nothing = batch_of(journey_of(changed(BUSY, {"arrivals.scale": 0})), 3).to_table()
     assert nothing.height == 0
     assert nothing.schema == full.schema == by_hand().schema
     assert visits_from_steps(nothing).schema == visits_from_steps(full).schema
     assert full.schema["started_min"] == full.schema["joined_min"] == pl.Float64
-    # A start that never was is missing: neither 0 nor not-a-number.
+    # The start time of an unserved step is null, not 0 or NaN.
     never = full.filter(pl.col("started_min").is_null())
     assert set(never["outcome"]) == {"balked", "reneged", "rejected"}
     assert full["started_min"].is_nan().sum() == 0
 
 
-def test_one_row_a_visit() -> None:
+def test_visits_table_has_one_row_per_visit() -> None:
     visits = visits_from_steps(by_hand())
     assert visits.drop("date", "case_id", "customer_id").rows() == [
         (0, 1, "all", "any", 540.0, 545.0, 1, 0.0, 5.0, "served", None),
@@ -76,14 +76,14 @@ def test_visits_keep_option_and_replication() -> None:
     assert visits["replication"].to_list() == [3, 3]
 
 
-def test_rows_are_by_day_then_arrival_then_step() -> None:
+def test_rows_are_sorted_by_day_arrival_and_step() -> None:
     journey = journey_of(changed(BUSY, {"arrivals.day_of_week": {"tue": 2, "sun": 0}}))
     days = list_open_days(journey, MONDAY, 9)
     steps = simulate_replication(
         journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
     ).steps
     assert steps is not None
-    # Tuesdays are days of another kind: simulated apart, yet in their place.
+    # Tuesdays are a different day type, so they are simulated separately and merged in order.
     assert steps["day"].unique().to_list() == [0, 1, 2, 3, 4, 5, 7, 8, 9]
     assert steps["day"].is_sorted()
     first = steps.filter(pl.col("step") == 1)
@@ -91,11 +91,11 @@ def test_rows_are_by_day_then_arrival_then_step() -> None:
     assert visits_from_steps(steps).height == first.height == steps["visit_id"].n_unique()
 
 
-def test_outcomes_have_the_words_of_the_table() -> None:
+def test_outcome_names() -> None:
     assert OUTCOMES == ("served", "failed", "balked", "reneged", "rejected", "closed", "in_progress")
 
 
-def test_unknown_engines_and_days_that_are_none_are_refused() -> None:
+def test_unknown_engine_and_invalid_days_are_rejected() -> None:
     journey = journey_of(BUSY)
     days = list_open_days(journey, MONDAY, 1)
     with pytest.raises(ValueError, match="simpy or auto is required, found 'fast'"):
@@ -103,5 +103,5 @@ def test_unknown_engines_and_days_that_are_none_are_refused() -> None:
     with pytest.raises(ValueError, match="at least one open day"):
         simulate_replication(journey, [], seed=1, replication=0, target_wait_min=5)
     shut = journey_of(changed(BUSY, {"arrivals.day_of_week": {"mon": 0}}))
-    with pytest.raises(ValueError, match="found 2027-01-04, when the branch is closed"):
+    with pytest.raises(ValueError, match="the branch is closed on 2027-01-04"):
         simulate_replication(shut, days, seed=1, replication=0, target_wait_min=5)

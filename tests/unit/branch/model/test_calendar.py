@@ -1,4 +1,4 @@
-"""Open days: which dates, and the numbers that luck is addressed by."""
+"""Open days: their dates, and the day numbers used in draw ids."""
 
 from __future__ import annotations
 
@@ -20,33 +20,33 @@ def days_after_monday(days: tuple[OpenDay, ...]) -> list[int]:
     return [(day.date - MONDAY).days for day in days]
 
 
-def test_shut_weekdays_are_passed_over_and_numbers_count_dates() -> None:
+def test_closed_weekdays_are_skipped_but_numbered() -> None:
     days = list_open_days(WEEKDAYS_ONLY, MONDAY, 7)
     assert days_after_monday(days) == [0, 1, 2, 3, 4, 7, 8]
     assert [day.number for day in days] == [0, 1, 2, 3, 4, 7, 8]
     assert {day.log_day for day in days} == {None}
 
 
-def test_numbers_count_from_the_first_day_even_if_shut() -> None:
+def test_numbering_starts_on_the_first_date_even_if_closed() -> None:
     saturday = MONDAY + timedelta(days=5)
     days = list_open_days(WEEKDAYS_ONLY, saturday, 2)
     assert [(day.number, day.date.weekday()) for day in days] == [(2, 0), (3, 1)]
 
 
-def test_closed_dates_are_shut_and_move_nobody_elses_number() -> None:
+def test_closed_dates_do_not_renumber_other_days() -> None:
     closed = [MONDAY + timedelta(days=1), MONDAY + timedelta(days=6)]
     days = list_open_days(WEEKDAYS_ONLY, MONDAY, 5, closed)
     assert [day.number for day in days] == [0, 2, 3, 4, 7]
 
 
 @pytest.mark.parametrize(("factors", "weeks"), [({}, 4), ({"sat": 0, "sun": 0}, 4), ({"mon-fri": 0}, 10)])
-def test_whole_weeks_unless_told(factors: dict[str, float], weeks: int) -> None:
+def test_default_horizon_is_whole_weeks(factors: dict[str, float], weeks: int) -> None:
     journey = journey_of(changed(BUSY, {"arrivals.day_of_week": factors} if factors else {}))
     opened = Counter(day.date.weekday() for day in list_open_days(journey, MONDAY + timedelta(days=2)))
     assert set(opened.values()) == {weeks}
 
 
-def test_weekdays_without_hours_are_shut() -> None:
+def test_weekdays_without_hours_are_closed() -> None:
     hours = {"wed": {"open": "09:00", "close": "12:00"}}
     journey = journey_of(changed(BUSY, {"hours": hours}))
     assert [is_open(journey, MONDAY + timedelta(days=k)) for k in range(7)] == [False] * 2 + [True] + [
@@ -55,7 +55,7 @@ def test_weekdays_without_hours_are_shut() -> None:
     assert [day.number for day in list_open_days(journey, MONDAY, 3)] == [2, 9, 16]
 
 
-def test_a_branch_that_never_opens_gives_no_days() -> None:
+def test_always_closed_branch_has_no_days() -> None:
     every_day = [MONDAY + timedelta(days=k) for k in range(1000)]
     assert list_open_days(WEEKDAYS_ONLY, MONDAY, 3, every_day) == ()
 
@@ -73,14 +73,14 @@ def logged() -> Journey:
     return journey
 
 
-def test_a_log_has_its_own_dates(logged: Journey) -> None:
+def test_log_supplies_its_own_dates(logged: Journey) -> None:
     days = list_open_days(logged, MONDAY)
-    # A factor of 0 acts on rates, never on recorded arrivals.
+    # A day factor of 0 affects arrival rates but not recorded arrivals.
     assert [(day.number, day.date.day, day.log_day) for day in days] == [(0, 5, 0), (1, 6, 1), (4, 9, 2)]
     assert list_open_days(logged, MONDAY, 2) == days[:2]
     assert list_open_days(logged, MONDAY, 99) == days
 
 
-def test_a_shut_date_of_a_log_is_left_out(logged: Journey) -> None:
+def test_closed_date_is_dropped_from_a_log(logged: Journey) -> None:
     days = list_open_days(logged, MONDAY, None, {date(1999, 7, 6)})
     assert [(day.number, day.log_day) for day in days] == [(0, 0), (4, 2)]

@@ -1,4 +1,4 @@
-"""Results by kind of day: which kinds a map has, and an average that hides what happens on pay days."""
+"""Day types of a map, and results by day type that reveal effects hidden by the average."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ touchpoints:
 
 @pytest.fixture(scope="module")
 def ran(tmp_path_factory):
-    """Help that comes every day but pay days in place of on these alone: what is printed, and the run."""
+    """Run an option with 1 helper every day instead of 2 on pay days, and return the output and the run."""
     on = "{people: 1, on: every day, hours: 09:00-12:00}"
     text = "scenario: Help\njourney:\n" + "".join(f"  {line}\n" for line in MAP.splitlines())
     text += "days: 16\nreplications: 10\noptions:\n  Today: {}\n"
@@ -51,7 +51,7 @@ def kinds(text, days=28):
     return {f"{day:%d}": kind for day, kind in by_date.items()}
 
 
-def test_days_have_the_maps_own_words_and_one_date_alone_makes_no_kind():
+def test_day_types_use_the_maps_names_and_ignore_single_dates():
     by_day = kinds(MAP)
     assert (by_day["04"], by_day["07"], by_day["09"], by_day["08"], by_day["20"]) == (
         "mon-fri", "mon-fri", "sat", "pay day", "pay day",
@@ -59,12 +59,12 @@ def test_days_have_the_maps_own_words_and_one_date_alone_makes_no_kind():
     assert "10" not in by_day
 
 
-def test_where_all_days_are_alike_there_are_no_kinds():
+def test_identical_days_have_no_day_types():
     alike = MAP.replace("pay day: 1.5, ", "").replace(", sat: 09:00-11:00", "")
     assert not kinds(alike.replace("people: 2, on: pay day", "people: 2, on: mon-fri"))
 
 
-def test_results_of_a_kind_of_day_are_those_of_its_steps(ran):
+def test_day_type_metrics_match_steps(ran):
     _, moved = ran
     by_kind = moved.options[0].by("day")
     assert list(by_kind) == ["mon-fri", "pay day", "sat"]
@@ -76,13 +76,13 @@ def test_results_of_a_kind_of_day_are_those_of_its_steps(ran):
     assert "mon-fri" in moved.document["options"][0]["by_day"]
 
 
-def test_what_is_better_on_average_but_worse_on_pay_days_is_said_to_be(ran):
+def test_option_that_is_worse_only_on_pay_days_is_reported(ran):
     printed, moved = ran
     assert moved.options[1].versus_baseline["wait_mean_min"].difference.difference < 0
-    tables, _, answer = printed.partition("Answer ")
-    of_kinds = tables.partition("by kind of day")[2]
-    # Weekdays in their own order, then other days.
+    tables, _, answer = printed.partition("Recommendation ")
+    of_kinds = tables.partition("by day type")[2]
+    # Weekdays come first, in calendar order, followed by other day types.
     assert of_kinds.index("\nmon-fri:") < of_kinds.index("\nsat:") < of_kinds.index("\npay day:")
     assert "Every day: " in answer
-    assert "pay day: customers wait" in answer
-    assert "mon-fri: customers wait" not in answer
+    assert "Pay day: the mean wait rises" in answer
+    assert "fri: the mean wait" not in answer.lower()

@@ -1,4 +1,4 @@
-"""The plan: what a map comes to on one kind of day."""
+"""Compiling a journey map into the plan for one day type."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_rates_include_scale_and_weekday() -> None:
     assert plan_of(data).day.rate_ticks == (to_ticks(540), to_ticks(630))
 
 
-def test_a_weekday_without_hours_or_arrivals_is_closed() -> None:
+def test_weekday_without_hours_or_arrivals_is_closed() -> None:
     hours = {"mon": {"open": "09:00", "close": "12:00"}, "sat": {"open": "10:00", "close": "12:00"}}
     data = changed(BUSY, {"hours": hours, "arrivals.day_of_week": {"sat": 0}})
     assert compile_plan(journey_of(data), MONDAY) is not None
@@ -48,7 +48,7 @@ def test_a_weekday_without_hours_or_arrivals_is_closed() -> None:
     assert compile_plan(journey_of(data), SATURDAY) is None
 
 
-def test_the_roster_starts_at_opening_and_ends_before_closing() -> None:
+def test_roster_is_clipped_to_opening_hours() -> None:
     hours = {
         "mon": {"open": "09:30", "close": "11:00"},
         "tue": {"open": "09:00", "close": "12:00", "at_close": "leave"},
@@ -67,7 +67,7 @@ def test_queues() -> None:
     assert counter.balks_at_expected_wait
     assert counter.ranks[2] == (Rank(2, 0), Rank(2, 0), Rank(1, 0), Rank(1, 0))
     assert set(machine.ranks[1]) == {Rank(0, 0)}
-    # Tellers prefer the counter, advisers do nothing else.
+    # Advisers come first, because tellers prefer the counter.
     assert advice.groups == (3, 2)
 
 
@@ -78,7 +78,7 @@ def test_touchpoints() -> None:
     assert set(machine.route.targets[:, RENEGED_SITUATION, 0]) == {LEAVE}
 
 
-def test_patience_is_the_queues_own_else_the_segments() -> None:
+def test_queue_patience_overrides_segment_patience() -> None:
     door, machine, _, advice, form = plan_of(BUSY).touchpoint_plans
     assert door.patience == (None,) * 4
     assert [p is None for p in machine.patience] == [False, False, True, True]
@@ -86,7 +86,7 @@ def test_patience_is_the_queues_own_else_the_segments() -> None:
     assert form.patience == (None,) * 4
 
 
-def test_mean_service_of_a_queue_is_weighted_by_its_expected_users() -> None:
+def test_mean_service_is_weighted_by_expected_steps() -> None:
     data = one_queue(
         segments={"a": {"share": 0.25}, "b": {"share": 0.75}},
         touchpoints={
@@ -99,11 +99,11 @@ def test_mean_service_of_a_queue_is_weighted_by_its_expected_users() -> None:
             "second": {"stage": "T", "queue": "line", "service": {"constant": "2 min"}},
         },
     )
-    # A quarter takes 8 and 2 minutes in two steps, the rest 4 in one: 5.5 minutes over 1.25 steps.
+    # 25% take 8 + 2 min in two steps and the rest 4 min in one, giving 5.5 min over 1.25 steps.
     assert plan_of(data).queue_plans[0].mean_service == to_ticks(5.5 / 1.25)
 
 
-def test_mean_service_counts_the_arrivals_that_a_log_records() -> None:
+def test_mean_service_uses_recorded_arrivals() -> None:
     data = one_queue(
         segments={"a": {"share": 0.5}, "b": {"share": 0.5}},
         touchpoints__counter__service={
@@ -116,7 +116,7 @@ def test_mean_service_counts_the_arrivals_that_a_log_records() -> None:
     assert plan.queue_plans[0].mean_service == to_ticks(5)
 
 
-def test_mean_service_of_a_queue_for_those_turned_away_is_that_of_its_services() -> None:
+def test_mean_service_of_an_overflow_queue() -> None:
     data = one_queue(
         queues={"line": {"capacity": 1}, "overflow": {}},
         staff={"x": {"count": 1, "serves": ["line"]}, "y": {"count": 1, "serves": ["overflow"]}},
@@ -135,7 +135,7 @@ def test_shares_and_starts() -> None:
 
 
 class TestRostersByDate:
-    """A roster from a file with dates is that of the date; every date is a kind of day of its own."""
+    """A roster file with dates gives each date its own roster and day type."""
 
     @staticmethod
     def dated(folder: Path) -> Journey:
@@ -147,7 +147,7 @@ class TestRostersByDate:
         data = one_queue(staff__tellers__count=count, hours=hours, touchpoints__counter__service=service)
         return journey_of(changed(data, {"arrivals.per_hour": 12}), folder)
 
-    def test_the_plan_has_the_roster_of_the_date(self, tmp_path: Path) -> None:
+    def test_plan_uses_the_roster_of_the_date(self, tmp_path: Path) -> None:
         journey = self.dated(tmp_path)
 
         def roster(day: int) -> ServerSchedule:
@@ -156,14 +156,14 @@ class TestRostersByDate:
             return plan.day.rosters[0]
 
         assert roster(4) == ServerSchedule((to_ticks(540), to_ticks(600)), (1, 3))
-        # What holds at opening may have begun before.
+        # The count at opening can come from an earlier entry.
         assert roster(5) == ServerSchedule((to_ticks(540),), (2,))
         assert roster(11) == ServerSchedule((to_ticks(540), to_ticks(570)), (0, 4))
-        # A date that the file does not have is like another of its weekday.
+        # A date missing from the file uses another date with the same weekday.
         assert roster(18) == roster(4)
         assert roster(12) == roster(5)
 
-    def test_a_replication_simulates_each_date_with_its_own(self, tmp_path: Path) -> None:
+    def test_replication_uses_each_dates_roster(self, tmp_path: Path) -> None:
         journey = self.dated(tmp_path)
         days = list_open_days(journey, MONDAY, 4)
         steps = simulate_replication(

@@ -1,4 +1,4 @@
-"""Routes: a touchpoint's rules, read from top to bottom, as a split of one number."""
+"""Routing: a touchpoint's ordered rules partition the range of one uniform random number."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ CLASSES = {("x", "cash"): 0, ("x", "loan"): 1, ("y", "cash"): 2, ("y", "loan"): 
 
 
 def route_of(rules: list[dict[str, Any]], **hub: Any) -> Any:
-    """The route of a hub with the given rules; other places lead to leave."""
+    """Return the route of a hub with the given rules. All other touchpoints end the visit."""
     place = {"stage": "T", "service": {"constant": "1 min"}}
-    # Something reaches every place.
+    # Make every touchpoint reachable.
     front = {**place, "next": [{"to": dict.fromkeys(NAMES, 0.25)}]}
     data = {
         "journey": "Routes",
@@ -39,7 +39,7 @@ def route_of(rules: list[dict[str, Any]], **hub: Any) -> Any:
 
 
 def shares(route: Any, klass: tuple[str, str] = ("x", "cash"), situation: int = 0) -> dict[int, float]:
-    """Share of ten thousand evenly spread numbers that goes to each place."""
+    """Return the share of 10,000 evenly spaced numbers that is routed to each target."""
     u = (np.arange(10_000) + 0.5) / 10_000
     chosen = route.choose(u, np.full(u.size, CLASSES[klass]), situation)
     places, counts = np.unique(chosen, return_counts=True)
@@ -50,7 +50,7 @@ def test_no_rules_mean_leave() -> None:
     assert shares(route_of([])) == {LEAVE: 1}
 
 
-def test_a_rule_takes_its_probability_of_those_left() -> None:
+def test_probability_applies_to_remaining_customers() -> None:
     route = route_of([{"to": "a", "probability": 0.5}, {"to": "b", "probability": 0.4}, {"to": "c"}])
     assert shares(route) == pytest.approx({A: 0.5, B: 0.2, C: 0.3})
     rules = [{"to": name, "probability": 0.4} for name in ("a", "b", "c")]
@@ -58,12 +58,12 @@ def test_a_rule_takes_its_probability_of_those_left() -> None:
     assert shares(route) == pytest.approx({A: 0.4, B: 0.24, C: 0.144, LEAVE: 0.216})
 
 
-def test_a_rule_may_split() -> None:
+def test_rule_can_split_between_targets() -> None:
     route = route_of([{"to": {"a": 0.25, "leave": 0.75}, "probability": 0.8}, {"to": {"b": 0.5, "c": 0.5}}])
     assert shares(route) == pytest.approx({A: 0.2, LEAVE: 0.6, B: 0.1, C: 0.1})
 
 
-def test_a_rule_applies_when_its_condition_holds() -> None:
+def test_rule_applies_only_if_its_condition_holds() -> None:
     route = route_of(
         [
             {"to": "a", "when": {"segment": "y", "need": ["cash", "loan"]}},
@@ -77,14 +77,14 @@ def test_a_rule_applies_when_its_condition_holds() -> None:
     assert route.situations == 1
 
 
-def test_who_gives_up_may_go_on_by_shares() -> None:
+def test_reneging_customers_are_routed_by_shares() -> None:
     route = route_of([{"to": "c"}], queue="line", if_reneged={"a": 0.3, "leave": 0.7})
     assert shares(route, situation=RENEGED_SITUATION) == pytest.approx({A: 0.3, LEAVE: 0.7})
     assert shares(route) == {C: 1}
     assert shares(route_of([{"to": "c"}]), situation=RENEGED_SITUATION) == {LEAVE: 1}
 
 
-def test_situations_tell_failures_and_waits_apart() -> None:
+def test_situations_distinguish_failures_and_waits() -> None:
     route = route_of(
         [
             {"to": "a", "when": {"waited_over": "10 min", "failed_before": True}},
@@ -104,7 +104,7 @@ def test_situations_tell_failures_and_waits_apart() -> None:
         )
 
 
-def test_failures_are_not_asked_for_where_no_rule_does() -> None:
+def test_failures_are_ignored_if_no_rule_uses_them() -> None:
     route = route_of([{"to": "a", "when": {"waited_over": "5 min"}}, {"to": "leave"}])
     assert route.situations == 2
     assert (
@@ -114,7 +114,7 @@ def test_failures_are_not_asked_for_where_no_rule_does() -> None:
     )
 
 
-def test_the_last_share_takes_what_rounding_leaves() -> None:
+def test_last_share_absorbs_rounding_error() -> None:
     almost_one = np.array([np.nextafter(1.0, 0.0)])
     route = route_of([{"to": {"a": 0.3333333, "b": 0.3333333, "c": 0.3333333}}])
     assert route.choose(almost_one, np.array([0]), 0).tolist() == [C]
@@ -122,7 +122,7 @@ def test_the_last_share_takes_what_rounding_leaves() -> None:
     assert route.choose(almost_one, np.array([0]), 0).tolist() == [B]
 
 
-def test_probability_0_takes_nobody() -> None:
+def test_zero_probability_target_is_never_chosen() -> None:
     route = route_of([{"to": "a", "probability": 0}, {"to": {"b": 0, "c": 1}}])
     assert route.choose(np.array([2.0**-53]), np.array([0]), 0).tolist() == [C]
     assert shares(route) == {C: 1}

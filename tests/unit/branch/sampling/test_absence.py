@@ -1,4 +1,4 @@
-"""People who are ill by chance."""
+"""Random sickness absence of staff."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ def capacity(data: dict[str, Any], group: int = 0, days: int = DAYS) -> list[Ser
     return [day[group] for day in batch_of(journey_of(data), days).draws.capacity]
 
 
-def test_who_is_ill_is_ill_in_every_option_and_paid() -> None:
+def test_sickness_draws_are_common_across_options() -> None:
     data = one_queue(staff__tellers__count=4, staff__tellers__sick=0.1)
     four, five = (capacity(changed(data, {"staff.tellers.count": count})) for count in (4, 5))
     there = [day.counts[0] for day in four]
     assert sum(there) / DAYS == pytest.approx(4 * 0.9, abs=0.15)
     assert {more.counts[0] - count for more, count in zip(five, there, strict=True)} == {0, 1}
-    # Whoever has a later shift is ill on days of their own, and one more shift makes nobody else well.
+    # Each shift has its own sickness draws, so adding a shift does not affect the others.
     shift = {"people": 4, "on": "every day"}
     shifts = {"all day": shift, "late": {**shift, "people": 1, "hours": "10:00-11:00"}}
     one, two = (
@@ -39,19 +39,19 @@ def test_who_is_ill_is_ill_in_every_option_and_paid() -> None:
     assert [day.counts[0] for day in one] == [day.counts[0] for day in two]
 
 
-def test_the_ill_are_paid() -> None:
+def test_sick_staff_are_paid() -> None:
     batches = [batch_of(journey_of(one_queue(staff__tellers__sick=chance)), 10) for chance in (0, 0.5)]
     well, ill = (batch.compute_totals(5).staff[0, GroupSum.ROSTERED_TICKS] for batch in batches)
     assert well == ill
 
 
-def test_a_colleague_stands_in_where_all_of_a_group_are_ill() -> None:
+def test_colleague_covers_if_a_whole_group_is_sick() -> None:
     data = changed(one_queue(), DESK)
     assert [capacity(data, group, 1)[0].counts for group in (0, 1)] == [(1,), (1,)]
     alone = changed(data, {"staff.tellers.count": 1})
     assert [capacity(alone, group, 1)[0].counts for group in (0, 1)] == [(1,), (0,)]
 
 
-def test_machines_are_not_ill() -> None:
-    with pytest.raises(InputError, match="only people are ill, found machine, hint: use breakdown"):
+def test_machines_cannot_be_sick() -> None:
+    with pytest.raises(InputError, match="only staff can be off sick, found machine, hint: use breakdown"):
         journey_of(one_queue(staff__tellers__kind="machine", staff__tellers__sick=0.05))

@@ -1,4 +1,4 @@
-"""Arrivals: addresses, order, opening hours, and what a log says."""
+"""Generated and recorded arrivals: draw ids, order and opening hours."""
 
 from __future__ import annotations
 
@@ -30,19 +30,19 @@ def test_generated_arrivals_are_in_order_and_within_hours() -> None:
     assert set(arrivals.need) == {0, 1}
 
 
-def test_an_address_is_segment_hour_layer_and_index() -> None:
+def test_draw_id_encodes_segment_hour_layer_and_index() -> None:
     arrivals = batch_of(journey_of(BUSY), 50).arrivals
     assert np.unique(np.stack([arrivals.day, arrivals.order]), axis=1).shape[1] == arrivals.day.size
     assert np.array_equal(arrivals.order >> 32, arrivals.segment)
     low = arrivals.draw_id.low.astype(np.int64)
     assert np.array_equal(arrivals.order & 0xFFFFFFFF, low)
     assert np.array_equal(low >> 27, arrivals.tick // HOUR)
-    # 40 an hour of regulars before 10:30 and 64 after: four layers, then seven.
+    # Regular customers arrive at 40 an hour before 10:30 and 64 after, which needs 4 and 7 layers.
     layer = (low >> 6) & 0x1FFFFF
     regular, early = arrivals.segment == 0, arrivals.tick < to_ticks(630)
     assert set(layer[regular & early]) == set(range(4))
     assert set(layer[regular & ~early]) == set(range(7))
-    # Luck goes with the segment's name, wherever it stands in the map.
+    # Draws are keyed by the segment's name, not by its position in the map.
     assert set(arrivals.draw_id.high[regular]) == {hash_name("regular")}
 
 
@@ -61,12 +61,12 @@ def test_no_demand_gives_no_arrivals(changes: dict[str, object]) -> None:
     assert batch.arrivals.tick.size == batch.steps.visit.size == 0
 
 
-def test_nobody_comes_before_the_first_rate() -> None:
+def test_no_arrivals_before_the_first_rate() -> None:
     arrivals = batch_of(journey_of(changed(BUSY, {"arrivals.per_hour": {"10:20": 60}})), 20).arrivals
     assert arrivals.tick.min() >= to_ticks(620)
 
 
-def test_recorded_arrivals_are_those_of_the_log() -> None:
+def test_recorded_arrivals_match_the_log() -> None:
     rows = [(600.5, "vip", "cash"), (559.25, "regular", "advice"), (600.5, "regular", "cash")]
     batch = batch_of(with_log(journey_of(BUSY), rows))
     arrivals = batch.arrivals
@@ -81,7 +81,7 @@ def test_recorded_arrivals_outside_the_hours_do_not_enter() -> None:
     assert batch_of(with_log(journey_of(BUSY), rows)).arrivals.order.tolist() == [1, 2]
 
 
-def test_what_a_log_does_not_say_is_drawn_by_the_shares() -> None:
+def test_missing_log_columns_are_sampled_from_shares() -> None:
     journey = with_log(journey_of(BUSY), [(540 + i / 100, "vip", "cash") for i in range(15_000)])
     log = journey.arrivals.recorded
     assert log is not None
@@ -92,14 +92,14 @@ def test_what_a_log_does_not_say_is_drawn_by_the_shares() -> None:
     for segment, cash in ((0, 0.7), (1, 0.4)):
         mine = arrivals.need[arrivals.segment == segment]
         assert np.mean(mine == 0) == pytest.approx(cash, abs=4 * (cash * (1 - cash) / mine.size) ** 0.5)
-    # A need that the log names stays; the segment's luck is a stream of its own.
+    # Recorded needs are used as they are, and segments are drawn from a separate stream.
     journey.arrivals._recorded = replace(log, segment=None)
     with_need = batch_of(journey).arrivals
     assert set(with_need.need) == {0}
     assert np.array_equal(with_need.segment, arrivals.segment)
 
 
-def test_days_of_a_log_are_taken_by_their_number() -> None:
+def test_log_rows_are_assigned_to_their_days() -> None:
     journey = with_log(journey_of(one_queue()), [(600 + i, "all", "any") for i in range(6)])
     log = journey.arrivals.recorded
     assert log is not None

@@ -1,4 +1,4 @@
-"""Booked customers: early, late, not at all, and beside the others."""
+"""Customers with appointments: lateness, no-shows and combination with walk-ins."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from journeysim.units import TICKS_PER_MINUTE, to_ticks
 def booked(
     folder: Path, *lines: str, days: int = 1, hours: Any = None, engine: str = "compiled", **rule: Any
 ) -> SimulatedDays:
-    """Days of the counter, 09:00 to 10:00, for which the lines of a file are booked and nobody else comes."""
+    """Simulate the counter from 09:00 to 10:00 with the given appointment rows and no walk-ins."""
     (folder / "booked.csv").write_text("\n".join(["slot,date,segment,need", *lines]))
     data = counter(**({} if hours is None else {"hours": hours}))
     data["arrivals"] = {"appointments": {"file": "booked.csv", "time": "slot", **rule}}
@@ -26,7 +26,7 @@ def booked(
 
 
 def minutes(batch: SimulatedDays) -> list[float]:
-    """Arrivals in minutes after opening."""
+    """Return the arrival times in minutes after opening."""
     return ((batch.arrivals.tick - batch.plan.day.opens) / TICKS_PER_MINUTE).tolist()
 
 
@@ -34,22 +34,22 @@ def late_by(mean: str, sd: str = "1 s") -> dict[str, Any]:
     return {"normal": {"mean": mean, "sd": sd}}
 
 
-def test_without_lateness_they_come_on_time(tmp_path: Path) -> None:
+def test_customers_are_punctual_by_default(tmp_path: Path) -> None:
     batch = booked(tmp_path, "09:30", "09:05", "09:05")
     assert minutes(batch) == [5, 5, 30]
-    # The address of a booking is its row, above every address of others.
+    # An appointment's draw id is its row number, in a range above those of walk-ins.
     assert (batch.arrivals.order & 0xFFFFFFFF).tolist() == [1, 2, 0]
     assert (batch.arrivals.order >> 32 == 510).all()
 
 
-def test_bookings_without_dates_hold_on_every_day(tmp_path: Path) -> None:
+def test_undated_appointments_repeat_daily(tmp_path: Path) -> None:
     batch = booked(tmp_path, "09:30", "09:10", days=3)
     assert minutes(batch) == [10, 30] * 3
     assert batch.arrivals.day.tolist() == [0, 0, 1, 1, 2, 2]
     assert np.unique(batch.arrivals.visit_id).size == 6
 
 
-def test_bookings_with_dates_hold_on_theirs(tmp_path: Path) -> None:
+def test_dated_appointments_apply_on_their_date(tmp_path: Path) -> None:
     lines = ["09:30,2027-01-05", "09:10,2027-01-04", "09:20,2027-01-05", "09:40,2027-01-07"]
     batch = booked(tmp_path, *lines, days=3, day="date")
     assert batch.arrivals.day.tolist() == [0, 1, 1]
@@ -57,7 +57,7 @@ def test_bookings_with_dates_hold_on_theirs(tmp_path: Path) -> None:
     assert (batch.arrivals.order & 0xFFFFFFFF).tolist() == [1, 2, 0]
 
 
-def test_lateness_is_the_quantile_at_the_bookings_own_number(tmp_path: Path) -> None:
+def test_lateness_is_sampled_by_inversion(tmp_path: Path) -> None:
     lines = [f"09:{minute:02}" for minute in range(20, 40)]
     batch = booked(tmp_path, *lines, days=2, lateness=late_by("-2 min", "5 min"))
     arrivals = batch.arrivals
@@ -69,27 +69,27 @@ def test_lateness_is_the_quantile_at_the_bookings_own_number(tmp_path: Path) -> 
     assert 0.4 < early.mean() < 0.9
 
 
-def test_who_comes_before_opening_waits_for_the_doors(tmp_path: Path) -> None:
+def test_early_customer_waits_until_opening(tmp_path: Path) -> None:
     batch = booked(tmp_path, "09:01", "09:30", lateness=late_by("-10 min"))
     assert batch.arrivals.tick[0] == batch.plan.day.opens
     assert minutes(batch)[1] == pytest.approx(20, abs=0.1)
 
 
 def stays(batch: SimulatedDays) -> list[tuple[float, float, str]]:
-    """Since when each customer waits, when they leave, and the outcome; minutes after opening."""
+    """Return each customer's join time, end time and outcome, with times in minutes after opening."""
     steps = batch.steps
     times = ((ticks - batch.plan.day.opens) / TICKS_PER_MINUTE for ticks in (steps.joined, steps.ended))
     return list(zip(*(ticks.tolist() for ticks in times), (OUTCOMES[o] for o in steps.outcome), strict=True))
 
 
-def test_who_comes_at_closing_or_later_finds_the_doors_shut(tmp_path: Path, engine: str) -> None:
+def test_arrival_at_or_after_closing_has_outcome_closed(tmp_path: Path, engine: str) -> None:
     hours = {"mon": {"open": "09:00", "close": "10:00"}, "tue": {"open": "09:00", "close": "11:00"}}
     batch = booked(tmp_path, "09:50", "10:00", "10:20", hours=hours, engine=engine)
     assert stays(batch) == [(50, 55, "served"), (60, 60, "closed"), (80, 80, "closed")]
 
 
-def test_a_wait_counts_from_the_appointment(tmp_path: Path, engine: str) -> None:
-    # All come at opening. The last is served before the appointment at 12, and has not waited.
+def test_wait_counts_from_the_appointment(tmp_path: Path, engine: str) -> None:
+    # All arrive at opening. The last is served before the 09:12 appointment, so the wait is 0.
     lines = ["09:01", "09:03", "09:12"]
     batch = booked(tmp_path, *lines, lateness=late_by("-30 min"), engine=engine)
     assert stays(batch) == [(0, 5, "served"), (3, 10, "served"), (10, 15, "served")]
@@ -104,7 +104,7 @@ def test_patience_counts_from_the_appointment(tmp_path: Path, engine: str) -> No
         assert stays(batch_of(journey_of(data, tmp_path), engine=engine))[1][2] == outcome
 
 
-def test_who_does_not_show_up_does_not_come(tmp_path: Path) -> None:
+def test_no_shows_do_not_arrive(tmp_path: Path) -> None:
     lines = [f"09:{minute:02}" for minute in range(50)]
     size = 50 * 40
     every = booked(tmp_path, *lines, days=40)
@@ -114,14 +114,14 @@ def test_who_does_not_show_up_does_not_come(tmp_path: Path) -> None:
         missing = size - batch.arrivals.tick.size
         assert missing == pytest.approx(share * size, abs=4 * (size * share * (1 - share)) ** 0.5)
     assert batches[2].arrivals.tick.size == 0
-    # Who stays away at the smaller share stays away at the larger; nobody else's time changes.
+    # No-shows at a lower rate are also no-shows at a higher rate, and other arrival times are unchanged.
     ids = [set(batch.arrivals.visit_id.tolist()) for batch in (every, *batches)]
     assert ids[0] > ids[1] > ids[2]
     kept = np.isin(every.arrivals.visit_id, batches[1].arrivals.visit_id)
     assert np.array_equal(every.arrivals.tick[kept], batches[1].arrivals.tick)
 
 
-def test_not_to_show_up_has_nothing_to_do_with_being_late(tmp_path: Path) -> None:
+def test_no_shows_are_independent_of_lateness(tmp_path: Path) -> None:
     lines = [f"09:{minute:02}" for minute in range(20, 40)]
     options = {"lateness": late_by("0 min", "2 min")}
     every = booked(tmp_path, *lines, days=100, **options)
@@ -131,7 +131,7 @@ def test_not_to_show_up_has_nothing_to_do_with_being_late(tmp_path: Path) -> Non
     assert abs(np.corrcoef(late, came)[0, 1]) < 4 / np.sqrt(late.size)
 
 
-def test_segment_and_need_are_those_of_the_file_else_by_the_shares(tmp_path: Path) -> None:
+def test_segment_comes_from_the_file_or_the_shares(tmp_path: Path) -> None:
     lines = ["09:10,,b,cash", "09:20,,a,cash", "09:30,,b,cash"]
     batch = booked(tmp_path, *lines, segment="segment", need="need")
     assert batch.arrivals.segment.tolist() == [1, 0, 1]
@@ -140,7 +140,7 @@ def test_segment_and_need_are_those_of_the_file_else_by_the_shares(tmp_path: Pat
         assert np.mean(drawn == segment) == pytest.approx(share, abs=4 * (share * (1 - share) / 3000) ** 0.5)
 
 
-def test_they_come_beside_the_others_and_move_none_of_them(tmp_path: Path) -> None:
+def test_appointments_do_not_affect_walk_in_arrivals(tmp_path: Path) -> None:
     (tmp_path / "booked.csv").write_text("slot\n09:10\n09:20\n")
     data = counter(arrivals__per_hour=40)
     rule = {"file": "booked.csv", "time": "slot", "lateness": late_by("0 min", "3 min"), "no_show": 0.2}
@@ -161,8 +161,8 @@ def test_they_come_beside_the_others_and_move_none_of_them(tmp_path: Path) -> No
     assert 1.2 <= per_day <= 2
 
 
-def test_a_bookings_luck_goes_with_its_row_and_day(tmp_path: Path) -> None:
-    """A booking more at the end of the file moves none of those before."""
+def test_draws_are_keyed_by_row_and_day(tmp_path: Path) -> None:
+    """Appending an appointment to the file leaves the earlier ones unchanged."""
     lines = ["09:10", "09:20", "09:30"]
     options = {
         "lateness": late_by("0 min", "5 min"),

@@ -1,4 +1,4 @@
-"""Who of a market's people comes: customers, in one draw for all options; bookings go to whom they name."""
+"""Visits from a market's population: options share the potential visits, and only customers arrive."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from journeysim.units import to_minutes
 LUCK = RandomStreams(3, 1)
 PEOPLE = 600
 CROWD = Catchment("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
-"""Twice as many as the branch has customers; the first 200 numbers are VIPs."""
+"""A catchment with twice as many people as the branch has customers. The first 200 are VIPs."""
 EVERYBODY = np.ones(PEOPLE, dtype=bool)
 
 
@@ -29,7 +29,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def prospects(folder: Path, memo: DrawCache, **changes: Any) -> PotentialVisits:
-    """All who may come on the Mondays of ten weeks, sixty of them with an appointment."""
+    """Return the potential visits on 10 Mondays, each of which has 60 appointments."""
     booked = {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
     journey = journey_of(changed(SMALL, booked | changes), folder)
     days = [day for day in list_open_days(journey, MONDAY, 20) if day.date.weekday() == 0]
@@ -41,13 +41,13 @@ def arrivals(possible: PotentialVisits, is_customer: np.ndarray[Any, Any]) -> Ar
     return BranchCustomers(CROWD, is_customer).select_arrivals(possible, LUCK)
 
 
-def test_customers_come_and_nobody_else(folder: Path) -> None:
+def test_only_customers_arrive(folder: Path) -> None:
     possible = prospects(folder, DrawCache())
     customers = np.arange(PEOPLE) % 2 == 0
     everybody, some = arrivals(possible, EVERYBODY), arrivals(possible, customers)
     assert customers[some.person].all()
     assert np.array_equal(some.segment == 1, some.person < 200)
-    # Without an appointment exactly those come who are customers, and at the same times.
+    # The walk-ins are exactly the customers' potential visits, at the same times.
     walk_in = everybody.order >> 32 < 510
     kept = walk_in & customers[everybody.person]
     assert np.array_equal(everybody.visit_id[kept], some.visit_id[some.order >> 32 < 510])
@@ -59,7 +59,7 @@ def test_visits_are_in_order(folder: Path) -> None:
     assert np.array_equal(np.lexsort((visits.order, visits.tick, visits.day)), np.arange(visits.tick.size))
 
 
-def test_fewer_customers_take_fewer_bookings_and_more_no_more(folder: Path) -> None:
+def test_bookings_scale_with_customers_up_to_capacity(folder: Path) -> None:
     possible = prospects(folder, DrawCache())
     taken = [
         np.count_nonzero(arrivals(possible, np.arange(PEOPLE) % 20 < twentieths).order >> 32 == 510)
@@ -70,7 +70,7 @@ def test_fewer_customers_take_fewer_bookings_and_more_no_more(folder: Path) -> N
     assert taken[2:] == [600, 600]
 
 
-def test_who_leaves_moves_no_booking_but_their_own(folder: Path) -> None:
+def test_churn_affects_only_that_customers_visits(folder: Path) -> None:
     possible = prospects(folder, DrawCache())
     before = arrivals(possible, EVERYBODY)
     gone = before.person[before.order >> 32 == 510][0]
@@ -80,7 +80,7 @@ def test_who_leaves_moves_no_booking_but_their_own(folder: Path) -> None:
     assert np.array_equal(after.person[same], before.person[still])
 
 
-def test_options_share_draws_unless_others_come(folder: Path) -> None:
+def test_options_share_draws_unless_demand_differs(folder: Path) -> None:
     memo = DrawCache()
     usual = prospects(folder, memo)
     assert prospects(folder, memo, **{"staff.tellers.count": 3}) is usual
@@ -98,8 +98,8 @@ def test_options_share_draws_unless_others_come(folder: Path) -> None:
         assert prospects(folder, memo, **change) is not usual
 
 
-def test_a_market_begins_with_the_recorded_customers(tmp_path: Path) -> None:
-    """Half the crowd are customers; one of each two who may come for a row is, at its very minute."""
+def test_market_starts_with_the_recorded_arrivals(tmp_path: Path) -> None:
+    """Half of the catchment are customers, so each log row has 2 potential visits and 1 actual visit."""
     minutes = list(range(0, 60, 3))
     rows = "".join(f"{MONDAY} 09:{minute:02},regular,cash\n" for minute in minutes)
     (tmp_path / "log.csv").write_text(f"arrived,segment,need\n{rows}")

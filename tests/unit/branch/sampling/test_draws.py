@@ -1,4 +1,4 @@
-"""Draws: each number is a person's own, through the quantile function that the map asks for."""
+"""Step draws: each customer's random numbers are transformed by the map's quantile functions."""
 
 from __future__ import annotations
 
@@ -33,14 +33,14 @@ def same(first: StepDraws, second: StepDraws, whom: np.ndarray | slice = slice(N
     )
 
 
-def test_each_time_at_a_touchpoint_has_luck_of_its_own() -> None:
+def test_each_occurrence_has_its_own_draws() -> None:
     _, draws = drawn(BUSY)
     first, second, tenth = (draws.get_step_draws(COUNTER, occurrence) for occurrence in (0, 1, 9))
     assert not np.array_equal(first.service, second.service)
     assert not np.array_equal(second.service, tenth.service)
 
 
-def test_the_order_of_asking_does_not_matter() -> None:
+def test_draws_do_not_depend_on_access_order() -> None:
     _, first = drawn(BUSY)
     _, second = drawn(BUSY)
     places = [(touchpoint, occurrence) for touchpoint in range(5) for occurrence in range(3)]
@@ -49,7 +49,7 @@ def test_the_order_of_asking_does_not_matter() -> None:
     assert all(same(a, b) for a, b in zip(before, reversed(after), strict=True))
 
 
-def test_service_is_the_quantile_at_the_persons_number() -> None:
+def test_service_time_is_sampled_by_inversion() -> None:
     batch, draws = drawn(BUSY)
     u = batch.draws.streams.uniforms("service\0machine\0" + "0", batch.arrivals.draw_id)
     expected = stats.lognorm(np.sqrt(np.log1p(0.36)), scale=3 / np.sqrt(1.36)).ppf(u) * TICKS_PER_MINUTE
@@ -57,7 +57,7 @@ def test_service_is_the_quantile_at_the_persons_number() -> None:
     assert abs(draws.get_step_draws(MACHINE, 0).service - expected)[cash].max() < 0.6
 
 
-def test_service_and_patience_are_those_of_the_class() -> None:
+def test_service_and_patience_depend_on_customer_class() -> None:
     data = one_queue(
         segments={
             "a": {"share": 0.5, "patience": {"constant": "1 min"}, "acceptable_wait": {"constant": "2 min"}},
@@ -78,7 +78,7 @@ def test_service_and_patience_are_those_of_the_class() -> None:
     assert set(draws.acceptable_wait[~a]) == {NEVER}
 
 
-def test_a_mixture_takes_its_parts_by_their_shares() -> None:
+def test_mixture_components_follow_their_shares() -> None:
     parts = [
         {"share": 0.7, "of": {"uniform": {"low": "1 min", "high": "2 min"}}},
         {"share": 0.2, "of": {"constant": "5 min"}},
@@ -91,11 +91,11 @@ def test_a_mixture_takes_its_parts_by_their_shares() -> None:
     overlap = np.exp(-1 / 9) - np.exp(-2 / 9)
     share = 0.7 + 0.1 * overlap
     assert short.mean() == pytest.approx(share, abs=4 * (share * (1 - share) / size) ** 0.5)
-    # Who has this part says nothing about where in it they are.
+    # The choice of component is independent of the quantile within it.
     late = minutes[short] > 1.7
     assert late.mean() == pytest.approx(0.3, abs=0.03)
     assert minutes.mean() == pytest.approx(0.7 * 1.5 + 1 + 0.9, abs=4 * minutes.std() / size**0.5)
-    # A part is drawn by a stream of its own: another share elsewhere moves nobody who stays in their part.
+    # Components have their own stream, so customers who stay in a component keep their service time.
     parts[1], parts[2] = {**parts[1], "share": 0.1}, {**parts[2], "share": 0.2}
     _, moved = one_service({"mixture": parts})
     assert np.array_equal(moved[short & (moved <= 2)], minutes[short & (moved <= 2)])
@@ -113,8 +113,8 @@ def test_durations_are_whole_ticks_and_not_negative() -> None:
         assert step.patience.min() >= 0
 
 
-def test_the_slow_stay_slow_in_every_family() -> None:
-    """Inversion: a longer service under one distribution is a longer one under every other."""
+def test_service_time_ranks_are_the_same_in_every_family() -> None:
+    """With inversion, a longer service under one distribution is also longer under any other."""
     families = [
         {"exponential": {"mean": "5 min"}}, {"gamma": {"mean": "4 min", "cv": 0.7}},
         {"lognormal": {"mean": "3 min", "cv": 2}}, {"weibull": {"mean": "6 min", "shape": 0.7}},
@@ -124,19 +124,19 @@ def test_the_slow_stay_slow_in_every_family() -> None:
     by = np.argsort(reference)
     for family in families[1:]:
         _, minutes = one_service(family)
-        # Two people may share a tick under one of them.
+        # Allow for rounding to ticks.
         assert np.diff(minutes[by]).min() > -1e-4, family
 
 
 @pytest.mark.parametrize("fails", [0.0, 0.3, 1.0])
-def test_services_fail_as_often_as_the_map_says(fails: float) -> None:
+def test_failure_rate_matches_the_map(fails: float) -> None:
     _, draws = drawn(one_queue(touchpoints__counter__fails=fails), 100)
     failed = draws.get_step_draws(0, 0).fails
     assert failed.mean() == pytest.approx(fails, abs=4 * (fails * (1 - fails) / failed.size) ** 0.5)
 
 
 @pytest.mark.parametrize("probability", [0.0, 0.4, 1.0])
-def test_customers_balk_as_often_as_the_map_says(probability: float) -> None:
+def test_balking_rate_matches_the_map(probability: float) -> None:
     balk = {"at_length": 1, "probability": probability}
     _, draws = drawn(one_queue(queues__line__balk=balk), 100)
     balks = draws.get_step_draws(0, 0).balks
@@ -145,8 +145,8 @@ def test_customers_balk_as_often_as_the_map_says(probability: float) -> None:
     )
 
 
-def test_decisions_are_unrelated() -> None:
-    """Failure, balking, route, service and patience of one step come from streams of their own."""
+def test_step_draws_are_independent() -> None:
+    """Failure, balking, routing, service time and patience use separate streams."""
     data = changed(
         BUSY,
         {
@@ -168,7 +168,7 @@ def test_decisions_are_unrelated() -> None:
     assert abs(correlation).max() < 4.5 / np.sqrt(np.count_nonzero(cash))
 
 
-def test_ways_on_follow_the_situation_with_one_number() -> None:
+def test_routing_uses_one_draw_for_all_situations() -> None:
     batch, draws = drawn(BUSY, 100)
     route = batch.plan.touchpoint_plans[COUNTER].route
     step = draws.get_step_draws(COUNTER, 0)
@@ -184,7 +184,7 @@ def test_ways_on_follow_the_situation_with_one_number() -> None:
     assert np.mean(advice == ADVICE) == pytest.approx(0.6, abs=4 * (0.24 / (~cash).sum()) ** 0.5)
 
 
-def test_another_way_to_a_touchpoint_leaves_the_luck_there() -> None:
+def test_route_change_preserves_draws_at_the_target() -> None:
     _, before = drawn(BUSY)
     _, after = drawn(changed(BUSY, {"touchpoints.door.next": [{"to": {"machine": 0.8, "counter": 0.2}}]}))
     assert same(before.get_step_draws(MACHINE, 0), after.get_step_draws(MACHINE, 0))
@@ -200,7 +200,7 @@ def test_another_way_to_a_touchpoint_leaves_the_luck_there() -> None:
     ],
 )
 @pytest.mark.filterwarnings("error")
-def test_the_heaviest_tails_that_a_map_may_ask_for_run_to_the_end(heavy: dict[str, Any]) -> None:
+def test_heaviest_allowed_tails_do_not_overflow(heavy: dict[str, Any]) -> None:
     data = one_queue(
         touchpoints__counter__service=heavy,
         queues__line__patience=heavy,

@@ -13,7 +13,7 @@ from journeysim.journey import Distribution
 
 @pytest.mark.parametrize("streams", [("wait", "wait"), ("wait", "other")])
 @pytest.mark.parametrize("people", [1, 256, 10_001])
-def test_durations_in_bulk_equal_those_drawn_one_at_a_time(people, streams):
+def test_bulk_durations_equal_individual_draws(people, streams):
     table, luck = DurationTable(), RandomStreams(5, 2)
     stream = {name: table.add_stream(name) for name in dict.fromkeys(streams)}
     shapes = {"median": "5 min", "sigma": 0.5}, {"median": "12 min", "sigma": 1.2}
@@ -21,9 +21,9 @@ def test_durations_in_bulk_equal_those_drawn_one_at_a_time(people, streams):
         table.add(Distribution.model_validate({"lognormal": shape}), stream[name])
         for shape, name in zip(shapes, streams, strict=True)
     ]
-    # A last person without a duration makes the library draw everybody's separately.
+    # Appending a customer without a duration forces the C library to draw each duration separately.
     number = np.append(np.resize(numbers, people), NO_DURATION)
-    who, keys = DrawId.of(np.arange(people + 1), 0, np.full(people + 1, 3)), table.keys(luck, [""])
+    who, keys = DrawId.of(np.arange(people + 1), 0, np.full(people + 1, 3)), table.make_keys(luck, [""])
     separately = draw_table_minutes(table, number, keys, who, luck)
     assert (separately[:-1] > 0).all()
     assert_array_equal(draw_table_minutes(table, number[:-1], keys, who[:-1], luck), separately[:-1])

@@ -1,4 +1,4 @@
-"""Services last as SciPy says that each person's number makes them, and have the mean that the map gives."""
+"""Sampled service times and distribution means match SciPy's distributions."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from journeysim.units import TICKS_PER_MINUTE, FloatArray
 
 
 def drawn(service: dict[str, Any]) -> tuple[FloatArray, FloatArray]:
-    """Numbers on (0, 1) of some 8,000 people, and the minutes of their services."""
+    """Return the uniform draws of about 8,000 customers and their service times in minutes."""
     draws = batch_of(journey_of(one_queue(touchpoints__counter__service=service)), 100).draws
     numbers = draws.streams.uniforms("service\0counter\0" + "0", draws.arrivals.draw_id)
     return numbers, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
@@ -52,9 +52,9 @@ GIVEN: dict[str, tuple[dict[str, Any], Any]] = {
 
 
 @pytest.mark.parametrize(("given", "theirs"), GIVEN.values(), ids=GIVEN)
-def test_services_are_the_quantiles_at_the_peoples_numbers(given: dict[str, Any], theirs: Any) -> None:
+def test_service_times_match_scipy_quantiles(given: dict[str, Any], theirs: Any) -> None:
     numbers, minutes = drawn(given)
-    # To the tick, a millionth of a minute.
+    # The tolerance is half a tick. A tick is about a millionth of a minute.
     assert minutes == pytest.approx(theirs.ppf(numbers), rel=1e-9, abs=0.51 / TICKS_PER_MINUTE)
     assert Distribution.model_validate(given).mean_min() == pytest.approx(theirs.mean())
 

@@ -1,4 +1,4 @@
-"""Luck: the generator's published answers, the open interval, uniform and unrelated numbers."""
+"""Random streams: known-answer vectors, the open unit interval, uniformity and independence."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def address(size: int, day: int = 0, high: int = 0) -> DrawId:
     ],
     ids=["zeros", "ones", "pi"],
 )
-def test_philox_answers_as_its_authors_say(counter: list[int], key: list[int], words: list[int]) -> None:
+def test_philox_matches_known_answers(counter: list[int], key: list[int], words: list[int]) -> None:
     """Known-answer vectors of Random123 (Salmon et al. 2011), philox4x32-10."""
     low, high, day = (np.array([word], dtype=np.uint32) for word in counter[:3])
     assert compiled.draw_words(low, high, day, counter[3], (key[0], key[1]))[:, 0].tolist() == words
@@ -42,7 +42,7 @@ def test_numbers_lie_strictly_between_0_and_1() -> None:
     u = RandomStreams(0, 0).uniforms("any", address(1_000_000))
     assert u.min() > 0
     assert u.max() < 1
-    # The outermost numbers that the 52 bits can make.
+    # These are the extreme values that 52 bits can produce.
     assert (0 + 0.5) * 2.0**-52 > 0
     assert ((2**52 - 1) + 0.5) * 2.0**-52 < 1
 
@@ -51,12 +51,12 @@ def test_numbers_lie_strictly_between_0_and_1() -> None:
 def test_numbers_are_uniform(stream: str) -> None:
     u = RandomStreams(3, 1).uniforms(stream, address(200_000))
     assert stats.kstest(u, "uniform").pvalue > 0.001
-    # Also in the last of their digits.
+    # The low-order bits are uniform too.
     assert stats.kstest(np.modf(u * 2.0**40)[0], "uniform").pvalue > 0.001
 
 
-def test_numbers_of_neighbours_are_unrelated() -> None:
-    """Streams, days, replications, seeds, and people next to each other share nothing."""
+def test_adjacent_draws_are_independent() -> None:
+    """Check adjacent streams, days, replications, seeds and customers."""
     size = 100_000
     who = address(size)
     columns = {
@@ -75,7 +75,7 @@ def test_numbers_of_neighbours_are_unrelated() -> None:
         assert stats.chisquare(table.ravel()).pvalue > 1e-4, (name, other_name)
 
 
-def test_a_number_depends_on_its_address_alone() -> None:
+def test_number_depends_only_on_its_draw_id() -> None:
     luck = RandomStreams(5, 2)
     everybody = luck.uniforms("any", address(1000, day=3))
     some = np.array([999, 3, 3, 17])
@@ -84,12 +84,12 @@ def test_a_number_depends_on_its_address_alone() -> None:
     assert luck.uniforms("any", address(0)).size == 0
 
 
-def test_seeds_and_names_that_run_together_are_told_apart() -> None:
+def test_seed_and_name_concatenations_do_not_collide() -> None:
     assert RandomStreams(1, 0).uniforms("1", address(1)) != RandomStreams(11, 0).uniforms("", address(1))
     assert RandomStreams(2**70, 0).uniforms("1", address(1)) != RandomStreams(0, 0).uniforms("1", address(1))
 
 
-def test_pairs_are_two_unrelated_numbers_of_each_person() -> None:
+def test_pairs_are_independent() -> None:
     luck, everybody = RandomStreams(5, 2), address(20_000)
     first, second = luck.pairs("a", everybody)
     assert np.array_equal(first, luck.uniforms("a", everybody))
@@ -98,8 +98,8 @@ def test_pairs_are_two_unrelated_numbers_of_each_person() -> None:
     assert abs(np.corrcoef(first, second)[0, 1]) < 4 / np.sqrt(20_000)
 
 
-def test_the_luck_of_a_seed_never_changes() -> None:
-    """Frozen: if this moves, every stored result moves (raise RESULTS and say so in results.md)."""
+def test_draws_of_a_seed_are_frozen() -> None:
+    """If these values change, so does every stored result: increment RESULTS and update results.md."""
     u = RandomStreams(7, 3).uniforms("service\0counter\0000", address(3, day=2, high=hash_name("regular")))
     assert u.tolist() == FROZEN
     assert hash_name("regular") == FROZEN_TAG

@@ -1,4 +1,4 @@
-"""Luck belongs to people: what an option changes moves nobody whom it does not concern."""
+"""Common random numbers: changing a map leaves the draws of unaffected customers unchanged."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def table(data: dict[str, Any], days: int = DAYS) -> pl.DataFrame:
 
 
 def first_in(data: dict[str, Any], key: str, name: str, value: Any) -> dict[str, Any]:
-    """A copy with something added in front of its like."""
+    """Return a copy of the map with a new first entry in the section ``key``."""
     return {**data, key: {name: value, **data[key]}}
 
 
@@ -43,7 +43,7 @@ def last_in(data: dict[str, Any], key: str, name: str, value: Any) -> dict[str, 
 
 
 def with_nobody_going_there(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
-    """A new place with a queue and staff of its own, before every way on, taken with probability 0."""
+    """Add a touchpoint with its own queue and staff, reached from every touchpoint with probability 0."""
     add = first_in if in_front else last_in
     data = add(
         data, "touchpoints", "new", {**NEW_PLACE, "queue": "new_line", "fails": 0.2, "if_failed": "new"}
@@ -58,7 +58,7 @@ def with_nobody_going_there(data: dict[str, Any], *, in_front: bool) -> dict[str
 
 
 def with_a_segment_of_nobody(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
-    """A new segment of share 0, with the best priority of all."""
+    """Add a segment with share 0 and the highest priority."""
     add = first_in if in_front else last_in
     new = {"share": 0, "priority": -5, "patience": {"constant": "1 min"}}
     needs = {name: dict(need) for name, need in data["needs"].items()}
@@ -69,15 +69,15 @@ def with_a_segment_of_nobody(data: dict[str, Any], *, in_front: bool) -> dict[st
 
 
 @pytest.mark.parametrize("in_front", [False, True])
-def test_a_touchpoint_reached_with_probability_0_moves_nothing(in_front: bool) -> None:
+def test_unreached_touchpoint_changes_nothing(in_front: bool) -> None:
     assert table(BUSY).equals(table(with_nobody_going_there(BUSY, in_front=in_front)))
 
 
-def test_a_segment_of_share_0_moves_nothing() -> None:
+def test_empty_segment_changes_nothing() -> None:
     assert table(BUSY).equals(table(with_a_segment_of_nobody(BUSY, in_front=False)))
 
 
-def test_a_segment_of_share_0_in_front_moves_nothing_but_its_place_in_ids() -> None:
+def test_empty_first_segment_changes_only_ids() -> None:
     before, after = table(BUSY), table(with_a_segment_of_nobody(BUSY, in_front=True))
     assert before.drop("visit_id", "case_id").equals(after.drop("visit_id", "case_id"))
     assert np.array_equal(after["visit_id"] - before["visit_id"], np.full(before.height, 1 << 32))
@@ -85,14 +85,14 @@ def test_a_segment_of_share_0_in_front_moves_nothing_but_its_place_in_ids() -> N
 
 @settings(max_examples=25)
 @given(branch_maps(), st.booleans())
-def test_what_nobody_uses_moves_nothing(data: dict[str, Any], in_front: bool) -> None:
+def test_unused_elements_change_nothing(data: dict[str, Any], in_front: bool) -> None:
     before = table(data, 2)
     assert before.equals(table(with_nobody_going_there(data, in_front=in_front), 2))
     assert before.equals(table(with_a_segment_of_nobody(data, in_front=False), 2))
 
 
-def test_a_new_stream_moves_no_other() -> None:
-    """What one thing newly draws (patience, failure, balking, a split) leaves all other draws."""
+def test_new_stream_does_not_affect_other_streams() -> None:
+    """Adding draws for patience, failure, balking or routing leaves service times unchanged."""
     plain = changed(
         BUSY, {"segments.regular": {"share": 0.8, "priority": 2}, "touchpoints.machine.fails": 0.0}
     )
@@ -111,7 +111,7 @@ def test_a_new_stream_moves_no_other() -> None:
 
 
 def draws_of(data: dict[str, Any]) -> list[StepDraws]:
-    """First draws at every touchpoint."""
+    """Return the draws for the first occurrence of each touchpoint."""
     return first_draws(batch_of(journey_of(data), DAYS))
 
 
@@ -149,11 +149,11 @@ FURTHER: dict[str, dict[str, Any]] = {
     },
     "people at opening": {"queues.counter_line.start_with": {"touchpoint": "counter", "count": 3}},
 }
-"""Further rules, each of which changes what happens, and nobody's arrival or draws elsewhere."""
+"""Advanced features. Each changes the results but not the arrivals or unrelated draws."""
 
 
 @pytest.mark.parametrize("change", FURTHER)
-def test_further_rules_leave_everybodys_luck(change: str) -> None:
+def test_advanced_features_preserve_draws(change: str) -> None:
     other_data = changed(BUSY, FURTHER[change])
     before, after = (batch_of(journey_of(data)) for data in (BUSY, other_data))
     place = {who: row for row, who in enumerate(addresses(after))}
@@ -170,8 +170,8 @@ def test_further_rules_leave_everybodys_luck(change: str) -> None:
 
 
 @pytest.mark.parametrize("change", FURTHER)
-def test_further_rules_leave_all_first_contacts(change: str) -> None:
-    """Each first contact is there at its time, whatever became of those before it."""
+def test_advanced_features_preserve_first_contacts(change: str) -> None:
+    """Each first contact arrives at the same time, regardless of what happened to earlier customers."""
     tables = table(BUSY), table(changed(BUSY, FURTHER[change]))
     first = [
         t.filter((pl.col("step") == 1) & (pl.col("case_id") == pl.col("visit_id"))).select(
@@ -183,7 +183,7 @@ def test_further_rules_leave_all_first_contacts(change: str) -> None:
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_arrivals_and_services_stay_when_something_else_changes(change: str) -> None:
+def test_unrelated_changes_preserve_arrivals_and_service_times(change: str) -> None:
     other_data = changed(BUSY, CHANGES[change])
     assert_same_arrivals(batch_of(journey_of(BUSY), DAYS), batch_of(journey_of(other_data), DAYS))
     drawn = zip(draws_of(BUSY), draws_of(other_data), BUSY["touchpoints"], strict=True)
@@ -192,7 +192,7 @@ def test_arrivals_and_services_stay_when_something_else_changes(change: str) -> 
             assert np.array_equal(one.service, other.service)
         assert np.array_equal(one.fails, other.fails)
         assert np.array_equal(one.destination, other.destination)
-    # A change that did nothing would make this test say nothing.
+    # The test would be vacuous if the change had no effect.
     assert not table(BUSY).equals(table(other_data))
 
 
@@ -202,8 +202,8 @@ def assert_same_arrivals(one: SimulatedDays, other: SimulatedDays) -> None:
             assert np.array_equal(getattr(one.arrivals, f.name), getattr(other.arrivals, f.name)), f.name
 
 
-def test_another_family_of_the_same_mean_moves_only_its_own_times() -> None:
-    """The machine's users meet the same luck everywhere else, and slow users stay slow."""
+def test_changing_distribution_family_preserves_service_time_ranks() -> None:
+    """Customers with long service times at the machine still have long times under the new distribution."""
     before = draws_of(BUSY)[1].service
     after = draws_of(
         changed(BUSY, {"touchpoints.machine.service": {"weibull": {"mean": "3 min", "shape": 1.2}}})
@@ -227,7 +227,7 @@ MORE = {
 
 
 @pytest.mark.parametrize("change", MORE)
-def test_more_demand_keeps_everybody_who_came_before(change: str) -> None:
+def test_higher_demand_preserves_existing_arrivals(change: str) -> None:
     before = batch_of(journey_of(BUSY), 1)
     after = batch_of(journey_of(changed(BUSY, MORE[change])), 1)
     assert_among(before, after)
@@ -239,7 +239,7 @@ def addresses(batch: SimulatedDays) -> list[tuple[int, int]]:
 
 
 def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
-    """Everybody before is there after, at the same time, with the same needs and the same draws."""
+    """Assert that every customer in ``before`` is in ``after`` with the same time, need and draws."""
     place = {who: row for row, who in enumerate(addresses(after))}
     rows = np.array([place[who] for who in addresses(before)], dtype=np.int64)
     for name in ("day", "tick", "segment", "need", "order"):
@@ -252,13 +252,13 @@ def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
 
 @settings(max_examples=40)
 @given(branch_maps(), st.sampled_from([1.1, 2.0, 3.7]), st.integers(0, 99))
-def test_more_of_any_demand_keeps_everybody(data: dict[str, Any], factor: float, seed: int) -> None:
+def test_scaling_demand_preserves_existing_arrivals(data: dict[str, Any], factor: float, seed: int) -> None:
     scale = data["arrivals"]["scale"]
     more = changed(data, {"arrivals.scale": scale * factor})
     assert_among(batch_of(journey_of(data), 2, seed=seed), batch_of(journey_of(more), 2, seed=seed))
 
 
-def test_a_larger_share_keeps_everybody_of_the_segment() -> None:
+def test_larger_segment_share_preserves_its_arrivals() -> None:
     before = batch_of(journey_of(BUSY), 1)
     after = batch_of(journey_of(changed(BUSY, {"segments.vip.share": 0.5, "segments.regular.share": 0.5})), 1)
     vips = set(before.arrivals.order[before.arrivals.segment == 1].tolist())
@@ -267,7 +267,7 @@ def test_a_larger_share_keeps_everybody_of_the_segment() -> None:
     assert regulars > set(after.arrivals.order[after.arrivals.segment == 0].tolist())
 
 
-def test_days_replications_and_seeds_have_luck_of_their_own() -> None:
+def test_days_replications_and_seeds_have_different_draws() -> None:
     journey = journey_of(BUSY)
     batches = [
         batch_of(journey, 2, seed=seed, replication=replication)
