@@ -1,4 +1,4 @@
-"""What programs use goes on working: the list of it only grows."""
+"""Backward compatibility of the public interface, which can only grow."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from tools.interface import (
 )
 
 
-def test_all_that_programs_may_use_is_there_and_listed() -> None:
+def test_public_interface_is_intact_and_listed() -> None:
     listed, now = read_interface(), collect_interface()
     lost = find_breaking_changes(listed, now)
     assert not lost, "\n".join([*lost, BREAKING_CHANGE_HINT])
     assert format_interface(merge_interfaces(listed, now)) == INTERFACE_FILE.read_text(encoding="utf-8"), (
-        "list what is new: make reference"
+        "the interface has new entries; run: make reference"
     )
 
 
@@ -34,7 +34,7 @@ def test_all_that_programs_may_use_is_there_and_listed() -> None:
         ({}, ["f(): 1:a", "f(): b"]),
     ],
 )
-def test_what_is_gone_or_newly_required_is_told_and_stays_listed(
+def test_removed_and_newly_required_items_are_breaking_changes(
     now: dict[str, set[str]], lost: list[str]
 ) -> None:
     listed = {"f()": {"1:a!", "b"}}

@@ -1,7 +1,6 @@
-"""What people stored opens: maps, scenarios, runs, behaviours, verdicts and programs of earlier versions.
+"""Maps, scenarios, runs, behaviours, verdicts and programs from earlier versions still work.
 
-`tests/kept` has a folder for each format, with what versions of that format wrote; no file in it is ever
-changed.
+`tests/kept` has one folder for each format, with files written in that format. These files never change.
 """
 
 from __future__ import annotations
@@ -47,7 +46,7 @@ def test_every_format_has_a_folder():
 
 
 @pytest.mark.parametrize("run", RUNS, ids=name_of)
-def test_a_run_opens_with_the_numbers_that_were_kept(run):
+def test_saved_run_opens_with_its_stored_metrics(run):
     result = json.loads((run / "result.json").read_text())
     opened = journeysim.open_run(run)
     in_market = opened.scenario.baseline_option.market is not None
@@ -59,7 +58,7 @@ def test_a_run_opens_with_the_numbers_that_were_kept(run):
 
 
 @pytest.mark.parametrize("run", RUNS, ids=name_of)
-def test_a_run_is_shown_reported_drawn_and_exported(run, tmp_path):
+def test_saved_run_can_be_shown_reported_drawn_and_exported(run, tmp_path):
     run = copied(run, tmp_path)
     formats = ("csv", "parquet", "xes", "ocel", "vidigi", "mermaid") if "step" in run.name else ("mermaid",)
     reports = ("report.html", "report.xlsx") if "year" in run.name else ()
@@ -75,7 +74,7 @@ def test_a_run_is_shown_reported_drawn_and_exported(run, tmp_path):
         assert done.stdout
 
 
-def test_a_workbook_has_every_number_of_a_month_in_a_column(tmp_path):
+def test_workbook_has_a_column_for_every_monthly_metric(tmp_path):
     run = journeysim.open_run(KEPT / "2/runs/a-year-of-it-441c6ce4")
     journeysim.report.write_workbook(run, tmp_path / "year.xlsx")
     sheet = CalamineWorkbook.from_path(str(tmp_path / "year.xlsx")).get_sheet_by_name("Months")
@@ -83,9 +82,9 @@ def test_a_workbook_has_every_number_of_a_month_in_a_column(tmp_path):
     assert columns >= set(run.months.filter(scope="all")["metric"]) >= {"first_told_bad", "score_sum"}
 
 
-def test_what_a_run_never_said_is_not_made_up():
+def test_results_missing_from_an_old_run_are_not_invented():
     run = journeysim.open_run(A_YEAR)
-    assert "11 constants of its scenario are no longer used" in run.notes[1]
+    assert "11 parameters in the saved scenario are obsolete" in run.notes[1]
     assert "worth_3_years" not in run.baseline.metrics
     assert recommend_option(run).option is None
     assert recommend_option(run).sentences == (
@@ -93,37 +92,37 @@ def test_what_a_run_never_said_is_not_made_up():
             "Third teller: it adds 6 customers (+5 to +8 in the 2 simulations), which may be random "
             "variation, with a gain in 2 of 2 simulations."
         ),
-        "So few runs cannot tell whether a change helps: ask for more replications.",
+        "There are too few simulations to tell whether any change helps. Run more replications.",
     )
     assert not any("worth" in heading for heading in build_headline_table(run).head)
     assumed = build_assumptions_section(run)
     listed = {row[0] for row in assumed.all_parameters.rows}
     assert "leaving.contagion_months" in listed
     assert "leaving.usual_heard" not in listed
-    # What the preset had then is not what this scenario has set.
+    # Values from the earlier preset do not count as overrides by the scenario.
     assert assumed.overridden is None
 
 
 @pytest.mark.parametrize(("lost", "left"), [("0001-0000001-0000001", 1), ("0001-0000000-0000000", 0)])
-def test_of_a_run_that_was_stopped_is_shown_what_every_option_has(lost, left, tmp_path):
+def test_interrupted_run_shows_only_complete_replications(lost, left, tmp_path):
     run = copied(next(run for run in RUNS if run.match("2/runs/every-step*")), tmp_path)
     whole = journeysim.open_run(run).metrics
     (run / "result.json").unlink()
     (run / f"chunks/metrics-{lost}.parquet").unlink()
     if not left:
         with pytest.raises(
-            InputError, match=r"unfinished, hint: journeysim run \S+/scenario.yaml continues it"
+            InputError, match=r"unfinished, hint: resume it with journeysim run \S+/scenario.yaml"
         ):
             journeysim.open_run(run)
         return
     stopped = journeysim.open_run(run)
-    assert "stopped: 1 of 2 replications are kept" in stopped.notes[-1]
+    assert "stopped: 1 of 2 replications are saved" in stopped.notes[-1]
     assert stopped.metrics.equals(whole.filter(replication=0))
     assert stopped.steps["replication"].unique().to_list() == [0]
     assert command("run", run.name, "--details", folder=tmp_path).returncode == 0
 
 
-def test_what_was_kept_of_another_behaviour_is_still_in_the_document(tmp_path):
+def test_stored_recommendation_under_other_rules_stays_in_the_json(tmp_path):
     run = copied(A_YEAR, tmp_path)
     result = json.loads((run / "result.json").read_text())
     other = {"behaviour": "Evidence", "metric": "customers_end", "difference": 3.5, "real": True}
@@ -135,7 +134,7 @@ def test_what_was_kept_of_another_behaviour_is_still_in_the_document(tmp_path):
 
 
 @pytest.mark.parametrize("run", RUNS, ids=name_of)
-def test_a_new_run_of_a_kept_scenario_has_todays_constants(run):
+def test_rerun_of_a_saved_scenario_uses_current_parameters(run):
     behaviour = journeysim.load_scenario(run / "scenario.yaml").behaviour.behaviour
     preset = load_preset("rules-of-thumb").behaviour
     assert behaviour == preset.model_copy(update={"known": behaviour.known})
@@ -146,12 +145,12 @@ def test_a_new_run_of_a_kept_scenario_has_todays_constants(run):
     ("path", "typed"),
     [
         ("satisfaction.downwards", 1.7),
-        ("satisfaction.downwards", 2),  # as presets had it before
+        ("satisfaction.downwards", 2),  # the value in earlier presets
         ("leaving.heard", 0.5),
         ("telling.told_bad", 12),
     ],
 )
-def test_what_somebody_typed_into_a_kept_scenario_stays(path, typed, tmp_path):
+def test_manual_edits_to_a_saved_scenario_are_preserved(path, typed, tmp_path):
     run = copied(next(run for run in RUNS if run.match("2/runs/a-year-in-plausible*")), tmp_path)
     scenario = yaml.safe_load((run / "scenario.yaml").read_text())
     section, name = path.split(".")
@@ -174,7 +173,7 @@ def test_what_somebody_typed_into_a_kept_scenario_stays(path, typed, tmp_path):
         ({"preset": ["own"]}, "behaviour.preset: unknown preset"),
     ],
 )
-def test_what_is_wrong_in_a_kept_scenario_is_told(broken, said, tmp_path):
+def test_errors_in_a_saved_scenario_are_reported(broken, said, tmp_path):
     scenario = yaml.safe_load((A_YEAR / "scenario.yaml").read_text())
     scenario["behaviour"] |= broken
     (tmp_path / "scenario.yaml").write_text(to_yaml(scenario))
@@ -183,7 +182,7 @@ def test_what_is_wrong_in_a_kept_scenario_is_told(broken, said, tmp_path):
     assert any(said in str(problem) for problem in refused.value.problems)
 
 
-def test_a_scenario_of_today_keeps_what_an_earlier_preset_had(tmp_path):
+def test_current_scenario_keeps_values_that_match_an_earlier_preset(tmp_path):
     what_if = f"scenario: Own\njourney: {KEPT}/2/branch.yaml\nset: {{behaviour.leaving.product: 0.71}}\n"
     (tmp_path / "own.yaml").write_text(what_if)
     resolved = journeysim.load_scenario(tmp_path / "own.yaml").resolved
@@ -195,24 +194,24 @@ def test_a_scenario_of_today_keeps_what_an_earlier_preset_had(tmp_path):
     assert (leaving.product, leaving.indifferent_staff, leaving.heard) == (0.71, 0.95, 0.9)
 
 
-def test_what_a_kept_scenario_lacks_or_has_too_much_is_told():
+def test_obsolete_and_missing_parameters_produce_warnings():
     gone, later = journeysim.load_scenario(A_YEAR / "scenario.yaml").warnings[:2]
     assert (
-        "constants that no longer exist are left out, because they had the preset's values: ladder.promotion"
-        in gone.problem
+        "these parameters no longer exist and were ignored, because they had the preset's values: "
+        "ladder.promotion" in gone.problem
     )
-    assert "today's preset rules-of-thumb: encounters.nobody, satisfaction.downwards" in later.problem
+    assert "the current preset rules-of-thumb: encounters.nobody, satisfaction.downwards" in later.problem
 
 
-def test_a_constant_that_somebody_chose_is_refused_with_what_replaced_it(tmp_path):
+def test_custom_value_of_a_removed_parameter_names_its_replacement(tmp_path):
     text = (A_YEAR / "scenario.yaml").read_text()
     (tmp_path / "scenario.yaml").write_text(text.replace("attraction: 0.5", "attraction: 0.7"))
     with pytest.raises(
-        InputError, match=r"leaving\.attraction: this constant no longer exists, found 0\.7, .*pull"
+        InputError, match=r"leaving\.attraction: this parameter no longer exists, found 0\.7, .*pull"
     ):
         journeysim.load_scenario(tmp_path / "scenario.yaml")
     with pytest.raises(
-        InputError, match=r"leaving\.reasons\.rival: this constant no longer exists, hint: now leaving"
+        InputError, match=r"leaving\.reasons\.rival: this parameter no longer exists, hint: now leaving"
     ):
         load_behaviour({"set": {"leaving.reasons.rival": 0.1}})
 
@@ -223,7 +222,7 @@ def test_maps_scenarios_and_behaviours_load(file):
     assert done.returncode == 0, done.stderr
 
 
-def test_the_second_map_that_fit_once_wrote_is_the_one_that_has_its_days(tmp_path):
+def test_legacy_recorded_map_name_resolves_to_the_fitted_map(tmp_path):
     shutil.copytree(KEPT / "2/records", tmp_path, dirs_exist_ok=True)
     shutil.copy(tmp_path / "fitted.yaml", tmp_path / "new.yaml")
     (tmp_path / "asked.yaml").write_text(
@@ -239,7 +238,7 @@ def test_results_by_day_keep_their_keys():
     assert list(run.document["options"][0]["by_day"]) == ["fri", "mon", "thu", "tue, wed"]
 
 
-def test_a_behaviour_opens_with_constants_that_came_after_it(tmp_path):
+def test_old_behaviour_gets_defaults_for_newer_parameters(tmp_path):
     kept = yaml.safe_load((KEPT / "2/behaviour.yaml").read_text())
     del kept["leaving"]["pull"], kept["money"]
     (tmp_path / "behaviour.yaml").write_text(yaml.safe_dump(kept))
@@ -250,7 +249,7 @@ def test_a_behaviour_opens_with_constants_that_came_after_it(tmp_path):
     assert loaded.behaviour.leaving.per_year == kept["leaving"]["per_year"] != preset.leaving.per_year
 
 
-def test_a_header_may_say_more_and_a_newer_format_says_so(tmp_path):
+def test_extra_header_keys_are_accepted_and_newer_formats_rejected(tmp_path):
     run = copied(RUNS[-1], tmp_path)
     notes = journeysim.open_run(run).notes
     header = json.loads((run / "run.json").read_text())
@@ -258,12 +257,12 @@ def test_a_header_may_say_more_and_a_newer_format_says_so(tmp_path):
     assert journeysim.open_run(run).notes == notes
     for newer in ({"format": FORMAT + 1}, {"results": RESULTS + 1}):
         (run / "run.json").write_text(json.dumps(header | newer))
-        with pytest.raises(InputError, match="a newer version of journeysim made this run"):
+        with pytest.raises(InputError, match="this run was saved by a newer version of journeysim"):
             journeysim.open_run(run)
 
 
 @pytest.mark.parametrize("newer", [{"version": "9.0.1"}, {"results": RESULTS + 1}])
-def test_a_scenario_of_a_newer_version_says_so(newer, tmp_path):
+def test_scenario_from_a_newer_version_is_reported(newer, tmp_path):
     kept = journeysim.load_scenario(RUNS[-1] / "scenario.yaml").resolved
     (tmp_path / "kept.yaml").write_text(
         replace(WriterVersion.here(RESULTS), **newer).signed(to_yaml(dict(kept)))
@@ -274,7 +273,7 @@ def test_a_scenario_of_a_newer_version_says_so(newer, tmp_path):
     with pytest.raises(InputError) as refused:
         journeysim.load_scenario(tmp_path / "kept.yaml")
     assert [problem.problem for problem in refused.value.problems] == [
-        "a newer version of journeysim wrote this"
+        "this file was written by a newer version of journeysim"
     ]
     (tmp_path / "kept.yaml").write_text(format_saved_scenario(later))
     with pytest.raises(InputError, match="weather: unknown key"):
@@ -282,7 +281,7 @@ def test_a_scenario_of_a_newer_version_says_so(newer, tmp_path):
 
 
 @pytest.mark.slow
-def test_verdicts_go_on_month_by_month(tmp_path):
+def test_stored_verdicts_are_extended_by_a_new_month(tmp_path):
     shutil.copytree(KEPT / "2/records", tmp_path, dirs_exist_ok=True)
     tickets = (tmp_path / "tickets.csv").read_text()
     (tmp_path / "april.csv").write_text(tickets.replace(".03.2027", ".04.2027"))

@@ -1,7 +1,7 @@
-"""`RESULTS` is raised whenever numbers or columns move, so that a kept run is never mixed with newer ones.
+"""`RESULTS` must increase whenever metrics or columns change, so that old and new runs are never mixed.
 
-``results.json`` holds what an option of the main scenario gave, at a small size, with the `RESULTS` it had.
-``python -m tests.back.test_results`` renews it, once `RESULTS` has been raised.
+``results.json`` holds the results of one option of a small version of the main scenario, with their
+`RESULTS` version. After increasing `RESULTS`, update it with ``python -m tests.back.test_results``.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ import journeysim
 
 FROZEN = Path(__file__).with_name("results.json")
 SMALL = ("market.customers=400", "market.months=1", "market.burn_in_months=1", "arrivals.scale=0.2")
-TO_DO = "raise RESULTS in scenario/resolved.py and say in docs/reference/results.md what moved"
+TO_DO = "increase RESULTS in scenario/resolved.py and describe the change in docs/reference/results.md"
 RENEW = "run: .venv/bin/python -m tests.back.test_results"
 
 
 def found_now() -> dict[str, Any]:
-    """The program's `RESULTS`, the columns of its tables and every metric of an option."""
+    """Return the current `RESULTS` version, the table columns and all metrics of one option."""
     scenario = journeysim.load_scenario(ROOT / "scenarios/lunch-hour.yaml", changes=SMALL)
     with tempfile.TemporaryDirectory() as folder:
         run = journeysim.run(scenario, replications=1, jobs=1, out=folder, progress=None)
@@ -40,9 +40,9 @@ def found_now() -> dict[str, Any]:
 
 
 def moved(before: dict[str, Any], now: dict[str, Any]) -> list[str]:
-    """What differs: tables by name, and metrics that came, went or have another value.
+    """Return the names of changed tables and of added, removed or changed metrics.
 
-    Processors differ in the last bits of some functions, so metrics are compared to nine digits.
+    Some functions differ in their last bits between processors, so metrics are compared to 9 digits.
     """
     tables = [name for name in now["columns"] if before["columns"].get(name) != now["columns"][name]]
     one, other = before["metrics"], now["metrics"]
@@ -53,21 +53,21 @@ def moved(before: dict[str, Any], now: dict[str, Any]) -> list[str]:
 
 
 def _differ(one: float | None, other: float | None) -> bool:
-    """Whether two values differ; None is that of a metric of which nothing was observed."""
+    """Return whether two metric values differ, where None means no observations."""
     if one is None or other is None:
         return one is not other
     return not math.isclose(one, other, rel_tol=1e-9, abs_tol=1e-12)
 
 
-def test_results_is_raised_when_numbers_or_columns_move() -> None:
+def test_results_version_increases_when_metrics_or_columns_change() -> None:
     before, now = json.loads(FROZEN.read_text(encoding="utf-8")), found_now()
     different = moved(before, now)
     if now["RESULTS"] == before["RESULTS"]:
-        assert not different, f"{len(different)} numbers or tables moved: {TO_DO}; then {RENEW}"
+        assert not different, f"{len(different)} metrics or tables changed: {TO_DO}; then {RENEW}"
     assert now["RESULTS"] == before["RESULTS"], f"RESULTS was raised; {RENEW}"
 
 
-def test_what_moved_is_noticed() -> None:
+def test_changed_metrics_and_columns_are_detected() -> None:
     before = {
         "columns": {"steps": ["day"]},
         "metrics": {"all lost": 1.0, "all share": None, "all told": 2.0},
@@ -81,7 +81,7 @@ def test_what_moved_is_noticed() -> None:
 
 
 def renew() -> None:
-    """Freeze what the program gives now, if `RESULTS` says that it is something else."""
+    """Save the current results, unless they have changed without an increase of `RESULTS`."""
     now = found_now()
     if FROZEN.exists():
         before = json.loads(FROZEN.read_text(encoding="utf-8"))

@@ -21,13 +21,13 @@ from journeysim.journey.calendar.days import parse_spans
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 
-LACKS = r"at least 30 (services|tickets)|times when people wait are required"
+LACKS = r"at least 30 (services|tickets)|periods with customers waiting are required"
 FAST_SEEDS = (10, 13, 36, 80)
 SLOW_SEEDS = [pytest.param(seed, marks=pytest.mark.slow) for seed in range(1000, 1040)]
 
 
 @pytest.mark.parametrize("seed", [*FAST_SEEDS, *SLOW_SEEDS])
-def test_fit_writes_a_valid_map_or_says_what_is_lacking(seed, tmp_path):
+def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path):
     log, path = generate_log(seed), tmp_path / "map.yaml"
     log.rows.write_csv(tmp_path / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     try:
@@ -101,5 +101,5 @@ def test_blank_needs_and_needs_named_like_the_programs_columns_are_fitted(tmp_pa
     made = maps_from_log(rows, tmp_path / "map.yaml")
     assert set(made.journey.needs) == {"date", "from", "Other"}
     assert [(finding.rule, finding.rows) for finding in made.quality] == [
-        ("no need", rows["need"].null_count())
+        ("no need recorded", rows["need"].null_count())
     ]

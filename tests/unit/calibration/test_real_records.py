@@ -54,4 +54,4 @@ def test_every_warsaw_office_gets_a_valid_map_except_the_one_with_frozen_display
         except InputError as error:
             refused[office] = error.problems[0].sentence
     assert list(refused) == ["UD_Srodmiescie_2"]
-    assert "no ticket was ever drawn" in refused["UD_Srodmiescie_2"]
+    assert "no tickets issued" in refused["UD_Srodmiescie_2"]

@@ -1,4 +1,4 @@
-"""What is said of a cluster that cannot be used, and how chunks are handed to one; no cluster is needed."""
+"""Cluster errors and chunk scheduling, tested without a real cluster."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def scenario():
 
 
 @pytest.mark.parametrize("address", ["nonsense", "", "http://host:8787", "tcp://host", "tcp://host:port"])
-def test_an_address_that_is_none_is_refused_at_once(scenario, address, tmp_path) -> None:
+def test_invalid_address_is_rejected_immediately(scenario, address, tmp_path) -> None:
     with pytest.raises(
         InputError, match=r"cluster: the address of a Dask scheduler is required.*tcp://HOST:8786"
     ):
@@ -34,20 +34,20 @@ def test_an_address_that_is_none_is_refused_at_once(scenario, address, tmp_path)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_what_to_install_is_said(scenario, monkeypatch) -> None:
+def test_missing_dependency_gives_an_install_hint(scenario, monkeypatch) -> None:
     monkeypatch.setitem(sys.modules, "distributed", None)
     with pytest.raises(InputError, match=r"pip install 'journeysim\[cluster\]'"):
         journeysim.run(scenario, cluster="tcp://127.0.0.1:8786")
 
 
-def test_certificates_are_asked_for(scenario) -> None:
-    with pytest.raises(InputError, match=r"certificates, and none are configured.*distributed\.comm\.tls"):
+def test_tls_address_requires_certificates(scenario) -> None:
+    with pytest.raises(InputError, match=r"certificates, but none are configured.*distributed\.comm\.tls"):
         journeysim.run(scenario, cluster="tls://127.0.0.1:8786")
 
 
 @dataclass
 class Versions:
-    """Says what a cluster's machines have."""
+    """A fake Dask client that reports the package versions of its machines."""
 
     workers: dict[str, dict[str, str | None]]
     scheduler: dict[str, str | None] = field(default_factory=lambda: dict(HERE))
@@ -71,12 +71,12 @@ def told(versions: Versions) -> list[str]:
     return [problem.found for problem in refused.value.problems]
 
 
-def test_equal_versions_are_taken() -> None:
+def test_matching_versions_are_accepted() -> None:
     patched = HERE | {"python": "3.11.9.final.0"}
     cluster._check_versions(Versions({"tcp://a:1": HERE, "tcp://a:2": patched}))
 
 
-def test_every_difference_is_named_with_its_worker() -> None:
+def test_version_mismatches_are_reported_by_worker() -> None:
     other = HERE | {"polars": "1.1", "python": "3.13.0.final.0"}
     assert told(Versions({"tcp://a:1": HERE, "tcp://b:1": other})) == [
         "worker tcp://b:1: Python 3.13 there, 3.11 here; polars 1.1 there, 1.0 here"
@@ -86,7 +86,7 @@ def test_every_difference_is_named_with_its_worker() -> None:
     ]
 
 
-def test_results_are_compared_where_all_versions_are_equal() -> None:
+def test_results_version_is_checked_when_packages_match() -> None:
     workers = {"tcp://a:1": HERE, "tcp://b:1": HERE, "tcp://c:1": HERE}
     results = {"tcp://b:1": RESULTS - 1, "tcp://c:1": ModuleNotFoundError("no such module")}
     assert told(Versions(workers, results=results)) == [
@@ -95,14 +95,14 @@ def test_results_are_compared_where_all_versions_are_equal() -> None:
     ]
 
 
-def test_many_workers_of_another_version_are_counted() -> None:
+def test_long_list_of_mismatched_workers_is_truncated() -> None:
     lines = told(Versions({f"tcp://a:{port}": HERE | {"numpy": "2.0"} for port in range(8)}))
     assert len(lines) == 6
     assert lines[-1] == "and 3 more"
 
 
 class Counting(Executor):
-    """Does the work when it is waited for, and notes how much it held."""
+    """An executor that defers its tasks and records the peak number pending."""
 
     def __init__(self) -> None:
         self.held: list[tuple[Future[Any], Any]] = []
@@ -119,7 +119,7 @@ class Counting(Executor):
 
 @dataclass
 class FakeCluster:
-    """A cluster whose workers do one chunk whenever somebody looks after them."""
+    """A cluster that completes one chunk each time its workers are polled."""
 
     executor: Counting
     threads: int
@@ -146,15 +146,15 @@ def fake(monkeypatch):
 
 
 @pytest.mark.parametrize(("jobs", "most"), [(None, 6), (1, 2), (50, 6)])
-def test_at_most_two_chunks_for_each_thread_are_on_their_way(fake, scenario, jobs, most) -> None:
+def test_at_most_two_chunks_per_thread_are_pending(fake, scenario, jobs, most) -> None:
     journeysim.run(scenario, replications=12, jobs=jobs)
     assert fake.executor.most == most
     assert sum(chunk.count for chunk in fake.executor.chunks) == 12
 
 
-def test_a_lost_worker_ends_the_run_and_what_others_finished_is_kept(fake, scenario, tmp_path) -> None:
+def test_lost_worker_stops_the_run_and_finished_chunks_are_saved(fake, scenario, tmp_path) -> None:
     fake.lose_after = 4
-    with pytest.raises(StoppedEarly, match="worker tcp://a:1 was lost; what had finished is kept"):
+    with pytest.raises(StoppedEarly, match="worker tcp://a:1 was lost; the finished replications are saved"):
         journeysim.run(scenario, replications=12, out=tmp_path)
     assert len(list(tmp_path.rglob("metrics-*.parquet"))) == 4
     assert all(future.cancelled() for future, _ in fake.executor.held)

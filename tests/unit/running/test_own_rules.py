@@ -1,4 +1,4 @@
-"""An analyst's own rules in a run: in parallel, reproducibly, kept with the run."""
+"""Custom rules run in parallel, are reproducible and are saved with the run."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from journeysim.search import SelectionRule, select
 
 
 class Patient(OwnRules):
-    """Everybody who waited long and is unlucky goes on to advice; the counter takes a fixed time."""
+    """Rules that fix the counter's service time and send 30% of long waiters on to advice."""
 
     def __init__(self, minutes: float) -> None:
         self.minutes = minutes
@@ -28,7 +28,7 @@ class Patient(OwnRules):
 
 
 class Lost(OwnRules):
-    """Sends people where nothing is."""
+    """Rules that route customers to a touchpoint that does not exist."""
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:
         return "nowhere"
@@ -40,19 +40,19 @@ def scenario():
 
 
 @pytest.mark.slow
-def test_runs_with_rules_are_equal_for_any_number_of_processes(scenario) -> None:
+def test_results_with_rules_do_not_depend_on_the_process_count(scenario) -> None:
     alone = journeysim.run(scenario, replications=3, jobs=1, rules=Patient(2.0))
     together = journeysim.run(scenario, replications=3, jobs=2, rules=Patient(2.0))
     assert alone.metrics.equals(together.metrics)
     assert alone.steps.equals(together.steps)
 
 
-def test_rules_without_an_answer_change_nothing(scenario) -> None:
+def test_default_rules_change_nothing(scenario) -> None:
     with_rules = journeysim.run(scenario, replications=2, jobs=1, rules=OwnRules())
     assert with_rules.steps.equals(journeysim.run(scenario, replications=2, jobs=1).steps)
 
 
-def test_a_kept_run_holds_its_rules_and_is_not_taken_for_another(scenario, tmp_path) -> None:
+def test_saved_run_stores_its_rules_and_is_identified_by_them(scenario, tmp_path) -> None:
     first = journeysim.run(scenario, replications=1, jobs=1, rules=Patient(2.0), out=tmp_path)
     assert "class Patient" in (first.folder / "files" / "own_rules.py").read_text()
     folders = {first.folder}
@@ -64,26 +64,26 @@ def test_a_kept_run_holds_its_rules_and_is_not_taken_for_another(scenario, tmp_p
     assert again.metrics.equals(first.metrics)
 
 
-def test_a_rule_that_cannot_be_followed_is_told(scenario) -> None:
+def test_invalid_rule_result_raises_an_error(scenario) -> None:
     with pytest.raises(RuleError, match=r"goes_to at door: .* found 'nowhere'"):
         journeysim.run(scenario, replications=1, jobs=1, rules=Lost())
 
 
-def test_rules_typed_at_a_prompt_cannot_be_kept(scenario, tmp_path) -> None:
+def test_rules_without_source_code_cannot_be_saved(scenario, tmp_path) -> None:
     typed = type("Typed", (OwnRules,), {"__module__": "nowhere"})
-    with pytest.raises(JourneySimError, match="source can be read"):
+    with pytest.raises(JourneySimError, match="source code is available"):
         journeysim.run(scenario, replications=1, jobs=1, rules=typed(), out=tmp_path)
 
 
 class Misspelt(Patient):
-    """Two rules that would never be asked, and what may be there beside rules."""
+    """Rules with two unrecognised public methods and some valid helpers."""
 
     def servicemin(self, visit: VisitSoFar, touchpoint: str) -> float | None:
         return 1.0
 
     @staticmethod
     def anything(visit: VisitSoFar) -> None:
-        """Something of one's own without an underscore."""
+        """Do nothing; this helper lacks the required leading underscore."""
 
     def _mine(self) -> float:
         return self.minutes
@@ -94,27 +94,30 @@ class Misspelt(Patient):
 
 
 @pytest.mark.parametrize("out", [None, "runs"])
-def test_a_method_that_is_no_rule_is_refused_before_anything_runs(scenario, tmp_path, out) -> None:
+def test_unknown_rule_method_is_rejected_before_the_run(scenario, tmp_path, out) -> None:
     with pytest.raises(JourneySimError) as caught:
         journeysim.run(scenario, rules=Misspelt(2.0), out=out and tmp_path / out)
     first, second = str(caught.value).splitlines()
     assert first == (
-        "rules.Misspelt.servicemin: no rule has this name, so it would never be used, hint: did you mean "
-        "service_min? methods of your own begin with _"
+        "rules.Misspelt.servicemin: this is not the name of a rule, so the method would never be called, "
+        "hint: did you mean service_min? If it is a helper method, start its name with _"
     )
     assert second.startswith("rules.Misspelt.anything: ")
-    assert "goes_to, priority, service_min, patience_min, starts_at; methods of" in second
+    assert "goes_to, priority, service_min, patience_min, starts_at; if it is a helper" in second
     assert not list(tmp_path.iterdir())
 
 
 @pytest.mark.parametrize(
     ("where", "message"),
     [
-        (("counter", "advise"), "no touchpoint has this name, found 'advise', hint: did you mean advice?"),
-        ("counter", """several names are required, found 'counter', hint: write ("counter",)"""),
+        (
+            ("counter", "advise"),
+            "there is no touchpoint with this name, found 'advise', hint: did you mean advice?",
+        ),
+        ("counter", """expected a tuple of touchpoint names, found 'counter', hint: write ("counter",)"""),
     ],
 )
-def test_a_place_that_no_map_has_is_refused_before_anything_runs(scenario, where, message) -> None:
+def test_unknown_touchpoint_is_rejected_before_the_run(scenario, where, message) -> None:
     rules = Patient(2.0)
     rules.asked_at = where
     with pytest.raises(JourneySimError) as caught:
@@ -123,20 +126,22 @@ def test_a_place_that_no_map_has_is_refused_before_anything_runs(scenario, where
 
 
 class Urgent(OwnRules):
-    """A rule that only queues by priority ask."""
+    """A rule that applies only to priority queues."""
 
     def priority(self, visit: VisitSoFar, touchpoint: str) -> int | None:
         return 1
 
 
-def test_a_priority_that_no_queue_asks_for_is_refused(scenario) -> None:
+def test_priority_rule_without_a_priority_queue_is_rejected(scenario) -> None:
     assert journeysim.run(scenario, replications=1, jobs=1, rules=Urgent()).has_own_rules
     journey = scenario.options[0].journey
     in_turn = journey.patched({f"queues.{name}.discipline": "fifo" for name in journey.queues})
-    with pytest.raises(JourneySimError, match=r"rules.Urgent.priority: no queue goes by priority"):
+    with pytest.raises(
+        JourneySimError, match=r"rules.Urgent.priority: no queue uses the priority discipline"
+    ):
         journeysim.run(in_turn, replications=1, jobs=1, rules=Urgent())
 
 
-def test_a_selection_refuses_them_too(scenario) -> None:
+def test_select_also_rejects_unknown_rule_methods(scenario) -> None:
     with pytest.raises(InputError, match="did you mean service_min"):
         select(scenario, "wait_mean_min", SelectionRule(1.0), rules=Misspelt(2.0))

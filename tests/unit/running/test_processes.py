@@ -1,4 +1,4 @@
-"""How replications are handed out: what is missing, no more than wanted or the time allows, to whom."""
+"""Scheduling of replications on worker processes, within replication and time limits."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search import SelectionRule, select
 
 
-def test_what_is_missing():
+def test_missing_replications_are_found():
     done = [Chunk(0, 0, 2), Chunk(0, 3, 1), Chunk(2, 0, 9)]
     assert find_missing_replications(done, 3, 5) == [[range(2, 3), range(4, 5)], [range(5)], []]
 
@@ -37,11 +37,11 @@ def test_what_is_missing():
         ([Chunk(0, 0, 2), Chunk(0, 2, 2)], 1, 4),
     ],
 )
-def test_replications_count_as_far_as_all_options_have_them(done, tasks, complete):
+def test_replication_is_complete_when_all_options_have_it(done, tasks, complete):
     assert count_complete_replications(done, tasks) == complete
 
 
-def test_chunks_cover_what_is_missing_once():
+def test_chunks_cover_each_missing_replication_once():
     cutter = ChunkScheduler([[range(3), range(5, 7)], [], [range(3, 5)]], {0: 0.07, 2: 0.001})
     chunks = []
     while (chunk := cutter.next_chunk(1)) is not None:
@@ -50,7 +50,7 @@ def test_chunks_cover_what_is_missing_once():
     assert cutter.count_remaining() == 0
 
 
-def test_chunks_are_small_until_measured_and_share_the_end():
+def test_chunks_are_small_before_timing_and_near_the_end():
     cutter = ChunkScheduler([[range(100)]])
     assert cutter.next_chunk(2) == Chunk(0, 0, 1)
     cutter.seconds[0] = 0.1
@@ -59,7 +59,7 @@ def test_chunks_are_small_until_measured_and_share_the_end():
     assert cutter.next_chunk(2) == Chunk(0, 0, 2)
 
 
-def test_no_more_is_handed_out_than_wanted():
+def test_scheduling_stops_at_the_goal():
     goal = [20]
     cutter = ChunkScheduler([[range(500)], [range(5, 500)]], {0: 0.01, 1: 0.01}, goal=lambda: goal[0])
     assert cutter.count_remaining() == 35
@@ -71,7 +71,7 @@ def test_no_more_is_handed_out_than_wanted():
 
 
 class Clock:
-    """A clock that goes on by a second whenever somebody looks."""
+    """A clock that advances by 1 second each time it is read."""
 
     now = 0.0
 
@@ -94,18 +94,18 @@ def handed_out(cutter):
     return chunks
 
 
-def test_nothing_is_begun_that_would_end_too_late(clock):
+def test_no_chunk_starts_that_would_miss_the_deadline(clock):
     cutter = ChunkScheduler([[range(20)]], {0: 10.0}, TimeLimit(16.5))
     # Replication 0 may begin at second 1, ..., 5 at second 6; at 7 there are 9.5 seconds left.
     assert handed_out(cutter) == [Chunk(0, first, 1) for first in range(6)]
 
 
-def test_a_chunk_shrinks_to_what_fits(clock):
+def test_chunk_shrinks_to_fit_the_remaining_time(clock):
     cutter = ChunkScheduler([[range(20)]], {0: 0.01}, TimeLimit(1.055))
     assert handed_out(cutter) == [Chunk(0, 0, 5)]
 
 
-def test_two_are_run_of_every_option_however_late_it_is(clock):
+def test_every_option_gets_two_replications_despite_the_deadline(clock):
     clock.now = 1e6
     chunks = handed_out(ChunkScheduler([[range(20)], [range(20)]], {}, TimeLimit(0.0)))
     assert sorted(chunks) == [Chunk(0, 0, 1), Chunk(0, 1, 1), Chunk(1, 0, 1), Chunk(1, 1, 1)]
@@ -113,7 +113,7 @@ def test_two_are_run_of_every_option_however_late_it_is(clock):
 
 
 @pytest.mark.parametrize("forked", [True, False])
-def test_this_process_does_it_where_no_others_can_be_had(monkeypatch, forked):
+def test_pool_falls_back_to_serial_execution(monkeypatch, forked):
     monkeypatch.setattr("os.fork" if forked else "subprocess.Popen", mock.Mock(side_effect=OSError))
     with processes.open_pool(2, forked=forked) as pool:
         assert pool.executor.submit(abs, -3).result() == 3
@@ -126,7 +126,7 @@ def workers(request):
     workers.shutdown()
 
 
-def test_workers_answer_and_hand_back_what_went_wrong(workers):
+def test_workers_return_results_and_exceptions(workers):
     assert workers.submit(abs, -3).result(60) == 3
     with pytest.raises(ZeroDivisionError) as raised:
         workers.submit(divmod, 1, 0).result(60)
@@ -134,14 +134,14 @@ def test_workers_answer_and_hand_back_what_went_wrong(workers):
     assert workers.submit(os.getpid).result(60) != os.getpid()
 
 
-def test_a_lost_worker_breaks_the_others_off(workers):
+def test_lost_worker_breaks_the_executor(workers):
     with pytest.raises(BrokenExecutor):
         workers.submit(os._exit, 1).result(60)
     with pytest.raises(BrokenExecutor):
         workers.submit(abs, -3).result(60)
 
 
-def test_workers_end_whatever_they_are_at():
+def test_shutdown_terminates_busy_workers():
     workers = WorkerExecutor(1, forked=CAN_FORK)
     at_work = workers.submit(time.sleep, 600)
     workers.shutdown()
@@ -150,7 +150,7 @@ def test_workers_end_whatever_they_are_at():
 
 
 @pytest.mark.parametrize("kept", [False, True])
-def test_first_runs_are_told_while_others_are_simulated(monkeypatch, tmp_path, kept):
+def test_interim_results_are_reported_during_the_run(monkeypatch, tmp_path, kept):
     monkeypatch.setattr(execution, "_MIN_PREVIEW_SECONDS", 0.0)
     monkeypatch.setattr(processes, "CHUNK_SECONDS", 0.0)
     scenario, told = parse_scenario(small_scenario("days: 1\nreplications: 16\n")), []

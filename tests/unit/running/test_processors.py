@@ -36,7 +36,7 @@ def test_a_system_without_control_groups_has_no_quota(tmp_path):
 
 
 @pytest.mark.parametrize(("quotas", "expected"), [([], 64), ([8, 1.5], 2), ([0.1], 1), ([100], 64)])
-def test_the_tightest_limit_decides(monkeypatch, quotas, expected):
+def test_tightest_limit_applies(monkeypatch, quotas, expected):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: set(range(64)), raising=False)
     monkeypatch.setattr(processors, "read_cpu_quotas", lambda _: quotas)
     assert processors.count_cores() == expected

@@ -1,4 +1,4 @@
-"""What is said while a run goes on, and how to go on with one that was stopped."""
+"""Progress reporting during a run, and the command that resumes a stopped run."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ from journeysim.running.progress import (
         (7200, ", about 2.0 h left"),
     ],
 )
-def test_time_left_is_said_no_more_exactly_than_it_is_known(seconds, text):
+def test_remaining_time_is_rounded(seconds, text):
     assert format_time_left(seconds) == text
 
 
-def test_what_is_paid_once_is_not_expected_again():
+def test_startup_time_is_excluded_from_the_estimate():
     pace = RemainingTimeEstimator()
     assert pace.estimate_seconds(0, 1000, 0.0) is None
-    # Two processes started and compiled for ten seconds.
+    # Two processes took 10 seconds to start and compile.
     assert pace.estimate_seconds(1, 1000, 10.0) == 10.0 * 999
     assert pace.estimate_seconds(2, 1000, 10.1) > 1000
     assert pace.estimate_seconds(101, 1000, 12.0) == pytest.approx(899 / 50)
 
 
-def test_what_was_done_before_says_nothing_of_the_pace():
+def test_previously_finished_replications_do_not_affect_the_rate():
     pace = RemainingTimeEstimator()
     assert pace.estimate_seconds(500, 1000, 0.0) is None
     assert pace.estimate_seconds(510, 1000, 5.0) == 245.0
@@ -62,7 +62,7 @@ def clock(monkeypatch):
 
 
 def shown(title, within_s, clock, steps):
-    """All that was written while calling the watchers, each step after some seconds."""
+    """Return the terminal output of a sequence of timed progress updates."""
     text = io.StringIO()
     console = Console(file=text, force_terminal=True, width=120)
     with progress_bar(title, within_s, console) as watchers:
@@ -72,19 +72,19 @@ def shown(title, within_s, clock, steps):
     return text.getvalue()
 
 
-def test_it_says_what_is_going_on_and_how_long_is_left(clock):
+def test_bar_shows_title_progress_and_remaining_time(clock):
     steps = [(5, "replications", 0, 10), (20, "replications", 2, 10)]
     text = shown("[/red] Name", None, clock, steps)
     assert "[/red] Name" in text
     assert "2/10 replications, about 80 s left" in text
 
 
-def test_no_more_is_left_than_the_time_allows(clock):
+def test_remaining_time_is_capped_by_the_time_limit(clock):
     steps = [(5, "replications", 0, 10), (20, "replications", 2, 10)]
     assert "2/10 replications, about 35 s left" in shown("Name", 60, clock, steps)
 
 
-def test_the_best_answer_so_far_stands_above_the_bar_and_stays_where_it_was_stopped(capsys):
+def test_interim_answer_is_above_the_bar_and_survives_an_interrupt(capsys):
     text, so_far = io.StringIO(), InterimAnswer()
     console = Console(file=text, force_terminal=True, width=120)
     with progress_bar("Name", None, console, interim=so_far) as bar:
@@ -97,7 +97,7 @@ def test_the_best_answer_so_far_stands_above_the_bar_and_stays_where_it_was_stop
     assert capsys.readouterr().out == "Take another\n\n"
 
 
-def test_nobody_is_told_where_nobody_looks():
+def test_no_progress_is_reported_without_a_terminal():
     with progress_bar("Name") as watchers:
         assert watchers.replications is None
 
@@ -113,7 +113,7 @@ class Screen:
         self.shown.append("")
 
 
-def test_a_bar_appears_only_where_there_is_something_to_wait_for():
+def test_bar_appears_only_for_slow_runs():
     clock = iter([0.0, 0.1, 0.1, 1.1, 1.1])
     screen = Screen()
     bar = ReplicationProgressBar(screen, lambda: next(clock))
@@ -128,7 +128,7 @@ def test_a_bar_appears_only_where_there_is_something_to_wait_for():
     assert quick.shown == []
 
 
-def test_a_bar_in_a_notebook_is_one_output_that_empties_itself():
+def test_notebook_bar_updates_and_clears_a_single_output():
     shown = []
     handle = SimpleNamespace(update=lambda data, raw: shown.append(data))
 
@@ -148,21 +148,21 @@ def test_a_bar_in_a_notebook_is_one_output_that_empties_itself():
 
 
 @pytest.mark.parametrize(("terminal", "seen"), [(True, True), (False, False)])
-def test_a_bar_is_for_terminals_and_notebooks(monkeypatch, terminal, seen):
+def test_bar_is_shown_only_in_interactive_sessions(monkeypatch, terminal, seen):
     monkeypatch.delitem(sys.modules, "IPython", raising=False)
     monkeypatch.setattr(sys, "stderr", SimpleNamespace(isatty=lambda: terminal))
     with show_progress_if_interactive() as watchers:
         assert (watchers.replications is not None) == seen
 
 
-def test_the_command_that_continues():
+def test_resume_command_is_quoted_and_has_one_resume_flag():
     assert format_resume_command(["run", "my map.yaml", "--set", 'staff."No. 3".count=2']) == (
         """journeysim run 'my map.yaml' --set 'staff."No. 3".count=2' --resume"""
     )
     assert format_resume_command(["run", "a.yaml", "--resume"]) == "journeysim run a.yaml --resume"
 
 
-def test_a_search_tells_its_stages_in_the_language_of_who_reads_them():
+def test_search_stages_are_reported_in_the_watcher_language():
     told = []
     with use_language("en"):
         Watchers(stage=told.append, language="zh").begin(lambda: _("yes"))

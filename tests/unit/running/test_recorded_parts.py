@@ -1,4 +1,4 @@
-"""Intervals of recorded days come from how these days differ."""
+"""Confidence intervals for recorded days are based on the variation between days."""
 
 from __future__ import annotations
 
@@ -47,32 +47,32 @@ def scenario(tmp_path_factory):
     return path
 
 
-def test_days_that_follow_each_other_go_together(scenario, monkeypatch):
+def test_consecutive_days_share_a_jackknife_part(scenario, monkeypatch):
     loaded = journeysim.load_scenario(scenario)
     assert list(recorded_parts.assign_jackknife_parts(loaded).values()) == [1, 2, 3, 4, 5, 6]
     monkeypatch.setattr(recorded_parts, "MAX_JACKKNIFE_PARTS", 3)
     assert list(recorded_parts.assign_jackknife_parts(loaded).values()) == [1, 1, 2, 2, 3, 3]
 
 
-def test_somebody_who_comes_on_some_recorded_days_has_to_be_paid(scenario):
+def test_staff_added_on_some_recorded_days_has_a_cost(scenario):
     text = scenario.read_text(encoding="utf-8").replace("serves: [line]", "serves: [line], cost_per_hour: 30")
     path = scenario.with_name("paid.yaml")
     path.write_text(text.replace("tellers.count: 4", "tellers.count.mon: +1"), encoding="utf-8")
     run = journeysim.run(path, replications=2, jobs=1, progress=None)
     one_more = run.options[1]
     assert not one_more.versus_baseline["staff_cost_per_day"].real
-    # Of six days one is a Monday.
+    # One of the 6 days is a Monday.
     assert Adviser(run).compute_extra_cost(one_more) == pytest.approx(30 / 6, abs=0.5)
 
 
-def test_an_interval_leaves_out_each_day_in_turn(scenario, tmp_path):
+def test_interval_matches_the_leave_one_day_out_jackknife(scenario, tmp_path):
     run = journeysim.run(scenario, replications=1, steps=True, out=tmp_path, jobs=1, progress=None)
     assert run.recorded_days == len(COUNTS)
     visits, today = run.baseline.metrics["visits_per_day"], estimate_mean(np.array(COUNTS, np.float64))
     assert (visits.mean, visits.low, visits.n) == pytest.approx((today.mean, today.low, len(COUNTS)))
 
     def waits(option: str) -> np.ndarray:
-        """Mean wait of all days, then without each of them."""
+        """Return the mean wait over all days, followed by the mean with each day left out."""
         wait = (pl.col("started_min") - pl.col("joined_min")).sum()
         by_day = (
             run.steps.filter(option=option).group_by("date").agg(wait.alias("wait"), pl.len()).sort("date")
@@ -102,12 +102,12 @@ def test_the_log_is_compared_day_by_day(scenario, later_min, agrees):
     path.write_text(text.replace("time: arrived", "time: arrived, observed: {wait: wait}"), encoding="utf-8")
     again = journeysim.run(path, replications=1, jobs=1, progress=None)
     estimate = again.baseline.metrics["wait_mean_min"]
-    # Days differ by more than that.
+    # The variation between days is larger than the added wait.
     assert estimate.low < again.observed.metrics["wait_mean_min"] < estimate.high
     assert again.agrees_with_log("wait_mean_min") is agrees
 
 
-def test_nobody_waits_on_recorded_days_without_a_queue(scenario):
+def test_recorded_days_without_a_queue_have_no_waits(scenario):
     journey, _ = scenario.read_text(encoding="utf-8").split("options:")
     without = journey.replace("{tellers: {count: 3, serves: [line]}}", "{}").replace("{line: {}}", "{}")
     path = scenario.with_name("kiosk.yaml")
@@ -120,7 +120,7 @@ def test_nobody_waits_on_recorded_days_without_a_queue(scenario):
     )
 
 
-def test_products_of_metrics_are_made_of_what_they_are_without_each_day():
+def test_products_of_metrics_use_leave_one_out_values():
     counts, shares = np.array([30.0, 42.0, 36.0, 60.0]), np.full(4, 0.01)
     without = (counts.sum() - counts) / 3
     np.testing.assert_allclose(recorded_parts.to_pseudovalues(without), counts)
@@ -128,7 +128,7 @@ def test_products_of_metrics_are_made_of_what_they_are_without_each_day():
     np.testing.assert_allclose(recorded_parts.to_pseudovalues(without * shares), counts * shares)
 
 
-def test_more_replications_of_the_same_days_do_not_make_them_surer(scenario):
+def test_more_replications_of_the_same_days_do_not_narrow_the_interval(scenario):
     few, many = (journeysim.run(scenario, replications=n, jobs=1, progress=None) for n in (5, 40))
     halves = [run.baseline.metrics["wait_mean_min"].half_width for run in (few, many)]
     assert halves[1] == pytest.approx(halves[0], rel=1e-6)
@@ -137,18 +137,19 @@ def test_more_replications_of_the_same_days_do_not_make_them_surer(scenario):
     assert many.metrics["month"].min() == 0
 
 
-def test_a_few_days_can_only_be_repeated_and_that_is_said(scenario):
+def test_too_few_days_fall_back_to_replications_with_a_warning(scenario):
     path = scenario.with_name("few-days.yaml")
     path.write_text(f"{scenario.read_text(encoding='utf-8')}days: 3\n", encoding="utf-8")
     run = journeysim.run(path, replications=5, jobs=1, progress=None)
     assert run.recorded_days == 0
     assert run.baseline.metrics["wait_mean_min"].n == 5
-    assert "so few days say little about others: even a clear difference may be chance" in describe_basis(
-        run, None
+    assert (
+        "so few recorded days may not be typical: even a clear difference could be due to chance"
+        in describe_basis(run, None)
     )
 
 
-def test_a_stop_rule_ends_where_only_more_days_would_help(scenario):
+def test_stop_rule_ends_when_only_more_days_would_help(scenario):
     text = scenario.read_text(encoding="utf-8")
     for half_width, reason in ((0.01, "days"), (100, "reached")):
         rule = f"replications: {{until: {{wait_mean_min: {half_width}}}, at_most: 100}}\n"
@@ -163,7 +164,7 @@ def test_a_stop_rule_ends_where_only_more_days_would_help(scenario):
 
 
 @pytest.mark.slow
-def test_a_selection_says_what_other_days_might_turn_round(scenario):
+def test_selection_lists_options_that_could_win_on_other_days(scenario):
     more = {"Two more": 5, "Three more": 6, "Four more": 7}
     options = "".join(f"  {name}: {{set: {{staff.tellers.count: {n}}}}}\n" for name, n in more.items())
     path = scenario.with_name("many.yaml")

@@ -1,4 +1,4 @@
-"""Runs that stop when they are precise enough: where, why, and the same whatever was in between."""
+"""Sequential stopping rules: when and why a run stops, regardless of scheduling or interruptions."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def scenario_of(text=SCENARIO, **replaced):
 
 
 def rows(values, option="Today", metric=WAIT, first=0):
-    """Metrics of replications from ``first`` on; None and NaN where nothing was observed."""
+    """Build metric rows for replications from ``first`` onwards; NaN becomes null."""
     data = [(option, first + at, "all", "", metric, 0, value) for at, value in enumerate(values)]
     return pl.DataFrame(data, schema=METRICS_SCHEMA, orient="row").with_columns(
         pl.col("value").fill_nan(None)
@@ -46,7 +46,7 @@ def rows(values, option="Today", metric=WAIT, first=0):
 
 
 def watched(values, rule, **more):
-    """A watch that saw one option's values, one by one."""
+    """Return a stop rule monitor that has received one option's values in order."""
     watch = StopRuleMonitor(rule, rule.at_most, 1, ["Today"], **more)
     for at, value in enumerate(values):
         watch.record_chunks([Chunk(0, at, 1)], rows([value], first=at))
@@ -54,12 +54,12 @@ def watched(values, rule, **more):
 
 
 def spread(count, half):
-    """Values +-1 scaled so that ``count`` of them have exactly this half-width about 10."""
+    """Return ``count`` alternating values with mean 10 and confidence half-width ``half``."""
     signs = np.resize([1.0, -1.0], count)
     return 10 + signs * half / estimate_mean(signs).half_width
 
 
-def test_looks_are_at_20_and_every_10_and_at_the_ceiling():
+def test_precision_is_checked_at_20_then_every_10_and_at_the_limit():
     rule = StopRule({WAIT: 1.0}, 47)
     looks = [rule.next_look(0)]
     while looks[-1] < 47:
@@ -69,7 +69,7 @@ def test_looks_are_at_20_and_every_10_and_at_the_ceiling():
 
 
 @pytest.mark.parametrize(("factor", "stops"), [(1.0 - 1e-9, 40), (1.0 + 1e-9, 50)])
-def test_it_stops_at_the_first_look_that_is_precise_enough(factor, stops):
+def test_run_stops_at_the_first_check_that_meets_the_target(factor, stops):
     values = spread(40, 0.5 * factor)
     more = np.concatenate([values, spread(60, 0.5)[:60]])
     watch = watched(more, StopRule({WAIT: 0.5}, 100))
@@ -79,7 +79,7 @@ def test_it_stops_at_the_first_look_that_is_precise_enough(factor, stops):
     assert precision.half_width == estimate_mean(more[:stops]).half_width <= 0.5
 
 
-def test_what_ran_ahead_and_in_what_order_changes_nothing():
+def test_completion_order_does_not_affect_stopping():
     values = np.random.default_rng(5).normal(10, 1, 200)
     rule = StopRule({WAIT: 0.3}, 200)
     in_order = watched(values, rule).stop
@@ -90,7 +90,7 @@ def test_what_ran_ahead_and_in_what_order_changes_nothing():
     assert 20 < in_order.replications < 200
 
 
-def test_all_options_are_looked_at_together_and_on_every_metric():
+def test_all_options_and_metrics_must_meet_the_target():
     rule = StopRule({WAIT: 0.5, "served_fraction": 0.5}, 60)
     watch = StopRuleMonitor(rule, 60, 2, ["Today", "More"])
     data = {
@@ -110,37 +110,38 @@ def test_all_options_are_looked_at_together_and_on_every_metric():
     assert watch.stop.reason == "reached"
 
 
-def test_the_ceiling_says_what_is_still_wider():
+def test_stop_at_the_limit_reports_the_missed_targets():
     watch = watched(spread(25, 0.3), StopRule({WAIT: 0.299}, 25))
     assert (watch.stop.replications, watch.stop.reason) == (25, "ceiling")
     assert watch.stop.lines() == [
         (
-            "Stopped at the limit of 25 replications, with wider intervals than asked: wait_mean_min "
-            "±0.3 (asked 0.299)"
+            "Stopped at the limit of 25 replications, with confidence intervals wider than the target: "
+            "wait_mean_min "
+            "±0.3 (target 0.299)"
         )
     ]
 
 
-def test_a_half_width_just_too_wide_never_reads_as_what_was_asked():
-    assert "±0.2001 (asked 0.2)" in watched(spread(20, 0.20009), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
-    assert "±0.199 (asked 0.2)" in watched(spread(20, 0.199), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
+def test_near_miss_is_not_rounded_to_the_target():
+    assert "±0.2001 (target 0.2)" in watched(spread(20, 0.20009), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
+    assert "±0.199 (target 0.2)" in watched(spread(20, 0.199), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
 
 
-def test_replications_without_a_value_are_told():
+def test_replications_without_a_value_are_reported():
     values = spread(40, 0.1)
     values[[3, 4, 5]] = math.nan
     stop = watched(values, StopRule({WAIT: 0.5}, 40)).stop
     assert stop.replications == 20
     assert stop.lines()[1] == (
-        "wait_mean_min has no value in 3 of 20 replications of Today; they do not count"
+        "wait_mean_min has no value in 3 of 20 replications of Today; these replications are ignored"
     )
 
 
-def test_a_metric_that_has_no_values_ends_the_run_and_says_so():
+def test_metric_without_values_stops_the_run_with_a_message():
     watch = watched([math.nan] * 20, StopRule({WAIT: 0.5}, 500))
     assert (watch.stop.replications, watch.stop.reason) == (20, "unobserved")
     assert watch.stop.lines() == [
-        "Stopped at 20 replications: wait_mean_min has no value in Today; more replications would not help"
+        "Stopped after 20 replications: wait_mean_min has no value in Today; more replications would not help"
     ]
     document = watch.stop.document()
     assert document["until"][WAIT] == {
@@ -148,7 +149,7 @@ def test_a_metric_that_has_no_values_ends_the_run_and_says_so():
     }  # fmt: skip
 
 
-def test_one_replication_at_most_is_a_ceiling_without_an_interval():
+def test_limit_of_one_replication_stops_without_an_interval():
     assert watched([4.0], StopRule({WAIT: 0.5}, 1)).stop.reason == "ceiling"
 
 
@@ -157,7 +158,7 @@ def stopped():
     return run(scenario_of(), jobs=1, steps=False)
 
 
-def test_a_run_stops_where_its_numbers_say(stopped):
+def test_run_stops_when_the_target_precision_is_reached(stopped):
     count = stopped.stop.replications
     assert 20 < count < 90
     assert stopped.stop.reason == "reached"
@@ -165,7 +166,7 @@ def test_a_run_stops_where_its_numbers_say(stopped):
     assert {option.replications for option in stopped.options} == {count}
     halves = [option.metrics[WAIT].half_width for option in stopped.options]
     assert max(halves) == stopped.stop.precisions[0].half_width <= 0.8
-    # One look earlier it was not precise enough: that is why it went on.
+    # At the previous check, the target had not been met.
     before = run(scenario_of(), replications=count - 10, jobs=1, steps=False)
     assert max(option.metrics[WAIT].half_width for option in before.options) > 0.8
     assert before.stop is None
@@ -175,7 +176,7 @@ def test_a_run_stops_where_its_numbers_say(stopped):
 
 
 @pytest.mark.slow
-def test_the_number_of_processes_does_not_change_where_it_stops(stopped):
+def test_stopping_point_does_not_depend_on_the_process_count(stopped):
     two = run(scenario_of(), jobs=2, steps=False)
     assert two.stop == stopped.stop
     assert_frame_equal(two.metrics, stopped.metrics, check_exact=True)
@@ -186,7 +187,7 @@ class Killed(Exception):
 
 
 @pytest.mark.parametrize("after", [3, 47])
-def test_a_killed_run_continues_and_ends_equal(tmp_path, stopped, after):
+def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
     def progress(done, total):
         assert done <= total
         if done >= after:
@@ -207,7 +208,7 @@ def test_a_killed_run_continues_and_ends_equal(tmp_path, stopped, after):
     assert load_scenario(folder / "scenario.yaml").replications == count
 
 
-def test_a_finished_folder_is_asked_again_extended_and_asked_for_less(tmp_path, stopped):
+def test_finished_run_is_reused_for_tighter_and_looser_targets(tmp_path, stopped):
     first = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
     chunks = set((first.folder / "chunks").iterdir())
     written = (first.folder / "result.json").stat().st_mtime_ns
@@ -229,23 +230,23 @@ def test_a_finished_folder_is_asked_again_extended_and_asked_for_less(tmp_path, 
     assert (number.options[0].replications, number.stop) == (90, None)
 
 
-def test_time_may_end_it_first(tmp_path):
+def test_time_limit_can_stop_the_run_first(tmp_path):
     for out in (None, tmp_path):
         short = run(scenario_of(), jobs=1, steps=False, within_s=1e-6, out=out)
         assert (short.scenario.replications, short.asked, short.stop.reason) == (2, 90, "time")
-        assert "with wider intervals than asked: wait_mean_min" in short.stop.lines()[0]
+        assert "with confidence intervals wider than the target: wait_mean_min" in short.stop.lines()[0]
     finished = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
     assert finished.stop.reason == "reached"
     enough = run(scenario_of(), jobs=1, steps=False, within_s=600)
     assert enough.stop == finished.stop
 
 
-def test_the_ceiling_of_a_run(tmp_path):
+def test_run_stops_at_the_replication_limit(tmp_path):
     finished = run(scenario_of(half=0.001, ceiling=25), jobs=1, steps=False)
     assert (finished.stop.replications, finished.stop.reason) == (25, "ceiling")
 
 
-def test_a_market_stops_too(tmp_path):
+def test_stop_rule_applies_to_market_runs(tmp_path):
     text = write_market(tmp_path).read_text()
     rule = "replications: {until: {satisfied_fraction: 0.5, customers_end: 50}, at_most: 60}"
     scenario = parse_scenario(text.replace("replications: 3", rule), "s.yaml", tmp_path)
@@ -254,7 +255,7 @@ def test_a_market_stops_too(tmp_path):
     assert tuple(finished.options[0].metrics) == without_optional(list_metric_names(in_market=True))
 
 
-def test_names_at_the_door_are_those_of_a_run(stopped):
+def test_listed_metric_names_match_those_of_a_run(stopped):
     assert tuple(stopped.options[0].metrics) == without_optional(list_metric_names(in_market=False))
 
 
@@ -272,11 +273,11 @@ def without_optional(names):
     [
         (
             "{until: {wait_maen_min: 0.2}}",
-            "s.yaml:13:24: replications.until.wait_maen_min: no metric has this name here",
+            "s.yaml:13:24: replications.until.wait_maen_min: unknown metric",
         ),
         (
             "{until: {retained_fraction: 0.2}}",
-            "s.yaml:13:24: replications.until.retained_fraction: no metric has this name here",
+            "s.yaml:13:24: replications.until.retained_fraction: unknown metric",
         ),
         ("{until: {wait_mean_min: 0}}", "s.yaml:13:39: replications.until.wait_mean_min: a number above 0"),
         ("{until: {}}", "s.yaml:13:16: replications.until: at least one metric"),
@@ -284,13 +285,13 @@ def without_optional(names):
         ("{until: {wait_mean_min: 0.2}, at_most: 0}", "s.yaml:13:54: replications.at_most: a number of 1"),
     ],
 )
-def test_refused(rule, said):
+def test_invalid_stop_rules_are_rejected(rule, said):
     with pytest.raises(InputError) as caught:
         parse_scenario(SCENARIO.replace("{until: {wait_mean_min: 0.8}, at_most: 90}", rule), "s.yaml")
     assert any(str(problem).startswith(said) for problem in caught.value.problems), caught.value.problems
 
 
-def test_the_rule_is_no_part_of_the_identity_and_stands_in_the_resolved_scenario(tmp_path):
+def test_stop_rule_is_in_the_resolved_scenario_and_can_be_overridden(tmp_path):
     scenario = scenario_of()
     assert scenario.resolved["replications"] == {"until": {WAIT: 0.8}, "at_most": 90}
     assert (scenario.replications, scenario.stop_rule) == (90, StopRule({WAIT: 0.8}, 90))

@@ -1,4 +1,4 @@
-"""The run folder: whole files, one process at a time, nothing of a killed process left behind."""
+"""The run folder: atomic writes, locking and recovery after a killed process."""
 
 import contextlib
 import errno
@@ -31,7 +31,7 @@ def metrics(option, replications):
     )
 
 
-def test_a_file_is_whole_or_the_old_one(tmp_path, monkeypatch):
+def test_failed_write_leaves_the_old_file_intact(tmp_path, monkeypatch):
     path = tmp_path / "a.json"
     files.write_json(path, {"a": 1})
 
@@ -45,7 +45,7 @@ def test_a_file_is_whole_or_the_old_one(tmp_path, monkeypatch):
     assert [p.name for p in tmp_path.iterdir()] == ["a.json"]
 
 
-def test_a_file_is_written_aside_under_the_process_id(tmp_path, monkeypatch):
+def test_temporary_file_name_contains_the_process_id(tmp_path, monkeypatch):
     names = []
     monkeypatch.setattr(files.os, "fsync", lambda _handle: names.extend(p.name for p in tmp_path.iterdir()))
     files.write_atomically(tmp_path / "b.txt", b"x")
@@ -54,7 +54,7 @@ def test_a_file_is_written_aside_under_the_process_id(tmp_path, monkeypatch):
 
 @pytest.fixture
 def scanned(monkeypatch):
-    """Windows, where a virus scanner looks at each file that is to be replaced or deleted, three times."""
+    """Simulate a Windows virus scanner that blocks each replacement or deletion three times."""
     looks = []
 
     def when_free(change):
@@ -72,7 +72,7 @@ def scanned(monkeypatch):
     return looks
 
 
-def test_a_file_at_which_a_virus_scanner_looks_is_written_a_moment_later(tmp_path, scanned):
+def test_write_is_retried_while_a_virus_scanner_holds_the_file(tmp_path, scanned):
     files.write_atomically(tmp_path / "a.txt", b"new")
     assert (tmp_path / "a.txt").read_bytes() == b"new"
     files.delete_file(tmp_path / "a.txt")
@@ -80,7 +80,7 @@ def test_a_file_at_which_a_virus_scanner_looks_is_written_a_moment_later(tmp_pat
     assert len(scanned) == 8
 
 
-def test_a_file_that_stays_open_elsewhere_is_refused_before_the_work(tmp_path, monkeypatch):
+def test_file_open_in_another_program_is_rejected_up_front(tmp_path, monkeypatch):
     (tmp_path / "answer.xlsx").write_bytes(b"")
 
     def in_use(*_):
@@ -89,16 +89,16 @@ def test_a_file_that_stays_open_elsewhere_is_refused_before_the_work(tmp_path, m
     monkeypatch.setattr(files, "_IS_WINDOWS", True)
     monkeypatch.setattr(files, "_LOCK_TIMEOUT_S", 0.0)
     monkeypatch.setattr(Path, "open", in_use)
-    with pytest.raises(InputError, match="it is open in another program, hint: close it there"):
+    with pytest.raises(InputError, match="it is open in another program, hint: close the file"):
         files.check_writable_file(tmp_path / "answer.xlsx")
 
 
-def test_json_never_holds_nan(tmp_path):
+def test_json_output_rejects_nan(tmp_path):
     with pytest.raises(ValueError, match="not JSON compliant"):
         files.write_json(tmp_path / "a.json", {"a": float("nan")})
 
 
-def test_categories_are_text_in_a_file_for_every_reader(tmp_path):
+def test_categorical_columns_are_saved_as_strings(tmp_path):
     names = pl.DataFrame({"who": ["a", None, "b", "a"], "what": ["x", "x", "y", None], "n": [1, 2, 3, 4]})
     files.write_parquet(tmp_path / "t.parquet", names.cast({"who": pl.Categorical}))
     assert pl.read_parquet(tmp_path / "t.parquet").equals(names)
@@ -106,38 +106,36 @@ def test_categories_are_text_in_a_file_for_every_reader(tmp_path):
     assert kinds == [pyarrow.large_string(), pyarrow.large_string(), pyarrow.int64()]
 
 
-def test_a_folder_that_cannot_be_made(tmp_path):
+def test_folder_that_cannot_be_created_stops_the_run(tmp_path):
     (tmp_path / "file").write_text("")
     with pytest.raises(StoppedEarly, match="cannot be written"), RunFolder(tmp_path / "file" / "run").held():
         pass
 
 
-def test_places_are_tried_and_nothing_is_left(tmp_path):
+def test_writability_checks_leave_no_files(tmp_path):
     files.check_writable_file(tmp_path / "a.svg")
     files.check_writable_folder(tmp_path / "deep" / "deeper")
     assert not list(tmp_path.iterdir())
-    with pytest.raises(InputError, match="the name of a file is required, found a folder"):
+    with pytest.raises(InputError, match="a file name is required, found a folder"):
         files.check_writable_file(tmp_path)
-    with pytest.raises(InputError, match="found something that is no file"):
+    with pytest.raises(InputError, match="found a special file"):
         files.check_writable_file(Path(os.devnull))
     for refuse in (files.check_writable_file, files.check_writable_folder):
         with pytest.raises(InputError, match="File name too long"):
             refuse(tmp_path / ("a" * 300))
 
 
-def test_a_folder_without_permission_is_refused(tmp_path, monkeypatch):
+def test_folder_without_permission_is_rejected(tmp_path, monkeypatch):
     def denied(*_: object) -> None:
         raise PermissionError(13, "Permission denied")
 
     monkeypatch.setattr(Path, "write_bytes", denied)
     for refuse in (files.check_writable_file, files.check_writable_folder):
-        with pytest.raises(
-            InputError, match=r"a place that can be written to is required, .*Permission denied"
-        ):
+        with pytest.raises(InputError, match=r"a writable location is required, .*Permission denied"):
             refuse(tmp_path / "a")
 
 
-def test_what_is_whole_is_never_rewritten(tmp_path):
+def test_intact_files_are_never_rewritten(tmp_path):
     folder = RunFolder(tmp_path / "run")
     with folder.held():
         folder.begin(HEADER, {"files/a.csv": b"1"})
@@ -147,7 +145,7 @@ def test_what_is_whole_is_never_rewritten(tmp_path):
     assert folder.read_header() == HEADER
 
 
-def test_versions_without_formats_name_the_newer_version_as_what_they_do_not_know(tmp_path):
+def test_header_has_an_update_hint_key_for_old_versions(tmp_path):
     folder = RunFolder(tmp_path / "run")
     with folder.held():
         folder.begin(HEADER, {})
@@ -156,13 +154,13 @@ def test_versions_without_formats_name_the_newer_version_as_what_they_do_not_kno
     assert unknown == ["a newer version of journeysim made this run: update journeysim", "format"]
 
 
-def test_something_else_called_run_json(tmp_path):
+def test_unrelated_run_json_is_rejected(tmp_path):
     (tmp_path / "run.json").write_text('{"a": 1}')
-    with pytest.raises(InputError, match="this is no run of journeysim"):
+    with pytest.raises(InputError, match="this is not a journeysim run"):
         RunFolder(tmp_path).read_header()
 
 
-def test_half_written_files_go_when_the_folder_is_held_again(tmp_path):
+def test_partial_files_are_removed_when_the_folder_is_locked(tmp_path):
     folder = RunFolder(tmp_path / "run")
     with folder.held():
         folder.begin(HEADER, {"files/data/day.csv": b"1"})
@@ -174,7 +172,7 @@ def test_half_written_files_go_when_the_folder_is_held_again(tmp_path):
     assert (files_of_the_map / "day.csv").read_bytes() == b"1"
 
 
-def test_steps_without_metrics_were_never_committed(tmp_path):
+def test_steps_without_metrics_are_dropped_as_uncommitted(tmp_path):
     folder = RunFolder(tmp_path / "run")
     steps = pl.DataFrame({"replication": [0]})
     with folder.held():
@@ -186,7 +184,7 @@ def test_steps_without_metrics_were_never_committed(tmp_path):
     assert [path.name for path in folder.chunks.glob("steps-*")] == [f"steps-{Chunk(0, 0, 1).label}.parquet"]
 
 
-def test_steps_are_written_before_the_mark(tmp_path, monkeypatch):
+def test_steps_are_written_before_metrics(tmp_path, monkeypatch):
     folder = RunFolder(tmp_path / "run")
     order = []
 
@@ -198,7 +196,7 @@ def test_steps_are_written_before_the_mark(tmp_path, monkeypatch):
     assert order == ["steps", "metrics"]
 
 
-def test_metrics_come_in_order_whatever_the_cut(tmp_path):
+def test_metrics_are_ordered_regardless_of_chunking(tmp_path):
     folder = RunFolder(tmp_path / "run")
     with folder.held():
         folder.commit(Chunk(1, 0, 12), metrics("B", range(12)), None)
@@ -210,11 +208,11 @@ def test_metrics_come_in_order_whatever_the_cut(tmp_path):
     ]
 
 
-def test_a_second_process_is_kept_out(tmp_path):
+def test_lock_excludes_a_second_process(tmp_path):
     folder = RunFolder(tmp_path / "run")
     with (
         folder.held(),
-        pytest.raises(InputError, match="another process is running in this folder"),
+        pytest.raises(InputError, match="another process is using this folder"),
         RunFolder(tmp_path / "run").held(),
     ):
         pass
@@ -223,13 +221,13 @@ def test_a_second_process_is_kept_out(tmp_path):
 
 
 def stamps(folder):
-    """When each file below a folder was written, without the lock."""
+    """Return the modification time of each file in a folder tree, except the lock."""
     return {path: path.stat().st_mtime_ns for path in folder.rglob("*.*") if path.is_file()}
 
 
 @pytest.fixture
 def kept(tmp_path):
-    """A finished run, and how to run it again."""
+    """Return the folder of a finished run and a function that resumes it."""
     scenario = parse_scenario(small_scenario("days: 2\nreplications: 4\nseed: 2\n"))
     scenario = replace(scenario, files={"files/times.csv": b"minutes\n4\n"})
 
@@ -240,13 +238,13 @@ def kept(tmp_path):
 
 
 @pytest.mark.parametrize("kind", ["metrics", "steps"])
-def test_a_damaged_chunk_is_named_and_simulated_again(kept, kind):
+def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     folder, again = kept
     undamaged = open_run(folder)
     path = sorted((folder / "chunks").glob(f"{kind}-*"))[0]
     path.write_bytes(path.read_bytes()[:300])
     damaged = open_run(folder) if kind == "steps" else None
-    with pytest.raises(InputError, match=rf"{path.name}: a damaged file of a run, .*--resume"):
+    with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*--resume"):
         _ = damaged.steps if damaged else open_run(folder)
     mended = again()
     assert [note for note in mended.notes if path.name in note]
@@ -266,7 +264,7 @@ def test_a_damaged_chunk_is_named_and_simulated_again(kept, kind):
         ("tables/summary.parquet", True),
     ],
 )
-def test_a_damaged_file_costs_no_finished_replication(kept, name, is_shown, share):
+def test_damaged_file_is_repaired_without_losing_replications(kept, name, is_shown, share):
     folder, again = kept
     chunks = stamps(folder / "chunks")
     undamaged = (folder / name).read_bytes()
@@ -278,24 +276,24 @@ def test_a_damaged_file_costs_no_finished_replication(kept, name, is_shown, shar
     assert stamps(folder / "chunks") == chunks
 
 
-def test_a_finished_run_that_lacks_replications_is_not_shown(kept):
+def test_run_with_missing_replications_cannot_be_opened(kept):
     folder, _again = kept
     next((folder / "chunks").glob("metrics-*")).unlink()
-    with pytest.raises(InputError, match=r"the run is unfinished, hint: .*--resume continues it"):
+    with pytest.raises(InputError, match=r"the run is unfinished, hint: resume it with .*--resume"):
         open_run(folder)
 
 
-def test_a_kept_scenario_that_was_changed_is_no_other_run(kept):
+def test_modified_saved_scenario_is_rejected(kept):
     folder, _again = kept
     text = (folder / "scenario.yaml").read_text()
     (folder / "scenario.yaml").write_text(text.replace("seed: 2", "seed: 3"))
-    (folder / "files/times.csv").unlink()  # nothing in the scenario names it
-    with pytest.raises(InputError, match=r"changed or damaged since it began, hint: .*--resume"):
+    (folder / "files/times.csv").unlink()  # the scenario does not refer to this file
+    with pytest.raises(InputError, match=r"changed or damaged since it started, hint: .*--resume"):
         run(folder / "scenario.yaml", out=folder, resume=True)
 
 
 @pytest.mark.parametrize("name", ["chunks", "tables", "lock", "files/deeper"])
-def test_a_link_within_a_run_is_refused(tmp_path, name):
+def test_symlink_in_a_run_folder_is_rejected(tmp_path, name):
     elsewhere = tmp_path / "elsewhere"
     elsewhere.mkdir()
     (elsewhere / ".precious.tmp").write_text("mine")
@@ -303,40 +301,40 @@ def test_a_link_within_a_run_is_refused(tmp_path, name):
     link.parent.mkdir(parents=True)
     link.symlink_to(elsewhere)
     folder = RunFolder(tmp_path / "run")
-    with pytest.raises(InputError, match="this is not the folder of a run"):
+    with pytest.raises(InputError, match="this folder does not contain a saved run"):
         open_run(folder.path)
     files.write_json(folder.path / "run.json", asdict(HEADER))
-    with pytest.raises(InputError, match="a link within the folder of a run"), folder.held():
+    with pytest.raises(InputError, match="a run's folder must not contain symbolic links"), folder.held():
         pass
-    with pytest.raises(InputError, match="a link within the folder of a run"):
+    with pytest.raises(InputError, match="a run's folder must not contain symbolic links"):
         open_run(folder.path)
     assert [path.name for path in elsewhere.iterdir()] == [".precious.tmp"]
 
 
-def test_memory_that_runs_out_stops_a_run_and_keeps_what_had_finished(tmp_path):
+def test_out_of_memory_stops_the_run_and_saves_finished_work(tmp_path):
     scenario = parse_scenario(small_scenario("days: 1\n"))
     opened = open_run_folder(tmp_path, scenario, "compiled", steps=False, resume=False)
-    with pytest.raises(StoppedEarly, match=r"the memory ran out: .*; what had finished") as error, opened:
+    with pytest.raises(StoppedEarly, match=r"out of memory: .*; the finished replications") as error, opened:
         raise MemoryError
     assert error.value.kept_in is not None
 
 
-def test_memory_that_runs_out_without_a_folder_is_exit_code_3(capsys):
+def test_out_of_memory_without_a_folder_exits_with_code_3(capsys):
     def command():
         raise MemoryError
 
     with signals_restored(), pytest.raises(SystemExit) as left:
         guard_command(command)()
     assert left.value.code == 3
-    assert "the memory ran out: use fewer --jobs" in capsys.readouterr().err
+    assert "out of memory: use fewer --jobs" in capsys.readouterr().err
 
 
 class Killed(BaseException):
-    """Stands for SIGKILL: nothing catches it."""
+    """An exception that simulates SIGKILL, because no handler catches it."""
 
 
 def kill_at_write(monkeypatch, number):
-    """Die while the file of that number, from 0, is half written; returns the names of files written."""
+    """Raise `Killed` halfway through write `number` (from 0), and return the list of files written."""
     written = []
     write_whole = files.write_atomically
 
@@ -348,7 +346,7 @@ def kill_at_write(monkeypatch, number):
         write_whole(path, content)
 
     for module in ("files", "running.store"):
-        monkeypatch.setattr(f"journeysim.{module}.write_whole", write)
+        monkeypatch.setattr(f"journeysim.{module}.write_atomically", write)
     return written
 
 
@@ -367,7 +365,7 @@ def assert_same(continued, expected):
     assert continued.document["options"] == expected.document["options"]
 
 
-def test_a_run_killed_at_any_write_continues_to_the_same_end(two_options, tmp_path, monkeypatch):
+def test_run_killed_at_any_write_resumes_with_identical_results(two_options, tmp_path, monkeypatch):
     expected = run(two_options, jobs=1)
     number = 0
     while True:
@@ -388,7 +386,7 @@ def test_a_run_killed_at_any_write_continues_to_the_same_end(two_options, tmp_pa
     assert number > 12
 
 
-def test_a_full_disk_stops_the_run_and_keeps_what_finished(two_options, tmp_path, monkeypatch):
+def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, monkeypatch):
     write_whole = files.write_atomically
 
     def full(path, content):
@@ -404,7 +402,7 @@ def test_a_full_disk_stops_the_run_and_keeps_what_finished(two_options, tmp_path
     assert_same(run(two_options, jobs=1, out=tmp_path, resume=True), run(two_options, jobs=1))
 
 
-def test_names_of_folders_are_short_and_longer_ones_of_earlier_versions_are_found(tmp_path):
+def test_folder_names_are_short_and_legacy_long_names_are_found(tmp_path):
     text = small_scenario("options: {Today: {}}")
     scenario = parse_scenario(text.replace("Small", "Ein langer Name" + " und mehr" * 9, 1))
     with open_run_folder(tmp_path, scenario, "simpy", steps=False, resume=False) as opened:

@@ -1,4 +1,4 @@
-"""Columns of a log that look like something else: durations, times with dots, mixed dates and events."""
+"""Log columns with misleading contents: durations, dotted times, mixed dates and events."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def read(tmp_path):
 
 
 def visits(days=1, per_day=60):
-    """Arrival, start and end of customers at one counter."""
+    """Generate the arrival, start and end times of customers at one counter."""
     rng, times = random.Random(1), []
     for day in range(days):
         arrived = free = datetime.fromisoformat("2027-03-01 09:00") + timedelta(days=day)
@@ -70,7 +70,7 @@ def test_a_receipt_number_is_neither_a_duration_nor_a_need(read, numbers):
     assert read(["Time,Transaction", *lines]).sources.columns == ({"arrived": "Time"},)
 
 
-def test_durations_and_codes_are_no_serial_numbers():
+def test_durations_and_codes_are_not_serial_numbers():
     seconds = [(ended - started).seconds for _, started, ended in visits(10)]
     for values in (
         seconds,
@@ -130,12 +130,12 @@ def test_an_ambiguous_date_falls_among_the_dates_with_the_year_first(read, form)
     assert read(["arrived,wait_s,service_s", *lines]).rows["arrived"].to_list() == arrivals
 
 
-def test_an_unreadable_time_is_not_reported_as_missing(read):
+def test_unreadable_time_is_not_reported_as_missing(read):
     lines = [f"{arrived},3,60" for arrived, _, _ in visits()]
     log = read(["arrived,wait_s,service_s", *lines, "2027-03-41 10:00:00,3,60", "total,,"])
     assert [(finding.rule[:18], finding.rows) for finding in log.findings] == [
         ("a time or duration", 1),
-        ("no time at all, as", 1),
+        ("no timestamp, as i", 1),
     ]
 
 
@@ -161,11 +161,11 @@ def test_the_service_after_a_transfer_is_kept_and_unknown_events_are_named(read)
     times = log.rows.filter(id="B1").select(pl.col("arrived", "started", "ended").dt.strftime("%H:%M"))
     assert times.rows() == [("13:00", "13:05", "13:10"), ("13:10", "13:12", "13:30")]
     assert [(found.rule, found.rows) for found in log.findings] == [
-        ("events that are no arrival, call or end: Note", 1)
+        ("events other than an arrival, call or end: Note", 1)
     ]
 
 
-def test_receipt_numbers_that_restart_daily_are_no_durations_and_no_hours(read):
+def test_daily_receipt_numbers_are_not_read_as_durations_or_hours(read):
     lines = [f"{a:%F},{a:%T},{row % 20 + 1},3.5" for row, (a, _, _) in enumerate(visits(10, 20))]
     log = read(["Date,Time,Transaction,Amount", *lines])
     assert log.rows.height == 200
@@ -184,7 +184,7 @@ def test_an_unknown_last_event_after_the_call_ends_the_service(read):
     assert read(["Time,Ticket,Event", *lines]).rows["ended"].to_list() == [end for _, _, end in visits()]
 
 
-def test_db2_timestamps_are_read_beside_a_duration_that_is_never_known(read):
+def test_db2_timestamps_are_read_and_an_empty_duration_is_ignored(read):
     lines = [",".join(f"{moment:%F-%H.%M.%S}" for moment in times) + ",n/a" for times in visits()]
     log = read(["arrived,started,ended,duration", *lines])
     assert log.rows.select("arrived", "started", "ended").rows() == visits()
@@ -197,6 +197,6 @@ def test_a_record_without_times_is_not_called_a_total(read):
         ["ticket,need,segment,channel,arrived,started,ended", *lines, "B1,cash,PS,web,,,", "Total,,,,,,"]
     )
     assert [(finding.rule.split(",")[0], finding.rows) for finding in log.findings] == [
-        ("a record without a time of arrival", 1),
-        ("no time at all", 1),
+        ("a record with no arrival", 1),
+        ("no timestamp", 1),
     ]

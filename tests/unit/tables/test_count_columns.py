@@ -74,7 +74,7 @@ def rows(form):
         ("site,cash,loans,SL %", "4711,{a},{b},8{other}", "cash, loans; not used: site, SL %"),
     ],
 )
-def test_several_columns_give_the_total_or_the_sum_and_say_which(grid_of, headings, cells, note):
+def test_several_count_columns_use_the_total_or_sum_with_a_note(grid_of, headings, cells, note):
     grid = grid_of(f"day,time,{headings}", *rows("{day},{hour}:00," + cells))
     assert list(grid.counts.values()) == expected(both)
     assert note in grid.doubts[0][0]
@@ -110,7 +110,7 @@ def test_several_columns_under_each_day_are_added(grid_of, days, is_turned):
     assert grid.notes == ("the counts are the sum of the columns cash, loans",)
 
 
-def test_a_day_written_once_holds_for_the_rows_below(grid_of):
+def test_day_written_once_is_filled_down(grid_of):
     lines = [row if ",9:00" in row else row[row.index(",") :] for row in rows("{day},{hour}:00,{a}")]
     assert list(grid_of("day,time,customers", *lines).counts.values()) == expected(cash)
 
@@ -161,6 +161,6 @@ def test_large_counts_are_not_taken_for_serial_dates(grid_of):
     assert next(iter(grid.counts.values())) == {540: 46447, 600: 12, 660: 46449}
 
 
-def test_text_among_added_counts_is_refused(grid_of):
+def test_text_in_a_summed_column_is_rejected(grid_of):
     with pytest.raises(DataFileError, match="a count is required at mon 10:00"):
         grid_of("day,time,cash,loans", "Mon,9:00,4,1", "Mon,10:00,3,many", "Mon,11:00,5,3")

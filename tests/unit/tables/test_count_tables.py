@@ -1,4 +1,4 @@
-"""Tables of counts as people keep them: where counts stand, how numbers, dates and times are written."""
+"""Count tables in common layouts and with common number, date and time formats."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ from journeysim.tables.spreadsheets import DataFileError, read_sheets
         "08:30;1'250.0;12\n09:00;７６;8\n",
     ],
 )
-def test_thousands_may_be_set_apart(tmp_path: Path, rows: str) -> None:
+def test_thousands_separators_are_accepted(tmp_path: Path, rows: str) -> None:
     mark = rows[5]
     (tmp_path / "t.csv").write_text(f"time{mark}mon{mark}tue\n{rows}", encoding="utf-8")
     counts = find_count_grid(read_sheets(tmp_path / "t.csv")).counts
     assert list(counts.values()) == [{510: 1250, 540: 76}, {510: 12, 540: 8}]
 
 
-def test_numbers_that_excel_keeps_as_text_are_numbers(tmp_path: Path) -> None:
+def test_excel_numbers_stored_as_text_are_parsed(tmp_path: Path) -> None:
     with Workbook(tmp_path / "t.xlsx") as book:
         sheet = book.add_worksheet()
         for row, cells in enumerate(["time mon tue", "08:30 1.250,0 12", "09:00 76 8,5"]):
@@ -58,7 +58,7 @@ def test_numbers_that_excel_keeps_as_text_are_numbers(tmp_path: Path) -> None:
         ("9:00－9:05;9:05－9:10", [540, 545]),
     ],
 )
-def test_times_of_a_table_are_read_as_people_write_them(times: str, minutes: list[int]) -> None:
+def test_common_time_formats_are_read(times: str, minutes: list[int]) -> None:
     first, second = times.split(";")
     rows = [[None, "all", "Mo 01.02.", "Di 02.02."], [first, 9.0, 1.0, 2.0], [second, 9.0, 3.0, 4.0]]
     cells = [[float(cell) if str(cell).isdecimal() else cell for cell in row] for row in rows]
@@ -76,27 +76,27 @@ def test_times_of_a_table_are_read_as_people_write_them(times: str, minutes: lis
         [20260302.0, 20260303.0, 20260304.0],
     ],
 )
-def test_dates_of_a_table_are_read_as_people_write_them(days: list[str | float]) -> None:
-    """Days in a row tell which number is the month."""
+def test_common_date_formats_are_read(days: list[str | float]) -> None:
+    """Consecutive dates determine the order of day and month."""
     grid = find_count_grid({"a": [["time", *days], ["9:00", 1.0, 2.0, 3.0], ["10:00", 4.0, 5.0, 6.0]]})
     assert list(grid.counts) == [date(2026, 3, 2), date(2026, 3, 3), date(2026, 3, 4)]
 
 
 @pytest.mark.parametrize("day", ["3月2日", "2 Mar", "March 2"])
-def test_dates_without_a_year_are_refused_by_name(day: str) -> None:
+def test_dates_without_a_year_are_rejected(day: str) -> None:
     with pytest.raises(DataFileError) as caught:
         find_count_grid({"a": [["time", day, "total"], ["9:00", 1.0, 2.0], ["10:00", 4.0, 5.0]]})
     assert caught.value.parts[1:] == (day, "write dates with their year, or use one column per weekday")
 
 
 @pytest.mark.parametrize("cell", ["n/a", "#DIV/0!", None])
-def test_what_nobody_counted_is_unknown(cell: str | None) -> None:
+def test_missing_counts_are_unknown(cell: str | None) -> None:
     grid = find_count_grid({"a": [["time", "mon", "tue"], ["9:00", 1.0, cell], ["10:00", 4.0, 5.0]]})
     assert list(grid.counts.values()) == [{540: 1, 600: 4}, {600: 5}]
     assert [minute for _, minute in grid.unknown] == [540]
 
 
-def test_counts_may_have_a_row_for_each_date_and_time() -> None:
+def test_counts_can_have_one_row_per_date_and_time() -> None:
     rows = [
         "Date,Customers,Hour,Gave up",
         "2027-02-01,12,9:00,1",
@@ -106,7 +106,7 @@ def test_counts_may_have_a_row_for_each_date_and_time() -> None:
     cells = [[float(cell) if cell.isdecimal() else cell for cell in row.split(",")] for row in rows]
     grid = find_count_grid({"a": [["Report"], *cells]})
     assert grid.counts == {date(2027, 2, 1): {540: 12, 600: 15}, date(2027, 2, 2): {540: 11}}
-    assert grid.left_out == ()  # the head says which column counts customers
+    assert grid.left_out == ()  # the header identifies the customer count
     assert grid.unknown == ((date(2027, 2, 2), 600),)
     assert find_count_grid({"a": [row[2::-1] for row in cells]}).counts == grid.counts
     american = [["2/1/2027", "9:00", 12.0], ["2/1/2027", "10:00", 15.0], ["2/13/2027", "9:00", 11.0]]
@@ -125,7 +125,7 @@ def test_counts_may_have_a_row_for_each_date_and_time() -> None:
         "{day:%a %d %b};{hour:02}.00;{count}",
     ],
 )
-def test_the_column_with_counts_is_found_beside_others(tmp_path: Path, row: str) -> None:
+def test_count_column_is_found_among_other_columns(tmp_path: Path, row: str) -> None:
     counts = {date(2027, 1, 4): {8: 5, 9: 15, 10: 12}, date(2027, 1, 5): {8: 7, 9: 4, 10: 9}}
     cells = [(day, hour, count) for day, own in counts.items() for hour, count in own.items()]
     lines = [
@@ -154,17 +154,17 @@ def test_a_year_of_quarter_hours_is_read_in_seconds(columns: tuple[str, ...]) ->
     began = process_time()
     grid = find_count_grid({"a": [[*columns], *([row[name] for name in columns] for row in rows)]})
     busiest = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
-    assert process_time() - began < 10  # not the minute that a second look at all rows for each of them takes
+    assert process_time() - began < 10  # a quadratic scan of the rows would take about a minute
     assert busiest == 4 * (1005 + 364)
 
 
-def test_counts_are_known_by_their_head_wherever_they_stand() -> None:
+def test_count_column_is_recognised_by_its_header() -> None:
     cells = [["Average handle time (s)", "Calls answered", "Calls offered", "Date", "Time"]]
     cells += [[258.0, 11.0 + hour, 12.0 + hour, "2027-02-01", f"{hour}:00"] for hour in (9, 10, 11)]
     assert find_count_grid({"a": cells}).counts == {date(2027, 2, 1): {540: 21, 600: 22, 660: 23}}
 
 
-def test_counts_may_begin_anew_every_five_minutes(tmp_path: Path) -> None:
+def test_five_minute_slots_are_read(tmp_path: Path) -> None:
     rows = [
         f"2027-02-0{day} 09:{minute:02}:00,{day + minute}" for day in (1, 2) for minute in range(0, 60, 5)
     ]
@@ -174,7 +174,7 @@ def test_counts_may_begin_anew_every_five_minutes(tmp_path: Path) -> None:
     assert grid.counts[date(2027, 2, 2)][545] == 7
 
 
-def test_a_sheet_that_its_owner_has_hidden_is_no_more_than_named(tmp_path: Path) -> None:
+def test_hidden_sheet_is_skipped_and_reported(tmp_path: Path) -> None:
     with Workbook(tmp_path / "t.xlsx") as book:
         for name, count in (("May", 3), ("old", 300)):
             sheet = book.add_worksheet(name)
@@ -196,7 +196,7 @@ def test_counts_of_several_branches_are_not_mixed(tmp_path: Path) -> None:
         find_count_grid(read_sheets(tmp_path / "t.csv"))
 
 
-def test_counts_may_have_a_sheet_for_each_month() -> None:
+def test_counts_can_have_a_sheet_per_month() -> None:
     sheets: dict[str, Any] = {
         "Notes": [["made on", "02/03/2027"]],
         "February": [["time", date(2027, 2, 1)], ["08:30", 10], ["09:00", 12]],
@@ -208,7 +208,7 @@ def test_counts_may_have_a_sheet_for_each_month() -> None:
     assert grid.left_out == ("sheet Notes", "sheet Mean")
 
 
-def test_a_log_of_single_customers_is_no_table_of_counts() -> None:
+def test_ticket_log_is_not_a_count_table() -> None:
     cells = [["2027-02-01", f"9:{minute:02}", float(number)] for number, minute in enumerate((0, 3, 15, 40))]
     with pytest.raises(DataFileError, match="no table of counts"):
         find_count_grid({"a": cells})
@@ -224,14 +224,14 @@ XML = """\
 """
 
 
-def test_workbooks_in_xml_leave_empty_cells_out(tmp_path: Path) -> None:
+def test_xml_workbook_with_omitted_cells_is_read(tmp_path: Path) -> None:
     (tmp_path / "t.xls").write_text(XML, encoding="utf-8")
     sheets = read_sheets(tmp_path / "t.xls", "Week")
     assert list(find_count_grid(sheets).counts.values()) == [{540: 14}, {510: 12, 540: 16}]
 
 
-def test_a_half_hour_without_a_row_had_no_customers() -> None:
-    """Databases have no row for it; an empty cell stays unknown, and so does what a file cuts off."""
+def test_slot_without_a_row_has_zero_customers() -> None:
+    """Databases omit empty slots; blank cells and slots beyond the ends of the file stay unknown."""
     rows = [("2027-02-01", "9:30", 3.0), ("2027-02-01", "11:00", 1.0), ("2027-02-02", "9:00", None),
             ("2027-02-02", "10:00", 2.0), ("2027-02-03", "9:00", 4.0)]  # fmt: skip
     grid = find_count_grid({"a": [["date", "time", "customers"], *map(list, rows)]}, 0)
@@ -248,11 +248,11 @@ def test_one_late_sale_does_not_set_the_closing_time() -> None:
     days: list[dict[int, float]] = [dict.fromkeys(range(540, 1020, 30), 2.0) for _ in range(18)]
     days[4][1410] = 1.0
     assert find_typical_span(days, 30) == (540, 1020)
-    assert find_typical_span(days[4:5], 30) == (540, 1440)  # nothing else tells
+    assert find_typical_span(days[4:5], 30) == (540, 1440)  # there are no other days to compare with
     assert find_typical_span([{540: 0.0}], 30) is None
 
 
-def test_a_workbook_that_cannot_be_read_is_to_be_saved_as_another(tmp_path):
+def test_unreadable_workbook_gives_a_hint_to_save_as_xlsx(tmp_path):
     (tmp_path / "queue.et").write_bytes(b"\xd0\xcf\x11\xe0 of WPS")
     with pytest.raises(DataFileError) as fault:
         read_sheets(tmp_path / "queue.et")

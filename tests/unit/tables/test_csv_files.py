@@ -1,4 +1,4 @@
-"""CSV files guard formulas, and the readers undo the guard."""
+"""CSV writers escape formulas, and the readers restore the original text."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def test_every_reader_restores_the_names(tmp_path):
     assert [row[0] for row in read_sheets(path)["t.csv"]] == ["=need", *NAMES]
 
 
-def test_files_written_without_the_guard_still_match_the_names_of_their_map(tmp_path):
+def test_unescaped_files_still_match_the_names_in_their_map(tmp_path):
     (tmp_path / "t.csv").write_text("need,count\n=1+1,1\n'+VIP,1\n", encoding="utf-8")
     rows = RowReader(check_data_file(tmp_path / "t.csv", "t.csv", ""), {"need": "need"})
     assert rows.read_indices("need", ["'+VIP", "=1+1"]).tolist() == [1, 0]

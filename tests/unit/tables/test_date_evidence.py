@@ -1,4 +1,4 @@
-"""Dates and times of a column that its rows tell together."""
+"""Date and time formats that are inferred from all rows of a column."""
 
 from __future__ import annotations
 
@@ -22,29 +22,29 @@ def rows(*texts: str) -> pl.Series:
 @pytest.mark.parametrize(
     "written",
     [
-        # A spreadsheet took 01/02 for the second of January, and left 13/02 alone.
+        # A spreadsheet read 01/02 as 2 January and left 13/02 as text.
         lambda day: f"{day:%Y-%d-%m %H:%M}" if day.day <= 12 else f"{day:%d/%m/%Y %H:%M}",
-        # Two exports, one below the other.
+        # Two exports were concatenated.
         lambda day: f"{day:%d/%m/%Y %H:%M}" if day.day <= 14 else f"{day:%m/%d/%Y %H:%M}",
     ],
 )
-def test_a_column_of_two_orders_is_read_by_the_days_around(written) -> None:
+def test_mixed_date_orders_are_resolved_from_neighbouring_rows(written) -> None:
     mended = unify_date_order(rows(*map(written, DAYS)))
     assert mended is not None
     assert mended.to_list() == [f"{day:%Y-%m-%d %H:%M}" for day in DAYS]
 
 
 @pytest.mark.parametrize("form", ["%d/%m/%Y", "%m/%d/%Y", "%Y-%m-%d", "%d.%m.%y %H:%M"])
-def test_a_column_of_one_order_stays(form: str) -> None:
+def test_consistent_date_order_is_unchanged(form: str) -> None:
     assert unify_date_order(rows(*(day.strftime(form) for day in DAYS))) is None
     assert (
         unify_date_order(rows("13/02/2027", "02/14/2027", "05/06/2027", "31/01/2027")) is None
-    )  # in no order
+    )  # unsorted dates
 
 
 @pytest.mark.parametrize("written", ["{date} {word} {hour}:{minute}", "{date} {hour}:{minute} {word}"])
-def test_words_for_the_halves_of_the_day_are_told_by_the_order_of_rows(written: str) -> None:
-    """Greek, Vietnamese or any other."""
+def test_am_pm_markers_are_inferred_from_row_order(written: str) -> None:
+    """The markers can be in any language, such as Greek or Vietnamese."""
     moments = [datetime(2027, 2, day, hour, 10) for day in (1, 2) for hour in range(9, 17)]  # noqa: DTZ001
     texts = [
         written.format(
@@ -58,7 +58,7 @@ def test_words_for_the_halves_of_the_day_are_told_by_the_order_of_rows(written: 
     assert convert_to_24_hour(rows(*texts)).to_list() == [f"{at:%d/%m/%Y %H:%M}" for at in moments]
 
 
-def test_a_log_with_words_that_nobody_listed(tmp_path: Path) -> None:
+def test_log_with_unknown_am_pm_markers_is_read(tmp_path: Path) -> None:
     def said(at: datetime) -> str:
         at += timedelta(hours=2)
         return f"{at:%Y-%m-%d} {'CH' if at.hour > 11 else 'SA'} {at:%-I:%M:%S}"
@@ -85,8 +85,8 @@ def test_weekdays_in_many_languages(names: str) -> None:
     assert [parse_weekday(name) for name in names.split()] == [0, 1, 2, 3, 4]
 
 
-def test_months_by_their_names_and_how_these_begin() -> None:
+def test_month_names_and_abbreviations_are_parsed() -> None:
     words = ["4 marraskuuta 2026", "4 listopada 2026", "4 нояб. 2026", "Kasım 4, 2026", "4 nov 26"]
     assert {parse_loose_date(word) for word in words} == {date(2026, 11, 4)}
-    heads = ["Kasse 1", "Desk 12", "Per", "on", "To"]  # of other columns
+    heads = ["Kasse 1", "Desk 12", "Per", "on", "To"]  # headers that are not dates
     assert not any(parse_loose_date(f"{word} 2026") or parse_weekday(word) for word in heads)

@@ -54,11 +54,11 @@ def test_xls_sheets_are_measured_by_their_filled_cells():
 
 def test_stray_cells_of_all_xls_sheets_count_before_loading(tmp_path):
     (tmp_path / "t.xls").write_bytes(make_xls(*[[(0, 0), (29_999, 199)]] * 2))
-    with pytest.raises(DataFileError, match="at most 10,000,000 cells"):
+    with pytest.raises(DataFileError, match="must not have more than 10,000,000 cells"):
         read_sheets(tmp_path / "t.xls")
 
 
-def test_a_stray_cell_of_an_xlsb_sheet_is_refused_before_loading(tmp_path):
+def test_stray_xlsb_cell_is_rejected_before_loading(tmp_path):
     def record(kind, data=b""):
         return (
             (bytes([kind]) if kind < 128 else bytes([kind & 127 | 128, kind >> 7]))
@@ -79,12 +79,12 @@ def test_a_stray_cell_of_an_xlsb_sheet_is_refused_before_loading(tmp_path):
         sheets = record(156, bytes(8) + text("r1") + text("Log")) + record(144) + record(157)
         book.writestr("xl/workbook.bin", sheets)
         book.writestr("xl/worksheets/sheet1.bin", b"".join(cells))  # Calamine could not load this part
-    with pytest.raises(DataFileError, match="at most 2,000,000 cells") as caught:
+    with pytest.raises(DataFileError, match="must not have more than 2,000,000 cells") as caught:
         read_sheets(tmp_path / "t.xlsb")
     assert caught.value.parts[1] == "cells spread over 3,000 rows and 1,000 columns"
 
 
-def test_workbook_columns_keep_midnights_truth_values_and_numbers_apart(tmp_path):
+def test_workbook_columns_distinguish_dates_booleans_and_numbers(tmp_path):
     with Workbook(tmp_path / "t.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm"}) as book:
         sheet = book.add_worksheet()
         for number, row in enumerate([("at", "flag"), (MOMENTS[0], True), (date(2027, 3, 2), 1)]):
@@ -94,7 +94,7 @@ def test_workbook_columns_keep_midnights_truth_values_and_numbers_apart(tmp_path
 
 
 @pytest.mark.parametrize("form", ["%F %T", "%d.%m.%Y %H:%M", "%m/%d/%y %I:%M %p"])
-def test_a_table_full_of_moments_holds_no_counts_and_no_roster(form):
+def test_timestamp_log_is_neither_a_count_table_nor_a_roster(form):
     texts = [moment.strftime(form) for moment in MOMENTS]
     assert is_timestamp_log([texts] * 20)
     for find in (find_count_grid, find_roster):

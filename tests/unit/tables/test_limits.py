@@ -68,7 +68,7 @@ def test_fewer_columns_are_read_from_a_long_table(tmp_path):
 @pytest.mark.parametrize("read", READERS)
 def test_more_columns_than_a_spreadsheet_has_are_refused(tmp_path, read):
     (tmp_path / "t.csv").write_text("a," * 20_000 + "\n" + "1," * 20_000)
-    with pytest.raises(DataFileError, match="at most 16,384 columns"):
+    with pytest.raises(DataFileError, match="must not have more than 16,384 columns"):
         read(tmp_path / "t.csv")
 
 
@@ -77,7 +77,7 @@ def test_a_workbook_that_is_huge_when_unpacked_is_refused(tmp_path, monkeypatch,
     monkeypatch.setattr(limits, "MAX_FILE_BYTES", 1_000_000)
     with ZipFile(write_workbook(tmp_path / "t.xlsx", {(0, 0): "a"}), "a", ZIP_DEFLATED) as book:
         book.writestr("xl/worksheets/sheet2.xml", b" " * 2_000_000)
-    with pytest.raises(DataFileError, match="at most 1 MB when unpacked"):
+    with pytest.raises(DataFileError, match="larger than 1 MB when uncompressed"):
         read(tmp_path / "t.xlsx")
 
 
@@ -97,7 +97,7 @@ def test_repeated_cells_of_an_opendocument_file_are_counted(tmp_path):
     with ZipFile(tmp_path / "t.ods", "w") as book:
         row = f'<table:table-row table:number-rows-repeated="900000">{cell}</table:table-row>'
         book.writestr("content.xml", f"<table:table>{row}</table:table>")
-    with pytest.raises(DataFileError, match="at most 2,000,000 cells"):
+    with pytest.raises(DataFileError, match="must not have more than 2,000,000 cells"):
         read_sheets(tmp_path / "t.ods")
 
 
@@ -107,5 +107,5 @@ def test_repeated_cells_of_an_opendocument_file_are_counted(tmp_path):
 def test_a_grid_of_too_many_cells_is_refused(tmp_path, monkeypatch, text):
     monkeypatch.setattr(spreadsheets, "MAX_GRID_CELLS", 100)
     (tmp_path / "t.csv").write_text(text)
-    with pytest.raises(DataFileError, match="at most 100 cells"):
+    with pytest.raises(DataFileError, match="must not have more than 100 cells"):
         read_sheets(tmp_path / "t.csv")

@@ -1,4 +1,4 @@
-"""Logs whose columns and words seem to say something else than they do, and logs that lack a part."""
+"""Logs with misleading column names or values, and logs with missing information."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def came(visit: Visit) -> bool:
 
 
 @pytest.mark.parametrize("word", ["BLINDTRANSFER", "ATTENDEDTRANSFER", "TRANSFER", "COMPLETECALLER"])
-def test_calls_that_asterisk_transferred_were_answered(tmp_path: Path, word: str) -> None:
+def test_transferred_asterisk_calls_count_as_answered(tmp_path: Path, word: str) -> None:
     rows = []
     for at, visit in enumerate(filter(came, visits())):
         moments = ((visit.arrived, "ENTERQUEUE"), (visit.called, "CONNECT"))
@@ -38,17 +38,17 @@ def test_calls_that_asterisk_transferred_were_answered(tmp_path: Path, word: str
             rows.append(
                 [int(moment.timestamp()), f"call-{visit.arrived:%d}{visit.number}", "desk", agent, event]
             )
-    path = write(tmp_path / "queue_log", None, rows, "|")  # as the system names it
+    path = write(tmp_path / "queue_log", None, rows, "|")  # Asterisk's default file name
     assert read(path) == (*truth(came)[:4], 1, 2)
 
 
-def test_a_quotation_mark_that_never_closes_is_a_letter(tmp_path: Path) -> None:
+def test_unclosed_quote_is_read_as_text(tmp_path: Path) -> None:
     served = filter(came, visits())
     rows = [[*plain(visit), ('"' if at == 2 else "") + 2000 * "x"] for at, visit in enumerate(served)]
     assert read(write(tmp_path / "log.csv", f"{HEAD},Note", rows)) == truth(came)
 
 
-def test_a_type_of_call_is_a_direction_only_if_it_says_one(tmp_path: Path) -> None:
+def test_call_type_is_a_direction_only_if_its_values_are_directions(tmp_path: Path) -> None:
     def log(kinds: dict[str, str]) -> Path:
         rows = [[*plain(visit)[2:], kinds[visit.need]] for visit in visits() if visit.came]
         return write(tmp_path / "log.csv", "Issued,Called,Finished,Agent,Call Type", rows)
@@ -58,19 +58,19 @@ def test_a_type_of_call_is_a_direction_only_if_it_says_one(tmp_path: Path) -> No
     assert outbound[0] == sum(visit.came and visit.need == "Cash" for visit in visits())
 
 
-def test_a_row_with_a_time_is_no_head(tmp_path: Path) -> None:
+def test_row_with_a_timestamp_is_not_a_header(tmp_path: Path) -> None:
     rows = [[visit.number, "Registration", visit.arrived, f"P{visit.number}"] for visit in visits()]
     path = write(tmp_path / "steps.csv", "CaseId,ActivityName,ActivityTime,PatientID", rows)
-    with pytest.raises(InputError, match="the start of each step, found columns CaseId, ActivityName"):
+    with pytest.raises(InputError, match="the start time of each step, found columns CaseId, ActivityName"):
         read_step_log([path])
 
 
-def test_korean_dates_and_halves_of_the_day(tmp_path: Path) -> None:
+def test_korean_dates_and_am_pm_markers_are_read(tmp_path: Path) -> None:
     def korean(moment: object) -> str:
         part = "오전" if f"{moment:%p}" == "AM" else "오후"
         return f"{moment:%Y. %-m. %-d.} {part} {moment:%-I:%M:%S}"
 
-    later = timedelta(hours=2)  # so that some come in the afternoon
+    later = timedelta(hours=2)  # moves some arrivals into the afternoon
     rows = [
         [v.number, v.need, *(korean(at + later) for at in (v.arrived, v.called, v.ended)), v.server]
         for v in visits()
@@ -80,8 +80,8 @@ def test_korean_dates_and_halves_of_the_day(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("agent", [True, False])
-def test_a_service_of_unknown_length_was_one(tmp_path: Path, agent: bool) -> None:
-    """Status and agent say so, and no wait is made up where none was noted."""
+def test_service_of_unknown_duration_counts_as_served(tmp_path: Path, agent: bool) -> None:
+    """The status and agent show that the customer was served; missing waits stay missing."""
     rows = [
         [
             visit.number, visit.need, visit.arrived, None if at % 40 == 5 else visit.wait.seconds,
@@ -95,7 +95,7 @@ def test_a_service_of_unknown_length_was_one(tmp_path: Path, agent: bool) -> Non
     assert log.tickets["wait_s"].null_count() == sum(row[3] is None for row in rows)
 
 
-def test_who_has_no_service_and_nobody_who_served_gave_up(tmp_path: Path) -> None:
+def test_ticket_without_service_or_agent_is_abandoned(tmp_path: Path) -> None:
     rows = [
         [v.number, v.need, v.arrived, v.wait.seconds, v.service.seconds or None, v.server if v.came else None]
         for v in visits()
@@ -103,21 +103,21 @@ def test_who_has_no_service_and_nobody_who_served_gave_up(tmp_path: Path) -> Non
     assert read(write(tmp_path / "log.csv", "id,need,start_time,wait_sec,talk_sec,agent", rows)) == truth()
 
 
-def test_how_long_somebody_was_held_is_not_who_served(tmp_path: Path) -> None:
+def test_hold_duration_is_not_the_server_column(tmp_path: Path) -> None:
     head = "ContactId,Queue.Name,Queue.EnqueueTimestamp,Agent.ConnectedToAgentTimestamp,DisconnectTimestamp"
     rows = [[*plain(visit)[:5], visit.arrived.minute // 20 * 30, f"T{visit.server}"] for visit in visits()]
     path = write(tmp_path / "log.csv", f"{head},Agent.CustomerHoldDuration,Agent.Username", rows)
     assert set(read_log(path).tickets["server"].drop_nulls()) == {"T1", "T2"}
 
 
-def test_people_arrive_when_they_come_not_when_they_book(tmp_path: Path) -> None:
+def test_booking_time_is_not_the_arrival_time(tmp_path: Path) -> None:
     rows = [[v.number, v.arrived, v.arrived - timedelta(days=1 + at % 3)] for at, v in enumerate(visits())]
     log = read_log(write(tmp_path / "log.csv", "ID,visit_datetime,reserve_datetime", rows))
     assert log.tickets["arrived"].to_list() == [visit.arrived for visit in visits()]
 
 
-def test_the_first_of_three_times_of_day_is_the_arrival_whatever_its_name(tmp_path: Path) -> None:
-    """A time without seconds could be a length, but goes on with the others."""
+def test_earliest_of_three_times_is_the_arrival_whatever_its_name(tmp_path: Path) -> None:
+    """A time without seconds could be a duration, but here it forms a sequence with the other times."""
     served = [visit for visit in visits() if visit.came]
     rows = [
         [v.number, f"{v.arrived:%Y-%m-%d}", *(f"{at:%H:%M}" for at in (v.arrived, v.called, v.ended))]
@@ -128,13 +128,13 @@ def test_the_first_of_three_times_of_day_is_the_arrival_whatever_its_name(tmp_pa
     assert log.tickets["wait_s"].mean() == pytest.approx(truth(came)[1], abs=5)
 
 
-def test_lengths_may_be_in_milliseconds(tmp_path: Path) -> None:
+def test_durations_can_be_in_milliseconds(tmp_path: Path) -> None:
     rows = [[*plain(v)[:3], v.wait.seconds * 1000, v.service.seconds * 1000, v.server] for v in visits()]
     path = write(tmp_path / "log.csv", "Ticket,Service,Issued,Total Queue,Total Handle,Counter", rows)
     assert read(path, columns={"wait_ms": "Total Queue", "service_ms": "Total Handle"}) == truth()
 
 
-def test_moments_in_milliseconds_are_no_lengths(tmp_path: Path) -> None:
+def test_millisecond_timestamps_are_not_durations(tmp_path: Path) -> None:
     moments = [(v.number, v.need, v.arrived, v.called, v.ended, v.server) for v in visits() if v.came]
     rows = [[f"{m.timestamp() * 1000:.0f}" if hasattr(m, "year") else m for m in row] for row in moments]
     path = write(tmp_path / "log.csv", "uuid,skill,enqueued_ms,answered_ms,hangup_ms,operator", rows)
@@ -158,15 +158,17 @@ def test_moments_in_milliseconds_are_no_lengths(tmp_path: Path) -> None:
             v.server,
         ],
     ],
-    ids=["moments and lengths", "a single moment", "milliseconds", "a column of dates", "digits"],
+    ids=["timestamps and durations", "a single timestamp", "milliseconds", "a column of dates", "digits"],
 )
-def test_numbers_tell_what_no_name_does(tmp_path: Path, cells: Callable[[Visit], list[object]]) -> None:
+def test_column_roles_are_inferred_from_values(
+    tmp_path: Path, cells: Callable[[Visit], list[object]]
+) -> None:
     rows = [cells(visit) for visit in visits() if visit.came]
     assert read(write(tmp_path / "log.csv", ",".join("ABCDEF"[: len(rows[0])]), rows))[:4] == truth(came)[:4]
 
 
-def test_the_hint_for_columns_without_names_is_right_if_followed(tmp_path: Path) -> None:
-    """Where hardly anybody waits, numbers alone do not show what is what."""
+def test_hint_for_unnamed_columns_works(tmp_path: Path) -> None:
+    """With almost no waiting, the values alone do not determine the column roles."""
     rows = []
     for at, visit in enumerate(visits()):
         called = visit.arrived + timedelta(seconds=3 + at % 7)
@@ -174,7 +176,7 @@ def test_the_hint_for_columns_without_names_is_right_if_followed(tmp_path: Path)
             [visit.number, visit.arrived, called, called + timedelta(seconds=40 + (at * 37 % 101) ** 2 // 60)]
         )
     path = write(tmp_path / "log.csv", "A,B,C,D", rows)
-    with pytest.raises(AmbiguousInputError, match="judging by the numbers") as caught:
+    with pytest.raises(AmbiguousInputError, match="the values suggest") as caught:
         read_log(path)
     (answer,) = caught.value.answers
     assert answer[1::2] == ("arrived=B", "started=C", "ended=D")
@@ -182,14 +184,12 @@ def test_the_hint_for_columns_without_names_is_right_if_followed(tmp_path: Path)
 
 
 @pytest.mark.parametrize(("zone", "hours"), [(None, 0), ("Asia/Dubai", -1.5)])
-def test_times_in_a_parquet_file_may_have_a_distance_from_utc(
-    tmp_path: Path, zone: str | None, hours: float
-) -> None:
+def test_parquet_timestamps_can_have_a_utc_offset(tmp_path: Path, zone: str | None, hours: float) -> None:
     path = tmp_path / "log.parquet"
     log = pl.DataFrame(
         [(v.arrived, v.called, v.ended) for v in visits()], ["issued", "called", "finished"], orient="row"
     )
-    # Half past five hours ahead of UTC, written with a name as long as the distance.
+    # UTC+05:30 is patched in below, in place of a zone name of the same length.
     utc = pl.all().dt.replace_time_zone("Asia/Kolkata").dt.convert_time_zone("Poland")
     log.with_columns(utc).write_parquet(path)
 
@@ -202,7 +202,7 @@ def test_times_in_a_parquet_file_may_have_a_distance_from_utc(
 
 
 @pytest.mark.parametrize("zone", ["localtime", "posix/Europe/Berlin"])
-def test_a_zone_that_only_python_knows_is_refused(tmp_path: Path, zone: str) -> None:
+def test_zone_known_only_to_python_is_rejected(tmp_path: Path, zone: str) -> None:
     path = write(tmp_path / "log.csv", HEAD, map(plain, visits()))
     with pytest.raises(InputError, match="there is no such time zone"):
         read_log(path, zone=zone)
@@ -228,7 +228,7 @@ def test_automatic_steps_have_an_end_and_no_start(tmp_path: Path) -> None:
 
 
 def exports(folder: Path, **columns: str) -> dict[str, tuple[float, ...]]:
-    """What is measured in the branches of a bank's exports, each read as the month of a bank reads it."""
+    """Return summary statistics for each branch in a bank's exports, read as in the monthly review."""
     files = [path for path in sorted((folder / "records").iterdir()) if path.name != CUSTOM_NAMES_FILE]
     checked = [check_data_file(path, path.name, path.name) for path in files]
     found = {}
@@ -247,8 +247,8 @@ def exports(folder: Path, **columns: str) -> dict[str, tuple[float, ...]]:
 SPANISH = "Oficina,Turno,Servicio,Hora emisión,Hora llamada,Hora fin,Puesto"
 
 
-def test_a_quiet_branch_is_read_as_the_others_of_its_file(tmp_path: Path) -> None:
-    """Hardly anybody waits in Lugo, so there the times alone do not tell; and a total is no branch."""
+def test_quiet_branch_uses_the_column_roles_of_its_file(tmp_path: Path) -> None:
+    """Lugo has no waits, so its times alone are ambiguous; the total row is not a branch."""
     (tmp_path / "records").mkdir()
     served = [visit for visit in visits() if visit.came]
     rows = [["Zamora", v.number, v.need, v.arrived, v.called, v.ended, v.server] for v in served]
@@ -261,8 +261,8 @@ def test_a_quiet_branch_is_read_as_the_others_of_its_file(tmp_path: Path) -> Non
     assert found["Lugo"] == (len(served), 0, *truth(came)[2:])
 
 
-def test_names_of_columns_hold_for_the_files_that_have_them(tmp_path: Path) -> None:
-    """Those that somebody gives, and those of a file beside the records; others are read as before."""
+def test_custom_column_names_apply_only_to_files_that_have_them(tmp_path: Path) -> None:
+    """Names come from arguments or from the column names file, and do not affect other files."""
     (tmp_path / "records").mkdir()
     served = [visit for visit in visits() if visit.came]
     write(tmp_path / "records" / "kelby.csv", HEAD, map(plain, served))
@@ -272,7 +272,7 @@ def test_names_of_columns_hold_for_the_files_that_have_them(tmp_path: Path) -> N
     assert exports(tmp_path, arrived="Wann") == {"garton": truth(came), "kelby": truth(came)}
 
 
-def test_a_column_that_one_of_several_files_has(tmp_path: Path) -> None:
+def test_assigned_column_can_be_in_only_one_file(tmp_path: Path) -> None:
     served = [visit for visit in visits() if visit.came]
     first = write(tmp_path / "a.csv", HEAD, map(plain, served[:50]))
     second = write(tmp_path / "b.csv", HEAD.replace("Issued", "Wann"), map(plain, served[50:]))

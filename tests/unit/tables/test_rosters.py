@@ -1,4 +1,4 @@
-"""Rosters of people and their shifts, as branches keep them."""
+"""Staff rosters in the layouts that branches use."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ ROSTERS = {
 """,
         ["09:00 1, 12:00 2, 14:00 1, 17:00 0", "09:00 1, 14:00 0"],
     ),
-    "people across": (
+    "employees in columns": (
         """Date;Ann;Bob
 2027-03-01;9am-1pm;off
 2027-03-02;9-5;22:00-06:00
@@ -63,7 +63,7 @@ Ben,下午1点-5点,11-3
 """,
         ["13:00 2, 17:00 0", "09:00 1, 11:00 2, 15:00 1, 17:00 0"],
     ),
-    "a word that is no shift": (
+    "a word that is not a shift": (
         """Name,2027-03-01,2027-03-02,2027-03-03
 Ann,ill,9-12 13-17,9-17
 Bob,9-13,9-13,off
@@ -87,7 +87,7 @@ Fobi,Fortbildung,,,,
         'Name,mon,tue\nAnn,F,S\nBen,S,U\n"F = early 9:00-13:00, S = late 13:00-17:00, U = leave",,\n',
         ["09:00 1, 13:00 1, 17:00 0", "13:00 1, 17:00 0"],
     ),
-    "leave and illness that nothing explains": (
+    "leave and sickness without a legend": (
         "Name,mon,tue\nAnn,U,9-17\nBob,9-12 1-5,k\nEve,Leave.,ｏｆｆ\n",
         ["09:00 1, 12:00 0, 13:00 1, 17:00 0", "09:00 1, 17:00 0"],
     ),
@@ -100,7 +100,7 @@ Fobi,Fortbildung,,,,
 
 
 @pytest.mark.parametrize("name", ROSTERS)
-def test_people_on_duty_are_counted(name: str, tmp_path: Path) -> None:
+def test_staff_on_duty_are_counted(name: str, tmp_path: Path) -> None:
     text, on_duty = ROSTERS[name]
     file = tmp_path / "roster.csv"
     file.write_text(text, encoding="utf-8")
@@ -120,17 +120,15 @@ def test_people_on_duty_are_counted(name: str, tmp_path: Path) -> None:
         ("Roster", "Mo 25.1.,Di 26.1.", ""),
     ],
 )
-def test_a_title_says_of_which_year_a_day_and_month_are(
-    title: str, heads: str, first: str, tmp_path: Path
-) -> None:
-    """Otherwise the columns are weekdays, and hold for every week."""
+def test_title_supplies_the_year_of_the_dates(title: str, heads: str, first: str, tmp_path: Path) -> None:
+    """Without a matching year, the columns are weekdays and apply to every week."""
     file = tmp_path / "roster.csv"
     file.write_text(f"{title},,\nName,{heads}\nAnn,9-17,9-13\n", encoding="utf-8")
     found = min(find_roster(read_sheets(file)).counts)
     assert found.isoformat() == first if first else is_weekday_placeholder(found)
 
 
-def test_what_is_struck_out_does_not_count(tmp_path: Path) -> None:
+def test_struck_through_cells_are_ignored(tmp_path: Path) -> None:
     file = tmp_path / "roster.xlsx"
     with xlsxwriter.Workbook(file) as book:
         sheet, struck = book.add_worksheet(), book.add_format({"font_strikeout": True})
@@ -144,22 +142,22 @@ def test_what_is_struck_out_does_not_count(tmp_path: Path) -> None:
     assert [dict(day) for day in on_duty.values()] == [{}, {540: 1, 780: 0}]
 
 
-def test_a_word_is_not_explained_by_what_its_person_does_on_other_days(tmp_path: Path) -> None:
+def test_unknown_shift_is_not_inferred_from_other_days(tmp_path: Path) -> None:
     file = tmp_path / "roster.csv"
     file.write_text("Name,mon,tue,wed\nAnn,training,9-17,9-17\nBob,9-17,9-17,9-17\n", encoding="utf-8")
-    with pytest.raises(DataFileError, match="nothing says from when to when this shift is"):
+    with pytest.raises(DataFileError, match="the hours of a shift are not defined"):
         find_roster(read_sheets(file))
 
 
-def test_all_that_nothing_explains_is_asked_for_at_once(tmp_path: Path) -> None:
+def test_all_undefined_shifts_are_reported_together(tmp_path: Path) -> None:
     file = tmp_path / "roster.csv"
     file.write_text("姓名,周一,周二\n张三,早班,休\n李四,9-17,早班\n王五,M,X1\n", encoding="utf-8")
     with pytest.raises(DataFileError) as caught:
         find_roster(read_sheets(file))
     problem, found, hint = caught.value.parts
-    assert (problem, found) == ("nothing says from when to when this shift is", "早班, M, X1")
+    assert (problem, found) == ("the hours of a shift are not defined", "早班, M, X1")
     with file.open("a", encoding="utf-8") as roster:
-        roster.write(hint.partition("such as ")[2] + "\n")
+        roster.write(hint.partition("for example ")[2] + "\n")
     counts = find_roster(read_sheets(file)).counts
     assert [{format_time(at): n for at, n in day.items()} for day in counts.values()] == [
         {"09:00": 2, "14:00": 1, "17:00": 0},

@@ -1,4 +1,4 @@
-"""One branch's days as many machines, phone systems and spreadsheets write them: all tell the same."""
+"""The same days, as exported by many ticket machines, phone systems and spreadsheets, read identically."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def seconds(length: timedelta) -> int:
 
 
 def gone(visit: Visit) -> datetime:
-    """When a caller hung up, or was done."""
+    """Return the time at which a caller hung up or finished service."""
     return visit.ended if visit.came else visit.called
 
 
@@ -47,23 +47,23 @@ def agent(visit: Visit) -> str | None:
 
 
 MACHINES: dict[str, tuple[str, Row]] = {
-    "a code for those who were called in vain": (
+    "status code for no-shows": (
         "Ticket,Service,Counter,Issued,Called,Finished,Status",
         lambda v: [v.number, v.need, v.server, v.arrived, v.called, v.ended, 1 if v.came else 2],
     ),
-    "a mark for those who were called in vain, and nothing for others": (
+    "mark for no-shows only": (
         "Ticket,Service,Counter,Issued,Called,Finished,Absent",
         lambda v: [v.number, v.need, v.server, v.arrived, v.called, v.ended, "" if v.came else "X"],
     ),
-    "yes and no for those who did not show up": (
+    "yes/no column for no-shows": (
         "Ticket,Service,Counter,Issued,Called,Finished,No show",
         lambda v: [v.number, v.need, v.server, v.arrived, v.called, v.ended, "no" if v.came else "yes"],
     ),
-    "the arrival at the counter beside that at the branch": (
+    "arrival at the counter and at the branch": (
         "Queue,Joined Line,Summoned,Arrived,Began,Ended,Employee",
         lambda v: [v.need, v.arrived, v.called, v.started, v.started, v.ended if v.came else None, v.server],
     ),
-    "when people left, whether or not they had been served": (
+    "departure time for served and unserved customers": (
         "Visit type,Checked in,Seen at,Left at,Room",
         lambda v: [v.need, v.arrived, v.started, v.ended, v.server],
     ),
@@ -77,11 +77,11 @@ MACHINES: dict[str, tuple[str, Row]] = {
             v.need,
         ],
     ),
-    "`served` for the start, and when people left": (
+    "`served` for the start, and a departure time": (
         "Joined,Served,Left,Desk,Service",
         lambda v: [v.arrived, v.started if v.came else None, gone(v), v.server if v.came else None, v.need],
     ),
-    "the start and end of an earlier stage, and no name that tells the last moment": (
+    "earlier stage, and an unrecognised end column": (
         "Visit ID,Reason,Desk,Arrival Time,Triage Start,Triage End,Doctor Seen,Exit Time",
         lambda v: [
             v.number,
@@ -94,7 +94,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             v.ended if v.came else None,
         ],
     ),
-    "stages before and after the service, and who served, by names that nobody knows": (
+    "stages before and after service, with unknown column names": (
         "Szám,Ügy,Orvos,Kiadva,Irat,Be,Ki,Fizetve,Gyógyszer",
         lambda v: [
             v.number,
@@ -108,7 +108,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             v.ended + timedelta(seconds=300) if v.came else None,
         ],
     ),
-    "words of a language that nobody knows": (
+    "unknown language": (
         "Szám,Ügy,Ablak,Kiadva,Hívva,Kész,Állapot",
         lambda v: [
             v.number,
@@ -120,7 +120,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             "jött" if v.came else "nem",
         ],
     ),
-    "a call for all, a start for those who came": (
+    "call time for all, start time only if served": (
         "id,servico_id,num_local,dt_age,dt_cheg,dt_cha,dt_ini,dt_fim,status",
         lambda v: [
             v.number,
@@ -152,7 +152,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
         "YEAR,MONTH,DAY,HOUR,MINUTE,SECONDS,STAFF FIRST_NAME,STAFF LAST_NAME,Unit,WAITING_TIME,SERVICE_TIME",
         lambda v: [*v.arrived.timetuple()[:6], "Ann", v.server, v.need, seconds(v.wait), seconds(v.service)],
     ),
-    "moments whose names hold other words": (
+    "timestamp names with extra words": (
         (
             "visit_id,service_name,service_point_name,visit_transaction_create_ts,visit_transaction_call_ts,"
             "delivered_service_start_ts,delivered_service_end_ts,waiting_time,outcome"
@@ -169,7 +169,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             "NORMAL" if v.came else "NO_SHOW",
         ],
     ),
-    "a service that ended is called served": (
+    "`served` for the end": (
         "id,status,line,created.date,called.date,served.date,assigned.assignee",
         lambda v: [
             v.number,
@@ -181,11 +181,11 @@ MACHINES: dict[str, tuple[str, Row]] = {
             v.server,
         ],
     ),
-    "lengths of 0 for those who did not come, the day first": (
+    "zero durations for no-shows, day first": (
         "Số vé,Dịch vụ,Quầy,Thời điểm in vé,Thời điểm gọi vé,Thời gian đợi,Thời gian phục vụ,Trạng thái",
         lambda v: [v.number, v.need, v.server, dashed(v.arrived), dashed(v.called), v.wait, v.service, "x"],
     ),
-    "names without spaces, moments as digits": (
+    "names without spaces, timestamps as digits": (
         "BRCODE,TICKETNO,TRXCODE,TELLERID,ISSUETIME,CALLTIME,ENDTIME,STATUS",
         lambda v: [
             *("001", v.number, v.need, v.server),
@@ -193,11 +193,11 @@ MACHINES: dict[str, tuple[str, Row]] = {
             9 if v.came else 8,
         ],
     ),
-    "the only moment is when people were called": (
+    "call time as the only timestamp": (
         "Ticket,Sache,Schalter,Moment,Wartezeit,Bearbeitungszeit",
         lambda v: [v.number, v.need, v.server, v.called, v.wait, v.service],
     ),
-    "no names of columns": (
+    "no header": (
         "",
         lambda v: [
             v.number,
@@ -209,7 +209,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             "Served" if v.came else "No show",
         ],
     ),
-    "Chinese clocks of twelve hours, and full-width digits": (
+    "Chinese 12-hour times and full-width digits": (
         "票号,业务类型,取号时间,叫号时间,完成时间,处理窗口,状态",
         lambda v: [
             v.number,
@@ -223,7 +223,7 @@ MACHINES: dict[str, tuple[str, Row]] = {
             "已完成" if v.came else "已过号",
         ],
     ),
-    "hours from UTC without minutes": (
+    "UTC offset without minutes": (
         "ticket,service,taken,called,finished,counter,status",
         lambda v: [
             v.number,
@@ -238,11 +238,11 @@ MACHINES: dict[str, tuple[str, Row]] = {
 }
 
 PHONES: dict[str, tuple[str, Row]] = {
-    "a duration that holds the wait": (
+    "duration that includes the wait": (
         "Call ID,Queue,Enqueued,Answered,Ended,Duration,Agent",
         lambda v: [v.number, v.need, v.arrived, v.started, gone(v), gone(v) - v.arrived, agent(v)],
     ),
-    "a start that is the arrival, and lengths alone": (
+    "start as the arrival, otherwise only durations": (
         "call_id,start_at,total_time,talk_time,wait_time,ring_groups,user_name",
         lambda v: [
             v.number,
@@ -254,7 +254,7 @@ PHONES: dict[str, tuple[str, Row]] = {
             agent(v),
         ],
     ),
-    "a call time that is a length, and ringing beside the wait": (
+    "call time as a duration, with separate ring time": (
         "CALL ID,TIMESTAMP,SKILL,AGENT,CALL TIME,QUEUE WAIT TIME,RING TIME,TALK TIME,ACW TIME,ABANDONED",
         lambda v: [
             v.number,
@@ -269,7 +269,7 @@ PHONES: dict[str, tuple[str, Row]] = {
             int(not v.came),
         ],
     ),
-    "dates without a year, and a duration that is the talk": (
+    "dates without a year, and duration as talk time": (
         "Дата,Звонящий,Очередь,Ожидание,Продолжительность,Завершение,Агент",
         lambda v: [
             f"{v.arrived:%m/%d - %H:%M:%S}",
@@ -300,7 +300,7 @@ PHONES: dict[str, tuple[str, Row]] = {
             agent(v),
         ],
     ),
-    "the start of a call before it was queued, and a type that says who hung up": (
+    "start before queueing, and a type for abandoned calls": (
         "call_id,type,date_started,date_queued,date_connected,date_ended,missed_reason,number_name,user_name",
         lambda v: [
             v.number,
@@ -314,15 +314,15 @@ PHONES: dict[str, tuple[str, Row]] = {
             agent(v),
         ],
     ),
-    "a length whose name nobody knows, beside the wait": (
+    "wait and an unrecognised duration": (
         "Date,Queue,Wait (s),Palaver (s),Agent",
         lambda v: [v.arrived, v.need, seconds(v.wait), seconds(v.service), agent(v)],
     ),
-    "moments whose names nobody knows, farther apart than the service is long": (
+    "unrecognised timestamps that span wait and service": (
         "SEGSTART,SEGSTOP,SPLIT,TALKTIME,LOGIN",
         lambda v: [v.arrived, gone(v), v.need, seconds(v.service), agent(v)],
     ),
-    "whole calls alone, which show in turn when each was answered": (
+    "whole calls only, with answer times inferred from their order": (
         "Queue Name,Started At,Ended At,Agent Name",
         lambda v: [v.need, v.arrived, gone(v), agent(v)],
     ),
@@ -330,10 +330,10 @@ PHONES: dict[str, tuple[str, Row]] = {
 
 
 @pytest.mark.parametrize("form", [*MACHINES, *PHONES])
-def test_all_forms_tell_the_same(tmp_path: Path, form: str) -> None:
+def test_all_export_formats_give_the_same_statistics(tmp_path: Path, form: str) -> None:
     head, row = (MACHINES | PHONES)[form]
     found = read(write(tmp_path / "log.csv", head, map(row, visits())))
-    if form.startswith("whole calls"):  # between two calls an agent may have had nothing to do
+    if form.startswith("whole calls"):  # an agent may have been idle between two calls
         assert found[0::3] == truth()[0::3]
         assert found[1] == pytest.approx(truth()[1], abs=5)
     else:
@@ -363,8 +363,8 @@ def test_needs_segments_and_servers_have_many_names(
     }
 
 
-def test_rows_by_event_are_one_a_ticket(tmp_path: Path) -> None:
-    """Known words, words that nobody knows, and a log without names of columns."""
+def test_event_rows_are_merged_into_tickets(tmp_path: Path) -> None:
+    """Covers known event names, unknown event names and a log without a header."""
     for words in (("Issued", "Called", "Finished", "No show"), ("Emesso", "Chiamato", "Concluso", "Assente")):
         rows = [
             [moment, v.number, word, v.need, v.server if at else None]
@@ -384,7 +384,7 @@ def test_rows_by_event_are_one_a_ticket(tmp_path: Path) -> None:
     assert read(write(tmp_path / "queue_log.csv", None, lines, "|")) == truth()
 
 
-def test_legs_of_calls_are_one_a_call(tmp_path: Path) -> None:
+def test_call_legs_are_merged_into_calls(tmp_path: Path) -> None:
     none = timedelta()
     legs = [[visits()[0].arrived, "out", "555", "Outbound", "Answered", none, timedelta(minutes=3)]]
     for number, v in enumerate(visits()):
@@ -399,8 +399,8 @@ def test_legs_of_calls_are_one_a_call(tmp_path: Path) -> None:
     assert read(path) == truth()
 
 
-def test_legs_tell_waits_by_moments_and_without_a_queue(tmp_path: Path) -> None:
-    """A queue's leg is answered at once; where there is none, the phones of one agent after another ring."""
+def test_waits_are_derived_from_legs_with_or_without_a_queue(tmp_path: Path) -> None:
+    """A queue leg is answered immediately; without a queue, the agents' phones ring in turn."""
     of_queue, of_agents = [], []
     for number, v in enumerate(visits()):
         of_queue.append([number, v.arrived, v.arrived, v.called, v.need])
@@ -417,12 +417,12 @@ def test_legs_tell_waits_by_moments_and_without_a_queue(tmp_path: Path) -> None:
     assert (found[0], *found[2:]) == (truth()[0], *truth()[2:4], 1, 2)
 
 
-def test_moments_without_known_names_follow_from_whose_turn_it_was(tmp_path: Path) -> None:
+def test_unnamed_timestamps_are_identified_from_service_order(tmp_path: Path) -> None:
     rows = [[v.need, v.arrived, v.called, v.ended] for v in visits() if v.came]
     assert read(write(tmp_path / "log.csv", "a,b,c,d", rows))[:4] == truth(lambda visit: visit.came)[:4]
 
 
-def test_services_of_no_time_are_people_who_did_not_come_however_many(tmp_path: Path) -> None:
+def test_zero_length_services_are_no_shows_however_frequent(tmp_path: Path) -> None:
     log = [v for number, v in enumerate(visits()) if not v.came or number % 4 == 0]
     rows = [[v.number, v.need, v.server, v.arrived, v.called, v.ended if v.came else v.called] for v in log]
     found = read(write(tmp_path / "log.csv", "Ticket,Service,Counter,Issued,Called,Finished", rows))
@@ -430,7 +430,7 @@ def test_services_of_no_time_are_people_who_did_not_come_however_many(tmp_path: 
     assert found[3] == 8 > 0.2 * len(log)
 
 
-def test_who_is_still_there_when_the_log_is_written_has_not_given_up(tmp_path: Path) -> None:
+def test_customers_still_present_at_export_have_not_abandoned(tmp_path: Path) -> None:
     rows = [[v.number, v.need, v.server, v.arrived, v.called, v.ended, "已完成"] for v in visits() if v.came]
     last = max(v.ended for v in visits())
     rows += [["C98", "Cash", "", last, "", "", "等待中"], ["C97", "Cash", "1", last, last, "", "叫号中"]]
@@ -438,7 +438,7 @@ def test_who_is_still_there_when_the_log_is_written_has_not_given_up(tmp_path: P
     assert read(path) == truth(lambda visit: visit.came)
 
 
-def test_a_ticket_that_is_called_again_waits_until_the_last_call(tmp_path: Path) -> None:
+def test_recalled_ticket_waits_until_the_last_call(tmp_path: Path) -> None:
     rows = []
     for v in visits():
         if not v.came:
@@ -451,7 +451,7 @@ def test_a_ticket_that_is_called_again_waits_until_the_last_call(tmp_path: Path)
     assert read(path) == truth()
 
 
-def test_reports_have_heads_and_totals_between_and_legs_that_nobody_answered(tmp_path: Path) -> None:
+def test_repeated_headers_subtotals_and_unanswered_legs_are_handled(tmp_path: Path) -> None:
     head = "Session - Sequence No,Call Start Time,Call End Time,Agent Name,Queue,Queue Time,Talk Time"
     rows: list[Sequence[Any]] = []
     for number, v in enumerate(visits()):
@@ -465,11 +465,11 @@ def test_reports_have_heads_and_totals_between_and_legs_that_nobody_answered(tmp
             [f"1-{number}-{len(legs) - 1}", start, gone(v), agent(v), v.need, v.called - start, v.service]
         )
     found, expected = read(write(tmp_path / "log.csv", head, rows)), truth()
-    assert found[1] == pytest.approx(expected[1], abs=1)  # half a second is cut off
+    assert found[1] == pytest.approx(expected[1], abs=1)  # half seconds are truncated
     assert found[:1] + found[2:] == expected[:1] + expected[2:]
 
 
-def test_tickets_closed_in_the_evening_left_nobody_knows_when(tmp_path: Path) -> None:
+def test_end_of_day_closure_is_not_the_abandonment_time(tmp_path: Path) -> None:
     def closed(visit: Visit) -> datetime:
         return visit.ended if visit.came else visit.ended.replace(hour=18, minute=0, second=0)
 
@@ -481,8 +481,8 @@ def test_tickets_closed_in_the_evening_left_nobody_knows_when(tmp_path: Path) ->
     assert any("closed at the same time of day" in found.rule for found in log.quality)
 
 
-def test_stays_alone_tell_whose_turn_it_was(tmp_path: Path) -> None:
-    """The wait of this file is the whole stay, in minutes."""
+def test_waits_are_inferred_from_check_in_and_check_out_times(tmp_path: Path) -> None:
+    """This file's wait column holds the total time in the branch, in minutes."""
 
     def clock(moment: datetime) -> int:
         return 100 * moment.hour + moment.minute
@@ -510,7 +510,7 @@ def test_stays_alone_tell_whose_turn_it_was(tmp_path: Path) -> None:
         (
             "Senha,Chamada,Início,Fim,Atendente",
             lambda v: [v.number, v.called, v.called + timedelta(seconds=5), v.ended, v.server],
-            "not say when customers came, found only Chamada (called), Início (started), Fim (ended)",
+            "not say when customers arrived, found only Chamada (called), Início (started), Fim (ended)",
         ),
         (
             "calldate,src,dst,duration,billsec,disposition",
@@ -522,16 +522,16 @@ def test_stays_alone_tell_whose_turn_it_was(tmp_path: Path) -> None:
                 seconds(v.ended - v.arrived),
                 "ANSWERED",
             ],
-            "export the log of the queue itself",
+            "export the queue's own log",
         ),
         (
             "arrival_time,start_time,finish_time",
             lambda v: [v.arrived, v.called, f"{v.ended:%M:%S}.0"],
-            "the times of column finish_time have no hour",
+            "the times in column finish_time have no hour",
         ),
     ],
 )
-def test_what_a_file_lacks_is_told_with_what_to_export(
+def test_missing_data_is_reported_with_an_export_hint(
     tmp_path: Path, head: str, row: Row, words: str
 ) -> None:
     with pytest.raises(InputError) as caught:
@@ -539,15 +539,15 @@ def test_what_a_file_lacks_is_told_with_what_to_export(
     assert words in str(caught.value)
 
 
-def test_lost_calls_alone_make_no_log(tmp_path: Path) -> None:
+def test_log_of_only_abandoned_calls_is_rejected(tmp_path: Path) -> None:
     rows = [
         [v.need, v.arrived, f"Agent {number}", v.wait] for v in visits() if not v.came for number in (1, 2, 3)
     ]
-    with pytest.raises(InputError, match="only lost calls: nobody was served"):
+    with pytest.raises(InputError, match="only abandoned calls, so nobody was served"):
         read(write(tmp_path / "log.csv", "Queue,Call Time,Agent,Waiting Time", rows))
 
 
-def test_an_analysts_own_names_come_first(tmp_path: Path) -> None:
+def test_custom_column_names_take_precedence(tmp_path: Path) -> None:
     head = "Ticket,Sache,Schalter,Xa,Xb,Xc"
     path = write(
         tmp_path / "log.csv",
@@ -557,7 +557,7 @@ def test_an_analysts_own_names_come_first(tmp_path: Path) -> None:
     own = "tickets:\n  arrived: Xa\n  called: {names: Xb}\n  ended: Xc\n  need: Sache\n"
     (tmp_path / "journeysim-columns.yaml").write_text(own, encoding="utf-8")
     reading = "\n".join(read_log(path).reading)
-    assert "names of columns also from" in reading
+    assert "additional column names read from" in reading
     assert "arrived: column Xa" in reading
     assert "need: column Sache" in reading
     for wrong in ("arrived", "tickets: [Xa", "[" * 5000):
@@ -566,8 +566,8 @@ def test_an_analysts_own_names_come_first(tmp_path: Path) -> None:
             read(path)
 
 
-def test_an_analysts_own_words_for_statuses_come_first(tmp_path: Path) -> None:
-    """Without them, times say that both were served, or a shipped word that those cancelled were not."""
+def test_custom_status_words_take_precedence(tmp_path: Path) -> None:
+    """By default, the timestamps imply that all were served and "cancelled" means not served."""
     rows = [[v.arrived, v.called, v.ended, "cancelled" if v.came else "verfallen"] for v in visits()]
     path = write(tmp_path / "log.csv", "arrived,called,finished,status", rows)
     own = "statuses:\n  served: cancelled\n  never came: verfallen\n"
@@ -577,20 +577,20 @@ def test_an_analysts_own_words_for_statuses_come_first(tmp_path: Path) -> None:
     assert len(read_log(path).tickets) == 92
 
 
-def test_the_work_after_a_call_is_known_by_its_name(tmp_path: Path) -> None:
-    head, row = PHONES["a call time that is a length, and ringing beside the wait"]
+def test_wrap_up_time_is_recognised_by_name(tmp_path: Path) -> None:
+    head, row = PHONES["call time as a duration, with separate ring time"]
     log = read_log(write(tmp_path / "log.csv", head, map(row, visits())))
     assert log.tickets["after_s"].unique().to_list() == [60]
 
 
-def test_money_is_no_length_of_a_service(tmp_path: Path) -> None:
+def test_revenue_column_is_not_a_service_time(tmp_path: Path) -> None:
     rows = [[v.arrived, v.called, 7.7] for v in visits()]
     log = read_log(write(tmp_path / "log.csv", "arrived,called,ConsultationRevenue", rows))
     assert log.tickets["service_s"].null_count() == len(rows)
     assert "not used: ConsultationRevenue" in log.reading
 
 
-def test_each_status_is_listed_and_columns_without_use(tmp_path: Path) -> None:
+def test_statuses_and_unused_columns_are_listed(tmp_path: Path) -> None:
     rows = [[v.arrived, v.called, v.ended, "ok" if v.came else "absent", "-5"] for v in visits()]
     reading = read_log(write(tmp_path / "log.csv", "arrived,called,finished,status,mood", rows)).reading
     assert "outcomes: ok (92) means served; absent (8) means never came" in reading
@@ -609,7 +609,7 @@ def test_each_status_is_listed_and_columns_without_use(tmp_path: Path) -> None:
         ("log", "{:%a %d.%m.}", "Filiale Mitte, {:%d.%m.%Y}"),
     ],
 )
-def test_a_workbook_may_have_a_sheet_for_each_day(tmp_path: Path, file: str, sheet: str, title: str) -> None:
+def test_workbook_can_have_a_sheet_per_day(tmp_path: Path, file: str, sheet: str, title: str) -> None:
     with Workbook(tmp_path / f"{file}.xlsx") as book:
         for day in sorted({v.arrived.date() for v in visits()}):
             page = book.add_worksheet(sheet.format(day))
@@ -623,7 +623,7 @@ def test_a_workbook_may_have_a_sheet_for_each_day(tmp_path: Path, file: str, she
     assert log.tickets["arrived"].to_list() == [v.arrived for v in visits()]
 
 
-def test_a_file_may_hold_a_day_and_a_sheet_a_branch(tmp_path: Path) -> None:
+def test_one_file_per_day_and_one_sheet_per_branch(tmp_path: Path) -> None:
     head = "Ticket,Service,Counter,Issued,Called,Finished,Status"
     files = []
     for day in sorted({v.arrived.date() for v in visits()}):
@@ -643,7 +643,7 @@ def test_a_file_may_hold_a_day_and_a_sheet_a_branch(tmp_path: Path) -> None:
                     number, 0, [v.number, v.need, v.server, *map(str, (v.arrived, v.called, v.ended))]
                 )
     with pytest.raises(
-        InputError, match="the records have several places, so name one, hint: one of North, South"
+        InputError, match="the records cover several branches, so choose one, hint: one of North, South"
     ):
         read(tmp_path / "log.xlsx")
 
@@ -658,12 +658,15 @@ def test_a_file_may_hold_a_day_and_a_sheet_a_branch(tmp_path: Path) -> None:
         ("日期,时段,取号人数,平均等候分钟", "{day},{at},9,4"),
     ],
 )
-def test_counts_lead_to_the_command_that_reads_them(tmp_path: Path, head: str, cells: str) -> None:
+def test_count_table_is_rejected_with_the_command_that_reads_it(
+    tmp_path: Path, head: str, cells: str
+) -> None:
     days = [datetime(2027, 3, number) for number in (1, 2, 3)]  # noqa: DTZ001 (no zone)
     times = [f"{minute // 60}:{minute % 60:02}" for minute in range(540, 1020, 15)]
     rows = [[cells.format(day=day, at=at)] for day in days for at in times]
     with pytest.raises(
         InputError,
-        match="found 864 customers in 3 days, hint: to make a map of these, use journeysim new log --from",
+        match="found 864 customers in 3 days, hint: "
+        "to create a map from these counts, run journeysim new log --from",
     ):
         read(write(tmp_path / "log.csv", head, rows))

@@ -82,8 +82,11 @@ def test_steps_without_an_activity_or_an_end_are_reported(tmp_path):
         end=pl.when(pl.col("activity") == "Apply").then("end"),
     )
     made = maps_from_log(log, tmp_path / "map.yaml")
-    assert {finding.rule: finding.rows for finding in made.quality} == {"no activity": 1, "no end": 119}
-    assert "services at Note take as long as elsewhere" in format_fit(made)
+    assert {finding.rule: finding.rows for finding in made.quality} == {
+        "no activity recorded": 1,
+        "no end time": 119,
+    }
+    assert "service at Note takes as long as elsewhere" in format_fit(made)
 
 
 @pytest.mark.parametrize(
@@ -137,9 +140,11 @@ def build_chats():
     return tickets(2, 30, [(9, 4)]).select("arrived", "started", "ended", "left", agent)
 
 
-def test_shared_servers_qualify_the_verdict_and_reach_the_answer(tmp_path):
+def test_shared_servers_add_a_warning_to_the_fit_and_the_answer(tmp_path):
     made = maps_from_log(build_chats(), tmp_path / "map.yaml", tested="what-ifs")
-    assert "apart from that, the map is fit for what-ifs" in format_fit(made)
+    assert "apart from that, the map is reliable enough for what-if analysis" in " ".join(
+        format_fit(made).split()
+    )
     (line,) = list_map_warnings(load_scenario(made.path))
     assert "several customers at once" in line
 
@@ -203,7 +208,7 @@ def test_an_xes_trace_attribute_can_hold_the_result(tmp_path):
     assert log.rows["case_outcome"].to_list() == ["signed"]
 
 
-def test_a_column_of_amounts_is_refused_as_outcomes(tmp_path):
+def test_column_of_amounts_is_rejected_as_outcomes(tmp_path):
     log = build_loans().with_columns(amount=1000 + pl.col("case"))
     with pytest.raises(InputError, match="1 to 50 different results is required, found 120"):
         maps_from_log(log, tmp_path / "map.yaml", columns={"case_outcome": "amount"})

@@ -1,4 +1,4 @@
-"""What changed in a branch within its records, since when; and nothing where nothing did."""
+"""Change points in a branch's records are detected and dated, without false alarms."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ Rule = Callable[[pl.DataFrame], pl.Expr]
 
 
 def a_branch(seed: int, days: int = 112) -> pl.DataFrame:
-    """Tickets of a branch that stays as it is; people are ill for a week or on leave for two."""
+    """Generate tickets of a stable branch, with 1 week of sickness and 2 weeks of leave per employee."""
     luck = np.random.default_rng(seed)
     per_hour, people = luck.choice([7, 15, 30]), int(luck.integers(2, 6))
     away = {
@@ -53,28 +53,28 @@ def a_branch(seed: int, days: int = 112) -> pl.DataFrame:
 
 
 def after_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:
-    """Tickets without some that would have come since 4 May."""
+    """Remove the tickets from 4 May onwards that match `gone`."""
     return tickets.filter(~((pl.col("date") >= SINCE) & gone))
 
 
 hour, on = pl.col("arrived").dt.hour(), pl.col("date").dt.weekday()
 CHANGES = [
-    (hour >= 15, ChangePointKind.CLOSING, None, (17 * 60, 15 * 60), "nobody comes after 15:00"),
-    (hour < 10, ChangePointKind.OPENING, None, (9 * 60, 10 * 60), "nobody comes before 10:00"),
+    (hour >= 15, ChangePointKind.CLOSING, None, (17 * 60, 15 * 60), "no customers arrive after 15:00"),
+    (hour < 10, ChangePointKind.OPENING, None, (9 * 60, 10 * 60), "no customers arrive before 10:00"),
     (
         (hour >= 13) & (on == 3),
         ChangePointKind.CLOSING,
         2,
         (17 * 60, 13 * 60),
-        "on Wednesdays nobody comes after 13:00",
+        "on Wednesdays, no customers arrive after 13:00",
     ),
-    (on == 6, ChangePointKind.WEEKDAY, 5, (1, 0), "on Saturdays nobody comes"),
-    (pl.col("need") == "cards", ChangePointKind.NEED, None, None, "nobody comes for cards"),
+    (on == 6, ChangePointKind.WEEKDAY, 5, (1, 0), "on Saturdays, no customers arrive"),
+    (pl.col("need") == "cards", ChangePointKind.NEED, None, None, "no customers come for cards"),
 ]
 
 
 @pytest.mark.parametrize(("gone", "what", "weekday", "values", "text"), CHANGES)
-def test_a_change_is_told_with_its_day(gone, what, weekday, values, text):
+def test_change_is_detected_and_dated(gone, what, weekday, values, text):
     tickets = after_may(a_branch(11), gone)
     (change,) = detect_changes(tickets)
     assert (change.what, change.weekday, change.text) == (what, weekday, text)
@@ -83,18 +83,18 @@ def test_a_change_is_told_with_its_day(gone, what, weekday, values, text):
     assert find_stable_period_start([change.since], tickets["date"]) == change.since
 
 
-def test_longer_hours_are_told_as_well():
+def test_extended_opening_hours_are_detected():
     (change,) = detect_changes(a_branch(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
-    assert (change.text, change.since) == ("customers come until 17:00", SINCE)
+    assert (change.text, change.since) == ("customers arrive until 17:00", SINCE)
 
 
 @pytest.mark.slow
-def test_a_branch_that_stays_as_it_is_has_no_changes():
+def test_stable_branch_has_no_change_points():
     told = [change for seed in range(40) for change in detect_changes(a_branch(seed, 112 + 4 * seed))]
     assert len(told) <= 1, [change.text for change in told]
 
 
-def test_a_week_since_a_change_is_too_short_for_today():
+def test_one_week_after_a_change_is_too_short_for_a_stable_period():
     tickets = after_may(a_branch(11), hour >= 15).filter(pl.col("date") < SINCE + timedelta(days=7))
     (change,) = detect_changes(tickets)
     assert find_stable_period_start([change.since], tickets["date"]) is None

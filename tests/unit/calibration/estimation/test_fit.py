@@ -1,4 +1,4 @@
-"""A branch whose truth is known comes out again, and its map runs."""
+"""Fitting recovers the parameters of a known branch, and the fitted map can be simulated."""
 
 from datetime import datetime, timedelta
 
@@ -32,7 +32,7 @@ def made(log, tmp_path_factory):
     return maps_from_log([folder / "tickets.csv"], folder / "branch.yaml")
 
 
-def test_the_truth_lies_in_the_intervals(made):
+def test_confidence_intervals_cover_the_true_parameters(made):
     fit = made.fit
     service = fit.places["counter"].service[""][""].fitted
     assert service.family == "lognormal"
@@ -53,7 +53,7 @@ def test_the_truth_lies_in_the_intervals(made):
         (True, 0.1, 60, "what-ifs"),
         (False, 0.1, 60, "today"),
         (None, 0.1, 60, "too-few-days"),
-        # What people wait for says more than how far off days are that nobody could predict.
+        # The cause of the waits takes precedence over the prediction error on the test days.
         (False, 0.85, 60, "no-queue"),
         (False, 0.5, 60, "today"),
         (None, 0.5, 60, "other-work"),
@@ -61,20 +61,20 @@ def test_the_truth_lies_in_the_intervals(made):
         (True, 0, float("nan"), "what-ifs"),
     ],
 )
-def test_how_far_to_trust_a_map_is_said_once_the_worst_first(is_fit, free_ratio, wait_s, trust):
+def test_trust_level_reflects_the_most_serious_problem(is_fit, free_ratio, wait_s, trust):
     assert classify_trust(is_fit, free_ratio, wait_s) == trust
 
 
-def test_fit_says_how_far_to_trust_the_map_and_how_its_last_days_were_predicted(made):
+def test_fit_reports_trust_level_and_holdout_accuracy(made):
     text = " ".join(format_fit(made).split())
     waits = made.again.wait
     recorded, simulated = f"{waits.observed / 60:.1f} min", f"{waits.simulated / 60:.1f} min"
-    assert f"How far to trust it {TRUST_TEXTS[made.trust]} its last 10 days" in text
-    assert f"have a mean wait of {simulated}, recorded {recorded}; " in text
+    assert f"How far to trust the map {TRUST_TEXTS[made.trust]} predicting the last 10 days" in text
+    assert f"gives a mean wait of {simulated} (recorded: {recorded}) and " in text
 
 
-def test_waits_that_no_roster_explains_are_no_queue(tmp_path):
-    # Everybody could be served at once, and is called after a while all the same.
+def test_waits_with_idle_servers_are_classified_as_no_queue(tmp_path):
+    # A server is always free, but every customer is still called after a delay.
     log = tickets(20, 25, ((9, 12),))
     later = pl.duration(seconds=pl.Series(np.random.default_rng(1).exponential(600, log.height)).round())
     log = log.with_columns(pl.col("started", "ended") + later)
@@ -83,17 +83,17 @@ def test_waits_that_no_roster_explains_are_no_queue(tmp_path):
     assert load_journey(tmp_path / "branch.yaml").trust == "no-queue"
 
 
-def test_where_nobody_ever_waited_there_were_at_least_so_many_people(tmp_path):
+def test_log_without_waits_is_classified_as_nobody_waited(tmp_path):
     log = tickets(20, 10, ((9, 12),)).select("arrived", "started", "ended", "server")
     log.write_csv(tmp_path / "tickets.csv")
     path = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml").path
     assert load_journey(path).trust == "nobody-waited"
     verdict = Verdict(predict_days(path, [tmp_path / "tickets.csv"], replications=2))
     assert (verdict.verdict, verdict.trust) == ("what-ifs", "nobody-waited")
-    assert verdict.sentence == "Hardly anybody waits, neither on these days nor in the map."
+    assert verdict.sentence == "Almost no customers wait, either in the records or in the simulation."
 
 
-def test_who_was_never_called_had_gone_by_his_turn(log, tmp_path):
+def test_customers_who_were_never_called_count_as_abandoned(log, tmp_path):
     log.select("arrived", "started", "ended", "server").write_csv(tmp_path / "tickets.csv")
     made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
     assert made.fit.gave_up[""].value == pytest.approx(1 - log["served"].mean(), abs=0.01)
@@ -101,8 +101,8 @@ def test_who_was_never_called_had_gone_by_his_turn(log, tmp_path):
     assert abs(made.again.wait.off_by.mean) < 0.15
 
 
-def test_the_last_days_are_predicted_from_the_days_before(tmp_path):
-    # Services take longer from the third week on, which nobody can know in the second.
+def test_holdout_days_are_predicted_from_earlier_days_only(tmp_path):
+    # Service times increase in week 3, which cannot be predicted from weeks 1 and 2.
     weeks = (tickets(20, 25, ROSTER), tickets(20, 25, ROSTER, service_min=7.5))
     third = pl.col("date") >= pl.date(2027, 3, 15)
     log = pl.concat([weeks[0].filter(~third), weeks[1].filter(third)])
@@ -112,7 +112,7 @@ def test_the_last_days_are_predicted_from_the_days_before(tmp_path):
     assert load_journey(made.path).trust == "today"
 
 
-def test_the_recorded_days_run_with_everybody_who_came(made, log):
+def test_recorded_days_replay_every_arrival(made, log):
     journey = load_journey(made.recorded_days)
     days = list_open_days(journey, log["date"][0])
     assert len(days) == 25
@@ -121,7 +121,7 @@ def test_the_recorded_days_run_with_everybody_who_came(made, log):
     assert come["all", "visits_per_day"] * 25 == log.height
 
 
-def test_a_night_counts_under_the_evening_on_which_it_began(tmp_path):
+def test_night_shift_belongs_to_the_date_on_which_it_starts(tmp_path):
     by_day = tickets(5, 25, ((9, 2),))
     times = pl.col("arrived", "started", "ended", "left")
     by_day.select(times + pl.duration(hours=13), "server").write_csv(tmp_path / "calls.csv")
@@ -135,8 +135,8 @@ def test_a_night_counts_under_the_evening_on_which_it_began(tmp_path):
         assert max(count for _, count in journey.roster_on("people", day)) == 2
 
 
-def test_a_weekday_has_hours_of_its_own_only_beyond_chance():
-    """Two come in each half hour; on two Thursdays nobody in the last one, on Fridays nobody after 13:00."""
+def test_weekday_gets_its_own_hours_only_if_significantly_different():
+    """Arrivals are 2 per half hour, except in the last half hour on Thursdays and after 13:00 on Fridays."""
     last = {3: 990, 4: 780}
     came = [
         datetime(2027, 3, 1 + 7 * week + day) + timedelta(minutes=minute)  # noqa: DTZ001
@@ -148,7 +148,7 @@ def test_a_weekday_has_hours_of_its_own_only_beyond_chance():
     assert fit_arrivals(table).hours == {**dict.fromkeys(range(4), (540, 1020)), 4: (540, 780)}
 
 
-def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
+def test_staff_are_not_paid_during_a_midday_closure(tmp_path):
     log = tickets(10, 25, ((9, 2),)).filter(~pl.col("arrived").dt.hour().is_between(13, 14))
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
     path = maps_from_log([tmp_path / "log.csv"], tmp_path / "branch.yaml").path
@@ -157,13 +157,13 @@ def test_nobody_is_paid_while_a_branch_is_shut_at_midday(tmp_path):
     cost = (
         run(scenario_from_journey(paid), replications=1, jobs=1).baseline.metrics["staff_cost_per_day"].mean
     )
-    assert cost < 2 * 7 * 10  # two people for six hours, and a little longer until the last has gone
-    # A quiet half hour, or a small branch, is not shut.
+    assert cost < 2 * 7 * 10  # 2 employees for 6 hours, plus overtime for the last customers
+    # Sparse arrivals are not mistaken for a closure.
     few = log.filter(pl.int_range(pl.len()) % 20 == 0).with_columns(came="arrived")
     assert len(fit_arrivals(few).opened(0)) == 1
 
 
-def test_services_that_end_at_once_are_told_apart_only_where_there_are_some():
+def test_very_short_services_are_fitted_separately_only_if_present():
     quiet = tickets(10, 60, ((9, 9),))
     assert fit_branch(quiet).places["counter"].service[""][""].short is None
     at_once = pl.int_range(pl.len()) % 20 == 0
@@ -174,7 +174,7 @@ def test_services_that_end_at_once_are_told_apart_only_where_there_are_some():
     assert found.fitted.mean_s.holds(360)
 
 
-def test_needs_whose_names_no_map_can_have_get_the_nearest(tmp_path):
+def test_invalid_need_names_are_replaced_by_similar_valid_ones(tmp_path):
     log = tickets(6, 25, ROSTER)
     given = [
         "other",
@@ -192,7 +192,7 @@ def test_needs_whose_names_no_map_can_have_get_the_nearest(tmp_path):
 
 
 def two_kinds(column, first, second):
-    """Tickets of two kinds, each served by people of its own."""
+    """Generate two types of ticket, each with dedicated servers."""
     one, other = tickets(5, 20, ((9, 2),)), tickets(5, 20, ((9, 2),), seed=2)
     other = other.with_columns(server=pl.lit("other ") + pl.col("server"))
     both = pl.concat(
@@ -201,7 +201,7 @@ def two_kinds(column, first, second):
     return both.sort("arrived")
 
 
-def test_needs_wait_in_one_line_where_the_same_people_take_them():
+def test_needs_with_the_same_servers_share_a_queue():
     apart = fit_branch(two_kinds("need", "cash", "advice"))
     assert sorted(apart.groups.values()) == [("advice line",), ("cash line",)]
     turns = pl.Series(["cash", "advice", "cash"] * 1000)
@@ -209,13 +209,13 @@ def test_needs_wait_in_one_line_where_the_same_people_take_them():
     assert fit_branch(together.with_columns(need=turns[: together.height])).lines == ("line",)
 
 
-def test_who_serves_is_on_duty_though_the_end_was_not_written_down(log):
+def test_server_is_on_duty_even_if_end_times_are_missing(log):
     noted = np.random.default_rng(1).random(log.height) < 0.7
     some = log.with_columns(pl.when(pl.Series(noted)).then(pl.col("ended", "service_s")).name.keep())
     assert fit_branch(some).presence.typical()[0].tolist() == [2] * 6 + [4] * 4 + [3] * 6
 
 
-def test_few_who_gave_up_do_not_make_all_others_wait_for_ever():
+def test_few_abandonments_give_exponential_patience():
     one_day = tickets(1, 25, ((9, 3),))
     assert 5 < (~one_day["served"]).sum() < 30
     patience = fit_branch(one_day).patience["customer"][""]
@@ -223,7 +223,7 @@ def test_few_who_gave_up_do_not_make_all_others_wait_for_ever():
     assert patience.fitted.mean_s.holds(21 * 60)
 
 
-def test_where_nobody_gives_up_though_others_would_have_patience_has_no_end(tmp_path):
+def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
     both = two_kinds("need", "cash", "advice")
     patient = fit_branch(both.filter(pl.col("served") | (pl.col("need") == "cash")))
     assert fit_branch(both).never_reneges == frozenset()
@@ -234,7 +234,7 @@ def test_where_nobody_gives_up_though_others_would_have_patience_has_no_end(tmp_
     }
 
 
-def test_more_needs_than_a_map_can_have_are_taken_together(tmp_path):
+def test_needs_beyond_the_limit_are_pooled(tmp_path):
     luck = np.random.default_rng(1)
     log = tickets(10, 25, ((9, 2),))
     services = pl.Series("service", [f"service {number:.0f}" for number in luck.exponential(20, log.height)])
@@ -244,18 +244,18 @@ def test_more_needs_than_a_map_can_have_are_taken_together(tmp_path):
     made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
     needs = load_journey(made.usual_day).needs
     assert len(needs) == 50
-    assert [found.done for found in made.log.quality] == ["taken as Other"]
-    # In some of the days others are the rarest.
+    assert [found.done for found in made.log.quality] == ["treated as Other"]
+    # A subset of the days has a different set of rarest needs.
     log.tail(600).write_csv(tmp_path / "last.csv")
     test = predict_days(made.usual_day, [tmp_path / "last.csv"], replications=1)
-    assert not any("does not have" in note for note in test.notes)
+    assert not any("is not in the map" in note for note in test.notes)
 
 
 @pytest.mark.parametrize("of", ["segment", "need"])
-def test_who_jumps_the_queue_has_priority(of, tmp_path):
+def test_priority_is_inferred_from_overtaking(of, tmp_path):
     log = tickets(10, 25, ((9, 2),)).with_columns(pl.lit("regular").alias(of))
     assert fit_branch(log).priorities.lines == frozenset()
-    # Those who are served while somebody else has waited longer are told to go first.
+    # Customers who overtake others in the queue are assigned a higher priority.
     urgent = np.random.default_rng(1).random(log.height) < 0.2
     waits = np.where(urgent, 1.0, log["wait_s"].to_numpy())
     kinds = pl.Series(of, np.where(urgent, "urgent", "regular"))
@@ -266,7 +266,7 @@ def test_who_jumps_the_queue_has_priority(of, tmp_path):
     assert {name: one.priority for name, one in getattr(journey, f"{of}s").items()} == fit.priorities.ranks
 
 
-def test_customers_without_a_segment_get_one_as_others_of_their_need():
+def test_missing_segments_are_imputed_within_each_need():
     log = tickets(10, 25, ((9, 3),))
     number = pl.int_range(pl.len())
     segment = pl.when(number % 2 == 0).then(pl.when(number % 8 == 0).then(pl.lit("a")).otherwise(pl.lit("b")))
@@ -275,10 +275,10 @@ def test_customers_without_a_segment_get_one_as_others_of_their_need():
     assert found["b"].value == pytest.approx(0.75, abs=0.002)
 
 
-def test_a_data_frame_becomes_a_map_without_a_file(log):
-    """The branch is called what its column says."""
+def test_data_frame_is_fitted_without_an_output_file(log):
+    """The map takes its name from the branch column."""
     days = log.filter(pl.col("arrived").dt.date() < pl.col("arrived").dt.date().min() + timedelta(days=8))
     table = days.select("arrived", "started", "ended", "left", "server", branch=pl.lit("城南支行"))
     journey = maps_from_log(table.to_pandas()).journey
     assert journey.name == "城南支行"
-    assert journey.patched({"staff.people.count": "+1"}).staff  # its data files are still there
+    assert journey.patched({"staff.people.count": "+1"}).staff  # the map's data files still exist

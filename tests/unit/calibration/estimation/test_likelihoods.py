@@ -1,4 +1,4 @@
-"""Distributions and shares are estimated right; each through a whole log would take a fit."""
+"""Estimators of distributions and proportions, tested directly because a full fit is slow."""
 
 import numpy as np
 import pytest
@@ -20,14 +20,14 @@ from journeysim.calibration.estimation.likelihoods import (
         ("weibull", lambda luck: 300 * luck.weibull(3, 4000)),
     ],
 )
-def test_the_family_that_was_drawn_is_found(family, drawn):
+def test_generating_distribution_family_is_identified(family, drawn):
     found = fit_durations(drawn(np.random.default_rng(3)))
     assert found.family == family
     shape = {"lognormal": 0.6, "gamma": 2, "weibull": 3}.get(family)
     assert found.shape is None if shape is None else found.shape.holds(shape)
 
 
-def test_patience_is_found_behind_the_waits_that_service_ended():
+def test_patience_is_recovered_from_censored_waits():
     luck = np.random.default_rng(2)
     patience, offered = luck.weibull(1.5, 6000) * 600, luck.exponential(300, 6000)
     found = fit_patience(np.minimum(patience, offered), patience < offered)
@@ -36,7 +36,7 @@ def test_patience_is_found_behind_the_waits_that_service_ended():
     assert found.fitted.mean_s.holds(600 * 0.902745)
 
 
-def test_a_curve_that_no_family_follows_is_taken_itself():
+def test_empirical_curve_is_used_when_no_family_fits():
     luck = np.random.default_rng(5)
     patience = np.where(luck.random(6000) < 0.4, luck.normal(60, 3, 6000), 600.0)
     found = fit_patience(patience, np.ones(6000, bool))
@@ -44,14 +44,14 @@ def test_a_curve_that_no_family_follows_is_taken_itself():
     assert np.mean(found.curve_s < 100) == pytest.approx(0.4, abs=0.03)
 
 
-def test_kaplan_meier_of_the_textbook():
+def test_kaplan_meier_matches_the_published_example():
     # Kaplan & Meier (1958), section 1.4: deaths at 0.8, 3.1, 5.4, 9.2, losses at 1.0, 2.7, 7.0, 12.1.
     died = np.array([1, 0, 0, 1, 1, 0, 1, 0])
     left = kaplan_meier(died, 1 - died)
     assert left == pytest.approx([7 / 8, 7 / 8, 7 / 8, 7 / 10, 21 / 40, 21 / 40, 21 / 80, 21 / 80])
 
 
-def test_a_share_never_leaves_its_bounds():
+def test_proportion_interval_stays_between_zero_and_one():
     assert estimate_share(0, 10).low == 0
     assert 0.2 < estimate_share(0, 10).high < 0.35
     assert estimate_share(10, 10).high == 1

@@ -1,4 +1,4 @@
-"""Days of the month that come back busier: told apart, and no noise told for one."""
+"""Recurring busy days of the month are detected, without false alarms from noise."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ PAY_DAYS |= {date(2026, 9, 15), date(2026, 10, 9), date(2026, 10, 15)}
 
 
 def a_branch(seed: int, first: date, days: int, day_cv: float = 0.08) -> dict[date, int]:
-    """Customers of a branch that is open from Monday to Saturday; one day in fifty is odd."""
+    """Generate daily arrivals from Monday to Saturday, with outliers on 2% of the days."""
     luck = np.random.default_rng(seed)
     dates = [day for number in range(days) if (day := first + timedelta(days=number)).weekday() < 6]
     mean = luck.choice([60, 120, 250]) * WEEK[[day.weekday() for day in dates]]
@@ -25,7 +25,7 @@ def a_branch(seed: int, first: date, days: int, day_cv: float = 0.08) -> dict[da
     return dict(zip(dates, luck.poisson(mean).tolist(), strict=True))
 
 
-def test_pay_days_are_named_by_date_also_where_they_move_to_a_working_day():
+def test_pay_days_are_detected_even_when_moved_to_a_working_day():
     found = 0
     for seed in range(10):
         branch = a_branch(seed, date(2026, 7, 1), 123)
@@ -37,7 +37,7 @@ def test_pay_days_are_named_by_date_also_where_they_move_to_a_working_day():
     assert found >= 8
 
 
-def test_a_branch_without_such_days_has_none():
+def test_branch_without_recurring_days_rarely_raises_a_false_alarm():
     told = [
         kind.terms
         for seed in range(150)
@@ -48,19 +48,19 @@ def test_a_branch_without_such_days_has_none():
     assert len(told) <= 3, told
 
 
-def test_the_last_working_day_of_a_month_has_a_name():
+def test_last_working_day_of_the_month_is_detected():
     branch = a_branch(5, date(2026, 1, 1), 365, day_cv=0.05)
     lasts = [max(day for day in branch if day.month == month and day.weekday() < 5) for month in range(1, 13)]
     quieter = {day: came // 2 if day in lasts else came for day, came in branch.items()}
     assert [kind.terms for kind in find_recurring_days(quieter)] == [("last day or before",)]
 
 
-def test_few_days_tell_nothing():
+def test_too_few_days_give_no_recurring_days():
     assert find_recurring_days({}) == ()
     assert find_recurring_days({date(2026, 7, 10): 400, date(2026, 7, 13): 20}) == ()
 
 
-def test_the_day_before_a_public_holiday_is_a_kind_where_the_country_is_known():
+def test_day_before_a_holiday_is_detected_if_the_country_is_known():
     eves = {date(2026, *day) for day in ((4, 3), (4, 30), (6, 18), (9, 24), (9, 30))}
     branch = a_branch(7, date(2026, 3, 2), 240, day_cv=0.05)
     busier = {day: round(came * 1.5) if day in eves else came for day, came in branch.items()}

@@ -1,4 +1,4 @@
-"""A ticket machine that calls the same services otherwise changes nothing in the branch."""
+"""Services that were renamed in the ticket machine are recognised as the same needs."""
 
 from datetime import date, timedelta
 
@@ -16,7 +16,7 @@ is_new = pl.col("date") >= SINCE
 
 @pytest.fixture(scope="module")
 def branch():
-    """Twenty days with cash at the counters and long advice, under new names since the third week."""
+    """Generate 20 days of cash and advice tickets, with both needs renamed in week 3."""
     counters = tickets(20, 25, ((9, 2), (12, 4), (14, 3))).with_columns(
         need=pl.when(is_new).then(pl.lit("Money")).otherwise(pl.lit("Cash"))
     )
@@ -27,36 +27,36 @@ def branch():
     return pl.concat([counters, advisers]).sort("arrived")
 
 
-def test_a_need_is_known_by_who_serves_it_when_and_how_long(branch):
+def test_renamed_need_is_matched_by_servers_timing_and_duration(branch):
     assert detect_renamed_needs(branch) == {"Cash": "Money", "Advice": "Talks"}
-    # A test of the new machine on the day before, and new numbers for everybody.
+    # The new machine is tested on the previous working day, and all servers are renumbered.
     tested = pl.when(pl.int_range(pl.len()).over("date") == 5, pl.col("date") == SINCE - timedelta(days=3))
     by_number = pl.when(is_new).then("no. " + pl.col("server")).otherwise("server")
     odd = branch.with_columns(need=tested.then(pl.lit("Money")).otherwise("need"), server=by_number)
     assert detect_renamed_needs(odd) == {"Cash": "Money", "Advice": "Talks"}
 
 
-def test_another_need_is_no_new_name(branch):
+def test_different_need_is_not_mistaken_for_a_rename(branch):
     new_advice = branch.with_columns(
         need=pl.when(pl.col("need") != "Money").then("need").otherwise(pl.lit("Cash"))
     )
     assert detect_renamed_needs(new_advice) == {"Advice": "Talks"}
-    # Advice ends, and as many others come for coins, which take no time.
+    # Advice is discontinued, and a much shorter service starts with the same volume.
     coins = new_advice.with_columns(service_s=pl.when(need="Talks").then(20.0).otherwise("service_s"))
     assert detect_renamed_needs(coins) == {}
-    # Both are there.
+    # The old and new names are in use at the same time.
     assert (
         detect_renamed_needs(branch.with_columns(date=pl.col("date") - pl.duration(days=14 * is_new))) == {}
     )
 
 
-def test_the_last_of_several_names_is_told(branch):
+def test_repeated_renames_resolve_to_the_latest_name(branch):
     last = pl.col("date") >= SINCE + timedelta(days=7)
     thrice = branch.with_columns(need=pl.when(last, need="Money").then(pl.lit("Notes")).otherwise("need"))
     assert detect_renamed_needs(thrice) == {"Cash": "Notes", "Money": "Notes", "Advice": "Talks"}
 
 
-def test_what_was_typed_moves_to_the_new_names(branch, tmp_path):
+def test_manual_edits_follow_renamed_needs(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     before, both = tmp_path / "before.csv", tmp_path / "both.csv"
     branch.filter(~is_new).select(columns).write_csv(before)
@@ -66,18 +66,19 @@ def test_what_was_typed_moves_to_the_new_names(branch, tmp_path):
         "    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 22", 1
     )
     path.write_text(typed.replace("    start: Advice\n", "    start: Advice\n    priority: 2\n"))
-    assert predict_days(path, both, first=SINCE, replications=1).seen == 0  # the old map knows the new names
+    # the old map recognises the new names
+    assert predict_days(path, both, first=SINCE, replications=1).seen == 0
 
     made = maps_from_log(both, path)
     journey = load_journey(path)
     assert list(journey.needs) == ["Money", "Talks"]
     assert journey.needs["Talks"].priority == 2
-    assert journey.staff["Cash"].cost_per_hour == 22  # questions about the group go on working
+    assert journey.staff["Cash"].cost_per_hour == 22  # scenarios that refer to the group still work
     assert made.log.changes == ()
     assert made.since is None
 
 
-def test_a_map_knows_the_new_names_where_the_records_before_are_gone(branch, tmp_path):
+def test_renames_are_detected_without_the_earlier_records(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     for name, rows in (("before", ~is_new), ("now", is_new)):
         branch.filter(rows).select(columns).write_csv(tmp_path / f"{name}.csv")

@@ -1,4 +1,4 @@
-"""How people who serve differ, and the group of their own that slower ones can have."""
+"""Speed differences between servers, and the optional staff group for slower servers."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SLOWER = 1.4
 
 @pytest.fixture(scope="module")
 def tickets() -> pl.DataFrame:
-    """Twenty days at three desks in turn; the one at C takes 40% longer."""
+    """Generate 20 days at three desks, where services at desk C take 40% longer."""
     luck, rows = np.random.default_rng(7), []
     for number in range(20):
         opening = datetime(2027, 3, 1, 9) + timedelta(days=number // 5 * 7 + number % 5)  # noqa: DTZ001
@@ -38,7 +38,7 @@ def log(tickets, tmp_path_factory):
     return path
 
 
-def test_slower_people_get_a_group_of_their_own_only_when_asked(log, tmp_path):
+def test_slower_servers_get_their_own_group_only_on_request(log, tmp_path):
     read = read_log(log).tickets
     assert set(fit_branch(read).groups) == {"people"}
     fit = fit_branch(read, by_speed=True)
@@ -55,7 +55,7 @@ def test_slower_people_get_a_group_of_their_own_only_when_asked(log, tmp_path):
     assert waits[1] == pytest.approx(waits[0], rel=0.25)
 
 
-def test_people_who_differ_by_chance_alone_are_not_told_apart(tickets):
+def test_random_speed_differences_are_not_reported(tickets):
     luck = np.random.default_rng(1)
     steps = tickets.select(
         date=pl.col("arrived").dt.date(),
@@ -67,8 +67,8 @@ def test_people_who_differ_by_chance_alone_are_not_told_apart(tickets):
 
 
 @pytest.mark.parametrize(("slow", "factor"), [(set(), 1.0), ({"teller 2"}, 1.5), ({"adviser 2"}, 1.5)])
-def test_nobody_is_slow_for_doing_another_step(slow, factor):
-    """Advisers take twice as long as tellers for the same need, as they do another part of it."""
+def test_server_speed_is_compared_within_each_touchpoint(slow, factor):
+    """Advisers take twice as long as tellers for the same need because they perform a different step."""
     luck, count = np.random.default_rng(3), 4000
     place = pl.Series(luck.choice(["counter", "desk"], count, p=[0.8, 0.2]))
     steps = pl.DataFrame({"place": place, "number": luck.integers(1, 3, count)}).with_columns(

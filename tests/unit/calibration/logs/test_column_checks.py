@@ -1,4 +1,4 @@
-"""Logs whose numbers contradict how their columns were read."""
+"""Logs whose values contradict the roles inferred for their columns."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SERVED = [visit for visit in visits() if visit.came]
 
 @pytest.fixture
 def calls(tmp_path: Path) -> Path:
-    """People are called to a gate, and served when a column says whose name tells nothing."""
+    """Write a log in which customers are called to a gate and the service start has an opaque name."""
     rows = [
         [
             v.number,
@@ -32,15 +32,15 @@ def calls(tmp_path: Path) -> Path:
     return write(tmp_path / "calls.csv", "Ticket,Issued,Called,Xq,Finished,Counter", rows)
 
 
-def test_another_meaning_of_the_columns_is_told_and_the_answer_kept(calls: Path) -> None:
+def test_ambiguous_columns_are_reported_and_the_answer_is_saved(calls: Path) -> None:
     log = read_log(calls)
     assert log.doubt is not None
     assert "Xq" in log.doubt.sentence
     taken, rather = (dict(option.split("=") for option in answer[1::2]) for answer in log.doubt.answers)
     assert rather["called"] == "Xq"
     assert measures(read_log(calls, columns=rather).tickets)[:4] == truth(lambda visit: visit.came)[:4]
-    assert read_log(calls, columns=taken).doubt is None  # somebody says so
-    with pytest.raises(AmbiguousInputError, match="which meaning of the columns is right"):
+    assert read_log(calls, columns=taken).doubt is None  # confirmed by the user
+    with pytest.raises(AmbiguousInputError, match="which interpretation of the columns is correct"):
         maps_from_log(calls, may_ask=True)
     own = calls.parent / CUSTOM_NAMES_FILE
     own.write_text("# ours\ntickets: {need: Reason}\n", encoding="utf-8")
@@ -52,18 +52,18 @@ def test_another_meaning_of_the_columns_is_told_and_the_answer_kept(calls: Path)
     assert measures(again.tickets)[:4] == truth(lambda visit: visit.came)[:4]
 
 
-def test_a_column_that_a_third_of_the_rows_contradicts_is_refused(tmp_path: Path) -> None:
+def test_column_contradicted_by_many_rows_is_rejected(tmp_path: Path) -> None:
     rows = [
         [v.number, v.arrived, v.called - timedelta(hours=at % 5 < 2), v.server] for at, v in enumerate(SERVED)
     ]
     path = write(tmp_path / "log.csv", "Ticket,Issued,Called,Counter", rows)
     with pytest.raises(
-        InputError, match=r"started: .* contradict this column: called before arriving, found Called"
+        InputError, match=r"started: .* inconsistent with this column: called before arriving, found Called"
     ):
         read_log(path)
     assert read_log(path, columns={"called": "Called"}).tickets.height == len(SERVED)
 
 
-def test_a_log_that_its_numbers_confirm_leaves_no_doubt(tmp_path: Path) -> None:
+def test_consistent_log_is_not_ambiguous(tmp_path: Path) -> None:
     rows = [[v.number, v.arrived, v.called, v.ended, v.server] for v in SERVED]
     assert read_log(write(tmp_path / "log.csv", "Ticket,Issued,Called,Finished,Counter", rows)).doubt is None

@@ -1,4 +1,4 @@
-"""Logs of steps, event logs in XES, and what displays of take-a-number machines showed."""
+"""Step logs, XES event logs and snapshots of queue displays."""
 
 from __future__ import annotations
 
@@ -48,23 +48,23 @@ XES = (
 )
 
 
-def test_steps_of_cases_are_read_and_cleaned(tmp_path: Path) -> None:
+def test_step_log_is_read_and_cleaned(tmp_path: Path) -> None:
     (tmp_path / "steps.csv").write_text(STEPS, encoding="utf-8")
     assert kind_of_log([tmp_path / "steps.csv"]) is LogKind.STEPS
     log = read_step_log([tmp_path / "steps.csv"])
     assert log.rows["case"].to_list() == ["loan 1"] * 2 + ["loan 2"] * 3
     assert log.rows["service_s"].to_list() == [1200, 330, None, None, 60]
     assert {found.rule: found.rows for found in log.findings} == {
-        "no time at all, as in totals, titles and empty rows": 1,
-        "the same step a second time": 1,
-        "ended before the start": 1,
-        "open for more than 4 hours, as if nobody had closed it": 1,
+        "no timestamp, as in totals, titles and empty rows": 1,
+        "a duplicate step": 1,
+        "ended before it started": 1,
+        "open for more than 4 hours, probably never closed": 1,
     }
     assert read_step_log([tmp_path / "steps.csv"], until=date(2027, 3, 1)).rows.height == 3
 
 
 def office(path: Path, begins: str, second: timedelta, length: timedelta) -> Path:
-    """Steps of 48 cases that begin from Monday to Friday, each with a second step some time later."""
+    """Write 48 cases that start from Monday to Friday, each with a delayed second step."""
     first = datetime.fromisoformat(begins)
     rows = []
     for case in range(48):
@@ -76,14 +76,14 @@ def office(path: Path, begins: str, second: timedelta, length: timedelta) -> Pat
     return path
 
 
-def test_a_back_office_may_take_days_for_a_step(tmp_path: Path) -> None:
+def test_long_back_office_steps_are_accepted(tmp_path: Path) -> None:
     path = office(tmp_path / "steps.csv", "2027-03-01 09:00:00", timedelta(hours=1), timedelta(hours=3))
     log = read_step_log([path])
     assert log.rows["service_s"].max() == 9 * 3600
     assert log.findings == ()
 
 
-def test_a_back_office_may_work_on_days_on_which_no_case_begins(tmp_path: Path) -> None:
+def test_steps_can_occur_on_days_without_new_cases(tmp_path: Path) -> None:
     path = office(tmp_path / "steps.csv", "2027-03-01 09:00:00", timedelta(days=1), timedelta(minutes=5))
     maps = maps_from_log(path, tmp_path / "map.yaml")
     saturday = date(2027, 3, 6)
@@ -91,14 +91,14 @@ def test_a_back_office_may_work_on_days_on_which_no_case_begins(tmp_path: Path) 
     assert saturday.weekday() not in maps.fit.days.hours
 
 
-def test_a_timestamp_beside_a_start_is_the_end(tmp_path: Path) -> None:
+def test_timestamp_is_the_end_time_if_a_start_column_exists(tmp_path: Path) -> None:
     head = "case:concept:name,concept:name,org:resource,start_timestamp,time:timestamp"
     (tmp_path / "steps.csv").write_text(STEPS.replace(STEPS.splitlines()[0], head), encoding="utf-8")
     assert read_step_log([tmp_path / "steps.csv"]).rows["service_s"].to_list() == [1200, 330, None, None, 60]
 
 
-def test_steps_may_say_when_they_were_ready(tmp_path: Path) -> None:
-    """The column is known, and may be called what it is in logs of tickets."""
+def test_enabled_time_is_read_as_the_queueing_time(tmp_path: Path) -> None:
+    """The column is recognised by name or assigned the `arrived` role of ticket logs."""
     head, *rows = STEPS.splitlines()[:5]
     for name, columns in (("enabled_time", {}), ("seit", {"arrived": "seit"})):
         lines = [f"{head},{name}", *(f"{row},{row.split(',')[3][:-2]}00" for row in rows)]
@@ -107,33 +107,33 @@ def test_steps_may_say_when_they_were_ready(tmp_path: Path) -> None:
         assert (steps["start"] - steps["queued"]).dt.total_seconds().to_list() == [10, 0, 0, 0]
 
 
-def test_steps_with_one_time_each_make_no_map(tmp_path: Path) -> None:
+def test_steps_with_a_single_timestamp_are_rejected(tmp_path: Path) -> None:
     rows = [
         f"{case},{step},2027-03-0{1 + case % 5} 1{step}:{case:02}:00" for case in range(40) for step in (0, 1)
     ]
     (tmp_path / "steps.csv").write_text("\n".join(["case_id,activity,timestamp", *rows]), encoding="utf-8")
-    with pytest.raises(InputError, match="export both when each step began and when it ended"):
+    with pytest.raises(InputError, match="export both the start time and the end time of each step"):
         maps_from_log(tmp_path / "steps.csv", tmp_path / "map.yaml", until="2027-12-31")
     assert not (tmp_path / "map.yaml").exists()
 
 
-def test_steps_of_several_branches_are_told_apart(tmp_path: Path) -> None:
+def test_step_log_with_several_branches_requires_a_choice(tmp_path: Path) -> None:
     head, *rows = STEPS.splitlines()[:-1]
     path = tmp_path / "steps.csv"
     of_case = [f"{row},{'North' if row.startswith('loan 1') else 'South'}" for row in rows]
     path.write_text("\n".join([f"{head},Filiale", *of_case]), encoding="utf-8")
     with pytest.raises(
-        InputError, match="the records have several places, so name one, hint: one of North, South"
+        InputError, match="the records cover several branches, so choose one, hint: one of North, South"
     ):
         read_step_log([path])
     assert read_step_log([path], place="North").rows["case"].unique().to_list() == ["loan 1"]
-    # Where cases go through several, they are not branches, but offices of one process.
+    # Locations that share cases are offices within one process, not branches.
     of_step = [f"{row},{'North' if 'Ann' in row else 'South'}" for row in rows]
     path.write_text("\n".join([f"{head},Office", *of_step]), encoding="utf-8")
     assert read_step_log([path]).rows.height == 5
 
 
-def test_events_become_steps(tmp_path: Path) -> None:
+def test_xes_events_are_merged_into_steps(tmp_path: Path) -> None:
     (tmp_path / "log.xes").write_text(XES, encoding="utf-8")
     assert kind_of_log([tmp_path / "log.xes"]) is LogKind.STEPS
     steps = read_step_log([tmp_path / "log.xes"]).rows.sort("activity", "queued")
@@ -147,9 +147,7 @@ def test_events_become_steps(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("names", "spoken"), [(("审核", "审批"), "zh"), (("Prüfung", "Решение"), "en")])
-def test_a_map_of_an_event_log_speaks_its_language(
-    tmp_path: Path, names: tuple[str, str], spoken: str
-) -> None:
+def test_map_language_follows_the_event_log(tmp_path: Path, names: tuple[str, str], spoken: str) -> None:
     traces = []
     for case in range(40):
         steps = (
@@ -170,22 +168,22 @@ def test_a_map_of_an_event_log_speaks_its_language(
         ('<!DOCTYPE log [<!ENTITY a "x">]><log>&a;</log>', "declares a document type"),
         ("<log>" + "<list>" * 100, "elements nested more than 64 deep"),
         ("case,activity", "the event log cannot be read, found syntax error"),
-        ("<log></log>", "the event log has no times"),
+        ("<log></log>", "the event log has no timestamps"),
     ],
 )
-def test_event_logs_that_are_none_or_mean_harm(tmp_path: Path, text: str, words: str) -> None:
+def test_invalid_or_malicious_xes_files_are_rejected(tmp_path: Path, text: str, words: str) -> None:
     (tmp_path / "log.xes").write_text(text, encoding="utf-8")
     with pytest.raises(InputError, match=words):
         read_step_log([tmp_path / "log.xes"])
 
 
-def test_what_displays_showed_with_clocks_that_are_wrong(tmp_path: Path) -> None:
+def test_display_snapshots_with_faulty_clocks_are_cleaned(tmp_path: Path) -> None:
     readings = []
     for minutes in range(0, 40 * 24 * 60, 5):
         at = datetime(2019, 12, 27, 8) + timedelta(minutes=minutes)  # noqa: DTZ001
         if not 8 <= at.hour < 18:
             continue
-        # The year of the week to which the day belongs.
+        # The display shows the ISO week year instead of the calendar year.
         shown = at.replace(year=at.isocalendar().year) if at.month == 12 else at
         readings.append(["North", "passports", shown, minutes % 7, 2, minutes // 5])
     stuck = datetime(2012, 2, 9, 8)  # noqa: DTZ001
@@ -195,7 +193,7 @@ def test_what_displays_showed_with_clocks_that_are_wrong(tmp_path: Path) -> None
         schema=["office", "group_name", "t", "waiting", "counters_open", "current_ticket"],
         orient="row",
     )
-    # The display's own estimate does not make a ticket of it.
+    # A column with the display's service time estimate does not make this a ticket log.
     frame.with_columns(service_min=pl.lit(10)).write_parquet(tmp_path / "displays.parquet")
     assert kind_of_log([tmp_path / "displays.parquet"]) is LogKind.DISPLAYS
     read = read_snapshots([tmp_path / "displays.parquet"])
@@ -208,7 +206,7 @@ def test_what_displays_showed_with_clocks_that_are_wrong(tmp_path: Path) -> None
     assert [found.rows for found in read.findings] == [240, 30, 39]
 
 
-def test_people_waiting_are_counted_however_numbers_are_written(tmp_path: Path) -> None:
+def test_queue_lengths_are_parsed_in_any_number_format(tmp_path: Path) -> None:
     rows = "".join(f"2027-03-01 09:{at:02d}; {at}.0;１\n" for at in range(9))
     (tmp_path / "log.csv").write_text(f"time;waiting;open counters\n{rows}", encoding="utf-8")
     shown = read_snapshots([tmp_path / "log.csv"]).rows
@@ -216,6 +214,6 @@ def test_people_waiting_are_counted_however_numbers_are_written(tmp_path: Path) 
     assert shown["counters_open"].to_list() == [1] * 9
 
 
-def test_a_ticket_log_is_told_from_the_others(tmp_path: Path) -> None:
+def test_ticket_log_is_recognised(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text("Export of March\n\nAnkunft;Aufruf\n", encoding="utf-8")
     assert kind_of_log([tmp_path / "log.csv"]) is LogKind.TICKETS

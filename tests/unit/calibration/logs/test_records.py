@@ -1,4 +1,4 @@
-"""Logs of ticket machines in the forms in which they come, each with one fault, and what is made of them."""
+"""Reading and cleaning of ticket logs in common formats and with common faults."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Rows = list[list[Any]]
 
 
 def forty(first: datetime = datetime(2027, 3, 1, 9, 0, 58)) -> Rows:  # noqa: DTZ001 (the branch's own clock)
-    """Forty tickets of two days at two desks, none at a moment of another; two hours from first to last."""
+    """Generate 40 tickets with distinct times, at two desks over two days."""
     rows: Rows = []
     free = [first, first]
     for number in range(40):
@@ -45,7 +45,7 @@ def write(
     separator: str = ",",
     encoding: str = "utf-8",
 ) -> Path:
-    """Write a log; ``form`` says how its times are written."""
+    """Write a log with its timestamps in the format ``form``."""
     say = form if callable(form) else lambda moment: moment.strftime(str(form))
     cells = [[say(cell) if isinstance(cell, datetime) else str(cell) for cell in row] for row in rows]
     text = "\n".join(separator.join(row) for row in [list(head), *cells])
@@ -74,7 +74,7 @@ def clean(tmp_path: Path) -> pl.DataFrame:
     return log.tickets
 
 
-def test_a_clean_log_is_taken_as_it_is(clean: pl.DataFrame) -> None:
+def test_clean_log_is_read_unchanged(clean: pl.DataFrame) -> None:
     assert clean.height == 40
     assert clean["served"].all()
     assert clean["usual_day"].all()
@@ -126,12 +126,12 @@ def _epoch(moment: datetime) -> str:
         ("%Y/%m/%d AM %I:%M:%S", {}, "as 2027/03/01 09:00:58 AM"),
         ("%Y-%m-%d %H:%M:%S+01", {}, "in local time"),
         ("%Y%m%d%H%M%S", {}, "as 20270301090058, year first"),
-        (_excel, {}, "in days since 1900"),
+        (_excel, {}, "as spreadsheet serial numbers (days since 1900)"),
         (_epoch, {}, "in seconds since 1970"),
         (lambda moment: f"{_epoch(moment)}000", {}, "in milliseconds since 1970"),
     ],
 )
-def test_every_usual_form_gives_the_same_tickets(
+def test_all_common_formats_give_the_same_tickets(
     tmp_path: Path, clean: pl.DataFrame, form: Any, more: dict[str, Any], said: str
 ) -> None:
     log = read(tmp_path, forty(), form, **more)
@@ -139,8 +139,8 @@ def test_every_usual_form_gives_the_same_tickets(
     assert said in "\n".join(log.reading)
 
 
-def test_noon_lies_between_morning_and_afternoon(tmp_path: Path) -> None:
-    """Phones and spreadsheets write 中午11:43 for a quarter to twelve, and 中午12:05 for five past."""
+def test_chinese_noon_marker_covers_both_sides_of_twelve(tmp_path: Path) -> None:
+    """Phones and spreadsheets write 中午11:43 for 11:43 and 中午12:05 for 12:05."""
 
     def chinese(moment: datetime) -> str:
         parts = ((5, "凌晨"), (8, "早上"), (11, "上午"), (13, "中午"), (18, "下午"), (24, "晚上"))
@@ -169,8 +169,8 @@ def test_excel_and_parquet_give_the_same_tickets(tmp_path: Path, clean: pl.DataF
     assert read_log([tmp_path / "log.parquet"]).tickets.equals(clean)
 
 
-def test_a_log_may_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
-    """Of polars or pandas, with times or with texts, and with a named index."""
+def test_log_can_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
+    """Polars and pandas frames are accepted, with datetime or text columns or a named index."""
     frame = pl.DataFrame(forty(), schema=HEAD, orient="row")
     texts = pd.read_csv(write(tmp_path / "log.csv", forty()))
     mixed = frame.to_pandas().assign(counter=[1, *frame["counter"][1:]], remark=None)
@@ -178,10 +178,10 @@ def test_a_log_may_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
         assert read_log(log).tickets.equals(clean)
     assert read_log(mixed).tickets["server"].to_list() == ["1", *clean["server"][1:]]
     assert read_log(frame).reading[0] == "DataFrame: 40 rows"
-    assert "--place: no column seems to hold the place" in refusal(frame, place="North")
+    assert "--place: no column seems to hold the branch" in refusal(frame, place="North")
 
 
-def test_a_workbook_may_have_a_sheet_for_each_month(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = forty()
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         for name, part in (("March", rows[:25]), ("April", rows[25:]), ("Next", [])):
@@ -191,11 +191,11 @@ def test_a_workbook_may_have_a_sheet_for_each_month(tmp_path: Path, clean: pl.Da
         book.add_worksheet("Totals").write_row(0, 0, ["Time", "Customers"])
     log = read_log([tmp_path / "log.xlsx"])
     assert log.tickets.equals(clean)
-    assert log.reading[0].endswith("40 rows, sheets March, April, Next, without Totals")
+    assert log.reading[0].endswith("40 rows, sheets March, April, Next, excluding Totals")
 
 
 @pytest.mark.parametrize("ending", ["xlsx", "csv"])
-def test_a_head_may_stand_over_two_rows(tmp_path: Path, clean: pl.DataFrame, ending: str) -> None:
+def test_header_can_span_two_rows(tmp_path: Path, clean: pl.DataFrame, ending: str) -> None:
     heads = [
         ["票号", "业务类型", "时间", "", "", "窗口"],
         ["", "", "取号时间", "叫号时间", "办理结束时间", ""],
@@ -211,7 +211,7 @@ def test_a_head_may_stand_over_two_rows(tmp_path: Path, clean: pl.DataFrame, end
     assert read_log(path).tickets.equals(clean)
 
 
-def test_a_sheet_may_have_another_column_and_other_capitals(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_sheets_can_differ_in_extra_columns_and_header_case(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = forty()
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         april = [*map(str.upper, HEAD[:-1]), f"{HEAD[-1]} ", "remark"]
@@ -239,7 +239,7 @@ XML = """\
         (XML, "</Data></Cell><Cell><Data>", "<Row><Cell><Data>{}</Data></Cell></Row>"),
     ],
 )
-def test_text_and_web_pages_may_have_the_name_of_a_workbook(
+def test_text_html_and_xml_files_can_have_an_xls_extension(
     tmp_path: Path, clean: pl.DataFrame, form: str, between: str, row: str
 ) -> None:
     rows = [[str(cell) for cell in cells] for cells in forty()]
@@ -248,7 +248,7 @@ def test_text_and_web_pages_may_have_the_name_of_a_workbook(
     assert read_log([tmp_path / "log.xls"]).tickets.equals(clean)
 
 
-def test_names_in_other_languages_are_known_and_others_can_be_given(
+def test_column_names_are_recognised_in_other_languages_or_assigned(
     tmp_path: Path, clean: pl.DataFrame
 ) -> None:
     for head in (
@@ -262,27 +262,27 @@ def test_names_in_other_languages_are_known_and_others_can_be_given(
         assert read(tmp_path, forty(), head=head).tickets.equals(clean)
     odd = write(tmp_path / "odd.csv", [row[:4] for row in forty()], head=["a", "b", "c", "d"])
     message = refusal([odd])
-    assert "no column seems to hold the time of arrival, found columns a, b, c" in message
-    assert "try --column arrived=c --column ended=d" in message
+    assert "no column seems to hold the arrival time, found columns a, b, c" in message
+    assert "the values suggest --column arrived=c --column ended=d" in message
     odd = write(tmp_path / "odd.csv", forty(), head=["a", "b", "c", "d", "e", "f"])
     named = dict(zip(("id", "need", "arrived", "started", "ended", "server"), "abcdef", strict=True))
     assert read_log([odd], columns=named).tickets.equals(clean)
 
 
-def test_a_month_that_could_be_a_day_is_never_guessed(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_ambiguous_date_order_is_never_guessed(tmp_path: Path, clean: pl.DataFrame) -> None:
     log = write(tmp_path / "log.csv", forty(), "%d/%m/%Y %H:%M:%S")
     message = refusal([log])
-    assert "arrived: day and month could be either way round, found 01/03/2027 09:00:58" in message
+    assert "arrived: the order of day and month is ambiguous, found 01/03/2027 09:00:58" in message
     assert "add --date-order dmy if" in message
     assert read_log([log], date_order="dmy").tickets.equals(clean)
     assert "found Mon 01/03/2027" in refusal([write(tmp_path / "days.csv", forty(), "%a %d/%m/%Y %H:%M:%S")])
-    # A file of the same machine may hold a date that tells.
+    # Another file from the same machine can contain an unambiguous date.
     later = write(tmp_path / "later.csv", forty(datetime(2027, 3, 13, 9)), "%d/%m/%Y %H:%M:%S")  # noqa: DTZ001
     assert read_log([log, later]).tickets.head(40).equals(clean)
-    assert "leave out the order" in refusal([later], date_order="mdy")
+    assert "omit the date order" in refusal([later], date_order="mdy")
 
 
-def test_another_column_tells_day_from_month(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_date_order_is_inferred_from_another_column(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = forty()
     for row in rows:
         row[2] = row[2].strftime("%d/%m/%Y %H:%M:%S")
@@ -294,7 +294,7 @@ def test_another_column_tells_day_from_month(tmp_path: Path, clean: pl.DataFrame
     assert "ask for a new export" in message
 
 
-def test_times_of_day_beside_a_date(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, row[2].strftime("%d%m%Y")] for row in forty()]
     for row in rows:
         row[2:5] = [str(int(moment.strftime("%H%M"))) for moment in row[2:5]]
@@ -302,7 +302,7 @@ def test_times_of_day_beside_a_date(tmp_path: Path, clean: pl.DataFrame) -> None
     assert "--date-order dmy" in refusal([log])
     read = read_log([log], date_order="dmy")
     assert read.tickets["arrived"].equals(clean["arrived"].dt.truncate("1m"))
-    assert rules(read) == {"times in whole minutes": 40}
+    assert rules(read) == {"times recorded in whole minutes": 40}
 
 
 @pytest.mark.parametrize(("form", "is_whole"), [("%H.%M.%S", False), ("%H.%M", True), ("%Hh%M", True)])
@@ -314,11 +314,11 @@ def test_times_of_day_without_colons(
     assert arrived.equals(clean["arrived"].dt.truncate("1m") if is_whole else clean["arrived"])
 
 
-def test_times_in_steps_are_told(tmp_path: Path) -> None:
+def test_coarse_time_resolution_is_reported(tmp_path: Path) -> None:
     rows = forty(datetime(2027, 3, 1, 9))  # noqa: DTZ001
     for row in rows:
         row[2:5] = [moment.replace(second=moment.second // 30 * 30) for moment in row[2:5]]
-    assert rules(read(tmp_path, rows)) == {"times in steps of 30 s": 40}
+    assert rules(read(tmp_path, rows)) == {"times recorded in steps of 30 s": 40}
 
 
 def test_a_time_past_midnight_belongs_to_the_next_day(tmp_path: Path) -> None:
@@ -329,7 +329,7 @@ def test_a_time_past_midnight_belongs_to_the_next_day(tmp_path: Path) -> None:
     assert late > 0
     log = read(tmp_path, rows, "%H:%M:%S", head=[*HEAD, "day"])
     assert log.tickets["service_s"].to_list() == expected
-    assert sum(count for rule, count in rules(log).items() if "midnight had passed" in rule) >= late
+    assert sum(count for rule, count in rules(log).items() if "it is after midnight" in rule) >= late
 
 
 def _fault(number: int, **cells: Any) -> Callable[[Rows], None]:
@@ -344,37 +344,42 @@ def _fault(number: int, **cells: Any) -> Callable[[Rows], None]:
 @pytest.mark.parametrize(
     ("change", "rule", "rows", "left"),
     [
-        (_fault(3, arrived=""), "no time of arrival", 1, 39),
-        (lambda rows: rows.append(["Total", "40", "", "", "", ""]), "no time at all", 1, 40),
-        (lambda rows: rows[6].append("a note"), "more cells than the table has headings", 1, 39),
-        (lambda rows: rows.extend(rows[5:12]), "the same ticket a second time", 7, 40),
-        (_fault(9, arrived=datetime(2012, 3, 1, 9, 14)), "a date more than 31 days from all others", 1, 39),  # noqa: DTZ001
+        (_fault(3, arrived=""), "no arrival time", 1, 39),
+        (lambda rows: rows.append(["Total", "40", "", "", "", ""]), "no timestamp", 1, 40),
+        (lambda rows: rows[6].append("a note"), "more cells than the table has columns", 1, 39),
+        (lambda rows: rows.extend(rows[5:12]), "a duplicate ticket", 7, 40),
+        (
+            _fault(9, arrived=datetime(2012, 3, 1, 9, 14)),  # noqa: DTZ001
+            "a date more than 31 days away from all other dates",
+            1,
+            39,
+        ),
         (
             _fault(19, finished=timedelta(hours=14)),
-            "open for more than 4 hours, as if nobody had closed it",
+            "open for more than 4 hours, probably never closed",
             1,
             40,
         ),
-        (_fault(4, finished=""), "no end", 1, 40),
+        (_fault(4, finished=""), "no end time", 1, 40),
         (_fault(4, called=timedelta(minutes=-25)), "called before arriving", 1, 40),
         (_fault(0, called=timedelta(seconds=-2)), "called up to 5 s before arriving", 1, 40),
-        (_fault(4, finished=timedelta(minutes=-30)), "ended before the start", 1, 40),
+        (_fault(4, finished=timedelta(minutes=-30)), "ended before it started", 1, 40),
         (
             _fault(4, finished=timedelta(minutes=30)),
-            "not yet ended when the same server began the next",
+            "still open when the same server started the next service",
             1,
             40,
         ),
-        (lambda rows: rows[4].__setitem__(4, rows[4][3]), "called, but nobody came", 1, 40),
+        (lambda rows: rows[4].__setitem__(4, rows[4][3]), "called, but did not show up", 1, 40),
         (
             lambda rows: [row.__setitem__(2, rows[8][2]) for row in rows[9:15]],
-            "many arrivals at the same moment",
+            "many arrivals at the same instant",
             7,
             40,
         ),
     ],
 )
-def test_each_fault_has_its_rule_its_count_and_an_example(
+def test_each_fault_is_reported_with_count_and_example(
     tmp_path: Path, clean: pl.DataFrame, change: Callable[[Rows], None], rule: str, rows: int, left: int
 ) -> None:
     tickets = forty()
@@ -384,7 +389,7 @@ def test_each_fault_has_its_rule_its_count_and_an_example(
     assert found.rows == rows
     assert "log.csv, row " in found.example
     assert log.tickets.height == left
-    # A fault costs its own rows their waits and services, and no others.
+    # A fault affects the waits and service times of its own rows only.
     for column in ("wait_s", "service_s"):
         values = clean[column].to_list()
         kept = [value for value in log.tickets[column].to_list() if value is not None]
@@ -392,32 +397,32 @@ def test_each_fault_has_its_rule_its_count_and_an_example(
         assert sum(value not in values for value in kept) <= 1
 
 
-def test_equal_rows_without_a_number_are_customers(tmp_path: Path) -> None:
+def test_identical_rows_without_a_ticket_number_are_not_duplicates(tmp_path: Path) -> None:
     rows = [row[1:] for row in forty()]
     assert read(tmp_path, [*rows, rows[5]], head=HEAD[1:]).tickets.height == 41
 
 
 @pytest.mark.parametrize("head", ["Filiale", "branch_id", "网点", "Hospital_Name", "门店", "Zone"])
-def test_branches_in_one_file_are_never_taken_for_one(tmp_path: Path, clean: pl.DataFrame, head: str) -> None:
-    """Known by name, or as desk 1 serves two people at a time."""
+def test_branches_in_one_file_are_never_merged(tmp_path: Path, clean: pl.DataFrame, head: str) -> None:
+    """The branch column is detected by its name, or because desk 1 would serve two customers at once."""
     rows = [[*row, place] for place in ("North", "South") for row in forty()]
     path = write(tmp_path / "log.csv", rows, head=[*HEAD, head])
-    assert "--place: the records have several places, so name one, hint: one of North, South" in refusal(
+    assert "--place: the records cover several branches, so choose one, hint: one of North, South" in refusal(
         [path]
     )
-    assert "there is no such place, found East" in refusal([path], place="East")
+    assert "there is no such branch in the records, found East" in refusal([path], place="East")
     assert read_log([path], place="South").tickets.equals(clean)
 
 
-def test_a_branch_needs_a_column_that_names_it(tmp_path: Path) -> None:
+def test_selecting_a_branch_requires_a_branch_column(tmp_path: Path) -> None:
     message = refusal([write(tmp_path / "log.csv", forty())], place="North")
     assert (
-        "no column seems to hold the place, found North, hint: if a column has it, add --column place=NAME"
-        in message
+        "no column seems to hold the branch, found North, hint: "
+        "if a column has the branch, add --column place=NAME" in message
     )
 
 
-def test_who_gave_up_has_a_wait_where_it_is_known(tmp_path: Path) -> None:
+def test_abandoned_tickets_have_a_recorded_or_estimated_wait(tmp_path: Path) -> None:
     rows = [[*row, ""] for row in forty()]
     for row in rows[:3]:
         row[3:7] = ["", "", "", row[2] + timedelta(seconds=75)]
@@ -425,11 +430,11 @@ def test_who_gave_up_has_a_wait_where_it_is_known(tmp_path: Path) -> None:
     tickets = read(tmp_path, rows, head=[*HEAD, "left"]).tickets
     assert tickets["served"].to_list() == [False] * 4 + [True] * 36
     assert tickets["wait_s"].head(3).to_list() == [75, 75, 75]
-    # Of whom nothing is written, the call of the next in line tells.
+    # Without a recorded departure, the call of the next customer bounds the wait.
     assert 0 < tickets["wait_s"][3] < (rows[4][3] - rows[3][2]).total_seconds()
 
 
-def test_the_time_of_a_call_in_vain_is_kept(tmp_path: Path) -> None:
+def test_call_time_of_a_no_show_is_preserved(tmp_path: Path) -> None:
     rows = [[*row, "no show" if at % 7 == 3 else "served"] for at, row in enumerate(forty())]
     log = read(tmp_path, rows, head=[*HEAD, "status"]).tickets
     assert log["called"].to_list() == [row[3] for row in rows]
@@ -439,31 +444,31 @@ def test_the_time_of_a_call_in_vain_is_kept(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("head", "word"), [("Status", "No-show"), ("Ergebnis", "nicht erschienen"), ("状态", "过号")]
 )
-def test_who_had_gone_when_called_was_not_served(tmp_path: Path, head: str, word: str) -> None:
+def test_no_show_is_not_counted_as_served(tmp_path: Path, head: str, word: str) -> None:
     rows = [[*row, "served"] for row in forty()]
     late = max(range(20), key=lambda number: rows[number][3] - rows[number][2])
     for number in (0, late):
         rows[number][4:] = [rows[number][3] + timedelta(seconds=30), "desk 1", word]
     log = read(tmp_path, rows, head=[*HEAD, head])
-    assert rules(log)[f"called, but nobody came (a service that ended as {word})"] == 2
+    assert rules(log)[f"called, but did not show up (a service with the status {word})"] == 2
     assert log.tickets.filter(~pl.col("served"))["service_s"].to_list() == [None, None]
     assert log.tickets["served"].sum() == 38
-    # Who was called at once tells nothing of how long he would have waited.
+    # A no-show who was called immediately gives no information about patience.
     assert log.tickets["wait_s"][0] is None
     assert 0 < log.tickets["wait_s"][late] < (rows[late][3] - rows[late][2]).total_seconds()
 
 
-def test_who_is_sent_on_waits_from_then_on(tmp_path: Path) -> None:
+def test_transferred_ticket_waits_from_the_time_of_transfer(tmp_path: Path) -> None:
     rows = forty()
     _, _, taken, _, finished, _ = rows[5]
     called = finished + timedelta(seconds=90)
     rows.append(["B005", "loan", taken, called, called + timedelta(minutes=9), "desk 9"])
     log = read(tmp_path, rows)
-    assert rules(log) == {"a ticket that was sent on to another service": 1}
+    assert rules(log) == {"a ticket that was transferred to another service": 1}
     assert log.tickets.filter(need="loan").select("arrived", "wait_s").row(0) == (finished, 90)
 
 
-def test_an_encoding_that_shows_late_and_names_of_nobody(tmp_path: Path) -> None:
+def test_late_non_ascii_text_and_placeholder_server_names(tmp_path: Path) -> None:
     times = forty()[0][2:5]
     rows = [["A1", "cash", *times, " N/A "]] * 20_000
     rows.append(["A2", "Überweisung", *times, "desk 1"])
@@ -483,7 +488,7 @@ def test_an_encoding_that_shows_late_and_names_of_nobody(tmp_path: Path) -> None
         ("カード", "cp932", "ƒJ\ufffd"),
     ],
 )
-def test_names_are_never_written_in_other_letters(
+def test_names_are_decoded_correctly_or_rejected(
     tmp_path: Path, need: str, encoding: str, shown: str | None
 ) -> None:
     path = write(tmp_path / "log.csv", [["A1", need, *forty()[0][2:]]], encoding=encoding)
@@ -496,16 +501,16 @@ def test_names_are_never_written_in_other_letters(
             kind_of_log([path])
 
 
-def test_a_name_that_was_cut_in_the_middle_of_a_character(tmp_path: Path) -> None:
+def test_name_truncated_within_a_character_is_read(tmp_path: Path) -> None:
     times = forty()[0][2:5]
     path = write(tmp_path / "log.csv", [["A1", "Geschäft", *times, ""], ["A2", "Kredit für", *times, ""]])
     path.write_bytes(path.read_bytes() + "A3,Überweisungsgebü".encode()[:-1] + b",2027-03-01 09:05:00,,,\n")
     log = read_log([path])
-    assert "UTF-8 with broken characters" in log.reading[0]
+    assert "UTF-8 with invalid characters" in log.reading[0]
     assert log.tickets["need"].to_list() == ["Geschäft", "Kredit für", "Überweisungsgeb\ufffd"]
 
 
-def test_needs_that_differ_in_capital_letters_alone_are_one(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_needs_that_differ_only_in_case_are_merged(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = forty()
     for at, need in ((3, "CASH"), (5, "cash."), (7, "ｃａｓｈ")):
         rows[at][1] = need if rows[at][1] == "cash" else rows[at][1]
@@ -513,41 +518,39 @@ def test_needs_that_differ_in_capital_letters_alone_are_one(tmp_path: Path, clea
     assert read(tmp_path, rows).tickets.equals(clean)
 
 
-def test_a_misspelt_name_is_told_also_below_a_title(tmp_path: Path) -> None:
+def test_misspelt_column_gets_a_suggestion_despite_a_title_row(tmp_path: Path) -> None:
     path = write(tmp_path / "log.csv", forty())
     path.write_text("Export\n\n" + path.read_text())
     assert "found called at, hint: did you mean called?" in refusal([path], columns={"started": "called at"})
     assert "one of dmy, mdy, ymd is required, found dd.mm" in refusal([path], date_order="dd.mm")
 
 
-def test_a_title_above_and_a_row_with_too_many_cells(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_title_row_and_overlong_row_are_skipped(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(tmp_path / "log.csv", [*forty()[:20], [*forty()[0], "x"], *forty()[20:]])
     path.write_text("Export\n\n" + path.read_text())
     log = read_log([path])
     assert log.tickets.equals(clean)
-    assert rules(log) == {"more cells than the table has headings": 1}
+    assert rules(log) == {"more cells than the table has columns": 1}
 
 
-def test_quotes_that_open_no_cell_and_those_that_keep_zeros(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_stray_quotes_and_excel_text_formulas_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[f'="{row[0]}"', *row[1:5], f'{row[5]} 12"'] for row in forty()]
     tickets = read(tmp_path, rows, head=[f'"{name}"' for name in HEAD]).tickets
     assert tickets.with_columns(pl.col("server").str.strip_suffix(' 12"')).equals(clean)
 
 
-def test_a_date_may_stand_beside_the_first_customer_of_its_day_alone(
-    tmp_path: Path, clean: pl.DataFrame
-) -> None:
+def test_date_on_the_first_row_of_each_day_is_filled_down(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, "" if number % 20 else row[2].date()] for number, row in enumerate(forty())]
     assert read(tmp_path, rows, "%H:%M:%S", head=[*HEAD, "day"]).tickets.equals(clean)
 
 
-def test_lines_may_end_as_old_macs_ended_them(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_carriage_return_line_endings_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(tmp_path / "log.csv", forty())
     path.write_bytes(path.read_bytes().replace(b"\r\n", b"\n").replace(b"\n", b"\r"))
     assert read_log([path]).tickets.equals(clean)
 
 
-def test_midnight_that_stands_for_never(tmp_path: Path) -> None:
+def test_midnight_placeholder_is_read_as_missing(tmp_path: Path) -> None:
     rows = [[*row, "00:00:00", row[2].date()] for row in forty()]
     for row in rows[:3]:
         row[3], row[4], row[5], row[6] = "00:00:00", "00:00:00", "", row[2] + timedelta(seconds=40)
@@ -579,15 +582,16 @@ def test_durations_replace_times(tmp_path: Path, clean: pl.DataFrame) -> None:
     spaced = [[*row[:3], *(f" {one:.1f} ".replace(".", ",") for one in row[3:5]), row[5]] for row in rows]
     assert read(tmp_path, spaced, head=head, separator=";").tickets.equals(clean)
     head[3:5] = "wait", "service time"
-    assert read(tmp_path, rows, head=head).tickets.equals(clean)  # in minutes, the desks would work all year
+    # minutes would give implausibly long services
+    assert read(tmp_path, rows, head=head).tickets.equals(clean)
     log = write(tmp_path / "log.csv", [row[:5] for row in rows], head=head[:5])
     clean = clean.with_columns(server=pl.lit(None, pl.String))
-    assert read_log([log]).tickets.equals(clean)  # nor would people be served when others are done
+    assert read_log([log]).tickets.equals(clean)  # minutes would not align calls with the ends of services
     named = {"wait_s": "wait", "service_s": "service time"}
     assert read_log([log], columns=named).tickets.equals(clean)
 
 
-def test_a_duration_that_cannot_be_read_is_told(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[1], row[2], (row[3] - row[2]).total_seconds() / 60, (row[4] - row[3]).total_seconds() / 60]
         for row in forty()
@@ -605,14 +609,15 @@ def test_a_duration_that_cannot_be_read_is_told(tmp_path: Path, clean: pl.DataFr
         row[2] = f"about {row[2]}"
     (first, *_) = refusal([write(tmp_path / "log.csv", rows, head=head)]).splitlines()
     assert (
-        "log.csv:2:1: row 1, column wait_min: a number is required, found about 0.0, hint: write 2.5" in first
+        "log.csv:2:1: row 1, column wait_min: a number is required, found about 0.0, hint: "
+        "write a plain number such as 2.5" in first
     )
 
 
 @pytest.mark.parametrize(
     "form", ["{0} s", "{1} min {2} sec", "PT{1}M{2}S", "{1}分{2}秒", "0 days 00:{1:02}:{2:02}", "{3},0 s"]
 )
-def test_durations_may_say_their_units(tmp_path: Path, clean: pl.DataFrame, form: str) -> None:
+def test_durations_can_include_units(tmp_path: Path, clean: pl.DataFrame, form: str) -> None:
     rows: Rows = []
     for row in forty():
         lengths = [int((row[at] - row[at - 1]).total_seconds()) for at in (3, 4)]
@@ -621,7 +626,7 @@ def test_durations_may_say_their_units(tmp_path: Path, clean: pl.DataFrame, form
     assert read(tmp_path, rows, head=head, separator=";").tickets.equals(clean)
 
 
-def test_a_log_may_have_a_row_for_each_moment_of_a_ticket(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_log_can_have_one_row_per_ticket_event(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[at], row[0], event, row[1], row[5] if at > 2 else ""]
         for row in forty()
@@ -629,18 +634,18 @@ def test_a_log_may_have_a_row_for_each_moment_of_a_ticket(tmp_path: Path, clean:
     ]
     log = read(tmp_path, rows, head=["time", "ticket", "event", "service", "counter"])
     assert log.tickets.equals(clean)
-    assert "a row for each event of a ticket, joined into 40 tickets" in log.reading
+    assert "one row for each ticket event, merged into 40 tickets" in log.reading
 
 
-def test_a_recorded_wait_is_checked_and_not_taken(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_recorded_wait_is_checked_against_the_timestamps(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [[*row, f"{(row[3] - row[2]).total_seconds() / 60:.3f}"] for row in forty()]
     rows[7][6] = "55"
     log = read(tmp_path, rows, head=[*HEAD, "waiting time"])
     assert log.tickets.equals(clean)
-    assert rules(log) == {"a recorded wait that its times contradict": 1}
+    assert rules(log) == {"a recorded wait that does not match the timestamps": 1}
 
 
-def test_the_hour_that_comes_twice_is_not_waited(tmp_path: Path) -> None:
+def test_daylight_saving_change_does_not_affect_waits(tmp_path: Path) -> None:
     first = datetime(2027, 10, 31, 0, 58, 0)  # noqa: DTZ001
     rows = [[f"A{at}", "cash", first + timedelta(minutes=5 * at), first, first, "desk 1"] for at in range(40)]
     for row in rows:
@@ -653,11 +658,11 @@ def test_the_hour_that_comes_twice_is_not_waited(tmp_path: Path) -> None:
     log = read_log([path], zone="Europe/Berlin")
     assert log.tickets["arrived"].min() == datetime(2027, 10, 31, 2, 3)  # noqa: DTZ001
     assert log.tickets["wait_s"].unique().to_list() == [61]
-    assert rules(log)["clocks changed between two times"] >= 1
+    assert rules(log)["the clocks changed between two timestamps"] >= 1
     assert "there is no such time zone, found Berlin" in refusal([path], zone="Berlin")
 
 
-def test_odd_days_and_surges_are_listed_and_marked(tmp_path: Path) -> None:
+def test_unusual_days_and_surges_are_reported_and_flagged(tmp_path: Path) -> None:
     rows: Rows = []
     for day in range(28):
         midnight = datetime(2027, 3, 1) + timedelta(days=day)  # noqa: DTZ001
@@ -669,11 +674,11 @@ def test_odd_days_and_surges_are_listed_and_marked(tmp_path: Path) -> None:
     odd = log.tickets.filter(~pl.col("usual_day"))["date"].unique().sort().to_list()
     assert odd == [date(2027, 3, 11), date(2027, 3, 16)]
     text = " ".join(found.example for found in log.quality)
-    assert "2027-03-11 (12 against 96)" in text
-    assert "2027-03-16 12:00 (36 against 6)" in text
+    assert "2027-03-11 (12 vs 96)" in text
+    assert "2027-03-16 12:00 (36 vs 6)" in text
 
 
-def test_all_that_is_wrong_is_told_at_once(tmp_path: Path) -> None:
+def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
     good = write(tmp_path / "log.csv", forty())
     notes = write(tmp_path / "notes.md", [])
     open_dates = write(tmp_path / "open.csv", forty(), "%d/%m/%Y %H:%M")
@@ -684,7 +689,7 @@ def test_all_that_is_wrong_is_told_at_once(tmp_path: Path) -> None:
     assert [line.split(":")[0] for line in message.splitlines()] == list(map(str, wrong))
 
 
-def test_a_log_is_named_as_python_names_files(tmp_path: Path, clean: pl.DataFrame) -> None:
+def test_log_paths_and_arguments_are_validated(tmp_path: Path, clean: pl.DataFrame) -> None:
     path = write(tmp_path / "log.csv", forty())
     for named in (path, str(path), tmp_path.glob("log.*")):
         assert read_log(named).tickets.equals(clean)
@@ -694,17 +699,17 @@ def test_a_log_is_named_as_python_names_files(tmp_path: Path, clean: pl.DataFram
     assert (
         refusal(path, until="March") == "until: a date is required, found March, hint: for example 2027-05-31"
     )
-    assert "columns.arived: no column of a log has this meaning" in refusal(path, columns={"arived": "taken"})
+    assert "columns.arived: this is not a known column role" in refusal(path, columns={"arived": "taken"})
 
 
-def test_a_log_may_end_early(tmp_path: Path) -> None:
+def test_rows_after_the_until_date_are_ignored(tmp_path: Path) -> None:
     log = read_log([write(tmp_path / "log.csv", forty())], until=date(2027, 3, 1))
     assert log.tickets.height == 20
-    assert "up to 2027-03-01: 20 later rows are not used" in log.reading
+    assert "up to 2027-03-01: 20 later rows were not used" in log.reading
 
 
-def test_a_map_made_of_records_is_warned_of_nothing(tmp_path: Path) -> None:
-    """Who was on duty at noon was too few, but that is what the records show."""
+def test_fitted_map_has_no_warnings(tmp_path: Path) -> None:
+    """Understaffing at noon gives no warning, because it reflects the records."""
     log = tickets(15, 40, [(9, 4), (12, 2), (14, 5)]).select("arrived", "started", "ended", "left", "server")
     log.write_csv(tmp_path / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     maps = maps_from_log(tmp_path / "log.csv", tmp_path / "map.yaml")

@@ -47,10 +47,10 @@ def test_a_team_without_a_group_is_left_out_and_named(tmp_path):
         tmp_path, "team,name,mon,tue\ncash,A,9-17,9-17\nadvice,B,9-17,9-17\nIT,C,9-17,9-17\n"
     )
     assert people == [[1, 1], [1, 1]]
-    assert notes.endswith("no staff group or server of the log matches: IT")
+    assert notes.endswith("they match no staff group or server in the log: IT")
 
 
 def test_all_rows_count_if_no_team_matches(tmp_path):
     people, notes = read(tmp_path, "team,name,mon,tue\nRed,A,9-17,9-17\nBlue,B,9-17,9-17\n")
     assert people == [[1, 1], [1, 1]]
-    assert "all are counted: Red, Blue" in notes
+    assert "all teams are counted: Red, Blue" in notes

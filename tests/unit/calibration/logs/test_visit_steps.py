@@ -1,4 +1,4 @@
-"""Logs with a row a step become maps with routes, failures and returns."""
+"""Step logs are fitted to maps with routes, failures and return visits."""
 
 from datetime import date, datetime, timedelta
 
@@ -42,7 +42,7 @@ touchpoints:
 
 
 def exported(text, days, path):
-    """Steps of some days, as `journeysim export` writes them."""
+    """Simulate some days and write their steps in the format of `journeysim export`."""
     journey = parse_journey(text)
     days = list_open_days(journey, datetime(2027, 1, 4).date(), days)  # noqa: DTZ001
     result = simulate_replication(journey, days, seed=1, replication=0, target_wait_min=10, keep_steps=True)
@@ -50,7 +50,7 @@ def exported(text, days, path):
     return path
 
 
-def test_our_own_steps_give_the_map_back(tmp_path):
+def test_exported_steps_reproduce_the_map(tmp_path):
     made = maps_from_log([exported(MAP, 40, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     fit = made.fit
     counter = fit.places["counter"].route
@@ -68,7 +68,7 @@ def test_our_own_steps_give_the_map_back(tmp_path):
     assert load_journey(made.usual_day).touchpoints["counter"].if_failed == "counter"
 
 
-def test_our_own_steps_are_taken_until_the_date_that_is_asked_for(tmp_path):
+def test_exported_steps_respect_the_until_date(tmp_path):
     log = exported(MAP, 10, tmp_path / "steps.csv")
     tickets = read_cases([log], until=date(2027, 1, 8)).tickets
     assert tickets["date"].unique().sort().to_list() == [date(2027, 1, day) for day in range(4, 9)]
@@ -77,15 +77,15 @@ def test_our_own_steps_are_taken_until_the_date_that_is_asked_for(tmp_path):
 def test_customers_with_an_appointment_are_counted(tmp_path):
     text = MAP.replace("{per_hour: 30}", "{per_hour: 30, appointments: {every: 1 h}}")
     made = maps_from_log([exported(text, 5, tmp_path / "steps.csv")], tmp_path / "back.yaml")
-    assert "40 customers had an appointment; the map treats them like all others" in made.log.reading
+    assert "40 customers had an appointment; the map treats them like all other customers" in made.log.reading
 
 
-def test_what_happens_to_a_case_on_one_day_is_a_visit(tmp_path):
+def test_steps_of_a_case_on_one_day_form_a_visit(tmp_path):
     luck = np.random.default_rng(1)
     rows = []
     for case in range(200):
         at = datetime(2027, 3, 1 + case % 20, 9)  # noqa: DTZ001
-        # The last one is in the evening, when no case begins.
+        # The last step is in the evening, when no cases start.
         for activity, later in (("call" if case % 2 else "mail", 0), ("check", 1), ("check", 34)):
             start = at + timedelta(hours=later)
             rows.append(
@@ -102,7 +102,7 @@ def test_what_happens_to_a_case_on_one_day_is_a_visit(tmp_path):
     assert again.delay.mean_s.value == pytest.approx(43_200)
 
 
-def test_full_rooms_long_lines_and_kept_servers_come_back(tmp_path):
+def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
     text = MAP.replace("line: {}", "line: {capacity: 6, balk: {at_length: 3, probability: 0.4}}")
     text = text.replace("tellers: {count: 4", "tellers: {count: 1").replace(
         "if_failed: counter", "if_balked: sign"
@@ -122,12 +122,12 @@ def test_full_rooms_long_lines_and_kept_servers_come_back(tmp_path):
     assert back.count_of("tellers") == {"09:00": 1}
 
 
-def test_records_that_end_before_cases_do_are_told(tmp_path):
+def test_records_too_short_for_return_visits_are_flagged(tmp_path):
     made = maps_from_log([exported(MAP, 4, tmp_path / "steps.csv")], tmp_path / "back.yaml")
-    assert "ASSUMED: nobody comes back after the records end" in made.usual_day.read_text()
+    assert "ASSUMED: no customers return after the records end" in made.usual_day.read_text()
 
 
-def test_steps_after_midnight_are_of_the_night_before(tmp_path):
+def test_steps_after_midnight_belong_to_the_previous_date(tmp_path):
     first = datetime(2027, 1, 4, 22)  # noqa: DTZ001
     begins = [first + timedelta(days=number // 20, minutes=20 * (number % 20)) for number in range(100)]
     rows = [

@@ -51,6 +51,6 @@ def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
     week.write_csv(tmp_path / "records" / "week.csv")
     done = journeysim("fit", str(tmp_path))
     assert done.returncode == 0, done.stderr
-    assert f"29 March to 2 April 2027: {week.height} customers came" in " ".join(done.stdout.split())
+    assert f"29 March to 2 April 2027: {week.height} customers visited" in " ".join(done.stdout.split())
     assert load_journey(tmp_path / "bank--branch.yaml").staff["people"].cost_per_hour == 20
     assert load_bank_settings(tmp_path).wages == {"people": 20}

@@ -1,4 +1,4 @@
-"""A map speaks as those do who keep the records: in Chinese, of tickets or of calls."""
+"""Fitted maps use the language of the records, with Chinese terms for tickets or calls."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ CALLS = TICKETS.replace("取号时间,叫号时间,办结时间,窗口", "进线
 @pytest.mark.parametrize(
     ("log", "gave_up"), [(TICKETS, "弃号"), (CALLS, "排队中放弃")], ids=["tickets", "calls"]
 )
-def test_chinese_maps_have_the_words_for_how_customers_wait(tmp_path: Path, log: str, gave_up: str) -> None:
+def test_chinese_maps_use_branch_or_call_centre_terms(tmp_path: Path, log: str, gave_up: str) -> None:
     assert log.count("窗口") + log.count("坐席") == 1
     (tmp_path / "log.csv").write_text(log, encoding="utf-8")
     said: list[str] = []

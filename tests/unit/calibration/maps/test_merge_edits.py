@@ -1,4 +1,4 @@
-"""A map that is made again keeps what people typed into it."""
+"""Refitting a map preserves the user's manual edits."""
 
 import re
 
@@ -40,7 +40,7 @@ RECORDED = (
 )
 
 
-def test_a_map_into_which_nobody_typed_is_the_new_one():
+def test_unedited_map_is_replaced_by_the_new_fit():
     again = merge_map(WRITTEN, WRITTEN, RECORDED)
     assert (again.text, again.kept) == (RECORDED, [])
     assert again.renewed == ["staff.Cash.count", "touchpoints.Cash.service.lognormal"]
@@ -61,13 +61,13 @@ def test_a_map_into_which_nobody_typed_is_the_new_one():
         ("      - {to: Advice}    # 12 customers\n", "      - to: Cash\n", ["touchpoints.Cash.next"]),
     ],
 )  # fmt: skip
-def test_what_people_typed_stays_in_its_place(old, new, kept):
+def test_manual_edits_are_preserved_in_place(old, new, kept):
     again = merge_map(WRITTEN, WRITTEN.replace(old, new), RECORDED)
     assert again.text == RECORDED.replace(old.replace("12 c", "25 c"), new)
     assert (again.kept, again.apart) == (kept, [])
 
 
-def test_how_far_to_trust_a_map_is_renewed_whoever_typed_it():
+def test_trust_level_is_updated_even_if_edited():
     trust = "assumed: []                       # measured\ntrust: {}    # {}\n"
     written, recorded = (
         text.replace("assumed: []                       # measured\n", trust.format(level, why))
@@ -75,11 +75,11 @@ def test_how_far_to_trust_a_map_is_renewed_whoever_typed_it():
     )
     for typed in (written, written.replace("trust: today", "trust: no-queue"), WRITTEN):
         assert merge_map(written, typed, recorded).text == recorded
-    # Maps of earlier versions have none.
+    # Maps from earlier versions have no trust level.
     assert merge_map(WRITTEN, WRITTEN, recorded).text == recorded
 
 
-def test_both_numbers_are_shown_where_the_records_moved_as_well():
+def test_conflict_between_edit_and_new_fit_reports_both_values():
     typed = WRITTEN.replace("{09:00: 3, 12:00: 1}", "{09:00: 5}")
     again = merge_map(WRITTEN, typed, RECORDED)
     assert "count: {09:00: 5}\n" in again.text
@@ -139,7 +139,7 @@ def data_of(text):
 
 
 def called(text, place, line, group):
-    """The same with other names of what is called after Cash."""
+    """Rename the Cash touchpoint, queue and staff group in a map."""
     for old, new in (
         ("Cash line", line),
         ("start: Cash", f"start: {place}"),
@@ -150,7 +150,7 @@ def called(text, place, line, group):
     return text
 
 
-def test_names_that_people_gave_hold_in_the_new_map():
+def test_user_renames_apply_to_the_refitted_map():
     typed = called(BRANCH, "desk", "the line", "tellers").replace("  Wires:", "  Transfers:")
     again = merge_map(BRANCH, typed, LATER)
     data = data_of(again.text)
@@ -159,20 +159,20 @@ def test_names_that_people_gave_hold_in_the_new_map():
     assert data["touchpoints"]["desk"]["queue"] == "the line"
     assert data["touchpoints"]["desk"]["service"]["by_need"]["Transfers"] == {"constant": "5.2 min"}
     assert [len(data[section]) for section in ("needs", "staff", "queues", "touchpoints")] == [3, 2, 2, 2]
-    # The next time the records still have their own names.
+    # At the next refit, the records still use the original names.
     assert merge_map(again.written, again.text, LATER).text == again.text
     rows = pl.DataFrame({"need": ["Wires", "Cash"], "place": ["Cash", "Advice"]})
     assert apply_map_names(rows, again.names).rows() == [("Transfers", "desk"), ("Cash", "Advice")]
 
 
 @pytest.mark.parametrize("written", [BRANCH, None])
-def test_what_the_new_fit_calls_otherwise_keeps_its_name(written):
+def test_existing_names_override_names_from_the_new_fit(written):
     named_after_wires = called(LATER, "Wires", "Wires line", "Wires")
     assert merge_map(written, BRANCH, named_after_wires).text == LATER
 
 
-def test_the_rarest_need_has_the_name_that_it_had():
-    """``other`` was that of cash, and would now be that of wires."""
+def test_other_entry_keeps_referring_to_the_same_need():
+    """``other`` refers to Cash in the old fit and to Wires in the new fit."""
     was = BRANCH.replace("other:", "other:    # Cash")
     now = LATER.replace("Wires:\n          constant: 5.2", "Cash:\n          constant: 3.2").replace(
         "other:\n          constant: 3.2", "other:    # Wires\n          constant: 5.2"
@@ -181,11 +181,11 @@ def test_the_rarest_need_has_the_name_that_it_had():
     by_need = data_of(first.text)["touchpoints"]["Cash"]["service"]["by_need"]
     assert by_need == {"Wires": {"constant": "5.2 min"}, "other": {"constant": "3.2 min"}}
     second = merge_map(first.written, first.text, now.replace("5.2 min", "5.4 min"))
-    assert second.kept == []  # nobody typed any of it
+    assert second.kept == []  # there are no manual edits
     assert second.text == first.text.replace("5.2 min", "5.4 min")
 
 
-def test_a_typed_share_stays_and_the_others_fill_up_to_one():
+def test_edited_share_is_kept_and_the_others_are_rescaled():
     typed = BRANCH.replace("0.5 ", "0.6 ").replace("0.3 ", "0.2 ")
     needs = data_of(merge_map(BRANCH, typed, LATER).text)["needs"]
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.2]
@@ -196,7 +196,7 @@ def test_a_typed_share_stays_and_the_others_fill_up_to_one():
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.1, 0.1]
 
 
-def test_a_need_that_was_taken_out_stays_out_with_its_customers():
+def test_deleted_need_stays_deleted_and_reduces_arrivals():
     advice = BRANCH[BRANCH.index("  Advice:\n    share") : BRANCH.index("arrivals:")]
     again = merge_map(BRANCH, BRANCH.replace(advice, ""), LATER)
     data = data_of(again.text)
@@ -205,7 +205,7 @@ def test_a_need_that_was_taken_out_stays_out_with_its_customers():
     assert again.left_out == ["needs.Advice"]
 
 
-def test_what_the_records_no_longer_have_goes_unless_somebody_typed_into_it():
+def test_entries_missing_from_the_records_are_removed_unless_edited():
     together = LATER.replace("  Advice:\n    count: 1\n    serves: [Advice line]\n", "").replace(
         "[Cash line]", "[Cash line, Advice line]"
     )
@@ -220,7 +220,7 @@ def test_what_the_records_no_longer_have_goes_unless_somebody_typed_into_it():
     assert again.gone == ["staff.Advice"]
 
 
-def test_what_was_typed_keeps_what_it_names_though_the_records_have_nothing_of_it():
+def test_edited_entries_keep_the_entries_they_refer_to():
     other = LATER.replace("Cash", "Money").replace("Wires", "Abroad").replace("Advice", "Talks")
     paid = BRANCH.replace("    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 30")
     data = data_of(merge_map(BRANCH, paid, other).text)
@@ -233,7 +233,7 @@ def test_what_was_typed_keeps_what_it_names_though_the_records_have_nothing_of_i
     assert data["staff"]["Advice"] == {"count": 0, "serves": ["Advice line"]}
 
 
-def test_the_wages_of_the_bank_stand_where_nobody_typed_any():
+def test_bank_wages_apply_unless_overridden():
     def wages(again):
         return [group.get("cost_per_hour") for group in data_of(again.text)["staff"].values()]
 
@@ -244,15 +244,15 @@ def test_the_wages_of_the_bank_stand_where_nobody_typed_any():
     again = merge_map(first.written, typed, LATER, wages={"Cash": 23, "Advice": 31})
     assert wages(again) == [24, 31]
     assert again.kept == ["staff.Cash.cost_per_hour"]
-    # Somebody called the group otherwise, and bank.yaml does as well.
+    # The user renamed the group, and bank.yaml uses the new name.
     tellers = BRANCH.replace("staff:\n  Cash:", "staff:\n  tellers:")
     assert wages(merge_map(BRANCH, tellers, LATER, wages={"tellers": 25})) == [25, None]
-    # Of a map of which nobody knows what the program wrote, a wage is somebody's.
+    # Without the previous fit to compare with, a wage counts as a manual edit.
     unknown = BRANCH.replace("count: 3", "count: 3\n    cost_per_hour: 24")
     assert wages(merge_map(None, unknown, LATER, wages={"Cash": 22})) == [24, None]
 
 
-def test_of_a_map_before_all_replaced_values_are_named():
+def test_all_replaced_values_are_listed_without_a_previous_fit():
     typed = BRANCH.replace("count: 3", "count: 5\n    cost_per_hour: 24")
     again = merge_map(None, typed, LATER)
     assert again.text == LATER.replace("count: 3", "count: 3\n    cost_per_hour: 24")
@@ -263,7 +263,7 @@ def test_of_a_map_before_all_replaced_values_are_named():
     ]  # fmt: skip
 
 
-def test_a_machine_that_people_added_stays():
+def test_manually_added_machine_is_preserved():
     machine = (
         BRANCH.replace("needs:\n", "needs:\n  coins: {share: 0.1, start: machine}\n").replace("0.5 ", "0.4 ")
         .replace("queues:\n", "queues:\n  coins line: {}\n")
@@ -277,7 +277,7 @@ def test_a_machine_that_people_added_stays():
         assert sum(need["share"] for need in data["needs"].values()) == pytest.approx(1)
 
 
-def test_a_copy_of_a_map_is_known_by_its_data_files(tmp_path):
+def test_copied_map_is_recognised_by_its_data_files(tmp_path):
     log = "recorded: {arrivals: {from_log: {file: branch-arrivals.csv}}}\n"
     (tmp_path / "branch-fitted.yaml").write_text(BRANCH)
     (tmp_path / "copy.yaml").write_text(BRANCH.replace("count: 3", "count: 5") + log)
@@ -286,7 +286,7 @@ def test_a_copy_of_a_map_is_known_by_its_data_files(tmp_path):
     assert read_last_fitted_map(tmp_path / "copy.yaml") is None
 
 
-def test_fit_says_what_it_kept_and_where_the_map_before_is(tmp_path):
+def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     log, path = tickets(15, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     columns = ("arrived", "started", "ended", "left", "server")
     log.head(log.height * 2 // 3).select(columns).write_csv(tmp_path / "november.csv")
@@ -299,8 +299,8 @@ def test_fit_says_what_it_kept_and_where_the_map_before_is(tmp_path):
     assert made.before.read_text() == typed
     assert "    cost_per_hour: 24    # the office\n" in path.read_text()
     said = " ".join(format_fit(made).split())
-    assert "kept as it was typed by hand: staff.people.cost_per_hour renewed from the records:" in said
-    assert f"the map before: {made.before}" in said
+    assert "manual edits kept: staff.people.cost_per_hour refitted to the records:" in said
+    assert f"previous map saved as: {made.before}" in said
     assert read_document(path).data["staff"]["people"]["cost_per_hour"] == 24
     (tmp_path / "branch-fitted.yaml").unlink()
     made = maps_from_log(both, path)
@@ -308,7 +308,7 @@ def test_fit_says_what_it_kept_and_where_the_map_before_is(tmp_path):
     assert made.renewal.kept == ["staff.people.cost_per_hour"]
 
 
-def test_a_first_map_has_the_wages_of_its_bank(tmp_path):
+def test_first_fit_uses_the_bank_wages(tmp_path):
     (tmp_path / "records").mkdir()
     (tmp_path / "bank.yaml").write_text("wages: {people: 22}")
     log = tickets(10, 25, ((9, 2), (12, 4), (14, 3)))
@@ -317,7 +317,7 @@ def test_a_first_map_has_the_wages_of_its_bank(tmp_path):
     assert made.journey.staff["people"].cost_per_hour == 22
 
 
-def test_a_map_that_was_saved_meanwhile_stays(tmp_path, monkeypatch):
+def test_concurrently_saved_map_is_not_overwritten(tmp_path, monkeypatch):
     log, path = tickets(10, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
     maps_from_log(tmp_path / "log.csv", path)
@@ -328,12 +328,12 @@ def test_a_map_that_was_saved_meanwhile_stays(tmp_path, monkeypatch):
         return merge_map(*texts, **of_bank)
 
     monkeypatch.setattr(branch_from_log, "merge_map", while_somebody_saves)
-    with pytest.raises(InputError, match="somebody has just saved this map"):
+    with pytest.raises(InputError, match="someone else has just saved this map"):
         maps_from_log(tmp_path / "log.csv", path)
     assert path.read_text() == saved
 
 
-def test_a_map_that_cannot_be_read_stays_as_it_is(tmp_path):
+def test_unreadable_map_is_not_overwritten(tmp_path):
     for text in ("journey: [", BRANCH, "no map"):
         (tmp_path / "branch.yaml").write_text(text)
         with pytest.raises(InputError, match=r"branch.yaml:\d"):

@@ -1,6 +1,6 @@
-"""Shifts that people work, made of how many were on duty in each half hour."""
+"""Shifts are inferred from half-hourly staffing levels."""
 
-# ruff: noqa: E501 (one day and its shifts a line read best)
+# ruff: noqa: E501 (one test case per line is easier to read)
 
 from __future__ import annotations
 
@@ -26,24 +26,24 @@ def told(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, 
 @pytest.mark.parametrize(
     ("counts", "shifts"),
     [
-        # Four people, one after the other at lunch for half an hour each.
+        # Four employees take staggered 30-minute lunch breaks.
         ([4] * 6 + [3] * 4 + [4] * 6, [(4, (0, 16), 1, (6, 10))]),
-        # Rounding hid one of three lunches, which still are taken in turn.
+        # Rounding hides one of three staggered lunch breaks.
         ([3] * 6 + [2] * 2 + [3] * 8, [(3, (0, 16), 1, (6, 9))]),
         ([3] * 4 + [1] * 4 + [3] * 8, [(3, (0, 16), 3, (4, 10))]),
-        # Somebody helps out at midday.
+        # An extra employee works at midday.
         ([1] * 4 + [2] * 6 + [1] * 6, [(1, (0, 16), 0, (0, 0)), (1, (4, 10), 0, (0, 0))]),
-        # Two come in the morning and again in the evening: that is no break.
+        # Two employees work in the morning and in the evening; the gap is too long for a break.
         ([3] * 5 + [1] * 7 + [3] * 4, [(2, (0, 5), 0, (0, 0)), (1, (0, 16), 0, (0, 0)), (2, (12, 16), 0, (0, 0))]),
-        # Nobody works all day and all night.
+        # A 24-hour day is split into three shifts.
         ([1] * 48, [(1, (0, 16), 0, (0, 0)), (1, (16, 32), 0, (0, 0)), (1, (32, 48), 0, (0, 0))]),
     ],
 )  # fmt: skip
-def test_counts_become_the_fewest_shifts_that_people_can_work(counts, shifts):
+def test_staffing_levels_become_the_fewest_feasible_shifts(counts, shifts):
     assert told(counts) == shifts
 
 
-def test_who_is_missing_on_single_dates_is_absent():
+def test_shortfall_on_individual_dates_becomes_absence():
     dates = tuple(date(2027, 3, day) for day in range(1, 20) if day % 7 not in (6, 0))
     people = np.full((1, len(dates), 96), 4.0)
     people[0, 3:6] = 3
@@ -72,7 +72,7 @@ SHIFTS = "shifts:\n{0}  full day: {{people: 4, on: mon-fri, break: 30 min, betwe
 NEW = WRITTEN.format(roster=SHIFTS.format("    "), usual=SHIFTS.format("      "))
 
 
-def test_nobody_is_counted_twice_where_people_typed_a_roster_of_another_form():
+def test_edited_roster_in_another_form_is_not_double_counted():
     assert merge_map(OLD, OLD, NEW).text == NEW
     again = merge_map(OLD, OLD.replace("count: {09:00: 4, 12:00: 3}", "count: 5"), NEW)
     assert again.text == NEW.replace(SHIFTS.format("    "), "count: 5")

@@ -1,4 +1,4 @@
-"""Why a branch got worse in a month, and what that costs, where the truth is known."""
+"""Attribution of a monthly change in service level to its cause, tested on known causes."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ LATER = pl.col("date") >= SINCE
 
 @cache
 def a_branch(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
-    """Tickets in minutes, by default of March and April."""
+    """Generate tickets with times in minutes, by default for March and April."""
     log = tickets(days, per_hour, ((9, people),), seed=seed)
     return to_minute_columns(log.with_columns(called=pl.coalesce("started", "left")))
 
 
 def changed(other: pl.DataFrame, until: date = date.max) -> pl.DataFrame:
-    """A branch that is another from 8 April on."""
+    """Return a log that switches to the tickets of `other` on 8 April."""
     is_other = LATER & (pl.col("date") <= until)
     return pl.concat([a_branch().filter(~is_other), other.filter(is_other)]).sort("date", "arrived")
 
 
 def lost_a_day(other: pl.DataFrame) -> float:
-    """Customers a day who are no longer served within 10 minutes, by all days of both branches."""
+    """Return the true daily loss in customers served within 10 minutes, compared with the base log."""
     in_time = pl.col("served") & (pl.col("wait") <= 10)
     shares = [log.select(in_time.mean()).item() for log in (a_branch(), other)]
     return (shares[0] - shares[1]) * other.height / other["date"].n_unique()
@@ -51,7 +51,7 @@ def diagnosis(log: pl.DataFrame, month: ReviewMonth = APRIL, since: date = date.
         (a_branch(per_hour=34), CauseKind.CUSTOMERS, (0.25, 0.6)),
     ],
 )
-def test_the_cause_is_named_with_its_price(other, kind, size):
+def test_cause_and_its_impact_are_identified(other, kind, size):
     told = diagnosis(changed(other))
     cost = told.find_main_impact()
     assert cost is not None
@@ -64,7 +64,7 @@ def test_the_cause_is_named_with_its_price(other, kind, size):
     assert told.ongoing_cause_dates == [cost.cause.since]
 
 
-def test_one_more_person_undoes_a_loss():
+def test_extra_server_recovers_the_loss():
     told = diagnosis(changed(a_branch(people=2)))
     cost = told.find_main_impact()
     assert cost is not None
@@ -72,7 +72,7 @@ def test_one_more_person_undoes_a_loss():
     assert len(cost.cause.servers) == 1
 
 
-def test_leave_is_told_and_changes_no_map():
+def test_temporary_absence_is_reported_but_not_ongoing():
     told = diagnosis(changed(a_branch(people=2), until=OVER))
     cost = told.find_main_impact()
     assert cost is not None
@@ -80,13 +80,13 @@ def test_leave_is_told_and_changes_no_map():
     assert not told.ongoing_cause_dates
 
 
-def test_a_quiet_month_names_nobody():
+def test_uneventful_month_has_no_cause():
     for seed in range(2, 8):
         told = diagnosis(a_branch(seed=seed))
         assert (told.find_main_impact(), told.find_main_impact(-1)) == (None, None), seed
 
 
-def test_who_got_better_is_known_by_the_same_thresholds():
+def test_improvement_is_detected_with_the_same_thresholds():
     told = diagnosis(changed(a_branch(people=4)))
     gain = told.find_main_impact(-1)
     assert told.find_main_impact() is None
@@ -95,7 +95,7 @@ def test_who_got_better_is_known_by_the_same_thresholds():
     assert gain.cause.size == 1
 
 
-def test_a_change_that_was_told_is_how_the_branch_is_now():
+def test_reported_change_becomes_the_new_baseline():
     may, middle = ReviewMonth(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
     log = pl.concat([a_branch(days=65).filter(middle), a_branch(people=2, days=65).filter(~middle)])
     told = diagnosis(log, may).find_main_impact()
@@ -104,14 +104,14 @@ def test_a_change_that_was_told_is_how_the_branch_is_now():
     assert diagnosis(log, may, since=told.cause.since).find_main_impact() is None
 
 
-def test_in_time_is_what_the_bank_says():
+def test_service_level_uses_the_target_wait_of_the_bank():
     strict = ReviewMonth(APRIL.first, APRIL.last, target_min=3)
     log = changed(a_branch(people=2))
     shares = [diagnosis(log, month).service_level.share for month in (strict, APRIL)]
     assert shares[0] < shares[1] - 0.1
 
 
-def test_a_new_colleague_is_held_to_whom_he_replaces():
+def test_new_employee_is_compared_with_the_predecessor():
     slow = a_branch().with_columns(
         service=pl.when(pl.col("server") == "desk 0").then(1.6 * pl.col("service")).otherwise("service")
     )
@@ -121,5 +121,5 @@ def test_a_new_colleague_is_held_to_whom_he_replaces():
     assert 0.4 < cause.size < 0.8
 
 
-def test_too_few_days_are_compared_with_nothing():
+def test_no_diagnosis_without_earlier_days():
     assert diagnose_month(a_branch().filter(pl.col("date") >= APRIL.first), APRIL) is None

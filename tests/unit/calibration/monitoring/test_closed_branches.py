@@ -1,4 +1,4 @@
-"""Who has the customers of a branch that closed."""
+"""Detection of customers who move from a closed branch to another branch."""
 
 from datetime import date, timedelta
 
@@ -10,7 +10,7 @@ CLOSED = date(2027, 4, 1)
 
 
 def a_bank(to_others, seed=1):
-    """Five branches, of which one closes in April; ``to_others``: the share of its customers that goes on."""
+    """Generate five branches; one closes in April and the share ``to_others`` of its customers moves."""
     luck = np.random.default_rng(seed)
     came = {name: {} for name in ("Sants", "Gràcia", "León", "Elche", "Vigo")}
     for day in (date(2027, 3, 1) + timedelta(days=number) for number in range(61)):
@@ -23,18 +23,18 @@ def a_bank(to_others, seed=1):
     return came
 
 
-def test_the_neighbour_of_a_closed_branch_is_told():
+def test_branch_that_gains_the_customers_is_detected():
     (heir,) = detect_migrations(a_bank(to_others=0.7))
     assert (heir.branch, heir.closed_branch) == ("Gràcia", "Sants")
     assert heir.since == CLOSED
     assert 30 < heir.extra_per_day < 54
 
 
-def test_a_season_makes_no_heirs():
+def test_seasonal_increase_is_not_a_migration():
     assert [heir for seed in range(20) for heir in detect_migrations(a_bank(to_others=0, seed=seed))] == []
 
 
-def test_where_none_closed_nobody_inherits():
+def test_no_migration_without_a_closure():
     came = a_bank(to_others=0.7)
     del came["Sants"]
     assert [*detect_migrations(came)] == []

@@ -1,4 +1,4 @@
-"""Branches beside each other: what is busy everywhere, and which branch alone lost its customers."""
+"""Comparison between branches separates bank-wide changes in demand from local changes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PAY_DAY = date(2027, 1, 25)
 
 
 def customers(seed=1, branches=6, **factors):
-    """Customers by branch and date, busier on Mondays and a pay day; ``factors`` since January."""
+    """Generate arrivals by branch and date, scaled by ``factors`` from January onwards."""
     rng, came = np.random.default_rng(seed), {}
     busy = np.array([(1.3 if day.weekday() == 0 else 1.0) * (1.5 if day == PAY_DAY else 1.0) for day in DAYS])
     since = np.array([day >= JANUARY for day in DAYS])
@@ -27,7 +27,7 @@ def customers(seed=1, branches=6, **factors):
     return came
 
 
-def test_a_branch_that_lost_its_customers_is_told_from_a_busy_month():
+def test_local_drop_is_distinguished_from_a_bank_wide_change():
     bank = compare_with_peers(customers(c=0.75), {})
     assert [*bank.branch_changes] == ["c"]
     assert abs(bank.branch_changes["c"].since - JANUARY) < timedelta(days=5)
@@ -40,27 +40,27 @@ def test_a_branch_that_lost_its_customers_is_told_from_a_busy_month():
     assert busy.bank_wide_change.after / busy.bank_wide_change.before == pytest.approx(1.25, abs=0.05)
 
 
-def test_a_day_that_was_busy_everywhere_is_told():
+def test_bank_wide_busy_day_is_reported():
     bank = compare_with_peers(customers(), {})
     assert [*bank.unusual_days] == [PAY_DAY]
     assert bank.unusual_days[PAY_DAY] == pytest.approx(0.5, abs=0.1)
 
 
-def test_nothing_is_told_of_branches_in_which_nothing_changed():
+def test_stable_branches_raise_no_alarm():
     for seed in range(20):
         bank = compare_with_peers(customers(seed, branches=3), {})
         assert (bank.branch_changes, bank.bank_wide_change) == ({}, None)
 
 
-def test_of_two_branches_nobody_can_tell_which_has_changed():
+def test_two_branches_are_too_few_to_attribute_a_change():
     assert not compare_with_peers(customers(branches=2, a=0.5), {}).branch_changes
 
 
-def test_in_a_small_bank_the_others_do_not_seem_to_gain_what_one_has_lost():
+def test_drop_at_one_of_three_branches_is_not_a_gain_at_the_others():
     assert [*compare_with_peers(customers(branches=3, a=0.5), {}).branch_changes] == ["a"]
 
 
-def test_other_hours_say_why_fewer_come():
+def test_drop_explained_by_shorter_hours_is_not_reported():
     earlier = ChangePoint(ChangePointKind.CLOSING, JANUARY, 1020, 900)
     assert not compare_with_peers(customers(c=0.75), {"c": [earlier]}).branch_changes
     people = ChangePoint(ChangePointKind.PEOPLE, JANUARY, 2, 3)

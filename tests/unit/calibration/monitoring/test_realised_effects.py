@@ -1,4 +1,4 @@
-"""What a change did, told from records of before and since, against what it does in the long run."""
+"""The effect of a change, estimated from before-and-after records, matches its long-run effect."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def later(log, days):
 
 @pytest.fixture(scope="module")
 def maps(tmp_path_factory):
-    """Maps of three weeks with two people, and of three weeks with a third one."""
+    """Fit one map to 3 weeks with two employees and another to 3 weeks with three."""
     folder, made = tmp_path_factory.mktemp("maps"), []
     for name, log in (
         ("before", tickets(15, 25, ((9, 2),))),
@@ -42,7 +42,7 @@ def maps(tmp_path_factory):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("count", ["+1", 3])
-def test_the_effect_of_one_more_person_is_that_of_the_long_run(maps, count):
+def test_estimated_effect_of_an_extra_server_matches_the_long_run(maps, count):
     before, now = maps
     truth = served_in_time(tickets(100, 25, ((9, 3),), seed=3)) - served_in_time(
         tickets(100, 25, ((9, 2),), seed=3)
@@ -55,7 +55,7 @@ def test_the_effect_of_one_more_person_is_that_of_the_long_run(maps, count):
     )
 
 
-def test_what_changed_nothing_has_no_effect(maps):
+def test_null_change_has_no_effect(maps):
     before, _ = maps
     dates = before.arrivals.recorded.dates if before.arrivals.recorded else ()
     busy = dict.fromkeys(dates, 200) | {date(2027, 3, 22) + timedelta(day): 200 for day in range(21)}
@@ -63,7 +63,7 @@ def test_what_changed_nothing_has_no_effect(maps):
     assert effect.low < 0 < effect.high
 
 
-def test_a_short_day_holds_no_customers_of_a_whole_one(maps):
+def test_short_days_are_excluded_from_full_days(maps):
     days = _ReplayPeriod.from_journey(maps[0], TARGET_MIN)
     eve = days.customers["date"].max()
     until_noon = days.customers.filter((pl.col("date") != eve) | (pl.col("minute") < 12 * 60))

@@ -1,4 +1,4 @@
-"""A bank's counts of its customers become constants, with which the baseline loses what the bank lost."""
+"""Churn parameters fitted to a bank's customer counts reproduce its churn in the baseline."""
 
 from __future__ import annotations
 
@@ -32,13 +32,16 @@ def written(folder: Path, text: str, name: str = "customers.csv") -> Path:
     return path
 
 
-def test_the_baseline_loses_the_share_that_the_file_says(tmp_path: Path) -> None:
+def test_baseline_reproduces_the_observed_churn(tmp_path: Path) -> None:
     fit = fit_customers([written(tmp_path, MONTHS)])
     values = {one.path: one.value for one in fit.found}
     lost = 1 - (1 - 900 / 29_700) ** 12
     assert values == {"leaving.per_year": pytest.approx(lost, abs=1e-4), "survey.satisfied": 0.7}
     loaded = write_behaviour(fit, tmp_path / "behaviour.yaml")
-    assert "n = 29700 customer-months; 95% interval" in find_parameter_sources(loaded)["leaving.per_year"]
+    assert (
+        "n = 29700 customer-months; 95% confidence interval"
+        in find_parameter_sources(loaded)["leaving.per_year"]
+    )
     path = tmp_path / "behaviour.yaml"
     path.write_text(path.read_text() + "  promoter_score: 0.2\n")
     scenario = "scenario: S\njourney: map.yaml\nseed: 3\nreplications: 8\nbehaviour: behaviour.yaml\n"
@@ -54,7 +57,7 @@ def test_the_baseline_loses_the_share_that_the_file_says(tmp_path: Path) -> None
     "head",
     ["Month,Total customers,New customers,Churned customers", "统计月份,存量客户,新增客户数,流失客户数"],
 )
-def test_a_single_number_of_customers_is_that_at_the_start_of_the_month(tmp_path: Path, head: str) -> None:
+def test_single_customer_count_is_the_start_of_month_count(tmp_path: Path, head: str) -> None:
     fit = fit_customers([written(tmp_path, f"{head}\n2026-01,10000,200,300\n2026-02,9900,210,310\n")])
     assert fit.found[0].value == pytest.approx(1 - (1 - 610 / 19_900) ** 12, abs=1e-4)
 
@@ -63,7 +66,7 @@ def test_a_single_number_of_customers_is_that_at_the_start_of_the_month(tmp_path
     "form",
     ["%Y-%m", "%Y%m", "%m.%Y", "%m/%Y", "%Y年%m月", "%b-%y", "1 %B %Y", "%d.%m.%Y", "%d/%m/%Y", "%m/%d/%Y"],
 )
-def test_months_as_people_write_them(tmp_path: Path, form: str) -> None:
+def test_common_month_formats_are_read(tmp_path: Path, form: str) -> None:
     rows = "\n".join(f"{date(2026, month, 1):{form}};12000;12010;120;130" for month in range(1, 13))
     fit = fit_customers([written(tmp_path, f"month;start;end;closed;opened\n{rows}\n")])
     assert "2026-01 to 2026-12" in fit.found[0].source
@@ -73,7 +76,7 @@ def test_months_as_people_write_them(tmp_path: Path, form: str) -> None:
     "head",
     ["Monat;Kunden Anfang;Kunden Ende;Kündigungen;Neukunden", "月份;月初客户数;月末客户数;流失客户;新增客户"],
 )
-def test_counts_as_other_languages_write_them(tmp_path: Path, head: str) -> None:
+def test_german_and_chinese_tables_are_read(tmp_path: Path, head: str) -> None:
     rows = "\n".join(f"{month:02d}.2030;12.000;12.010;120;130" for month in range(1, 13))
     fit = fit_customers([written(tmp_path, f"{head}\n{rows}\n")])
     assert fit.notes == ()
@@ -89,7 +92,7 @@ def test_counts_as_other_languages_write_them(tmp_path: Path, head: str) -> None
         "month,customers,churn rate\n2027-01,5000,1.2%\n2027-02,5000,0.8%\n2027-03,5000,1%\n",
     ],
 )
-def test_the_share_that_leaves_in_a_month_will_do(tmp_path: Path, table: str) -> None:
+def test_monthly_churn_rate_is_accepted(tmp_path: Path, table: str) -> None:
     file = tmp_path / "churn.csv"
     file.write_text(table, encoding="utf-8")
     (found,) = fit_customers([file]).found
@@ -97,7 +100,7 @@ def test_the_share_that_leaves_in_a_month_will_do(tmp_path: Path, table: str) ->
     assert found.value == pytest.approx(1 - 0.99**12, abs=0.001)
 
 
-def test_titles_notes_and_unknown_numbers_do_not_matter(tmp_path: Path) -> None:
+def test_titles_notes_and_missing_values_are_ignored(tmp_path: Path) -> None:
     rows = [line.split(";") for line in MONTHS.replace(";200;", ";n/a;").splitlines()]
     with Workbook(tmp_path / "customers.xlsx") as book:
         book.add_worksheet("Notes").write_row(0, 0, ["Made by", "Anna"])
@@ -111,19 +114,19 @@ def test_titles_notes_and_unknown_numbers_do_not_matter(tmp_path: Path) -> None:
     assert values[0] == values[1]
 
 
-def test_cohorts_tell_how_easily_newcomers_leave(tmp_path: Path) -> None:
-    # Two years at a hazard of .4, then .1: of 1,000 customers.
+def test_cohorts_give_the_newcomer_churn_factor(tmp_path: Path) -> None:
+    # 1,000 customers with a hazard of 0.4 in the first year and 0.1 afterwards.
     left = 1000 * np.exp(-np.array([0, 0.4, 0.5, 0.6, 0.7]))
     rows = "\n".join(f"{year},{count:.4f}" for year, count in enumerate(left))
     fit = fit_customers([written(tmp_path, f"year,2020\n{rows}\n"), written(tmp_path, MONTHS, "months.csv")])
     found = {one.path: one for one in fit.found}
     # The factor applies to voluntary churn, which leaves out the hazard of death and moving.
     assert found["leaving.newcomer"].value == pytest.approx((0.4 - 0.0065) / (0.1 - 0.0065), abs=0.01)
-    assert "cohorts 2020, 48 months; 95% interval" in found["leaving.newcomer"].source
+    assert "cohorts 2020, 48 months; 95% confidence interval" in found["leaving.newcomer"].source
     assert found["leaving.per_year"].source.startswith("months.csv")
 
 
-def test_a_file_that_is_there_keeps_what_the_counts_do_not_say(tmp_path: Path) -> None:
+def test_existing_behaviour_file_keeps_its_other_parameters(tmp_path: Path) -> None:
     path = tmp_path / "behaviour.yaml"
     fit = fit_customers([written(tmp_path, MONTHS)])
     write_behaviour(fit, path)
@@ -134,10 +137,10 @@ def test_a_file_that_is_there_keeps_what_the_counts_do_not_say(tmp_path: Path) -
     assert (again.behaviour.telling.told_bad, again.behaviour.leaving.pull) == (4, 0.7)
     assert "# our own" in path.read_text()
     assert again.behaviour.survey.satisfied == 0.7
-    assert "constants are still assumptions" in customers_text(fit, again, path)
+    assert "parameters are still assumptions" in customers_text(fit, again, path)
 
 
-def test_only_what_was_counted_is_written(tmp_path: Path) -> None:
+def test_only_fitted_parameters_are_written(tmp_path: Path) -> None:
     fit = fit_customers([written(tmp_path, MONTHS)])
     write_behaviour(fit, tmp_path / "behaviour.yaml")
     written_down = yaml.safe_load((tmp_path / "behaviour.yaml").read_text())
@@ -146,22 +149,22 @@ def test_only_what_was_counted_is_written(tmp_path: Path) -> None:
     assert set(written_down) == {"behaviour", "preset", "leaving", "survey"}
 
 
-def test_a_file_that_cannot_be_added_to_stays_as_it_is(tmp_path: Path) -> None:
+def test_file_that_cannot_be_updated_is_left_unchanged(tmp_path: Path) -> None:
     text = "behaviour: Ours\nleaving: {pull: 0.7,\n  newcomer: 2}\n"
     (tmp_path / "behaviour.yaml").write_text(text)
     fit = fit_customers([written(tmp_path, MONTHS)])
-    with pytest.raises(InputError, match="cannot be added to this file, hint: write each constant"):
+    with pytest.raises(InputError, match="cannot be added to this file, hint: put each parameter"):
         write_behaviour(fit, tmp_path / "behaviour.yaml")
     assert (tmp_path / "behaviour.yaml").read_text() == text
 
 
-def test_counts_that_do_not_add_up_are_told(tmp_path: Path) -> None:
+def test_inconsistent_counts_are_reported(tmp_path: Path) -> None:
     text = (
         "month,segment,start,end,closed,opened\n2026-01,vip,1000,900,50,60\n2026-01,retail,5000,4950,100,50\n"
     )
     notes = fit_customers([written(tmp_path, text)]).notes
     assert notes[0].startswith(
-        "2026-01 vip: 1000 customers plus 60 accounts opened less 50 closed make 1010, but the table has 900"
+        "2026-01 vip: 1000 customers plus 60 accounts opened minus 50 closed is 1010, but the table has 900"
     )
     assert "vip 46.0%, retail 21.5%" in notes[1]
 
@@ -173,12 +176,12 @@ def test_counts_that_do_not_add_up_are_told(tmp_path: Path) -> None:
         ("month,start,end\n01/02/2026,100,90\n", "row 2: a month is required"),
         ("month,start,closed\n2026-01,many,9\n", "row 2: a number is required"),
         ("name,age\nAnna,12\n", "a column with the month is required"),
-        ("month,start,closed\n2026-01,100,9\n2026-01,100,9\n", "the same month twice"),
+        ("month,start,closed\n2026-01,100,9\n2026-01,100,9\n", "the same month appears twice"),
         ("year,all\n0,100\n1,110\n", "a cohort cannot grow"),
         ("month,branch\n2026-01,12\n", "the file does not say how many customers leave"),
     ],
 )
-def test_what_is_refused(tmp_path: Path, text: str, said: str) -> None:
+def test_invalid_tables_are_rejected(tmp_path: Path, text: str, said: str) -> None:
     with pytest.raises(InputError, match=said):
         fit_customers([written(tmp_path, text)])
 
@@ -191,8 +194,8 @@ def test_what_is_refused(tmp_path: Path, text: str, said: str) -> None:
         "Joined,Customers,Year 1,Year 2,Year 3\n2021,1000,90%,81%,72.9%\n2022,500,90%,81%,\n2023,800,90%,,\n",
     ],
 )
-def test_a_blank_cell_of_a_cohort_is_a_year_that_has_not_been(tmp_path: Path, table: str) -> None:
-    """Each cohort loses a tenth each year, down or across."""
+def test_blank_cohort_cell_is_a_year_not_yet_observed(tmp_path: Path, table: str) -> None:
+    """Each cohort loses 10% a year, with cohorts in either rows or columns."""
     found = {one.path: one.value for one in fit_customers([written(tmp_path, table)]).found}
     expected = {"leaving.per_year": 0.1, "leaving.newcomer": 1, "leaving.spread": 0}
     assert found == pytest.approx(expected, abs=1e-3)

@@ -32,15 +32,15 @@ def customers(count, seed=1):
     return pl.DataFrame({"tenure_months": 12 * np.minimum(years, observed), "churned": years < observed})
 
 
-def test_an_exact_cohort_gives_back_its_parameters():
+def test_exact_cohort_recovers_its_parameters():
     fit = fit_customers(cohort())
     assert fit.parameters["leaving.newcomer"] == pytest.approx(1.5, abs=0.002)
     assert fit.parameters["leaving.spread"] == pytest.approx(1.2, abs=0.002)
     assert not fit.is_poor
-    assert "95% interval" in str(fit)
+    assert "95% confidence interval" in str(fit)
 
 
-def test_censored_customers_give_back_their_parameters():
+def test_censored_customers_recover_their_parameters():
     fit = fit_customers(customers(20_000))
     assert fit.parameters == pytest.approx(fit_customers(cohort()).parameters, rel=0.1)
     assert not fit.is_poor
@@ -76,7 +76,7 @@ def test_rows_in_whole_years_equal_their_cohort_table(tmp_path, header, yes, no,
     fit = fit_customers(path)
     assert fit.parameters == fit_customers(table).parameters
     assert "1 rows without a tenure" in str(fit)
-    assert ("is read as years" in str(fit)) == (header == "tenure,churned")
+    assert ("was read as years" in str(fit)) == (header == "tenure,churned")
 
 
 def test_delayed_entry_is_taken_into_account():
@@ -99,7 +99,7 @@ def test_a_poor_fit_is_reported(table):
     assert "The fit is poor" in str(fit)
 
 
-def test_chance_in_a_small_sample_is_no_poor_fit():
+def test_sampling_noise_is_not_a_poor_fit():
     assert not fit_customers(customers(200)).is_poor
 
 
@@ -107,19 +107,22 @@ def test_chance_in_a_small_sample_is_no_poor_fit():
 def test_short_tables_estimate_fewer_parameters(years, estimated):
     fit = fit_customers(cohort(years=years))
     assert list(fit.parameters) == [f"leaving.{name}" for name in estimated]
-    assert "The spread is not estimated" in str(fit)
+    assert "The spread was not estimated" in str(fit)
 
 
 @pytest.mark.parametrize(
     ("columns", "message"),
     [
         ({"tenure": [3, -1, 5], "churned": [1, 0, 1]}, "row 3: a tenure of 0 or more"),
-        ({"tenure": [3, 4, 5], "churned": ["yes", "no", "perhaps"]}, "row 4: whether the customer left"),
+        (
+            {"tenure": [3, 4, 5], "churned": ["yes", "no", "perhaps"]},
+            "row 4: a value that says whether the customer left",
+        ),
         ({"tenure": [3, 4000], "churned": [1, 0]}, "name the column tenure_days"),
         ({"tenure": [3, 4], "churned": [0, 0]}, "does not say how many customers leave"),
         ({"age": [3, 4]}, "tenure_months and churned"),
     ],
 )
-def test_impossible_tables_are_refused(columns, message):
+def test_impossible_tables_are_rejected(columns, message):
     with pytest.raises(InputError, match=message):
         fit_customers(pl.DataFrame(columns))

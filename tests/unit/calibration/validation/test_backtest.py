@@ -1,4 +1,4 @@
-"""Days simulated again are held to what happened, and the verdict is right where the truth is known."""
+"""Back-tests compare simulated with recorded days and give the correct verdict on known branches."""
 
 from __future__ import annotations
 
@@ -58,11 +58,11 @@ def simulated_again(log: pl.DataFrame, text: str = MAP) -> BackTest:
 
 @pytest.fixture(scope="module")
 def true_map(log: pl.DataFrame) -> BackTest:
-    """The days simulated with the map that is true of them."""
+    """Back-test the map that generated the log."""
     return simulated_again(log)
 
 
-def test_the_true_map_comes_out_as_it_happened(log: pl.DataFrame, true_map: BackTest) -> None:
+def test_true_map_reproduces_the_records(log: pl.DataFrame, true_map: BackTest) -> None:
     test = true_map
     verdict = Verdict(test)
     document = json.loads(json.dumps(verdict.document, allow_nan=False))
@@ -77,18 +77,18 @@ def test_the_true_map_comes_out_as_it_happened(log: pl.DataFrame, true_map: Back
     assert test.service_level == pytest.approx(1, abs=0.05)
 
 
-def test_a_map_whose_services_are_too_long_is_caught_and_told_why(log: pl.DataFrame) -> None:
+def test_overestimated_service_times_are_detected_and_explained(log: pl.DataFrame) -> None:
     test = simulated_again(log, MAP.replace("mean: 6 min", "mean: 9 min"))
     verdict = Verdict(test)
     assert str(verdict.verdict) == "what-ifs once made again"
-    assert "once you make it again with these days: services took 33% less time" in verdict.sentence
-    assert verdict.advice == "First make the map again, including these days: what you typed into it stays."
+    assert "once you refit it with these days: services took 33% less time" in verdict.sentence
+    assert verdict.advice == "Refit the map first, including these days. Your manual edits will be kept."
     own = Closeness.of(test, WAIT_S, test.at_own_level)
     assert abs(own.off_by.mean) < abs(verdict.wait.off_by.mean) / 3
 
 
-def test_waits_that_are_no_queue_are_told(log: pl.DataFrame, true_map: BackTest) -> None:
-    # Eight people, six calls an hour, and everybody waits from 10 to 125 s all the same.
+def test_waits_with_idle_servers_are_reported(log: pl.DataFrame, true_map: BackTest) -> None:
+    # With 8 agents and 6 calls an hour, every caller still waits 10 to 125 s.
     random = np.random.default_rng(1)
     calls = tickets(30, 6, ((9, 8),))
     waited = pl.Series(random.integers(10, 125, calls.height))
@@ -102,11 +102,11 @@ def test_waits_that_are_no_queue_are_told(log: pl.DataFrame, true_map: BackTest)
     verdict = Verdict(simulated_again(calls))
     assert verdict.test.free > 0.4
     assert str(verdict.verdict) == "no what-ifs"
-    assert "people waited just as long when somebody was free" in verdict.sentence
+    assert "customers waited just as long when a server was free" in verdict.sentence
     assert true_map.free_ratio < 0.1
 
 
-def test_names_that_the_map_does_not_have_are_refused(log: pl.DataFrame) -> None:
+def test_needs_missing_from_the_map_are_rejected(log: pl.DataFrame) -> None:
     text = MAP.replace(
         "needs: {any: {share: 1", "needs: {loans: {share: 0.5, start: counter}, cash: {share: 0.5"
     )
@@ -114,7 +114,7 @@ def test_names_that_the_map_does_not_have_are_refused(log: pl.DataFrame) -> None
         simulated_again(log, text)
 
 
-def test_verdicts_are_kept_by_month(tmp_path: Path) -> None:
+def test_verdicts_are_saved_by_month(tmp_path: Path) -> None:
     sums = np.ones((3, 2, 24, 1))
     sums[GAVE_UP] = 0
     rival = sums.sum(axis=3) * np.array([1, 3, 1])[:, None, None]
@@ -143,17 +143,17 @@ def test_verdicts_are_kept_by_month(tmp_path: Path) -> None:
     assert [one["fit_for"] for one in kept] == ["neither", "waits"]
     assert [Verdict(test).standing for test in (earlier, later)] == ["neither", "waits"]
     assert months_line(kept).startswith("2027-01 ○ +100%   2027-02 ● +0%   (")
-    # What earlier versions wrote keeps its marks.
+    # Verdicts from earlier versions keep their symbols.
     former = {"waits and giving up": "●", "waits": "●", "waits only": "◐", "neither": "○", "work only": "◐"}
     del kept[0]["verdict"]
     for fit_for, mark in former.items():
         assert months_line([{**kept[0], "fit_for": fit_for}]).startswith(f"2027-01 {mark} +100%")
     path.write_text("{}")
-    with pytest.raises(InputError, match="this file does not hold earlier verdicts"):
+    with pytest.raises(InputError, match="this file does not contain earlier validation results"):
         kept_verdicts(Verdict(later), path)
 
 
-def test_few_days_tell_that_a_map_is_far_off_though_not_how_far(true_map: BackTest) -> None:
+def test_large_error_fails_validation_despite_a_wide_interval(true_map: BackTest) -> None:
     test = true_map
     many_times = test.observed.copy()
     many_times[WAIT_S] *= np.linspace(3, 15, len(test.dates))[:, None, None]
@@ -165,7 +165,7 @@ def test_few_days_tell_that_a_map_is_far_off_though_not_how_far(true_map: BackTe
 @pytest.mark.parametrize(
     ("on_days", "verdict"), [((1.0, 1.45), "too few days to tell"), ((1.2, 1.25), "no what-ifs")]
 )
-def test_no_map_is_called_off_for_what_may_be_chance(
+def test_map_does_not_fail_on_an_error_that_could_be_noise(
     true_map: BackTest, on_days: tuple[float, float], verdict: str
 ) -> None:
     waits = true_map.observed.copy()
@@ -176,7 +176,7 @@ def test_no_map_is_called_off_for_what_may_be_chance(
 
 
 @pytest.mark.claims
-def test_no_branch_is_called_off_in_which_nothing_changed(tmp_path: Path) -> None:
+def test_stable_branch_never_fails_validation(tmp_path: Path) -> None:
     fits = []
     for seed in range(60):
         log = tickets(40, 25, ROSTER, seed=seed)
@@ -188,10 +188,10 @@ def test_no_branch_is_called_off_in_which_nothing_changed(tmp_path: Path) -> Non
     assert fits.count(True) > 30
 
 
-def test_the_hours_of_the_day_that_add_most_to_the_error_are_named(true_map: BackTest) -> None:
+def test_hours_with_the_largest_errors_are_reported(true_map: BackTest) -> None:
     test = true_map
     off = test.observed.copy()
-    # Four days on which one hour is too long and another too short, beside noise that evens out.
+    # On 4 days, waits are too long in one hour and too short in another; other errors cancel out.
     off[WAIT_S, :4, [11, 15]] += np.array([6000, -9000])[:, None, None]
     off[WAIT_S, :2, 13] += np.array([[50], [-50]])
     verdict = Verdict(replace(test, simulated=off))
@@ -199,22 +199,22 @@ def test_the_hours_of_the_day_that_add_most_to_the_error_are_named(true_map: Bac
     assert verdict.worst_share == 1
 
 
-def test_from_a_log_to_a_verdict_by_two_commands(log: pl.DataFrame, tmp_path: Path) -> None:
+def test_fit_and_validate_from_the_command_line(log: pl.DataFrame, tmp_path: Path) -> None:
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "tickets.csv")
     fitted = journeysim("fit", "tickets.csv", "-o", "own.yaml", "--until", "2027-03-12", folder=tmp_path)
     assert fitted.returncode == 0, fitted.stderr
     asked = ("validate", "own.yaml", "tickets.csv", "--replications", "1", "--from")
     answer = journeysim(*asked, "2027-03-15", folder=tmp_path)
     assert answer.returncode == 0, answer.stderr
-    assert answer.stdout.startswith("The map is fit for what-ifs")
+    assert answer.stdout.startswith("The map is reliable enough for what-if analysis")
     assert max(map(len, answer.stdout.splitlines())) <= 100
     assert (tmp_path / "own-validation.svg").stat().st_size > 5000
     assert json.loads((tmp_path / "own-validation.json").read_text())["months"][0]["from"] == "2027-03-15"
     paths = tmp_path / "own.yaml", [tmp_path / "tickets.csv"]
-    # What a person does to the comments changes no advice.
+    # Editing the map's comments does not change the advice.
     paths[0].write_text(re.sub("(?m)^#.*\n", "", paths[0].read_text()))
     seen = Verdict(predict_days(*paths, first=date(2027, 3, 8), replications=1))
-    assert seen.advice == "First test it on later days: the map was made from 5 of these."
+    assert seen.advice == "Test the map on later days first: it was fitted to 5 of these days."
     wrong = journeysim(*asked, "2028-01-01", folder=tmp_path)
     assert wrong.returncode == 2
     assert "a date within the log is required" in wrong.stderr

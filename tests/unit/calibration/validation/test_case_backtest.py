@@ -1,4 +1,4 @@
-"""Cases simulated again are held to what happened, and the verdict is right where the truth is known."""
+"""Back-tests compare simulated with recorded cases and give the correct verdict on known processes."""
 
 import json
 from datetime import date
@@ -35,7 +35,7 @@ touchpoints:
 
 @pytest.fixture(scope="module")
 def exported(tmp_path_factory):
-    """Steps of sixty days, as `journeysim export` writes them."""
+    """Simulate 60 days and write their steps in the format of `journeysim export`."""
     journey = parse_journey(MAP)
     days = list_open_days(journey, date(2027, 1, 4), 60)
     result = simulate_replication(journey, days, seed=1, replication=1, target_wait_min=10, keep_steps=True)
@@ -50,12 +50,12 @@ def verdict_on(text, steps, first=None):
     return CaseVerdict(predict_days(path, [steps], first=first, replications=3))
 
 
-def test_the_true_map_is_fit_for_the_work_and_the_time_that_cases_take(exported):
+def test_true_map_is_reliable_for_workload_and_case_duration(exported):
     verdict = verdict_on(MAP, exported)
     document = json.loads(json.dumps(verdict.document, allow_nan=False))
     assert document["fit_for"] == "work and time"
     assert 0.15 < verdict.test.cases / (60 * 12 * 8) < 0.25
-    # 0.4 come again, and of those again 0.4, but not all before the log ends: so it was before.
+    # Each check is repeated with probability 0.4, but the end of the log censors some repeats.
     assert 2 < document["activities"]["simulated"] < 1 / 0.6 + 1
     assert document["activities"]["before"] == pytest.approx(document["activities"]["observed"], rel=0.05)
     assert document["by_activity"][0]["activity"] == "check"
@@ -64,24 +64,25 @@ def test_the_true_map_is_fit_for_the_work_and_the_time_that_cases_take(exported)
         assert document[name]["high"] > -0.02
 
 
-def test_a_map_in_which_less_is_done_again_is_caught(exported):
+def test_underestimated_rework_and_wrong_delays_are_detected(exported):
     verdict = verdict_on(MAP.replace("probability: 0.4", "probability: 0.2"), exported)
-    assert "neither on the work nor on the time that cases take, because simulated cases differ by -" in (
-        verdict.sentence
+    assert (
+        "either the workload or the duration of cases, "
+        "because simulated cases differ from the records by -" in (verdict.sentence)
     )
-    assert verdict.advice.startswith("First look at check, times per case: 1.")
+    assert verdict.advice.startswith("Start by checking check, times per case: 1.")
     slower = verdict_on(MAP.replace("mean: 3 days", "mean: 4 days"), exported)
     assert str(slower.standing) == "work only"
-    assert slower.advice.startswith("First look at days until the next activity: ")
+    assert slower.advice.startswith("Start by checking days until the next activity: ")
 
 
-def test_a_few_days_are_said_to_tell_little(exported):
+def test_verdict_on_few_days_mentions_chance(exported):
     verdict = verdict_on(MAP, exported, first=date(2027, 3, 1))
     assert verdict.document["repeats"]["low"] < 0 < verdict.document["repeats"]["high"]
-    assert verdict.sentence.endswith("; with only 4 days, that may be chance.")
+    assert verdict.sentence.endswith("; with only 4 days, this may be due to chance.")
 
 
-def test_other_activities_are_refused(exported):
+def test_activities_missing_from_the_map_are_rejected(exported):
     with pytest.raises(InputError, match="most activities are not touchpoints of the map"):
         verdict_on(MAP.replace("check", "look").replace("decide", "end"), exported)
 
@@ -101,6 +102,8 @@ def test_a_log_of_another_system_is_validated_from_the_command_line(tmp_path):
     assert made.returncode == 0, made.stderr
     found = journeysim("validate", "loans.yaml", "steps.csv", "--replications", "3", folder=tmp_path)
     assert found.returncode == 0, found.stderr
-    assert found.stdout.startswith("The map is fit for what-ifs on the work and the time that cases take.")
+    assert found.stdout.startswith(
+        "The map is reliable enough for what-if analysis of the workload and duration of cases."
+    )
     assert max(map(len, found.stdout.splitlines())) <= 100
     assert (tmp_path / "loans-validation.svg").exists()

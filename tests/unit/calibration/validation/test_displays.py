@@ -1,4 +1,4 @@
-"""A branch is found from the display of its take-a-number machine."""
+"""Fitting and validating a map from snapshots of a queue display."""
 
 from datetime import date
 
@@ -14,7 +14,7 @@ ROSTER = ((9, 2), (12, 4), (14, 3))
 
 
 def display(log, minutes=5):
-    """What a display shows every few minutes while the branch of a log is open."""
+    """Return the display snapshots of a ticket log at regular intervals during opening hours."""
     rows = []
     for (day,), of_day in log.group_by("date", maintain_order=True):
         begin = pl.Series([day]).cast(pl.Datetime("us")).dt.epoch("s")[0]
@@ -40,30 +40,30 @@ def log():
 @pytest.fixture(scope="module")
 def shown(log, tmp_path_factory):
     path = tmp_path_factory.mktemp("displays") / "displays.parquet"
-    # On the first day another roll of tickets begins at noon.
+    # On the first day, a new roll of tickets starts at noon.
     later = pl.col("at") >= pl.datetime(2027, 3, 1, 12)
     jumped = pl.when(later, pl.col("date") == date(2027, 3, 1)).then(pl.col("ticket") + 50)
     display(log).with_columns(ticket=jumped.otherwise("ticket")).write_parquet(path)
     return path
 
 
-def test_the_branch_is_found(log, shown, tmp_path):
+def test_arrivals_service_times_and_staffing_are_recovered(log, shown, tmp_path):
     made = maps_from_log([shown], tmp_path / "branch.yaml")
     found = made.log.tickets
     before_five = log.filter(pl.col("arrived").dt.time() < pl.time(16, 55))
     assert found.height == pytest.approx(before_five.height, abs=10)
     assert found["date"].n_unique() == 10
-    # Services last as long as counters are busy.
+    # Service times are inferred from the busy time of the counters.
     assert made.fit.places["any"].service[""][""].fitted.mean_s.value == pytest.approx(360, rel=0.08)
     assert made.fit.presence.typical()[0].tolist()[:14] == [2] * 6 + [4] * 4 + [3] * 4
 
 
-def test_an_unknown_order_of_dates_is_refused_in_every_kind_of_log(shown, tmp_path):
+def test_invalid_date_order_is_rejected_for_displays(shown, tmp_path):
     with pytest.raises(InputError, match=r"one of dmy, mdy, ymd is required, found dd\.mm"):
         maps_from_log([shown], tmp_path / "map.yaml", date_order="dd.mm")
 
 
-def test_one_of_several_places_has_to_be_named(shown, tmp_path):
+def test_several_branches_require_a_choice(shown, tmp_path):
     one = pl.read_parquet(shown)
     pl.concat([one, one.with_columns(place=pl.lit("other"))]).write_parquet(tmp_path / "both.parquet")
     with pytest.raises(InputError, match="one of branch, other"):
@@ -72,7 +72,7 @@ def test_one_of_several_places_has_to_be_named(shown, tmp_path):
     assert made.fit.dates[0] == date(2027, 3, 1)
 
 
-def test_the_number_waiting_is_foretold_where_the_truth_is_known(log, shown, tmp_path):
+def test_true_map_predicts_the_queue_length(log, shown, tmp_path):
     (tmp_path / "known.yaml").write_text(
         """\
 journey: Known truth
@@ -90,8 +90,8 @@ touchpoints:
     verdict = Verdict(test)
     assert test.of_displays
     assert not test.gives_up
-    # By Little's law: all that was waited, over the hours for which the display was read.
+    # Little's law: the mean queue length is the total wait divided by the hours observed.
     waited_h = log["wait_s"].sum() / 3600
     assert verdict.wait.observed == pytest.approx(waited_h / test.observed[0].sum(), rel=0.1)
     assert verdict.wait.off_by.low < 0 < verdict.wait.off_by.high
-    assert "giving up" not in verdict.sentence.partition(";")[0]
+    assert "abandon" not in verdict.sentence.partition(";")[0]

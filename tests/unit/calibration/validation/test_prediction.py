@@ -1,4 +1,4 @@
-"""Recorded days simulated again with a map."""
+"""Prediction of recorded days with a fitted map."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from journeysim.journey import load_journey
 
 @pytest.fixture(scope="module")
 def branch(tmp_path_factory):
-    """A map and the log from which it was made."""
+    """Return the paths of a fitted map and its log."""
     folder = tmp_path_factory.mktemp("branch")
     log = tickets(6, 20, ((9, 3),)).select("arrived", "started", "ended", "left", "server")
     log.write_csv(folder / "tickets.csv")
@@ -25,7 +25,7 @@ def branch(tmp_path_factory):
     return folder / "branch.yaml", folder / "tickets.csv"
 
 
-def test_a_map_that_was_read_predicts_like_its_file(branch):
+def test_loaded_map_and_its_file_give_the_same_prediction(branch):
     path, log = branch
     by_file, by_map = (predict_days(map_, [log], replications=1) for map_ in (path, load_journey(path)))
     assert by_map.seen == by_file.seen > 0
@@ -33,7 +33,7 @@ def test_a_map_that_was_read_predicts_like_its_file(branch):
 
 
 @pytest.mark.slow
-def test_validate_writes_into_the_map_how_far_to_trust_it_where_the_days_are_new(tmp_path, capsys):
+def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
     log = tickets(40, 20, ((9, 3),)).select("date", "arrived", "started", "ended", "left", "server")
     later = pl.col("date") >= pl.date(2027, 3, 29)
     for name, rows in (("march", log.filter(~later)), ("april", log.filter(later))):
@@ -48,7 +48,7 @@ def test_validate_writes_into_the_map_how_far_to_trust_it_where_the_days_are_new
         path.write_bytes(before)
         validate(path, [tmp_path / "march.csv"], replications=1, write=True)
         assert path.read_bytes() == before
-        assert "Nothing is written" in capsys.readouterr().out
+        assert "Nothing was written" in capsys.readouterr().out
         validate(path, [tmp_path / "april.csv"], replications=5)
         assert path.read_bytes() == before
         validate(path, [tmp_path / "april.csv"], replications=5, write=True)

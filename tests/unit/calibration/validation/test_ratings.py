@@ -1,4 +1,4 @@
-"""Ratings of customers: which of them satisfy, and how they are held against the model."""
+"""Classification of customer ratings, and their comparison with simulated satisfaction."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ touchpoints: {counter: {stage: Serve, queue: line, service: {exponential: {mean:
             {"一般", "不满意"},
         ),
         ({"5": 9, "4": 3, "3": 2, "2": 1, "1": 1}, {"5", "4"}, {"3", "2", "1"}),
-        # Codes of ticket machines: 0 for none, 1 for the best.
+        # Ticket machine codes: 0 is no rating and 1 is the best.
         ({"0": 20, "1": 9, "2": 3, "3": 2, "4": 1}, {"1", "2"}, {"3", "4"}),
         ({"good": 5, "bad": 2}, {"good"}, {"bad"}),
         ({"yes": 5}, set(), set()),
     ],
 )
-def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
+def test_upper_half_of_the_scale_counts_as_satisfied(ratings, satisfied, others):
     is_satisfied = classify_ratings(
         pl.Series("rating", [text for text, n in ratings.items() for _ in range(n)])
     )
@@ -50,7 +50,7 @@ def test_the_better_half_of_the_ratings_satisfies(ratings, satisfied, others):
     assert {text for text, one in is_satisfied.items() if not one} == others
 
 
-def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
+def test_ratings_generated_by_the_model_agree_with_it(tmp_path: Path):
     journey = build_journey(parse_document(COUNTER, "counter.yaml"))
     days = list_open_days(journey, journey.open_dates[0], 20)
     scored = score_replication(
@@ -66,7 +66,7 @@ def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
         started=at("started_min"),
         ended=at("ended_min"),
         counter="server",
-        # Every third customer rates.
+        # Every third customer gives a rating.
         评价=pl.when(pl.col("visit_id") % 3 == 0).then(
             pl.when(pl.col("visit_score") >= SATISFIED_THRESHOLD)
             .then(pl.lit("满意"))
@@ -81,10 +81,14 @@ def test_ratings_by_the_models_own_rules_agree_with_it(tmp_path: Path):
     assert everybody.recorded.low - 0.03 < everybody.simulated < everybody.recorded.high + 0.03
     assert len(by_wait) >= 2
     assert by_wait[0].simulated > by_wait[-1].simulated
-    # An answer says what both count.
+    # The answer explains which customers each figure covers.
     own = everybody.recorded.value
     assert made.journey.rating == pytest.approx(own, abs=1e-4)
     said = [
-        line for line in summarise_basis(run(made.journey, replications=1, jobs=1)) if "who gave up" in line
+        line
+        for line in summarise_basis(run(made.journey, replications=1, jobs=1))
+        if "who abandoned the queue" in line
     ]
-    assert said[0].endswith(f"{own:.0%} of those who were served and then rated, by the branch's own ratings")
+    assert said[0].endswith(
+        f"the branch's own rating ({own:.0%}) covers only customers who were served and gave a rating"
+    )

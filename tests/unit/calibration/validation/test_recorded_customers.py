@@ -1,4 +1,4 @@
-"""The recorded days keep how long everybody was served, whatever an option makes of services."""
+"""Recorded days replay each customer's service time, adjusted for the changes of an option."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ROSTER = ((9, 2), (12, 3))
 
 @pytest.fixture(scope="module")
 def log() -> pl.DataFrame:
-    """Five days on which some give up; one service in ten takes only two seconds."""
+    """Generate 5 days with abandonment, in which 10% of services take only 2 seconds."""
     found, luck = tickets(5, 22, ROSTER), np.random.default_rng(1)
     at_once = pl.Series(luck.random(found.height) < 0.1) & found["served"]
     ended = pl.when(at_once).then(pl.col("started") + pl.duration(seconds=2)).otherwise("ended")
@@ -34,7 +34,7 @@ def log() -> pl.DataFrame:
 
 @pytest.fixture(scope="module")
 def days(log, tmp_path_factory) -> Journey:
-    """Its recorded days, as a map."""
+    """Return a map that replays the recorded days of the log."""
     fit = fit_branch(log)
     path = tmp_path_factory.mktemp("map") / "map.yaml"
     write_map(path, fit, [], recorded=(fit.steps, fit.presence))
@@ -42,7 +42,7 @@ def days(log, tmp_path_factory) -> Journey:
 
 
 def services(journey: Journey, replication: int = 0) -> pl.DataFrame:
-    """Simulated services in minutes, by the row of the customer in the log."""
+    """Return simulated service times in minutes, keyed by the customer's row in the log."""
     steps = simulate_replication(
         journey,
         list_open_days(journey, journey.arrivals.recorded.dates[0]),
@@ -57,13 +57,13 @@ def services(journey: Journey, replication: int = 0) -> pl.DataFrame:
 
 
 def both(one: Journey, other: Journey) -> tuple[np.ndarray, np.ndarray]:
-    """Lengths of the services that took place on the days of two maps."""
+    """Return the paired service times of customers who are served under both maps."""
     lengths = services(one).join(services(other), on="visit_id")
     assert lengths.height > 500
     return lengths["service_min"].to_numpy(), lengths["service_min_right"].to_numpy()
 
 
-def test_today_repeats_the_lengths_of_the_log(log, days):
+def test_baseline_replays_the_recorded_service_times(log, days):
     recorded = log.with_row_index("row").filter("served")
     found = services(days).with_columns(row=(pl.col("visit_id") % (1 << 42)).cast(pl.UInt32))
     of_log = found.join(recorded, on="row")
@@ -72,7 +72,7 @@ def test_today_repeats_the_lengths_of_the_log(log, days):
     np.testing.assert_allclose(*seconds, rtol=2e-3, atol=0.1)
 
 
-def test_who_gave_up_on_record_is_served_by_luck(log, days):
+def test_customers_who_abandoned_get_random_service_times(log, days):
     gave_up = log.with_row_index("row").filter(~pl.col("served"))["row"].to_list()
     row = pl.col("visit_id") % (1 << 42)
     one, other = (services(days, number).with_columns(row.alias("row")) for number in (0, 1))
@@ -82,7 +82,7 @@ def test_who_gave_up_on_record_is_served_by_luck(log, days):
     assert not drawn.filter(pl.col("row").is_in(gave_up))["same"].all()
 
 
-def test_an_option_changes_each_length_as_it_says(days):
+def test_option_transforms_each_recorded_service_time(days):
     (mixture,) = days.document.data["touchpoints"]["counter"]["service"].values()
     ((family, numbers),) = mixture[0]["of"].items()
     usual = {"touchpoints.counter.service": {family: numbers}}
@@ -91,20 +91,20 @@ def test_an_option_changes_each_length_as_it_says(days):
     shorter: dict[str, Any] = {family: numbers | {"mean": f"{0.9 * mean_min} min"}}
     one, other = both(before, days.patched({"touchpoints.counter.service": shorter}))
     np.testing.assert_allclose(other, 0.9 * one, rtol=1e-3)
-    # Another form holds as well.
+    # A different distribution family also applies.
     _one, constant = both(days, days.patched({"touchpoints.counter.service": {"constant": "4 min"}}))
     np.testing.assert_allclose(constant, 4)
     one, slower = both(days, days.patched({"staff.people.time_factor": 1.5}))
     np.testing.assert_allclose(slower, 1.5 * one, rtol=1e-4)
 
 
-def test_a_back_test_needs_a_map_in_which_people_serve(days):
-    with pytest.raises(InputError, match="somebody who serves a queue is required"):
+def test_back_test_requires_human_servers(days):
+    with pytest.raises(InputError, match="at least one employee who serves a queue is required"):
         CounterSetup.from_journey(days.patched({"staff.people.kind": "machine"}))
 
 
-def test_a_back_test_draws_all_lengths(log, days):
-    """Days that repeat themselves would tell nothing of the map."""
+def test_back_test_samples_all_service_times(log, days):
+    """Replaying the recorded service times would not test the map."""
     known, _ = match_tickets_to_map(days, log, CounterSetup.from_journey(days))
     dates = tuple(known["date"].unique().sort().to_list())
     assert not build_recorded_arrivals(days, known, dates).service
