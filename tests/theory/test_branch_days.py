@@ -1,4 +1,4 @@
-"""Days that differ, and machines that break down, against what probability says of them."""
+"""Day-to-day demand variation and machine breakdowns, tested against probability theory."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from journeysim.units import TICKS_PER_MINUTE
 
 DAYS = 4000
 MEAN = 60
-"""Arrivals expected in two hours at 30 an hour."""
+"""The expected number of arrivals in 2 hours at 30 per hour."""
 
 
 def counts(cv: float, **changes: Any) -> tuple[np.ndarray, ArrivalArrays]:
-    """How many come on each day, and who."""
+    """Return the number of arrivals on each day and the arrivals themselves."""
     data = one_queue(**{"arrivals": {"per_hour": 30, "day_cv": cv}} | changes)
     arrivals = arrivals_of(journey_of(data), DAYS, seed=3)
     return np.bincount(arrivals.day, minlength=DAYS), arrivals
@@ -30,19 +30,19 @@ def standard_error_of_variance(sample: np.ndarray) -> float:
 
 
 @pytest.mark.parametrize("cv", [0.15, 0.5, 1.2])
-def test_days_differ_by_more_than_chance_and_their_mean_stays(cv: float) -> None:
-    """Given the day's factor its count is Poisson: variance = mean + (cv mean)^2."""
+def test_daily_counts_are_overdispersed_with_the_same_mean(cv: float) -> None:
+    """Counts are Poisson given the daily factor, so variance = mean + (cv * mean)^2."""
     found, _ = counts(cv)
     variance = MEAN + (cv * MEAN) ** 2
     assert abs(found.mean() - MEAN) < 3.5 * np.sqrt(variance / DAYS)
     assert abs(found.var() - variance) < 3.5 * standard_error_of_variance(found)
-    # Chance alone would make a variance of the mean.
+    # For a plain Poisson count, the variance would equal the mean.
     assert found.var() > MEAN + 5 * np.sqrt(2 / DAYS) * MEAN
 
 
 @pytest.mark.parametrize("cv", [0.15, 1.2])
-def test_counts_of_days_are_negative_binomial(cv: float) -> None:
-    """A gamma factor on the rate makes them so (Jongbloed & Koole 2001)."""
+def test_daily_counts_are_negative_binomial(cv: float) -> None:
+    """A gamma factor on a Poisson rate gives a negative binomial count (Jongbloed & Koole 2001)."""
     found, _ = counts(cv)
     shape = cv**-2
     law = stats.nbinom(shape, shape / (shape + MEAN))
@@ -52,8 +52,8 @@ def test_counts_of_days_are_negative_binomial(cv: float) -> None:
     assert stats.chisquare(np.bincount(places, minlength=edges.size + 1), expected).pvalue > 0.001
 
 
-def test_a_day_differs_as_a_whole() -> None:
-    """Its hours and segments share the factor: covariance = cv^2 times both means."""
+def test_daily_factor_is_shared_by_hours_and_segments() -> None:
+    """The covariance of two counts on the same day is cv^2 times the product of their means."""
     cv = 0.5
     segments = {"a": {"share": 0.7}, "b": {"share": 0.3}}
     _, arrivals = counts(cv, segments=segments)
@@ -69,8 +69,8 @@ def test_a_day_differs_as_a_whole() -> None:
     assert abs(np.corrcoef(days[1:], days[:-1])[0, 1]) < 4 / np.sqrt(DAYS)
 
 
-def test_days_of_more_demand_are_the_same_days() -> None:
-    """The factor is the day's, whatever the rates: whoever came still comes, and the spread is the same."""
+def test_higher_demand_keeps_the_daily_factors() -> None:
+    """Scaling demand keeps all existing arrivals and the coefficient of variation of the daily factor."""
     fewer, few = counts(0.8)
     more, many = counts(0.8, arrivals__scale=1.5)
     assert set(few.visit_id.tolist()) < set(many.visit_id.tolist())
@@ -78,7 +78,7 @@ def test_days_of_more_demand_are_the_same_days() -> None:
     assert abs(more.mean() - 1.5 * MEAN) < 3.5 * np.sqrt((1.5 * MEAN + (0.8 * 1.5 * MEAN) ** 2) / DAYS)
 
 
-def test_without_differences_days_are_as_they_were() -> None:
+def test_zero_day_cv_leaves_arrivals_unchanged() -> None:
     plain, even = (
         arrivals_of(journey_of(one_queue(arrivals={"per_hour": 30} | cv)), 20) for cv in ({}, {"day_cv": 0})
     )
@@ -93,7 +93,7 @@ MACHINES = 4
 
 @pytest.fixture(scope="module")
 def broken() -> tuple[np.ndarray, np.ndarray]:
-    """Minutes after opening, every half minute, and machines up at each, of 1500 days of two hours."""
+    """Return half-minute sampling times and the number of working machines on 1,500 two-hour days."""
     data = changed(
         one_queue(),
         {
@@ -119,8 +119,8 @@ def broken() -> tuple[np.ndarray, np.ndarray]:
     return minutes, np.array(up)
 
 
-def test_machines_are_up_as_often_as_a_two_state_chain(broken: tuple[np.ndarray, np.ndarray]) -> None:
-    """At every moment of every day, from the first opening on."""
+def test_availability_matches_two_state_markov_chain(broken: tuple[np.ndarray, np.ndarray]) -> None:
+    """Availability is at its steady-state value at all times, including opening time."""
     _, up = broken
     for at in (0, 5, 20, 60, 150, 239):
         share = up[:, at] / MACHINES
@@ -128,10 +128,10 @@ def test_machines_are_up_as_often_as_a_two_state_chain(broken: tuple[np.ndarray,
         assert abs(share.mean() - LONG_RUN) < 3.5 * error
 
 
-def test_the_state_of_machines_is_forgotten_as_in_a_two_state_chain(
+def test_autocorrelation_matches_two_state_markov_chain(
     broken: tuple[np.ndarray, np.ndarray],
 ) -> None:
-    """The correlation over a time t is exp(-t (1 / uptime + 1 / repair)); a night is no time at all."""
+    """The correlation at lag t is exp(-t (1 / uptime + 1 / repair)), counting opening hours only."""
     minutes, up = broken
     pairs = [(up[:, 40], up[:, 40 + later], later / 2) for later in (2, 10, 20)]
     pairs.append((up[:-1, -1], up[1:, 0], 120 - minutes[-1] + minutes[0]))
@@ -142,8 +142,8 @@ def test_the_state_of_machines_is_forgotten_as_in_a_two_state_chain(
         )
 
 
-def test_machines_break_down_each_by_itself(broken: tuple[np.ndarray, np.ndarray]) -> None:
-    """How many are up is binomial at any moment."""
+def test_machines_break_down_independently(broken: tuple[np.ndarray, np.ndarray]) -> None:
+    """The number of working machines is binomial at any time."""
     _, up = broken
     for at in (40, 120, 239):
         law = stats.binom(MACHINES, LONG_RUN)

@@ -1,7 +1,8 @@
-"""Simulated branch days against queueing theory.
+"""Simulated branch days tested against queueing theory.
 
-Days open empty, so the truth is the transient value of `journeysim.branch.theory.formulas`, not the steady state.
-Each simulated mean must lie within 3.5 standard errors of the truth, which are at most 1% of it.
+Each day starts empty, so the exact value is the transient one from `journeysim.branch.theory.formulas`, not
+the steady state. Each simulated mean must be within 3.5 standard errors of the exact value, and the standard
+error must be at most 1% of that value.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ Truth = dict[tuple[str, str, str], float]
 
 
 def eight_hours(**parts: Any) -> dict[str, Any]:
-    """A map of one queue, open for eight hours, with parts of it replaced."""
+    """Return a single-queue map that is open for 8 hours, with the given sections replaced."""
     return {
         "journey": "One queue",
         "hours": {"open": "09:00", "close": "17:00"},
@@ -38,12 +39,12 @@ def eight_hours(**parts: Any) -> dict[str, Any]:
 
 
 def counter(mean: str, **others: Any) -> dict[str, Any]:
-    """A touchpoint with exponential service."""
+    """Return a touchpoint with exponential service times."""
     return {"stage": "T", "queue": "line", "service": {"exponential": {"mean": mean}}} | others
 
 
 def assert_agrees(data: dict[str, Any], days: int, truth: Truth, precision: float = 0.01) -> None:
-    """Simulate ``days`` days a replication and hold every metric in ``truth`` to its value."""
+    """Simulate ``days`` days per replication and check each metric against its value in ``truth``."""
     journey = journey_of(data)
     found: dict[tuple[str, str, str], list[float]] = {key: [] for key in truth}
     for replication in range(REPLICATIONS):
@@ -69,12 +70,12 @@ def assert_agrees(data: dict[str, Any], days: int, truth: Truth, precision: floa
 
 
 def of_all(**metrics: float) -> Truth:
-    """Truths about all visits."""
+    """Return the expected values of metrics that cover all visits."""
     return {("all", "", name): value for name, value in metrics.items()}
 
 
 def of_day(day: QueueDay) -> Truth:
-    """What a day of one queue says of all its visits."""
+    """Return the expected metrics of all visits from the exact solution for a single-queue day."""
     waits = day.day
     return of_all(
         wait_mean_min=waits.wait_mean_min,
@@ -94,7 +95,7 @@ def test_single_server_queue() -> None:
     assert_agrees(data, 400, of_day(day))
 
 
-def test_a_server_who_comes_when_four_wait() -> None:
+def test_n_policy_server_starts_when_four_are_waiting() -> None:
     """The steady state of an M/M/1 queue under an N-policy (Yadin & Naor, 1963)."""
     per_hour, served_per_hour, length = 10, 15, 4
     load = per_hour / served_per_hour
@@ -122,8 +123,9 @@ def test_limited_queue() -> None:
     assert_agrees(data, 80, of_day(day) | of_all(rejected_fraction=day.day.rejected_fraction))
 
 
-# Mean wait, share waiting and share giving up of eight hours from empty: 40 arrivals an hour, service 6 min,
-# patience 21 min (all exponential), computed apart from this project to the digits shown.
+# Mean wait, probability of waiting and abandonment probability over 8 hours from an empty start, with 40
+# arrivals per hour, 6 min service and 21 min patience (all exponential). The values were computed
+# independently of this project, to the digits shown.
 @pytest.mark.parametrize(
     ("servers", "wait_min", "waited", "gave_up", "days"),
     [(3, 5.781, 0.8857, 0.2753, 50), (4, 2.790, 0.6783, 0.1329, 60), (5, 1.213, 0.4362, 0.0578, 90)],
@@ -173,10 +175,10 @@ GAMMAS = ({"erlang": {"mean": "3 min", "k": 2}}, {"exponential": {"mean": "1.5 m
     ],
     ids=["wrap-up-constants", "kept server-constants", "wrap-up-gammas", "kept server-gammas"],
 )
-def test_a_server_is_busy_beyond_the_service(
+def test_wrap_up_and_held_server_extend_the_service_time(
     way: str, service: dict[str, Any], further: dict[str, Any], mean: float, cv: float, days: int
 ) -> None:
-    """Work after the customer has gone, and a step for which the server waits, are service to who waits."""
+    """For waiting customers, wrap-up work and steps that hold the server count as service time."""
     point: dict[str, Any] = {"stage": "T", "queue": "line", "service": service}
     if way == "wrap-up":
         points = {"counter": point | {"wrap_up": further}}
@@ -251,10 +253,11 @@ def test_network_with_feedback() -> None:
 
 
 def machine_repair(machines: int, mechanics: int, hours: float) -> Truth:
-    """Machines that run for five hours and are mended in one, both exponential: M/M/c//N.
+    """Return exact metrics of the M/M/c//N machine repair model (mean uptime 5 h, mean repair 1 h).
 
-    By the equations of its states over so many hours that begin with all machines running; infinite: of the
-    steady state. See Gross & Harris (1985), Fundamentals of Queueing Theory, on finite-source queues.
+    The state equations are solved over ``hours``, starting with all machines running. Infinite ``hours``
+    gives the steady state. See Gross & Harris (1985), Fundamentals of Queueing Theory, on finite-source
+    queues.
     """
     broken = np.arange(machines + 1)
     breaks, mended = (machines - broken) / 5, np.minimum(broken, mechanics)
@@ -276,7 +279,7 @@ def machine_repair(machines: int, mechanics: int, hours: float) -> Truth:
 
 
 def workshop(machines: int, mechanics: int, **changes: Any) -> dict[str, Any]:
-    """The map that ships, with other numbers."""
+    """Return the shipped machine repair map with the given numbers of machines and mechanics."""
     shipped = load_journey(ROOT / "journeys/machine-repair.yaml").document.data
     numbers = {"arrivals.population.count": machines, "staff.mechanics.count": mechanics}
     return changed(shipped, numbers | changes)
@@ -287,25 +290,23 @@ def workshop(machines: int, mechanics: int, **changes: Any) -> dict[str, Any]:
     [
         (10, 2, {"exponential": {"mean": "5 h"}}),
         (4, 1, {"exponential": {"mean": "5 h"}}),
-        # However long machines run, only the mean counts (Bunday & Scraton, 1980).
+        # The result depends only on the mean of the uptime distribution (Bunday & Scraton, 1980).
         (10, 2, {"constant": "5 h"}),
         (10, 2, {"gamma": {"mean": "5 h", "cv": 2}}),
     ],
 )
-def test_machines_that_are_mended_again_and_again(
-    machines: int, mechanics: int, runs_for: dict[str, Any]
-) -> None:
+def test_machine_repair_steady_state(machines: int, mechanics: int, runs_for: dict[str, Any]) -> None:
     data = workshop(machines, mechanics, **{"arrivals.population.back_after": runs_for})
     assert_agrees(data, 500, machine_repair(machines, mechanics, np.inf))
 
 
-def test_machines_that_all_run_in_the_morning() -> None:
+def test_machine_repair_transient_day() -> None:
     data = workshop(10, 2, hours={"open": "09:00", "close": "17:00"})
     assert_agrees(data, 500, machine_repair(10, 2, 8))
 
 
 @pytest.mark.slow
-def test_rates_and_rosters_that_change() -> None:
+def test_time_varying_arrival_rates_and_rosters() -> None:
     periods = [Period(1.5, 24, 3), Period(2, 60, 5), Period(3.5, 30, 3), Period(1, 30, 0)]
     day = queue_day(periods, 6.0, patience_mean_min=15.0)
     data = eight_hours(

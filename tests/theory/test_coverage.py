@@ -1,9 +1,9 @@
-"""How often a 95% interval over replications holds the exact value: 8,000 experiments of a branch day.
+"""Coverage of the 95% confidence interval in repeated experiments on one branch day.
 
-With fewer than 4,000 experiments 93% could not be told from 95%. The day opens empty, so the truth is that of
-the transient Erlang A queue, not of its steady state. Means over replications of a ratio lie a little beside
-the ratio of the means, by about 1/visits; a long and busy day keeps that, and the skewness, small beside the
-interval.
+At least 4,000 experiments are needed to distinguish 93% coverage from 95%. The day starts empty, so the exact
+value is that of the transient Erlang A queue, not its steady state. The mean of a ratio over replications
+differs from the ratio of the means by about 1/visits. A long, busy day keeps this bias and the skewness small
+compared with the width of the interval.
 """
 
 from __future__ import annotations
@@ -37,14 +37,14 @@ MAP = one_queue(
 
 
 def sums_by_day(batch: SimulatedDays) -> np.ndarray:
-    """Visits, minutes waited, visits that waited and that gave up, by day: shape (days, 4)."""
+    """Return daily totals of visits, minutes waited, delayed visits and abandonments, shape (days, 4)."""
     steps, days = batch.steps, len(batch.days)
     day = batch.arrivals.day[steps.visit]
     until = np.where(steps.outcome == StepOutcome.RENEGED, steps.ended, steps.started)
     wait = (until - steps.joined) / TICKS_PER_MINUTE
     weights = (np.ones_like(wait), wait, wait > 0, steps.outcome == StepOutcome.RENEGED)
     sums = np.column_stack([np.bincount(day, weight, minlength=days) for weight in weights])
-    # What is counted here is what a run counts.
+    # Check that these totals agree with the metrics that a run reports.
     found = {
         one.metric: one.value for one in compute_metrics(batch.compute_totals(10.0)) if one.scope == "all"
     }
@@ -54,7 +54,7 @@ def sums_by_day(batch: SimulatedDays) -> np.ndarray:
 
 
 def values_by_experiment() -> np.ndarray:
-    """Values by experiment, replication and metric; experiment d is day d of each replication."""
+    """Return values by experiment, replication and metric; experiment d is day d of each replication."""
     journey = journey_of(MAP)
     days = list_open_days(journey, MONDAY, EXPERIMENTS, ())
     values = []
@@ -68,12 +68,12 @@ def values_by_experiment() -> np.ndarray:
 
 
 def truth_of(metric: str) -> float:
-    """Exact value of a metric over the day."""
+    """Return the exact value of a metric over the day."""
     return float(getattr(queue_day([Period(HOURS, 40, SERVERS)], 6, patience_mean_min=21).day, metric))
 
 
 def covered_share(experiments: np.ndarray, metric: str) -> float:
-    """Share of the experiments whose 95% interval holds the exact value."""
+    """Return the fraction of experiments whose 95% confidence interval contains the exact value."""
     truth = truth_of(metric)
     found = [estimate_mean(values) for values in experiments[:, :, METRICS.index(metric)]]
     return float(np.mean([one.low <= truth <= one.high for one in found]))
@@ -86,8 +86,6 @@ def experiments() -> np.ndarray:
 
 @pytest.mark.claims
 @pytest.mark.parametrize("metric", METRICS)
-def test_intervals_cover_the_exact_erlang_a_day_as_often_as_they_say(
-    experiments: np.ndarray, metric: str
-) -> None:
+def test_confidence_intervals_have_nominal_coverage(experiments: np.ndarray, metric: str) -> None:
     assert experiments.shape == (EXPERIMENTS, REPLICATIONS, len(METRICS))
     assert 0.94 <= covered_share(experiments, metric) <= 0.96

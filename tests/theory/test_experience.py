@@ -1,4 +1,4 @@
-"""Scores of simulated visits against closed forms, and against the measured branch."""
+"""Scores of simulated visits tested against closed forms and the measured branch."""
 
 from __future__ import annotations
 
@@ -35,19 +35,19 @@ def values(results: list[ScoredReplication], scope: str, metric: str) -> np.ndar
 
 
 def assert_within(found: np.ndarray, truth: float, precision: float) -> None:
-    """The truth lies in the 99.9% interval of the replications, which is no wider than told."""
+    """Assert that the 99.9% confidence interval contains ``truth`` and is tighter than ``precision``."""
     half = stdtrit(found.size - 1, 0.9995) * found.std(ddof=1) / math.sqrt(found.size)
     assert half < precision
     assert abs(found.mean() - truth) < half
 
 
 def at_once(**changes: Any) -> Journey:
-    """A branch in which nobody waits."""
+    """Return a branch with enough tellers that no customer waits."""
     return journey_of(one_queue(staff__tellers__count=60, arrivals__per_hour=100, **changes))
 
 
 def shape_mean(kano: str, low: float, high: float) -> float:
-    """Mean of the share of the way from worst to best of a quality that is even between two bounds."""
+    """Return the mean of a Kano curve, scaled to [0, 1], for a uniformly distributed quality."""
     if kano == "attractive":
         return ((math.exp(high) - math.exp(low)) / (high - low) - 1) / (math.e - 1)
     if kano == "must_be":
@@ -68,7 +68,7 @@ def test_mean_score_of_an_encounter(kano: str, attentive: float) -> None:
 
 
 def test_mean_score_of_a_visit_without_a_wait() -> None:
-    """The peak is the wait's score, unless the encounter is so bad that it weighs more."""
+    """The peak is the wait score, unless a bad encounter outweighs the wait."""
     journey = at_once(staff__tellers__attentive=0.8)
     results = replications(journey, rules(**PLAIN), 4)
     wait = math.tanh(1.0)
@@ -82,8 +82,8 @@ def test_mean_score_of_a_visit_without_a_wait() -> None:
     assert_within(values(results, "all", "score_mean"), truth, 0.01)
 
 
-def test_share_of_satisfied_and_net_promoters_where_all_else_is_known() -> None:
-    """Neutral moments but for the mood, which is normal."""
+def test_good_visit_share_and_nps_match_normal_distribution() -> None:
+    """All moments have a fixed score, so only the normally distributed mood and disposition vary."""
     flat = {"best": 0.2, "worst": 0.2}
     experience = rules(
         visits__disposition_sd=0.15, visits__mood_sd=0.2, visits__peak=0.0, visits__end=1.0, visits__mean=0.0,
@@ -98,7 +98,7 @@ def test_share_of_satisfied_and_net_promoters_where_all_else_is_known() -> None:
     assert_within(values(results, "all", "visit_promoter_score"), above(0.3) - (1 - above(0.0)), 0.03)
 
 
-def test_attentive_encounters_come_as_often_as_the_map_says() -> None:
+def test_attentive_encounter_rate_matches_the_map() -> None:
     journey = at_once(staff__tellers__attentive=0.65)
     sure = rules(
         **PLAIN,
@@ -109,8 +109,8 @@ def test_attentive_encounters_come_as_often_as_the_map_says() -> None:
     assert_within((found + 0.8) / 1.5, 0.65, 0.02)
 
 
-def test_the_measured_branch_feels_as_in_its_model() -> None:
-    """Visits bad, neutral and good were .117, .158 and .725 of all in the prototype of the whole model."""
+def test_measured_branch_matches_reference_score_distribution() -> None:
+    """A reference implementation gave 11.7% bad, 15.8% neutral and 72.5% good visits."""
     journey = load_journey(ROOT / "journeys" / "measured-branch.yaml")
     opened = list_open_days(journey, MONDAY, 60)
     result = score_replication(

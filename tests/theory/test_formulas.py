@@ -42,12 +42,12 @@ def test_erlang_b_by_hand(load, servers, blocked):
     assert formulas.erlang_b(60 * load, 1, servers).rejected_fraction == pytest.approx(blocked, rel=1e-13)
 
 
-def test_erlang_b_as_in_traffic_tables():
-    """4.46 erlangs on ten lines lose one call in 100."""
+def test_erlang_b_matches_traffic_tables():
+    """An offered load of 4.46 erlangs on 10 lines blocks 1% of calls."""
     assert formulas.erlang_b(60 * 4.461, 1, 10).rejected_fraction == pytest.approx(0.01, abs=2e-5)
 
 
-def test_erlang_b_serves_nobody_without_servers():
+def test_erlang_b_blocks_everyone_without_servers():
     assert formulas.erlang_b(10, 6, 0).rejected_fraction == 1.0
 
 
@@ -62,7 +62,7 @@ def test_mm1_closed_form():
     assert queue.wait_quantile_min(0.9) == pytest.approx(30 * math.log(8))
 
 
-def test_mm1_with_places_is_a_truncated_geometric():
+def test_finite_mm1_is_truncated_geometric():
     chance = 0.8 ** np.arange(6)
     chance /= chance.sum()
     queue = formulas.limited_queue(8, 6, 1, 4)
@@ -73,22 +73,22 @@ def test_mm1_with_places_is_a_truncated_geometric():
 
 
 @pytest.mark.parametrize(("cv", "factor"), [(0.0, 0.5), (1.0, 1.0), (2.0, 2.5)])
-def test_mg1_multiplies_the_wait_of_mm1_by_its_spread(cv, factor):
+def test_mg1_wait_follows_pollaczek_khinchine(cv, factor):
     assert formulas.single_server(8, 6, cv).wait_mean_min == pytest.approx(24 * factor)
 
 
-def test_md1_half_loaded_waits_half_a_service():
+def test_md1_wait_at_half_load_is_half_a_service_time():
     assert formulas.single_server(5, 6, 0).wait_mean_min == pytest.approx(3)
 
 
 def test_priorities_of_mm1_by_hand():
-    """Remaining service 4.8 min; classes of load .4 and .4 wait 4.8/.6 and 4.8/(.6 x .2)."""
+    """Residual service is 4.8 min, so two classes of load 0.4 wait 4.8/0.6 and 4.8/(0.6 x 0.2)."""
     queue = formulas.single_server_priorities([4, 4], [6, 6], [1, 1])
     assert queue.wait_mean_by_class_min == pytest.approx((8, 40))
 
 
 @given(st.lists(st.floats(0.1, 20), min_size=1, max_size=4), st.floats(0.3, 0.98), teams)
-def test_priorities_of_many_servers_only_reorder(rates, use, servers):
+def test_many_server_priorities_preserve_the_mean_wait(rates, use, servers):
     service = use * servers * 60 / sum(rates)
     queue = formulas.many_server_priorities(rates, service, servers)
     assert queue.wait_mean_min == pytest.approx(formulas.erlang_c(sum(rates), service, servers).wait_mean_min)
@@ -97,7 +97,7 @@ def test_priorities_of_many_servers_only_reorder(rates, use, servers):
 
 
 @given(st.lists(st.tuples(st.floats(0.1, 5), st.floats(0.1, 8), st.floats(0, 3)), min_size=1, max_size=4))
-def test_priorities_keep_the_work_conserved(classes):
+def test_priorities_conserve_work(classes):
     """Kleinrock's conservation law: load-weighted waits do not depend on the order of the classes."""
     total = sum(rate * mean for rate, mean, _ in classes)
     scaled = [(rate * 50 / max(total, 50), mean, cv) for rate, mean, cv in classes]
@@ -118,16 +118,16 @@ def test_one_priority_class_is_mg1():
 
 
 @given(arrivals, services, teams, patiences)
-def test_erlang_a_loses_nobody(rate, service, servers, patience):
-    """The work that the busy servers do is the work of those who did not give up."""
+def test_erlang_a_flow_balance(rate, service, servers, patience):
+    """The carried load equals the offered load of the customers who do not abandon."""
     queue = formulas.erlang_a(rate, service, servers, patience)
     assert 0 <= queue.reneged_fraction <= queue.waited_fraction <= 1 + 1e-12
     assert queue.utilisation * servers == pytest.approx(queue.offered_load * (1 - queue.reneged_fraction))
 
 
 @given(arrivals, services, teams, patiences)
-def test_erlang_a_followed_customer_by_customer(rate, service, servers, patience):
-    """First-step equations for a customer with so many ahead, weighted with the steady state."""
+def test_erlang_a_matches_first_step_analysis(rate, service, servers, patience):
+    """Solve first-step equations for each queue position and weight them by the steady state."""
     queue = formulas.erlang_a(rate, service, servers, patience)
     weight, total, waits, served_waits = 1.0, 0.0, 0.0, 0.0
     for present in range(1, servers + 1):
@@ -150,7 +150,7 @@ def test_erlang_a_followed_customer_by_customer(rate, service, servers, patience
     assert (1 - queue.reneged_fraction) * queue.wait_served_mean_min == pytest.approx(served_waits / total)
 
 
-def test_erlang_a_served_wait_with_patience_like_service():
+def test_erlang_a_served_wait_when_patience_equals_service():
     """With equal means the number present is Poisson; c=1 gives the served wait as a short sum."""
     load = 0.9
     queue = formulas.erlang_a(9, 6, 1, 6)
@@ -165,7 +165,7 @@ def test_erlang_a_served_wait_with_patience_like_service():
 
 
 @given(arrivals, teams, st.floats(0.2, 0.95))
-def test_erlang_a_becomes_erlang_c_with_endless_patience(rate, servers, use):
+def test_erlang_a_becomes_erlang_c_with_infinite_patience(rate, servers, use):
     service = use * servers * 60 / rate
     patient = formulas.erlang_c(rate, service, servers)
     assert formulas.erlang_a(rate, service, servers, math.inf).wait_mean_min == patient.wait_mean_min
@@ -183,7 +183,7 @@ def test_erlang_a_becomes_erlang_b_without_patience(rate, service, servers):
 
 
 @given(arrivals, services, teams)
-def test_limited_queue_without_places_is_erlang_b(rate, service, servers):
+def test_limited_queue_with_zero_capacity_is_erlang_b(rate, service, servers):
     queue, loss = formulas.limited_queue(rate, service, servers, 0), formulas.erlang_b(rate, service, servers)
     assert queue.rejected_fraction == pytest.approx(loss.rejected_fraction)
     assert queue.utilisation == pytest.approx(loss.utilisation)
@@ -191,7 +191,7 @@ def test_limited_queue_without_places_is_erlang_b(rate, service, servers):
 
 
 @given(arrivals, teams, st.floats(0.2, 0.9))
-def test_limited_queue_with_many_places_is_erlang_c(rate, servers, use):
+def test_limited_queue_with_large_capacity_is_erlang_c(rate, servers, use):
     service = use * servers * 60 / rate
     queue = formulas.limited_queue(rate, service, servers, 600)
     assert queue.wait_mean_min == pytest.approx(
@@ -200,7 +200,7 @@ def test_limited_queue_with_many_places_is_erlang_c(rate, servers, use):
 
 
 @given(arrivals, services, st.integers(1, 20), patiences, st.integers(0, 30))
-def test_more_servers_and_less_load_wait_less(rate, service, servers, patience, places):
+def test_congestion_falls_with_more_servers_or_less_load(rate, service, servers, patience, places):
     for quantity in (
         lambda rate, servers: formulas.erlang_a(rate, service, servers, patience).wait_mean_min,
         lambda rate, servers: formulas.erlang_a(rate, service, servers, patience).reneged_fraction,
@@ -214,7 +214,7 @@ def test_more_servers_and_less_load_wait_less(rate, service, servers, patience, 
 
 
 @given(arrivals, teams, st.floats(0.2, 0.95), st.floats(0, 0.999))
-def test_the_quantile_inverts_the_service_level(rate, servers, use, probability):
+def test_wait_quantile_inverts_the_service_level(rate, servers, use, probability):
     queue = formulas.erlang_c(rate, use * servers * 60 / rate, servers)
     level = queue.within_fraction(queue.wait_quantile_min(probability))
     assert level == pytest.approx(max(probability, 1 - queue.waited_fraction))
@@ -252,11 +252,11 @@ def test_the_quantile_inverts_the_service_level(rate, servers, use, probability)
         (lambda: formulas.queue_day([formulas.Period(8, -1, 2)], 6), r"periods\[0\].arrivals_per_hour: must"),
     ],
 )
-def test_what_cannot_be_is_refused(call, message):
+def test_invalid_arguments_are_rejected(call, message):
     with pytest.raises(ValueError, match=message):
         call()
 
 
-def test_a_former_formula_says_what_takes_its_place():
+def test_removed_formula_names_its_replacement():
     with pytest.raises(AttributeError, match=r"'lines_day' any more: simulate the queue"):
         _ = formulas.lines_day

@@ -1,4 +1,4 @@
-"""Answers to questions about a mortgage, whose right results can be worked out by hand."""
+"""What-if questions about a mortgage journey whose answers can be calculated by hand."""
 
 from math import exp
 
@@ -30,14 +30,14 @@ def test_losing_applicants_is_not_recommended(remove):
     assert recommend_option(finished).option == "Fewer drop out"
 
 
-def test_losing_applicants_is_not_ranked_while_the_exit_has_no_name():
+def test_options_are_not_ranked_when_an_exit_has_no_outcome():
     journey = mortgage(TWO_ADVISERS, [PATIENCE, "touchpoints.talk.next.drops.outcome", "outcomes.declined"])
     advice = recommend_option(run(journey, DROP_OUTS, days=10))
     assert advice.option in (None, "Today")
     assert "Not ranked" in " ".join(advice.sentences)
 
 
-def test_weeks_of_waiting_are_felt():
+def test_long_delays_lower_scores_and_success_rate():
     journey = mortgage(TWO_ADVISERS | {ACCEPTABLE: {"lognormal": {"median": "14 days", "sigma": 0.5}}})
     delays = {
         "Today": "14 days",
@@ -55,7 +55,7 @@ def test_weeks_of_waiting_are_felt():
 
 
 def test_losing_applicants_loses_money_in_a_market():
-    """Three years of 261 days are worth 2.599 years at the present; churn takes a little of it."""
+    """Three years discount to 2.599 years of 261 working days each, slightly less after churn."""
     journey = mortgage(TWO_ADVISERS | {"staff.advisers.count": 3}, [PATIENCE])
     finished = run(journey, DROP_OUTS, market={"customers": 2000, "months": 12})
     today, fewer, nine_in_ten = means(finished, "worth_3_years")
@@ -84,7 +84,7 @@ def test_an_attentive_greeter_does_not_lower_scores():
 
 
 @pytest.mark.parametrize(("today", "changed"), [(0, 25), (25, 0)])
-def test_a_step_cost_in_only_one_map_is_compared_with_none(today, changed):
+def test_step_cost_missing_from_one_option_counts_as_zero(today, changed):
     talk = {"stage": "Advise", "queue": "line", "service": {"constant": "5 min"}, "cost": today}
     journey = mortgage({"touchpoints": {"talk": talk}}, ["outcomes"])
     finished = run(journey, {"Today": {}, "Changed": {"touchpoints.talk.cost": changed}})

@@ -1,4 +1,4 @@
-"""Cascades against branching processes and final sizes, inside their intervals."""
+"""Simulated cascades tested against branching process theory and the final size equation."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from journeysim.market.network.graph import small_world
 
 @pytest.mark.parametrize(("probability", "expected"), [(0.05, 1.909), (0.1, 11.0)])
 def test_independent_cascade_on_a_random_10_regular_graph(probability, expected):
-    """Mean size 1 + d p / (1 - p (d - 1))."""
+    """The mean cascade size is 1 + d p / (1 - p (d - 1))."""
     assert mean_cascade_size(10, probability) == pytest.approx(expected, abs=5e-4)
     people, worlds = 60_000, 6
     means = []
@@ -32,7 +32,7 @@ def test_independent_cascade_on_a_random_10_regular_graph(probability, expected)
     assert error < 0.02 * expected
 
 
-def test_cascades_above_the_threshold_have_no_mean():
+def test_supercritical_cascades_have_infinite_mean_size():
     assert mean_cascade_size(10, 1 / 9) == mean_cascade_size(10, 0.5) == np.inf
     assert mean_cascade_size(10, 0) == 1
 
@@ -41,7 +41,7 @@ def test_cascades_above_the_threshold_have_no_mean():
     ("reproduction", "share"), [(1.2, 0.3137), (1.5, 0.5828), (2.0, 0.7968), (3.0, 0.9405)]
 )
 def test_final_size_on_poisson_graphs(reproduction, share):
-    """S = 1 - exp(-R0 S), of cascades that do not die early; they start at all with probability S as well."""
+    """S = 1 - exp(-R0 S) gives both the size and the probability of a large cascade."""
     assert final_size(reproduction) == pytest.approx(share, abs=5e-5)
     people, worlds, ties = 20_000, 12, 8
     sizes, starts = [], []
@@ -56,7 +56,7 @@ def test_final_size_on_poisson_graphs(reproduction, share):
             sizes.append(reached[large].mean())
     error = np.std(sizes, ddof=1) / np.sqrt(len(sizes))
     assert abs(np.mean(sizes) - share) < 3.5 * error
-    # Who begins has ties at random: 1 - exp(-R0 S) again.
+    # The seed's degree is also Poisson, so a large cascade has probability 1 - exp(-R0 S).
     assert abs(np.mean(starts) - share) < 3.5 * np.std(starts, ddof=1) / np.sqrt(worlds)
 
 
@@ -70,8 +70,8 @@ def test_final_size_below_and_near_the_threshold():
     assert final_size(1.001) == pytest.approx(0.002, rel=0.01)
 
 
-def test_relabelling_people_leaves_cascades_as_large():
-    """Luck moves with the numbers of people, sizes of cascades do not."""
+def test_relabelling_nodes_preserves_mean_cascade_size():
+    """Relabelling changes the random draws but not the distribution of cascade sizes."""
     network = random_ties(2000, 6, RandomStreams(15, 0))
     owner = np.repeat(np.arange(2000), network.ties)
     once = owner < network.tie
@@ -85,7 +85,7 @@ def test_relabelling_people_leaves_cascades_as_large():
     assert abs(difference.mean()) < 3.5 * difference.std() / np.sqrt(2000)
 
 
-def test_what_is_no_seed_is_refused():
+def test_out_of_range_seeds_are_rejected():
     network = small_world(100, 4, 0.1, RandomStreams(1, 0))
     for seeds in ([100], [-1]):
         with pytest.raises(ValueError, match="numbers of people, 0 to 99"):

@@ -1,4 +1,4 @@
-"""Generated networks against what theory says of them."""
+"""Generated networks tested against random graph theory."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ PEOPLE = 100_000
 
 
 def clustering(network: Network) -> float:
-    """Mean over people of the share of pairs of those tied to them who are tied themselves."""
+    """Return the mean local clustering coefficient."""
     ties = matrix(network)
     around = np.asarray((ties @ ties).multiply(ties).sum(axis=1)).ravel() / 2
     degree = network.ties
@@ -26,7 +26,7 @@ def pieces(network: Network) -> int:
 
 
 def goodness(seen: np.ndarray, chance: np.ndarray, count: int) -> float:
-    """p-value of numbers seen against their chances; the rare ones are put together."""
+    """Return the chi-square p-value of observed counts, pooling the rare categories."""
     common = chance * count >= 10
     observed = np.append(seen[common], count - seen[common].sum())
     expected = np.append(chance[common], 1 - chance[common].sum()) * count
@@ -34,26 +34,26 @@ def goodness(seen: np.ndarray, chance: np.ndarray, count: int) -> float:
 
 
 @pytest.mark.parametrize("ties", [4, 8, 16])
-def test_a_ring_clusters_as_watts_and_strogatz_say(ties):
-    """3 (k - 2) / (4 (k - 1)) (Barrat & Weigt 2000)."""
+def test_ring_lattice_clustering_matches_theory(ties):
+    """The clustering coefficient is 3 (k - 2) / (4 (k - 1)) (Barrat & Weigt 2000)."""
     assert clustering(small_world(2000, ties, 0, RandomStreams(1, 0))) == pytest.approx(
         3 * (ties - 2) / (4 * (ties - 1))
     )
 
 
 @pytest.mark.parametrize("rewire", [0.05, 0.25])
-def test_clustering_falls_with_the_cube_of_what_is_not_rewired(rewire):
-    """A triangle lasts if none of its ties is rewired (Barrat & Weigt 2000)."""
+def test_clustering_scales_with_cube_of_unrewired_share(rewire):
+    """A triangle survives if none of its ties is rewired (Barrat & Weigt 2000)."""
     found = [clustering(small_world(5000, 16, rewire, RandomStreams(1, world))) for world in range(6)]
     ring = 3 * 14 / (4 * 15)
     error = np.std(found, ddof=1) / np.sqrt(len(found))
-    # Both are means over people of unequal numbers of ties, which the cube leaves out: 1% at most here.
+    # The cube law ignores the variation in degree, which causes an error of at most 1% here.
     assert np.mean(found) == pytest.approx(ring * (1 - rewire) ** 3, abs=4 * error + 0.01 * ring)
 
 
 @pytest.mark.parametrize("rewire", [0.1, 0.25, 1.0])
-def test_numbers_of_ties_in_a_small_world_are_as_barrat_and_weigt_say(rewire):
-    """k / 2 of one's own, binomial ones that were not rewired away, Poisson ones that were rewired here."""
+def test_small_world_degree_distribution_matches_theory(rewire):
+    """A degree is k / 2 own ties plus binomial unrewired and Poisson rewired incoming ties."""
     network = small_world(PEOPLE, 16, rewire, RandomStreams(2, 0))
     numbers = np.arange(60)
     kept = stats.binom.pmf(numbers, 8, 1 - rewire)
@@ -64,24 +64,24 @@ def test_numbers_of_ties_in_a_small_world_are_as_barrat_and_weigt_say(rewire):
     assert network.mean_ties == 16
 
 
-def test_a_share_of_ties_is_rewired():
+def test_requested_share_of_ties_is_rewired():
     network = small_world(PEOPLE, 16, 0.25, RandomStreams(2, 1))
     owner = np.repeat(np.arange(PEOPLE), network.ties)
     away = np.minimum((owner - network.tie) % PEOPLE, (network.tie - owner) % PEOPLE)
     ties = PEOPLE * 8
     assert abs((away > 8).mean() - 0.25) < 4 * np.sqrt(0.25 * 0.75 / ties) + 16 / PEOPLE
-    # Rewired ties lead to everybody alike.
+    # The targets of rewired ties are uniformly distributed.
     far = stats.chisquare(np.histogram(away[(away > 8) & (owner < network.tie)], 50, (8.5, PEOPLE / 2))[0])
     assert far.pvalue > 1e-3
 
 
-def test_small_worlds_hang_together():
+def test_small_worlds_are_connected():
     for rewire in (0, 0.25, 1.0):
         assert pieces(small_world(PEOPLE, 16, rewire, RandomStreams(3, 0))) == 1
     assert pieces(small_world(1000, 2, 0, RandomStreams(3, 0))) == 1
 
 
-def test_numbers_of_ties_of_a_scale_free_network_fall_as_theory_says():
+def test_scale_free_degree_distribution_matches_theory():
     """P(k) = 2 m (m + 1) / (k (k + 1) (k + 2)) (Bollobás, Riordan, Spencer & Tusnády 2001)."""
     network = scale_free(PEOPLE, 16, RandomStreams(4, 0))
     m = 8
@@ -93,19 +93,19 @@ def test_numbers_of_ties_of_a_scale_free_network_fall_as_theory_says():
     assert network.mean_ties == pytest.approx(16, abs=16**2 / (4 * PEOPLE) + 1e-3)
 
 
-def test_the_tail_of_a_scale_free_network_has_exponent_3():
+def test_scale_free_degree_tail_has_exponent_3():
     """Barabási & Albert (1999); maximum likelihood by Clauset, Shalizi & Newman (2009)."""
     network = scale_free(PEOPLE, 16, RandomStreams(4, 1))
     lowest = 40
     tail = network.ties[network.ties >= lowest]
-    # k (k + 1) (k + 2) is (k + 1)^3 all but exactly.
+    # k (k + 1) (k + 2) is very close to (k + 1)^3.
     exponent = 1 + tail.size / np.log((tail + 1) / (lowest + 0.5)).sum()
     assert abs(exponent - 3) < 3.5 * (exponent - 1) / np.sqrt(tail.size)
     assert tail.size > 2000
 
 
-def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
-    """within + (1 - within) * s of the ties of a segment of share s lie in it (Coleman 1958)."""
+def test_block_model_has_requested_homophily():
+    """A segment of share s has within + (1 - within) * s of its ties inside it (Coleman 1958)."""
     segment = np.repeat([0, 1, 2], [70_000, 20_000, 10_000])
     network = generate_block_network(segment, 16, 0.6, RandomStreams(5, 0))
     owner = np.repeat(segment, network.ties)
@@ -113,10 +113,10 @@ def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
         mine = owner == kind
         expected = 0.6 + 0.4 * share
         inside = (segment[network.tie[mine]] == kind).mean()
-        # Half as many ties as ends of them lie inside.
+        # Each internal tie is counted from both ends, which doubles the variance.
         assert abs(inside - expected) < 4 * np.sqrt(2 * expected * (1 - expected) / mine.sum())
         ties = network.ties[segment == kind]
-        # Eight ties are one's own, eight come from others at random.
+        # Each person creates 8 ties and receives a Poisson number with mean 8.
         assert abs(ties.mean() - 16) < 4 * np.sqrt(8 / ties.size)
         assert (
             goodness(np.bincount(ties, minlength=60)[8:60], stats.poisson.pmf(np.arange(52), 8), ties.size)
@@ -124,7 +124,7 @@ def test_ties_of_a_block_model_are_made_within_segments_as_asked_for():
         )
 
 
-def test_blocks_without_homophily_are_a_random_network_and_with_all_of_it_fall_apart():
+def test_block_model_at_zero_and_full_homophily():
     segment = np.arange(20_000) % 4
     mixed, apart = (
         generate_block_network(segment, 16, 0, RandomStreams(5, 1)),
@@ -137,7 +137,7 @@ def test_blocks_without_homophily_are_a_random_network_and_with_all_of_it_fall_a
     assert np.all(segment[apart.tie] == np.repeat(segment, apart.ties))
 
 
-def test_random_networks_have_poisson_numbers_of_ties():
+def test_random_network_degrees_are_poisson():
     network = random_ties(PEOPLE, 8, RandomStreams(6, 0))
     assert (
         goodness(np.bincount(network.ties, minlength=40)[:40], stats.poisson.pmf(np.arange(40), 8), PEOPLE)
@@ -146,8 +146,8 @@ def test_random_networks_have_poisson_numbers_of_ties():
     assert network.mean_ties == 8
 
 
-def test_regular_networks_are_drawn_alike_among_all():
-    """Of the 3-regular ones on 30 people: each pair is tied with probability 3 / 29."""
+def test_regular_networks_are_sampled_uniformly():
+    """In a 3-regular network of 30 people, each pair is tied with probability 3 / 29."""
     seen = np.zeros((30, 30))
     count = 400
     for world in range(count):
@@ -158,7 +158,7 @@ def test_regular_networks_are_drawn_alike_among_all():
     assert 0.85 < spread.std() < 1.1
 
 
-def test_neighbours_on_the_ring_are_not_who_comes_early_in_a_file():
-    """People keep their neighbours whatever the size of the market: a person's ties do not move with it."""
+def test_ring_neighbours_do_not_depend_on_market_size():
+    """A person has the same neighbours in rings of 1,000 and 2,000 people."""
     small, large = small_world(1000, 4, 0, RandomStreams(8, 0)), small_world(2000, 4, 0, RandomStreams(8, 0))
     assert small.of(500).tolist() == large.of(500).tolist() == [498, 499, 501, 502]

@@ -1,4 +1,4 @@
-"""What options come to on the city branch: the signs and sizes that the model must give."""
+"""The signs and sizes of option effects that the model must give for the city branch."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ FLAWLESS = {f"staff.{group}.attentive": 1 for group in STAFF} | {
     "staff.vip_window.count": 3,
     "staff.greeters.count": 3,
     "staff.supervisor.count": 4,
-    # Who is served by a machine has nobody to talk to.
+    # A machine offers no personal contact, so send everyone to the counter.
     "touchpoints.welcome.next.cash.to": {"kiosk": 0, "counter": 1},
-    # Who looks on while the back office signs and checks is waiting, too.
+    # Time spent on back-office approvals and checks also counts as waiting.
     "touchpoints.approval.service": {"constant": "30 s"},
     "touchpoints.form_check.service": {"constant": "30 s"},
 }
@@ -33,22 +33,22 @@ OPTIONS: dict[str, object] = {
 
 @pytest.fixture(scope="module")
 def town() -> Town:
-    """A year, four times over, which pairing makes enough."""
+    """Simulate 4 replications of one year, which is enough with common random numbers."""
     return town_of("city-branch.yaml", 4, customers=12000, months=12, options=OPTIONS)
 
 
 def by_service(town: Town, option: str) -> np.ndarray:
-    """Of those who leave, the share that indifferent staff drove away."""
+    """Return the share of churn that is caused by indifferent staff."""
     one = town.options[option]
     return one.values("lost", "reason", "indifferent_staff") / one.values("lost")
 
 
-def test_where_nobody_is_attentive_a_third_leave_for_the_staff(town: Town) -> None:
+def test_inattentive_staff_raise_churn_above_30_percent(town: Town) -> None:
     assert town.options["Nobody attentive"].mean("churn_per_year") > 0.3
     assert (by_service(town, "Nobody attentive") > by_service(town, "Today") + 0.1).all()
 
 
-def test_a_teller_more_or_fewer(town: Town) -> None:
+def test_effect_of_adding_or_removing_a_teller(town: Town) -> None:
     assert_falls(town.differences("One teller fewer", "satisfied_fraction"), by=0.05)
     assert 50 < town.differences("Fifth teller at lunch", "customers_end").mean() < 120
 
@@ -59,8 +59,8 @@ def test_closing_costs_customers_and_money(town: Town, option: str) -> None:
     assert interval(town.differences(option, "worth_3_years"), 0.95)[1] < 0
 
 
-def test_a_flawless_branch_loses_few_and_none_for_its_service() -> None:
-    """As the baseline, so that nobody remembers anything else."""
+def test_flawless_branch_has_low_churn_and_none_from_service() -> None:
+    """The flawless branch is the baseline, so no customer remembers worse service."""
     options: dict[str, object] = {"Today": {"set": FLAWLESS}}
     today = town_of("city-branch.yaml", 1, customers=12000, months=12, options=options).today
     assert today.mean("churn_per_year") < 0.03
@@ -70,7 +70,7 @@ def test_a_flawless_branch_loses_few_and_none_for_its_service() -> None:
 
 
 def leavers_more(attentive: float) -> np.ndarray:
-    """By how much all our leavers rise when a bank opens that serves well, by replication."""
+    """Return the relative increase in our churn when a better bank opens, by replication."""
     usual = {"score": {"mean": 0.27, "sd": 0.42}}
     rivals = {
         "Rival A": {"share": 0.4} | usual,
@@ -86,10 +86,11 @@ def leavers_more(attentive: float) -> np.ndarray:
     return town.differences("It opens", "lost") / town.today.values("lost")
 
 
-def test_a_better_bank_takes_most_from_who_is_used_to_good_service() -> None:
-    """Buell, Campbell & Frei (2016).
+def test_better_rival_takes_most_from_well_served_customers() -> None:
+    """Reproduce the finding of Buell, Campbell & Frei (2016).
 
-    Where service is bad the better bank takes newcomers instead, who leave most easily: fewer leave in all.
+    Where service is poor, the better bank takes our would-be new customers instead. They are the most likely
+    to churn, so we lose fewer customers in total.
     """
     used_to_good, usual, badly_served = (leavers_more(share).mean() for share in (1.0, 0.8, 0.5))
     assert 0.08 < used_to_good < 0.2

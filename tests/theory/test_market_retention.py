@@ -43,14 +43,14 @@ def test_every_replication_reproduces_the_churn_of_each_segment(young, old, chan
     assert values(run, "customers_end").mean() == pytest.approx(1000, rel=0.06)
 
 
-def test_other_segments_keep_the_rate_of_the_behaviour():
+def test_other_segments_keep_the_default_churn_rate():
     settings = {"set": {"behaviour.leaving.per_year": 0.1}}
     run = simulate(town(customers=1000, burn_in_months=12, churn_per_year={"young": 0.4}, settings=settings))
     assert 1 - values(run, "retained_fraction", "old") ** 4 == pytest.approx(0.1, abs=0.015)
 
 
 @pytest.mark.slow
-def test_an_event_on_the_baseline_comes_on_top_of_todays_churn():
+def test_baseline_event_adds_to_calibrated_churn():
     video = {"Video": {"date": "2027-01-10", "story": "bad", "reach": 1000, "retold": 0.5}}
     run = simulate(town(customers=700, months=12, churn_per_year={"young": 0.2, "old": 0.2}, events=video))
     assert values(run, "retained_fraction") < 0.795
@@ -77,7 +77,7 @@ def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("level", [{"behaviour.leaving.per_year": 0.12}, {}], ids=["given", "unknown"])
-def test_the_baseline_stays_steady_with_a_spread(level):
+def test_baseline_is_stationary_with_heterogeneous_churn(level):
     market = {"replications": 4, "customers": 2000, "burn_in_months": 48}
     run = simulate(town(settings={"set": SPREAD | level}, months=36, **market))
     without = simulate(town(settings={"set": level}, **market))
@@ -89,7 +89,7 @@ def test_the_baseline_stays_steady_with_a_spread(level):
 @pytest.mark.slow
 @pytest.mark.claims
 @pytest.mark.parametrize("cohort", ["regular", "high_end"])
-def test_fader_hardie_2007_fitted_on_seven_years_holds_for_twelve(cohort):
+def test_fader_hardie_2007_seven_year_fit_predicts_twelve(cohort):
     table = pl.read_csv(find_real_file("fader_hardie_sbg_table1.csv")).select("year", cohort)
     fit = fit_customers(table.head(8))
     assert not fit.is_poor

@@ -1,4 +1,4 @@
-"""The baseline stays where it is: three years on, nothing has drifted by more than luck explains."""
+"""Stationarity of the baseline: drift over 3 years is within Monte Carlo noise."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ DRIFTING = [
     *(("customers", "segment", segment) for segment in ("regular", "vip")),
 ]
 MOST = 0.15
-"""Of its level, what the interval of a number's drift may leave open."""
+"""The largest acceptable confidence half-width of a metric's drift, as a fraction of its level."""
 HEARD_MOVES = 0.015
-"""By how much what circulates about us may settle, -1..1: it begins at an assumed part of the mean score."""
+"""The allowed drift in reputation (scale -1 to 1), which starts at an assumed share of the mean score."""
 
 
 @pytest.mark.claims
-def test_the_baseline_drifts_by_less_than_its_intervals() -> None:
-    """From the first year to the last of three; every replication finds its constants anew."""
+def test_baseline_has_no_significant_drift() -> None:
+    """Compare year 1 with year 3, with each replication calibrated separately."""
     today = town_of("city-branch.yaml", REPLICATIONS, customers=12000, months=12 * YEARS).today
-    # Several numbers at once: each at a level at which all together hold in 99 of 100 cases.
+    # A Bonferroni correction gives 99% confidence for all metrics together.
     quantile = stats.t.ppf(1 - 0.005 / len(DRIFTING), REPLICATIONS - 1)
     for key in DRIFTING:
         by_month = np.array([today.values(*key, month=month) for month in range(1, 12 * YEARS + 1)])
@@ -33,7 +33,7 @@ def test_the_baseline_drifts_by_less_than_its_intervals() -> None:
         drift = by_year[-1] - by_year[0]
         half_width = quantile * drift.std(ddof=1) / np.sqrt(REPLICATIONS)
         assert abs(drift.mean()) < half_width, key
-        # And the interval is short enough to say something.
+        # The interval must also be narrow enough to be informative.
         assert half_width < MOST * abs(by_year.mean()), key
     heard = [today.mean("heard_mean", month=month) for month in (1, 12 * YEARS)]
     assert abs(heard[1] - heard[0]) < HEARD_MOVES

@@ -1,7 +1,7 @@
-"""What a branch manager may ask, and between what the answer must lie.
+"""Typical what-if questions from a branch manager, with plausible ranges for the answers.
 
-Means over plausible worlds, of the customers of the city branch after a year. Where no study gives a range,
-it is one in which a sceptical manager would believe the answer.
+Results are the city branch's customers after one year, averaged over parameter samples. Where no study gives
+a range, the range is what a sceptical manager would believe.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ CHANGES: dict[str, tuple[dict[str, object], int, int]] = {
     "Friendlier staff": (all_staff("attentive", 0.95, PEOPLE), 60, 200),
     "A rival opens": ({"market.rivals.New bank.opens": "2027-04-01"}, -550, -250),
 }
-"""What each option sets, and the least and the most customers that it may bring."""
+"""Each option's changes, with lower and upper bounds on its effect on the number of customers."""
 MORE: dict[str, dict[str, object]] = {
     "Advisers indifferent": {"staff.advisers.attentive": 0, "staff.vip_window.attentive": 0},
     "Nobody attentive": all_staff("attentive", 0, PEOPLE),
@@ -70,13 +70,13 @@ def town() -> Town:
 
 
 @pytest.mark.parametrize("option", CHANGES)
-def test_an_option_brings_or_costs_as_many_customers_as_can_be_believed(town: Town, option: str) -> None:
+def test_effect_on_customers_is_plausible(town: Town, option: str) -> None:
     _, least, most = CHANGES[option]
     assert least < town.differences(option, "customers_end").mean() < most
 
 
 def left_for(town: Town, option: str) -> dict[str, float]:
-    """How many more leave for each reason than today."""
+    """Return the extra customers lost for each churn reason, compared with the baseline."""
     reasons = ("product", "indifferent_staff", "price", "branch")
     return {
         reason: town.options[option].mean("lost", "reason", reason)
@@ -85,7 +85,7 @@ def left_for(town: Town, option: str) -> dict[str, float]:
     }
 
 
-def test_customers_leave_for_what_hurts(town: Town) -> None:
+def test_churn_reason_matches_the_change(town: Town) -> None:
     for option in ("Advisers indifferent", "Nobody attentive"):
         more = left_for(town, option)
         assert more["indifferent_staff"] > 3 * more["product"], option
@@ -101,15 +101,15 @@ def test_closing_a_day_costs_more_customers_than_opening_one_wins(town: Town) ->
     assert 0 < won < -lost
 
 
-def test_who_finds_nobody_tells_and_most_do_in_the_first_month(town: Town) -> None:
+def test_unstaffed_branch_causes_early_bad_word_of_mouth(town: Town) -> None:
     told = [town.options["Nobody works here"].mean("told_bad", month=month) for month in range(1, 13)]
     assert sum(told) > town.today.mean("told_bad")
     assert told[0] > 0.4 * sum(told)
     assert town.options["Nobody works here"].mean("satisfied_fraction") < 0.5
 
 
-def test_bad_stories_deter_more_than_they_drive_away(town: Town) -> None:
-    """East, Romaniuk, Chawdhary & Uncles (2017): over four to one, in many trades."""
+def test_bad_stories_affect_acquisition_more_than_churn(town: Town) -> None:
+    """East, Romaniuk, Chawdhary & Uncles (2017) report a ratio above 4 to 1 across many industries."""
 
     def by_stories(metric: str) -> float:
         heard = town.differences("Half the tellers", metric)
@@ -120,8 +120,8 @@ def test_bad_stories_deter_more_than_they_drive_away(town: Town) -> None:
     assert 3 < by_stories("acquired") / -by_stories("lost") < 5
 
 
-def test_customers_of_a_closed_branch_go_to_the_next_or_leave_over_two_years() -> None:
-    """A tenth to 55% of them are lost: 1,000 branches that were merged in 2004 to 2009, the worst fifth."""
+def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
+    """Losses are 10% to 55%, the worst 20% of 1,000 branches that were merged from 2004 to 2009."""
     closed = {f"branches.Station.staff.{group}.count": 0 for group in STAFF} | {
         "branches.Station.arrivals.scale": 0
     }
@@ -152,7 +152,7 @@ def test_prices_and_hours_cost_customers_for_years() -> None:
     town = town_of("city-branch.yaml", 4, options={"Today": {}} | changes, worlds="spread", **market)
 
     def lost(option: str, month: int) -> float:
-        """Share of all customers."""
+        """Return the share of baseline customers that an option has lost by the given month."""
         usual = town.today.mean("customers", month=month)
         return 1 - town.options[option].mean("customers", month=month) / usual
 
@@ -161,14 +161,14 @@ def test_prices_and_hours_cost_customers_for_years() -> None:
     assert 0.01 < lost("Closed on Fridays", 12) < lost("Closed on Fridays", 24) < 0.07
 
 
-def test_a_bank_that_knows_how_many_leave_has_as_many() -> None:
+def test_entered_churn_rate_is_reproduced() -> None:
     for worlds in ("none", "spread"):
         known: dict[str, object] = {"Today": {"set": {"behaviour.leaving.per_year": 0.46}}}
         town = town_of("city-branch.yaml", 4, options=known, worlds=worlds, customers=12000, months=12)
         assert town.today.mean("churn_per_year") == pytest.approx(0.46, abs=0.015)
 
 
-def test_where_all_are_attentive_and_hardly_anybody_waits_few_leave_for_the_service() -> None:
+def test_good_service_lowers_the_share_of_service_churn() -> None:
     service = all_staff("attentive", 1, PEOPLE) | {"staff.tellers.count": 12, "staff.advisers.count": 6}
     more = {"staff.vip_window.count": 3, "staff.machines.count": 6, "staff.supervisor.count": 2}
     today: dict[str, object] = {"Today": {"set": service | more}}
@@ -177,8 +177,8 @@ def test_where_all_are_attentive_and_hardly_anybody_waits_few_leave_for_the_serv
     assert for_service < 0.4 * town.mean("lost")  # 34% on average; 68% with the usual staff
 
 
-def test_what_options_are_worth_does_not_hang_on_how_many_months_are_simulated() -> None:
-    """Months after the simulated ones rest on the branch as it then is, without what is over."""
+def test_npv_does_not_depend_on_the_simulated_horizon() -> None:
+    """Extrapolation uses the branch as it is at the end of the horizon, without expired changes."""
     third, until_june = {"staff.tellers.count": 3}, {"from": "2027-01-04", "until": "2027-06-30"}
     options = {
         "Today": {},

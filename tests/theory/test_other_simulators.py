@@ -1,6 +1,7 @@
-"""What people bring from other simulators, with the waits that it should give.
+"""Example models from other simulators and textbooks, tested against their known waits.
 
-Published values are those of the sources; "a program apart" simulated the same rules for 20,000 days.
+Published values are taken from the sources. The others come from an independent program that simulated the
+same rules for 20,000 days.
 """
 
 from __future__ import annotations
@@ -17,11 +18,11 @@ from journeysim.journey import Journey
 
 SERVICES_MIN = (0.313, 0.103, 0.699, 0.015, 0.154, 0.012, 1.478, 2.593, 0.297, 0.052)
 ARRIVALS_MIN = (0, 0.314, 1.205, 2.776, 3.877, 3.91, 9.006, 9.043, 9.105, 9.16)
-"""Ten customers of a course on discrete events (National University of Singapore, CS2030)."""
+"""Ten customers from a discrete-event simulation course (National University of Singapore, CS2030)."""
 
 
 def shop(**parts: Any) -> dict[str, Any]:
-    """One line in front of a counter, as plain data, with parts of it replaced."""
+    """Return the data of a map with one queue and one counter, with the given sections replaced."""
     return {
         "journey": "Shop",
         "hours": {"open": "09:00", "close": "17:00"},
@@ -39,7 +40,7 @@ def shop(**parts: Any) -> dict[str, Any]:
 def waits_min(
     journey: Journey, days: int, replications: int = 1, segment: str = "", rules: OwnRules | None = None
 ) -> list[float]:
-    """Mean wait of each replication, of all or of a segment."""
+    """Return the mean wait in each replication, for all customers or for one segment."""
     return [
         metric.value
         for replication in range(replications)
@@ -56,8 +57,8 @@ def waits_min(
     ]
 
 
-def test_customers_who_are_let_in_one_by_one() -> None:
-    """Hillier & Lieberman's Best Bank: somebody comes half a minute after the last, and .5 min by chance."""
+def test_erlang_interarrival_times() -> None:
+    """Hillier & Lieberman's Best Bank, with an interarrival mean of 1 min and an SD of 0.5 min."""
     data = shop(arrivals={"per_hour": 60, "steadiness": 4})
     tick = arrivals_of(journey_of(data), 40).tick
     gaps = np.diff(tick)
@@ -66,8 +67,8 @@ def test_customers_who_are_let_in_one_by_one() -> None:
     assert np.mean(waits_min(journey_of(data), 20, 10)) == pytest.approx(0.3218, abs=0.05)
 
 
-def test_ann_is_faster_than_bob() -> None:
-    """Who stands behind Bob goes over to Ann when she is free: .852 min by a program apart."""
+def test_jockeying_between_fast_and_slow_servers() -> None:
+    """Customers in Bob's queue move to Ann when she is free; an independent program gives 0.852 min."""
     data = shop(
         hours={"open": "10:00", "close": "14:00"},
         arrivals={"per_hour": 24},
@@ -89,16 +90,16 @@ def test_ann_is_faster_than_bob() -> None:
 
 
 class StaysInLine(OwnRules):
-    """Customers choose the shorter line, and stay in it."""
+    """Custom rules under which customers join the shorter queue and stay in it."""
 
     def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str:
-        """The counter with fewer people; of equals the first."""
+        """Return the counter with fewer people, or the first counter in a tie."""
         people = {name: visit.queue_length(name) - visit.free(name) for name in ("one", "two")}
         return min(people, key=people.__getitem__)
 
 
-def test_people_who_stay_in_the_slower_line() -> None:
-    """The course's own program says .386 min; where people change lines they wait .300."""
+def test_shortest_queue_with_and_without_jockeying() -> None:
+    """The course's program gives a mean wait of 0.386 min; with jockeying the wait is 0.300 min."""
     needs = [f"n{number}" for number in range(10)]
     services = {
         need: {"constant": f"{60 * minutes:.4g} s"} for need, minutes in zip(needs, SERVICES_MIN, strict=True)
@@ -126,8 +127,8 @@ def test_people_who_stay_in_the_slower_line() -> None:
     assert waits_min(with_log(journey_of(together), came), 1) == [pytest.approx(0.300, abs=0.0006)]
 
 
-def test_the_urgent_wait_for_the_service_in_hand() -> None:
-    """Hillier & Lieberman's County Hospital: priorities, but nobody is interrupted."""
+def test_non_preemptive_priorities() -> None:
+    """Hillier & Lieberman's County Hospital, where priority patients do not interrupt a service."""
     shares = {"critical": 0.1, "serious": 0.3, "stable": 0.6}
     data = shop(
         hours={"open": "00:00", "close": "24:00"},

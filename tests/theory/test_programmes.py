@@ -42,7 +42,7 @@ def assert_mean(values, expected):
     assert abs(np.mean(values) - expected) < 3.5 * np.std(values, ddof=1) / np.sqrt(len(values))
 
 
-def test_save_call_keeps_its_share_of_leavers_and_pays_for_every_call():
+def test_save_call_retains_its_share_and_pays_per_call():
     ((_, option),) = simulate({"win_back": 0.2, "cost_each": 10}, months=12)
     assert retention(option) == pytest.approx((1 - 0.8 * P) ** 12)
     assert monthly(option, "programme_cost") == pytest.approx(10 * P * monthly(option, "customer_months"))
@@ -61,7 +61,7 @@ def test_filters_limit_effect_and_cost_to_their_segment_and_months(effect, stays
 
 
 def survive(result, months):
-    """Return whether each customer who joined early enough stayed for at least so many months."""
+    """Return whether each customer who joined early enough stayed for at least ``months`` months."""
     moves = result.option_state.trace.moves
     return [
         not any(person in later["left"] for later in moves[month + 1 : month + 1 + months])
@@ -79,7 +79,7 @@ def test_onboarding_halves_the_hazard_of_the_first_six_months_only():
     assert_mean(survive(today, 6), KEPT**0.5)
 
 
-def test_delayed_win_back_contacts_the_leavers_of_one_month_and_regains_its_share():
+def test_delayed_win_back_regains_its_share_of_one_cohort():
     programme = {"win_back": 0.4, "after_months": 2, "from": "2027-03-01"}
     ((today, option),) = simulate(programme, trace="customers", customers=3000)
     left, left_again = (month["left"] for month in today.option_state.trace.moves[:2])
@@ -92,7 +92,7 @@ def test_delayed_win_back_contacts_the_leavers_of_one_month_and_regains_its_shar
     assert regained == pytest.approx(0.4 * contacted[2] * (1 - P / 2), rel=0.01)
 
 
-def test_delayed_win_back_filters_by_the_tenure_at_leaving():
+def test_delayed_win_back_filters_by_tenure_at_churn():
     programme = {"win_back": 0.4, "after_months": 1, "first_months": 12}
     ((today, option),) = simulate(programme, trace="customers", customers=3000, months=2)
     start = today.option_state.trace.at_start
@@ -102,7 +102,7 @@ def test_delayed_win_back_filters_by_the_tenure_at_leaving():
     assert monthly(option, "programme_treated")[1] == pytest.approx(recent, rel=0.03)
 
 
-def test_referral_wins_its_share_of_the_recommendations_to_other_banks_customers():
+def test_referral_converts_its_share_of_recommendations():
     errors = []
     for today, option in simulate({"referral": 0.05}, 8, months=1, word_of_mouth={"model": "well_mixed"}):
         people, told = option.option_state.market.people, option.months[0]["first_told_good"]
@@ -117,7 +117,7 @@ def test_referral_wins_its_share_of_the_recommendations_to_other_banks_customers
 
 
 @pytest.mark.parametrize(("key", "factor"), [({}, 0.82), ({"referred_churn": 0.5}, 0.5)])
-def test_customers_won_by_referral_churn_less_even_after_the_programme_has_ended(key, factor):
+def test_referred_customers_churn_less_after_programme_ends(key, factor):
     programme = {"referral": 1, "until": "2027-01-31"} | key
     ((_, option),) = simulate(programme, months=2)
     ((_, plain),) = simulate(programme | {"referred_churn": 1}, months=2)

@@ -1,4 +1,4 @@
-"""Logs made with a known cause get the right reason, such as longer services or missing people."""
+"""Back-tests identify a known cause in a simulated log, such as longer service or absent staff."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ touchpoints:
 
 
 def tickets(text, number, folder=None):
-    """Tickets of twenty days, as `read_log` returns them."""
+    """Return 20 days of simulated tickets in the format of `read_log`."""
     journey = parse_journey(text, folder=folder)
     days = list_open_days(journey, date(2027, 3, 1), DAYS)
     steps = simulate_replication(
@@ -61,7 +61,7 @@ def tickets(text, number, folder=None):
 
 
 def in_bursts(number, folder):
-    """Tickets of customers of whom half come together with the one before."""
+    """Return tickets in which half of the customers arrive together with the previous customer."""
     came = tickets(MAP, number).select("need", "date", "arrived")
     came = came.with_columns(alone=np.random.default_rng(number).random(came.height) < 0.5)
     first = pl.when("alone").then("arrived").forward_fill().over("date")
@@ -74,15 +74,15 @@ def in_bursts(number, folder):
 CHANGES = {
     "services took": [("mean: 11 min", "mean: 12.5 min")],
     "needs that take": [("share: 0.7", "share: 0.64"), ("share: 0.3", "share: 0.36")],
-    "were called before others": [("{line: {}}", "{line: {discipline: priority}}")],
-    "fewer people on duty": [("serves: [line]}", "serves: [line], absent: {fri: 1}}")],
+    "were called ahead of others": [("{line: {}}", "{line: {discipline: priority}}")],
+    "fewer staff on duty": [("serves: [line]}", "serves: [line], absent: {fri: 1}}")],
 }
-"""What is other in a log than in the map, by the words that name it; each moves the wait by about a fifth."""
+"""Changes to the map, keyed by the words of their diagnosis. Each changes the wait by about 20%."""
 
 
 def reason(cause, number, folder):
-    """What a verdict says of a log with a cause: of the days themselves, else against the usual day."""
-    if cause == "customers who came in bursts":
+    """Return the verdict's diagnosis from the replayed days, or otherwise from the typical day."""
+    if cause == "customers arriving in bursts":
         log = in_bursts(number, folder)
     else:
         text = MAP
@@ -95,26 +95,28 @@ def reason(cause, number, folder):
 
 
 @pytest.mark.parametrize("cause", CHANGES)
-def test_a_known_cause_is_named(cause, tmp_path):
+def test_known_cause_is_diagnosed(cause, tmp_path):
     assert cause in reason(cause, 1, tmp_path)
 
 
-def test_three_days_are_too_few_to_tell():
+def test_three_days_are_inconclusive():
     log = tickets(MAP, 2)
     few = log.filter(pl.col("date") < pl.date(2027, 3, 4))
     verdict = Verdict(back_test(parse_journey(MAP), few, None, Replay(replications=20)))
     assert verdict.wait.is_within
-    assert verdict.sentence.startswith("3 days are too few to tell whether the map is fit for what-ifs")
+    assert verdict.sentence.startswith(
+        "3 days are too few to tell whether the map is reliable enough for what-if analysis"
+    )
 
 
-def test_days_like_those_of_the_map_have_no_cause():
+def test_log_that_matches_the_map_has_no_diagnosis():
     verdict = Verdict(back_test(parse_journey(MAP), tickets(MAP, 1), None, Replay(replications=20)))
     assert verdict.verdict is MapFitness.FIT
     assert verdict.test.usual.told == ()
 
 
 @pytest.mark.claims
-@pytest.mark.parametrize("cause", [*CHANGES, "customers who came in bursts"])
-def test_nine_of_ten_logs_get_the_right_reason(cause, tmp_path):
+@pytest.mark.parametrize("cause", [*CHANGES, "customers arriving in bursts"])
+def test_diagnosis_is_correct_for_90_percent_of_logs(cause, tmp_path):
     reasons = [reason(cause, number, tmp_path) for number in range(1, 21)]
     assert sum(cause in text for text in reasons) >= 18, reasons

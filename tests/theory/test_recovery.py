@@ -1,4 +1,4 @@
-"""Steps of shipped maps, fitted back: the intervals of the fitted numbers hold the maps' own."""
+"""Parameter recovery: confidence intervals fitted to simulated steps cover the map's true values."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def fitted_back(journey, replication, days, path):
 
 
 def numbers(journey, fit):
-    """Each fitted number with its interval, and the truth."""
+    """Yield the name, the estimate with its confidence interval and the true value of each parameter."""
     for weekday, rates in fit.days.per_hour.items():
         known = journey.per_hour_on(MONDAY.replace(day=4 + weekday))
         for minute, rate in rates.items():
@@ -67,7 +67,7 @@ def numbers(journey, fit):
 
 
 def ways(journey, name, found):
-    """Shares of the ways from a touchpoint, of whoever goes each of them."""
+    """Yield the name, estimate and true value of each routing probability of a touchpoint."""
     plan = compile_map(journey)
     number = {"leave": LEAVE} | {name: number for number, name in enumerate(plan.touchpoints)}
     route = plan.touchpoint_plans[number[name]].route
@@ -96,7 +96,7 @@ def ways(journey, name, found):
 
 
 def held(repetitions, folder, days=40):
-    """How many intervals of each fitted number held the truth, and how many there were."""
+    """Return, for each parameter, the number of intervals that cover the true value and the total."""
     found = defaultdict(lambda: np.zeros(2, int))
     for name in MAPS:
         journey = load_journey(JOURNEYS / f"{name}.yaml")
@@ -108,9 +108,9 @@ def held(repetitions, folder, days=40):
 
 
 def not_as_promised(counts):
-    """Numbers whose intervals hold the truth in fewer than 90% or in more than 99%, beyond chance.
+    """Return the parameters whose coverage is significantly below 90% or above 99%.
 
-    Chance finds any in one of a hundred tries. Of a hundred repetitions, 75 or fewer that hold it are found.
+    The family-wise error rate is 1%. With 100 repetitions, a coverage of 75 or fewer is detected.
     """
     level = 0.01 / len(counts)
     return {
@@ -121,7 +121,7 @@ def not_as_promised(counts):
 
 
 def by_kind(counts):
-    """The same for all arrivals together, all shares, services, failures, and so on."""
+    """Pool the coverage counts by kind of parameter, such as arrivals, shares or service times."""
     found = defaultdict(lambda: np.zeros(2, int))
     for what, count in counts.items():
         found[what.split(": ")[1].split()[0]] += count
@@ -129,16 +129,16 @@ def by_kind(counts):
 
 
 @pytest.mark.slow
-def test_intervals_of_fitted_numbers_hold_the_truth_as_often_as_they_promise(tmp_path):
+def test_pooled_intervals_have_nominal_coverage(tmp_path):
     found = held(6, tmp_path)
     assert len(found) > 150
     assert not not_as_promised(by_kind(found))
 
 
 @pytest.mark.claims
-def test_each_number_is_held_in_90_to_99_of_a_hundred_repetitions(tmp_path):
+def test_each_parameter_has_90_to_99_percent_coverage(tmp_path):
     found = held(100, tmp_path)
-    # What is fitted by itself in a few repetitions only was taken apart by chance.
+    # Skip parameters that appear in only a few repetitions, where a group was split by chance.
     usual = {what: count for what, count in found.items() if count[1] >= 50}
     assert len(usual) > 150
     assert not not_as_promised(usual)

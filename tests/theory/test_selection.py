@@ -1,4 +1,4 @@
-"""KN where it is hardest: the best leads all others by exactly what is worth telling apart.
+"""The KN procedure in the slippage configuration, where the best leads by the indifference zone.
 
 The oracle below is the pseudo code of Kim & Nelson (2001), written out with plain loops and sums of its own.
 """
@@ -26,9 +26,9 @@ LOADINGS = np.array([0.95, 0.9, 0.85, 0.8])
 
 
 def slippage(macro_run: int, deviations: tuple[float, ...], *, common: bool) -> np.ndarray:
-    """Values of shape (replications, options); option 0 leads by `LEAD`.
+    """Return samples of shape (replications, options) in which option 0 leads by `LEAD`.
 
-    With common luck each option is made of what all share and of luck of its own.
+    With common random numbers, each option mixes a shared noise term with an independent one.
     """
     luck = np.random.default_rng([20260, macro_run, common])
     own = luck.standard_normal((LONGEST, OPTIONS))
@@ -41,7 +41,7 @@ def slippage(macro_run: int, deviations: tuple[float, ...], *, common: bool) -> 
 
 
 def oracle(values: np.ndarray, lead: float, alpha: float, first: int) -> tuple[int, list[int]]:
-    """The best option, and the replications taken of each."""
+    """Return the selected option and the number of replications taken for each option."""
     columns = [list(column) for column in values.T]
     k, c = len(columns), 1
     eta = 0.5 * ((2 * alpha / (k - 1)) ** (-2 / (first - 1)) - 1)
@@ -88,7 +88,7 @@ def ours(values: np.ndarray, rule: SelectionRule) -> Selection:
 
 
 def compare(macro_runs: int, deviations: tuple[float, ...], *, common: bool) -> tuple[int, float]:
-    """Check choice and run counts of every macro-run against the oracle; return what they come to."""
+    """Check each macro-run against the oracle; return the correct selections and mean sample size."""
     correct, total = 0, 0
     rule = SelectionRule(LEAD, ALPHA, FIRST, at_most=LONGEST)
     for macro_run in range(macro_runs):
@@ -102,34 +102,34 @@ def compare(macro_runs: int, deviations: tuple[float, ...], *, common: bool) -> 
     return correct, total / macro_runs
 
 
-@pytest.mark.parametrize("common", [False, True], ids=["independent", "common luck"])
+@pytest.mark.parametrize("common", [False, True], ids=["independent", "common random numbers"])
 @pytest.mark.parametrize("name", DEVIATIONS)
-def test_run_counts_are_those_of_the_pseudo_code(name, common):
+def test_replication_counts_match_the_pseudocode(name, common):
     compare(25, DEVIATIONS[name], common=common)
 
 
 @pytest.mark.claims
-@pytest.mark.parametrize("common", [False, True], ids=["independent", "common luck"])
+@pytest.mark.parametrize("common", [False, True], ids=["independent", "common random numbers"])
 @pytest.mark.parametrize("name", DEVIATIONS)
-def test_the_best_is_chosen_as_often_as_promised(name, common):
-    """Refused only where 95% is outside the one-sided 99.9% interval of what was seen."""
+def test_probability_of_correct_selection_meets_guarantee(name, common):
+    """Fail only if the one-sided 99.9% confidence interval of the observed rate excludes 95%."""
     correct, mean_total = compare(MACRO_RUNS, DEVIATIONS[name], common=common)
     print(
         f"{name}, {'common' if common else 'independent'}: {correct / MACRO_RUNS:.4f}, {mean_total:.1f} runs"
     )
     assert correct >= stats.binom.ppf(0.001, MACRO_RUNS, 1 - ALPHA)
-    # A rule that took far more replications than needed would be right as well, and nearly always.
+    # A rule that took far too many replications would also pass the check above.
     assert mean_total < OPTIONS * LONGEST / 4
 
 
 @pytest.mark.claims
-def test_common_luck_saves_replications():
+def test_common_random_numbers_save_replications():
     saved = [compare(200, (3.0, 3.0, 3.0, 3.0), common=common)[1] for common in (True, False)]
     assert saved[0] < 0.6 * saved[1]
 
 
-def test_two_options_are_chosen_between_about_as_often_wrongly_as_promised():
-    """The bound is near: for two options with the lead itself as the gap errors are not far below alpha."""
+def test_error_rate_with_two_options_is_close_to_alpha():
+    """The bound is nearly tight for two options whose gap equals the indifference zone."""
     rule = SelectionRule(LEAD, 0.1, FIRST, at_most=LONGEST)
     wrong = 0
     for macro_run in range(600):

@@ -1,4 +1,4 @@
-"""What options do to the measured branch within a year: in which direction, and which of two does more."""
+"""The direction and ranking of options' one-year effects on the measured branch."""
 
 from __future__ import annotations
 
@@ -35,20 +35,20 @@ def town() -> Town:
 
 
 @pytest.mark.parametrize("metric", BOTH)
-def test_longer_queues_lose_customers_and_attentive_staff_keep_them(town: Town, metric: str) -> None:
+def test_long_queues_lose_customers_and_attentive_staff_keep_them(town: Town, metric: str) -> None:
     for option in ("Two tellers fewer", "More demand"):
         assert_falls(town.differences(option, metric), by=0.01)
     assert_rises(town.differences("Attentive staff", metric), by=0.01)
 
 
-def test_fast_recovery_beats_slow_recovery_and_that_beats_none(town: Town) -> None:
-    """Against answers that resolve nothing; one in ten with a bad visit complains."""
+def test_faster_service_recovery_raises_satisfaction(town: Town) -> None:
+    """The baseline leaves complaints unresolved, and 10% of bad visits lead to a complaint."""
     assert town.differences("Slow recovery", "satisfaction_mean").min() > 0
     assert town.differences("Fast recovery", "satisfaction_mean", less="Slow recovery").min() > 0
 
 
-def test_a_bad_month_echoes_in_what_people_tell(town: Town) -> None:
-    """It costs customers where nobody tells anybody, and more where people talk."""
+def test_word_of_mouth_amplifies_a_bad_month(town: Town) -> None:
+    """A bad month loses customers without word of mouth, and loses more with word of mouth."""
     without = town.differences("Bad month, silent", "retained_fraction", less="Silent")
     assert_falls(without)
     assert (town.differences("Bad month", "retained_fraction") - without).mean() < 0

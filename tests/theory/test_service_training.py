@@ -1,9 +1,10 @@
-"""What bank service training teaches comes out of the default preset: one test a claim.
+"""The default preset reproduces the claims of bank service training, with one test per claim.
 
-The town is that of the city branch as it ships: two years of it, and, as claims, six. Why customers leave
-is in test_leaving_by_cause.py. Claims on what single people go through are in test_service_training_town.py,
-and worked by hand in test_service_training_people.py; those that take an option beside today are in
-test_service_training_levers.py, those on the branch alone in test_service_training_branch.py.
+The tests use 2 one-year replications of the shipped city branch, or 6 under the ``claims`` marker. Churn
+reasons are in test_churn_reasons.py. Claims about individual customers are in
+test_service_training_town.py, with hand-built cases in test_service_training_people.py. Claims that compare
+an option with the baseline are in test_service_training_levers.py, and claims that need no market are in
+test_service_training_branch.py.
 """
 
 from __future__ import annotations
@@ -23,10 +24,8 @@ MARGIN = {"regular": 900.0, "vip": 9000.0}
 
 
 @pytest.mark.parametrize("word", TOLD)
-def test_a_dissatisfied_customer_tells_eight_to_ten_people_and_a_satisfied_one_half_as_many(
-    city: Town, word: str
-) -> None:
-    """Means of a negative binomial whose dispersion is .6; listeners who heard first, not those passed on."""
+def test_bad_story_reaches_nine_people_and_good_story_half(city: Town, word: str) -> None:
+    """Audiences are negative binomial with dispersion 0.6; only first-hand recipients are counted."""
     tellers = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
     told = sum(city.today.total(f"first_told_{word}", month=month) for month in range(1, 13))
     error = math.sqrt((TOLD[word] + TOLD[word] ** 2 / 0.6) / tellers)
@@ -34,8 +33,8 @@ def test_a_dissatisfied_customer_tells_eight_to_ten_people_and_a_satisfied_one_h
     assert abs(told / tellers - TOLD[word]) < SURE * error
 
 
-def test_a_bad_experience_is_told_to_twice_as_many_people_as_a_good_one(city: Town) -> None:
-    """The ratio of two means of negative binomials, by its logarithm."""
+def test_bad_stories_reach_twice_as_many_as_good_ones(city: Town) -> None:
+    """Test the ratio of two negative binomial means on the log scale."""
     told, variance = {}, 0.0
     for word, mean in TOLD.items():
         tellers = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
@@ -48,13 +47,13 @@ def test_a_bad_experience_is_told_to_twice_as_many_people_as_a_good_one(city: To
 
 @pytest.mark.parametrize("kind", KINDS)
 def test_complaint_pyramid(city: Town, kind: str) -> None:
-    """85 to 95% only grumble in their circle, 5 to 15% complain, 1 to 5% go to the media."""
+    """After a bad visit, 85-95% only grumble to friends, 5-15% complain and 1-5% go to the media."""
     bad = sum(city.today.total("complaints", "complaint", other) for other in KINDS)
     assert_share(city.today.total("complaints", "complaint", kind), bad, KINDS[kind])
 
 
-def test_winning_a_customer_costs_six_times_keeping_one(city: Town) -> None:
-    """Money spent on those who came, by what they bring, against that on those who are there for a year."""
+def test_acquisition_costs_six_times_retention(city: Town) -> None:
+    """Compare acquisition cost per unit of new margin with retention cost per unit of annual margin."""
     for number in range(len(city.today.found)):
         won, kept = 0.0, 0.0
         for segment, margin in MARGIN.items():
@@ -69,32 +68,32 @@ def test_winning_a_customer_costs_six_times_keeping_one(city: Town) -> None:
 
 
 def test_most_revenue_comes_from_existing_customers(city: Town) -> None:
-    """85 to 95%; it comes out: 1 - a/2 where a of the customers are new within the year."""
+    """The share is 85% to 95%, or about 1 - a/2 if a fraction a of the customers joined this year."""
     existing = city.today.values("revenue_from_existing_fraction")
     assert 0.85 < existing.min() <= existing.max() < 0.95
     new = city.today.values("acquired") / city.today.values("customers_end")
-    # New customers come evenly over the year and leave more easily; months are counted at their ends.
+    # New customers join evenly over the year and churn more often. Customers are counted at month ends.
     expected = 1 - new * 13 / 24
     assert existing == pytest.approx(expected, abs=0.03)
 
 
-def test_selling_more_to_who_is_there_is_easier_than_finding_somebody_new(city: Town) -> None:
-    """A unit of margin from new customers costs what winning them costs: several times that of keeping."""
+def test_margin_from_existing_customers_is_cheaper(city: Town) -> None:
+    """A unit of margin costs several times more from new customers than from existing ones."""
     existing, new = city.today.values("cost_per_margin_existing"), city.today.values("cost_per_margin_new")
     assert existing == pytest.approx(0.05, abs=0.001)
     assert (new > 6 * existing).all()
 
 
-def test_all_rungs_of_loyalty_are_peopled(city: Town) -> None:
-    """Enthusiast, active, stable, indifferent, freezing, at risk."""
+def test_every_loyalty_tier_has_customers(city: Town) -> None:
+    """The tiers are enthusiast, active, stable, indifferent, dormant and at risk."""
     customers = city.today.values("customers_end")
     peopled = np.array([city.today.values("customers_end", "rung", rung) for rung in LOYALTY_TIERS])
     assert peopled.sum(axis=0) == pytest.approx(customers, abs=1e-6)
     assert (peopled > 0.01 * customers).all()
 
 
-def test_customers_are_flowing_water(city: Town) -> None:
-    """Every bank has a stable core, and an at-risk fringe that leaves more easily."""
+def test_every_bank_has_a_stable_core_and_an_at_risk_fringe(city: Town) -> None:
+    """Dissatisfied customers are more than twice as likely to churn as the satisfied core."""
     ladder = city.today.projected[0].option_state.behaviour.ladder
     months = [month for year in city.watched for month in year]
     for bank in range(len(BANKS)):
@@ -109,8 +108,8 @@ def test_customers_are_flowing_water(city: Town) -> None:
         assert risk[fringe].mean() > 2 * risk[core].mean()
 
 
-def test_what_one_bank_gains_others_lose(city: Town) -> None:
-    """Customers of each bank change by what it gains less what it loses, and these are nil over the banks."""
+def test_customer_flows_between_banks_are_zero_sum(city: Town) -> None:
+    """Each bank changes by its gains minus its losses, and these changes sum to zero over all banks."""
     today = city.today
     for month in range(1, 13):
         gained = np.array([today.values("gained", "bank", name, month) for name in BANKS])
@@ -125,7 +124,7 @@ def test_what_one_bank_gains_others_lose(city: Town) -> None:
 
 
 def people_of(city: Town) -> int:
-    """Everybody in the market."""
+    """Return the number of people in the market."""
     market = city.scenario.options[0].market
     assert market is not None
     return market.people

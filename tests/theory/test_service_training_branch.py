@@ -1,7 +1,7 @@
-"""What service training says of the branch: what every part of it does to the same customers' experience.
+"""Claims of service training about how each part of a branch affects the customer experience.
 
-No market is needed for these: the same people come to the city branch on the same days, and what they go
-through changes. Each change must be beyond what replications differ by.
+These tests need no market. Every option serves the same customers on the same days at the city branch, and
+each effect must be statistically significant.
 """
 
 from __future__ import annotations
@@ -29,9 +29,10 @@ MACHINES = {
 
 
 def half_knowing(told: float) -> dict[str, Any]:
-    """The city branch where regular customers differ: six in ten know of the kiosk, the others not.
+    """Return changes to the city branch so that only 60% of regular customers know about the kiosk.
 
-    Overall as many go to it as the map says. Of who does not know, a sign at the counter line tells a share.
+    Overall kiosk use is the same as in the map. A sign at the counter queue redirects a share ``told`` of the
+    other customers.
     """
     regular = {
         "priority": 2,
@@ -92,7 +93,7 @@ LEVERS: dict[str, dict[str, Any]] = {
 
 @pytest.fixture(scope="module")
 def branch() -> Run:
-    """The city branch as it ships, and each lever moved alone."""
+    """Run the shipped city branch with one option for each lever."""
     document = {
         "scenario": "Levers",
         "journey": "city-branch.yaml",
@@ -106,7 +107,7 @@ def branch() -> Run:
 
 
 def values(found: Run, option: str, metric: str, scope: str = "all", name: str = "") -> np.ndarray:
-    """Values of a metric by replication."""
+    """Return a metric's value in each replication."""
     rows = found.metrics.filter(
         (pl.col("option") == option)
         & (pl.col("scope") == scope)
@@ -120,27 +121,27 @@ def values(found: Run, option: str, metric: str, scope: str = "all", name: str =
 def gain(
     found: Run, option: str, metric: str, scope: str = "all", name: str = "", less: str | None = None
 ) -> np.ndarray:
-    """Paired differences from the baseline, or from another option, by replication."""
+    """Return the paired differences from the baseline or from another option, by replication."""
     other = found.scenario.baseline if less is None else less
     return values(found, option, metric, scope, name) - values(found, other, metric, scope, name)
 
 
 @pytest.mark.parametrize("lever", ["Process", "Staff training", "Roster", "Signs", "Rest area"])
-def test_every_lever_that_training_names_makes_visits_better(branch: Run, lever: str) -> None:
-    """Process, staff training, rosters, signs and a rest area, each alone."""
+def test_each_lever_improves_visit_scores(branch: Run, lever: str) -> None:
+    """Process, staff training, rosters, signs and a rest area are each tested separately."""
     assert_rises(gain(branch, lever, "score_mean"))
 
 
-def test_a_self_service_zone_shortens_waits_and_where_they_are_long_makes_visits_better(branch: Run) -> None:
-    """A machine pleases less than an attentive teller: it pays where the line is what spoils visits."""
+def test_self_service_cuts_waits_and_helps_when_crowded(branch: Run) -> None:
+    """A machine scores lower than an attentive teller, so self-service helps most where waits are long."""
     assert_falls(gain(branch, "Self-service", "wait_mean_min"), by=0.5)
     crowded = gain(branch, "Crowded, self-service", "score_mean", less="Crowded")
     assert_rises(crowded)
     assert_rises(crowded - gain(branch, "Self-service", "score_mean"))
 
 
-def test_a_comfortable_branch_makes_waiting_shorter(branch: Run) -> None:
-    """To the minute as long, it feels shorter; and longer in a bare hall."""
+def test_comfort_shortens_the_perceived_wait(branch: Run) -> None:
+    """The same actual wait feels shorter with a rest area and longer in a bare hall."""
     for option in ("Rest area", "Bare hall"):
         assert (gain(branch, option, "wait_mean_min") == 0).all()
     assert_rises(gain(branch, "Rest area", "wait_score_mean"), by=0.01)
@@ -148,7 +149,7 @@ def test_a_comfortable_branch_makes_waiting_shorter(branch: Run) -> None:
 
 
 def test_vips_want_shorter_waits(branch: Run) -> None:
-    """Called first, they wait less; a wait displeases them that would not displease others."""
+    """VIPs wait less because they have priority, and they dislike waits that other customers accept."""
     assert_rises(gain(branch, "VIPs last", "wait_mean_min", "segment", "vip"), by=0.5)
     assert_falls(gain(branch, "VIPs last", "score_mean", "segment", "vip"), by=0.05)
     assert_falls(gain(branch, "VIPs last", "wait_mean_min", "segment", "regular"))
@@ -158,7 +159,7 @@ def test_vips_want_shorter_waits(branch: Run) -> None:
 
 
 def test_vips_want_personal_service(branch: Run) -> None:
-    """Attentive staff please them more than they would please who takes encounters like all."""
+    """Attentive staff raise VIPs' scores more than they would with an ordinary encounter weight."""
     vip = ("score_mean", "segment", "vip")
     trained = gain(branch, "Staff training", *vip)
     as_others = gain(branch, "VIPs alike, trained", *vip, less="VIPs alike")
@@ -166,13 +167,13 @@ def test_vips_want_personal_service(branch: Run) -> None:
     assert (gain(branch, "VIPs alike", "score_mean", "segment", "regular") == 0).all()
 
 
-def test_ordinary_customers_want_a_greeting_and_a_smile(branch: Run) -> None:
+def test_regular_customers_value_a_friendly_greeting(branch: Run) -> None:
     assert_rises(gain(branch, "Smiles", "score_mean", "segment", "regular"), by=0.001)
     assert (gain(branch, "Smiles", "wait_mean_min") == 0).all()
 
 
-def test_front_desk_and_back_office_make_one_experience(branch: Run) -> None:
-    """A slow supervisor, whom nobody sees, holds the teller and spoils the visit; so does a wrong form."""
+def test_back_office_affects_the_customer_experience(branch: Run) -> None:
+    """A slow supervisor holds up the teller and lowers visit scores, and form errors lower them too."""
     assert_rises(gain(branch, "Slow back office", "wait_mean_min", "touchpoint", "counter"), by=0.5)
     assert_falls(gain(branch, "Slow back office", "score_mean", "touchpoint", "counter"))
     assert_falls(gain(branch, "Slow back office", "score_mean"), by=0.02)
@@ -180,19 +181,19 @@ def test_front_desk_and_back_office_make_one_experience(branch: Run) -> None:
     assert_falls(gain(branch, "Careless back office", "score_mean"), by=0.02)
 
 
-def test_service_of_the_same_length_on_average_but_uneven_satisfies_fewer(branch: Run) -> None:
-    """Counters as quick as today in the mean, with twice the spread."""
+def test_variable_service_times_satisfy_fewer_customers(branch: Run) -> None:
+    """Service times have the same mean as in the baseline and twice the standard deviation."""
     today, uneven = (values(branch, one, "service_mean_min") for one in ("Today", "Uneven service"))
     assert uneven.mean() == pytest.approx(today.mean(), rel=0.03)
     assert_falls(gain(branch, "Uneven service", "good_visits_fraction"))
 
 
-def test_a_complaint_room_that_listens_leaves_who_complains_less_dissatisfied(branch: Run) -> None:
+def test_better_complaint_room_raises_complainants_scores(branch: Run) -> None:
     assert_rises(gain(branch, "Complaint desk", "score_mean", "touchpoint", "complaint_room"))
 
 
-def test_peoples_needs_are_not_the_banks_product_names() -> None:
-    """One need takes several touchpoints, one touchpoint serves several needs."""
+def test_needs_and_touchpoints_are_many_to_many() -> None:
+    """One need uses several touchpoints, and one touchpoint serves several needs."""
     document = {"scenario": "Needs", "journey": "city-branch.yaml", "days": 5, "replications": 1, "seed": 3}
     found = run(parse_scenario(json.dumps(document), "needs.yaml", ROOT / "journeys"), jobs=1)
     pairs = found.steps.select("need", "touchpoint").unique()
@@ -203,8 +204,8 @@ def test_peoples_needs_are_not_the_banks_product_names() -> None:
     assert not set(used) & set(pairs["touchpoint"])
 
 
-def test_knowledge_of_what_the_bank_offers_is_unequal(branch: Run) -> None:
-    """Who does not know of the kiosk queues at the counter; a sign moves some, and all wait less for it."""
+def test_customers_unaware_of_the_kiosk_wait_longer(branch: Run) -> None:
+    """Unaware customers queue at the counter. A sign redirects some, which shortens everyone's wait."""
     unaware = values(branch, "Half knowing", "wait_mean_min", "segment", "unaware")
     assert_rises(unaware - values(branch, "Half knowing", "wait_mean_min", "segment", "regular"), by=1)
     for segment in ("unaware", "regular"):
@@ -240,8 +241,8 @@ touchpoints:
 """
 
 
-def test_who_does_not_know_of_the_kiosk_never_gets_there_unless_told(tmp_path: Any) -> None:
-    """On a map with nothing else, to the last step."""
+def test_unaware_customers_use_the_kiosk_only_when_told(tmp_path: Any) -> None:
+    """A minimal map allows every step to be checked."""
     (tmp_path / "map.yaml").write_text(KNOWLEDGE)
     text = (
         "scenario: Knowledge\njourney: map.yaml\ndays: 20\nreplications: 4\nseed: 2\n"
@@ -258,19 +259,19 @@ def test_who_does_not_know_of_the_kiosk_never_gets_there_unless_told(tmp_path: A
 
 @pytest.fixture(scope="module")
 def online() -> Run:
-    """The branch of scenarios/go-online.yaml on fifteen days of its horizon."""
+    """Run the first 15 days of scenarios/go-online.yaml without its market."""
     scenario = load_scenario(ROOT / "scenarios/go-online.yaml")
     return _bare(scenario, days=15, replications=3)
 
 
 def _bare(scenario: Any, days: int, replications: int) -> Run:
-    """A scenario's options without its market."""
+    """Run a scenario's options without the market."""
     options = tuple(replace(option, market=None, days=option.days[:days]) for option in scenario.options)
     return run(replace(scenario, options=options, replications=replications), jobs=1, steps=False)
 
 
-def test_business_moves_online_where_that_is_easier(online: Run) -> None:
-    """Who does it at home need not queue, nor need the others so long; an app that fails sends them back."""
+def test_moving_business_online_shortens_waits(online: Run) -> None:
+    """App users skip the queue and shorten it for others, but app failures send them to the branch."""
     app, shaky = gain(online, "App", "wait_mean_min"), gain(online, "Shaky app", "wait_mean_min")
     assert app.max() < -0.3
     assert (app < shaky).all()
@@ -282,7 +283,7 @@ def test_business_moves_online_where_that_is_easier(online: Run) -> None:
 
 @pytest.mark.slow
 def test_one_mortgage_takes_six_phone_calls() -> None:
-    """Contacts per case of the six-calls map, today and where everything is settled in one talk."""
+    """Compare contacts per case in the six-calls map with an option that needs only one meeting."""
     scenario = load_scenario(ROOT / "scenarios/six-calls.yaml")
     found = _bare(scenario, days=100, replications=2)
     today = values(found, "Six contacts", "contacts_per_case")

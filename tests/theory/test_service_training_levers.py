@@ -1,4 +1,4 @@
-"""What service training says an option does to customers within a year, beside the branch as it is today."""
+"""Claims of service training about an option's one-year effect compared with the baseline."""
 
 from __future__ import annotations
 
@@ -29,9 +29,9 @@ SURVEYED = (0.1373, 0.1302, 0.1188, 0.1165, 0.0914, 0.0852, 0.0838, 0.0625, 0.05
 
 @pytest.fixture(scope="module", params=["third", pytest.param("city", marks=pytest.mark.claims)])
 def complaints(request: pytest.FixtureRequest) -> Town:
-    """Complaints answered in four ways, and resolved where they teach nothing.
+    """Simulate four levels of complaint recovery, plus fast recovery without learning.
 
-    On a third of the measured branch, which is fast, and on the city branch.
+    The fixture uses a one-third scale version of the measured branch, which is fast, and the city branch.
     """
     is_city = request.param == "city"
     smaller = {} if is_city else THIRD
@@ -41,7 +41,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
     }
     taught_nothing = {"behaviour.complaints.recovery": "fast", "behaviour.complaints.lessons": 0}
     options["Fast, nothing learnt"] = {"set": smaller | taught_nothing}
-    # Rivals whose visits have the same mean score, one's with twice the spread.
+    # The two rivals have the same mean visit score, but one has twice the standard deviation.
     rivals = {
         "Even": {"share": 0.3, "score": {"mean": 0.2, "sd": 0.2}},
         "Uneven": {"share": 0.3, "score": {"mean": 0.2, "sd": 0.4}},
@@ -58,8 +58,8 @@ def complaints(request: pytest.FixtureRequest) -> Town:
     )
 
 
-def test_service_that_varies_displeases_more_than_evenly_plain_service_in_a_market(complaints: Town) -> None:
-    """Banks alike but for the spread of their visits' scores: the steadier one has the happier customers."""
+def test_rival_with_variable_service_has_lower_satisfaction(complaints: Town) -> None:
+    """Of two banks with the same mean visit score, the more consistent has more satisfied customers."""
     for one in complaints.today.projected:
         state = one.option_state.state
         even, uneven = (state.satisfaction[state.bank == bank] for bank in (1, 2))
@@ -69,8 +69,8 @@ def test_service_that_varies_displeases_more_than_evenly_plain_service_in_a_mark
         assert (uneven < -0.3).mean() > 2 * (even < -0.3).mean()
 
 
-def test_good_ideas_come_from_customers_suggestions(complaints: Town) -> None:
-    """Resolved, complaints make later visits a little better, month by month; unresolved they do not."""
+def test_resolved_complaints_improve_later_visits(complaints: Town) -> None:
+    """Resolved complaints raise later scores slightly each month, but unresolved complaints do not."""
     for option in ("None", "Unresolved", "Fast, nothing learnt"):
         assert (complaints.options[option].values("learnt_score", month=6) == 0).all()
     for option in ("Slow", "Fast"):
@@ -89,7 +89,7 @@ def test_good_ideas_come_from_customers_suggestions(complaints: Town) -> None:
     assert (better < 0.01).all()
 
 
-def test_complaints_resolved_keep_customers_satisfied_and_fast_more_than_slowly(complaints: Town) -> None:
+def test_faster_complaint_resolution_raises_satisfaction(complaints: Town) -> None:
     satisfied = [
         complaints.options[recovery].values("satisfaction_mean")
         for recovery in ("None", "Unresolved", "Slow", "Fast")
@@ -99,10 +99,10 @@ def test_complaints_resolved_keep_customers_satisfied_and_fast_more_than_slowly(
 
 
 @pytest.mark.claims
-def test_a_survey_of_ten_banks_service_preference() -> None:
-    """13.73, 13.02, 11.88, 11.65, 9.14, 8.52, 8.38, 6.25, 5.26 and 3.65%; 8.52% undecided.
+def test_ten_bank_preference_survey_is_reproduced() -> None:
+    """The simulated preference shares match the survey, in which 8.52% were undecided.
 
-    The scenario names reputations of three decimals, which hold a preference of 14% to within .0005.
+    The scenario gives reputations to three decimals, which determines a preference of 14% to within 0.0005.
     """
     town = shipped_town("ten-banks.yaml", 2)
     banks = ("ours", *(bank.name for bank in town.scenario.options[0].market.banks[1:]))  # type: ignore[union-attr]
@@ -115,10 +115,11 @@ def test_a_survey_of_ten_banks_service_preference() -> None:
 
 
 @pytest.mark.claims
-def test_a_greeting_pleases_and_a_cold_one_does_not() -> None:
-    """The greeter is the first whom anybody meets; where first visits count for more, a cold one costs more.
+def test_greeting_quality_affects_satisfaction() -> None:
+    """A cold greeting does more harm when first visits carry extra weight.
 
-    It shows in what people think, hardly in who stays: a greeting delights, and nobody misses one.
+    The greeting affects satisfaction but hardly affects retention, because it delights customers without
+    being expected.
     """
     town = shipped_town("first-impression.yaml", 8)
     assert_rises(town.differences("Warm greeting", "satisfaction_mean"))
@@ -140,8 +141,8 @@ def test_six_phone_calls_cost_customers() -> None:
 
 
 @pytest.mark.claims
-def test_business_that_moves_online_must_work_there() -> None:
-    """An app that fails over to the branch pleases less and keeps fewer than one that does not."""
+def test_unreliable_app_lowers_satisfaction_and_retention() -> None:
+    """An app whose failures send customers to the branch performs worse than a reliable app."""
     town = shipped_town("go-online.yaml", 4)
     assert_falls(town.differences("App", "wait_mean_min"))
     assert_falls(town.differences("Shaky app", "satisfied_fraction", less="App"))

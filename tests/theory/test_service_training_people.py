@@ -1,4 +1,4 @@
-"""What service training says of single people: how they judge, hear, climb and choose, by default."""
+"""Claims of service training about individual customers, tested on hand-built cases."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ LUCK = RandomStreams(11, 0)
 
 
 def people(number: int, banks: int = 1, **others: np.ndarray) -> State:
-    """Customers of bank 0 who think nothing yet and have heard nothing."""
+    """Return customers of bank 0 with neutral satisfaction and neutral reputations."""
     state = state_of([0] * number, banks, tenure=60)
     for name, value in others.items():
         getattr(state, name)[...] = value
@@ -36,18 +36,18 @@ def people(number: int, banks: int = 1, **others: np.ndarray) -> State:
 
 
 def visits_of(score: np.ndarray, day: int, person: np.ndarray | None = None) -> Visits:
-    """One visit of each person on a day, all moments alike."""
+    """Return one visit per person on the given day, with equal harm from every cause."""
     who = np.arange(score.size) if person is None else person
     return by_hand(who.tolist(), score.tolist(), harm=[np.maximum(-score, 0)] * 3, day=day)
 
 
 def lived(state: State, score: np.ndarray, day: int) -> None:
-    """Let everybody live through a visit."""
+    """Update everyone's satisfaction after one visit with the given score."""
     update_satisfaction(state, visits_of(score, day), RULES, np.ones(1), LUCK)
 
 
-def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain() -> None:
-    """Nothing says so: the same mean score, with more spread, must leave customers less satisfied."""
+def test_variable_service_lowers_satisfaction() -> None:
+    """No rule states this effect: the same mean score with a higher variance must lower satisfaction."""
     number, visits = 4000, 40
     even, uneven, wild = people(number), people(number), people(number)
     luck = np.random.default_rng(3)
@@ -68,7 +68,7 @@ def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain()
 
 
 def test_satisfaction_comes_before_loyalty() -> None:
-    """However delighted by each visit, a customer takes three to the top, and a newcomer a year besides."""
+    """Reaching the top loyalty tier takes three perfect visits and at least a year of tenure."""
     state = people(2, tenure=np.array([60, 5]))
     climbed = []
     for day in range(3):
@@ -81,8 +81,8 @@ def test_satisfaction_comes_before_loyalty() -> None:
     assert LOYALTY_TIERS[assign_loyalty_tiers(state, np.arange(1), np.ones(2), RULES)[0]] != "enthusiast"
 
 
-def test_the_first_impression_decides() -> None:
-    """No later visit moves an opinion as much as the first, nor drives away as many if it is bad."""
+def test_first_visit_has_the_largest_effect() -> None:
+    """A first visit changes satisfaction more than a later visit, and causes more churn if it is bad."""
     for score in (-0.5, 0.6):
         state = people(2, banks=2, visits=np.array([0, 1]), tenure=1)
         lived(state, np.full(2, score), 0)
@@ -95,8 +95,8 @@ def test_the_first_impression_decides() -> None:
         assert (leaves[0] > 1.7 * leaves[1]) == (score < 0)
 
 
-def test_half_choose_the_bank_that_serves_best_three_in_ten_the_strongest_and_two_the_nearest() -> None:
-    """Seen in what people choose who hear only good of one bank, while another holds nearly everything."""
+def test_choice_is_50_reputation_30_strength_20_convenience() -> None:
+    """One bank has the best reputation, while another has nearly all of the market share."""
     number = 40_000
     state = people(number, banks=3, bank=np.full(number, 2))
     state.heard[0], state.heard[1] = 1.0, -1.0
@@ -107,13 +107,13 @@ def test_half_choose_the_bank_that_serves_best_three_in_ten_the_strongest_and_tw
     to = sample_choices(state, banks, np.zeros((3, 1)), RULES.choosing, LUCK, newcomers=True)
     kinds = RULES.choosing
     assert (kinds.by_reputation, kinds.by_strength, kinds.by_convenience) == (0.5, 0.3, 0.2)
-    # Who chooses by reputation takes the first, by strength the second, by convenience either.
+    # Choosing by reputation selects bank 0, by strength bank 1, and by convenience either bank.
     assert_share(float((to == 0).sum()), number, 0.5 + 0.2 / 2)
     assert_share(float((to == 1).sum()), number, 0.3 + 0.2 / 2)
 
 
-def test_what_one_lived_through_reaches_others_who_did_not() -> None:
-    """A tells B, B tells C; what they hear is apart from what they live through, and fades."""
+def test_stories_reach_people_who_did_not_visit() -> None:
+    """A tells B and B tells C. Stories change reputation, which fades, but not satisfaction."""
     number = 2000
     network = small_world(number, 16, 0.25, LUCK)
     state = people(number)
@@ -125,7 +125,7 @@ def test_what_one_lived_through_reaches_others_who_did_not() -> None:
         sample_stories(visits, rules.telling, LUCK), visits, temper, network, rules, LUCK
     )
     assert heard.first_hand_count > 0
-    # A tenth of a listener's audience: Poisson around .1 for each who heard, and for who heard from them.
+    # Each recipient, first-hand or not, passes the story on to a Poisson number of people with mean 0.1.
     expected = heard.first_hand_count * 0.1 / 0.9
     assert abs(heard.relayed_count - expected) < SURE * math.sqrt(expected / 0.9)
     update_reputation(state, heard, rules.hearing)

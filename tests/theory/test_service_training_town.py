@@ -1,7 +1,7 @@
-"""What service training says of people, seen in a year of the town of the city branch.
+"""Claims of service training about individual customers, tested on a year of the city branch.
 
-Who visits, what it does to them, whom they tell, and where they go: of everybody, month by month, with the
-default preset. The same claims worked by hand are in test_service_training_people.py.
+The tests follow every person's visits, satisfaction, word of mouth and choice of bank month by month, with
+the default preset. Hand-built cases of the same claims are in test_service_training_people.py.
 """
 
 from __future__ import annotations
@@ -22,26 +22,26 @@ STABLE = LOYALTY_TIERS.index("stable")
 
 
 def months_of(town: Town) -> list[Month]:
-    """All months of all replications."""
+    """Return the months of all replications."""
     return [month for year in town.watched for month in year]
 
 
 def single_visits(month: Month) -> tuple[np.ndarray, np.ndarray]:
-    """Who came to us exactly once in a month, and how that visit scored."""
+    """Return the customers who visited us exactly once in a month, and their visit scores."""
     often = np.bincount(month.visits.person, minlength=month.before.bank.size)
     once = often[month.visits.person] == 1
     return month.visits.person[once], month.visits.score[once]
 
 
 def first_visits(month: Month) -> tuple[np.ndarray, np.ndarray]:
-    """Who came to us for the first time in a month, and how that visit scored."""
+    """Return the customers who made their first visit to us in a month, and their visit scores."""
     person, at = np.unique(month.visits.person, return_index=True)
     first = month.before.visits[person] == 0
     return person[first], month.visits.score[at[first]]
 
 
-def test_no_visit_moves_an_opinion_as_much_as_the_first(city: Town) -> None:
-    """Seen in who came once in a month: twice the step towards the score, up, and nearly twice, down."""
+def test_first_visit_changes_satisfaction_most(city: Town) -> None:
+    """A first visit has twice the upward effect of a later one and nearly twice the downward effect."""
     moves: dict[bool, list[np.ndarray]] = {True: [], False: []}
     shares: dict[bool, list[np.ndarray]] = {True: [], False: []}
     for month in months_of(city):
@@ -60,8 +60,8 @@ def test_no_visit_moves_an_opinion_as_much_as_the_first(city: Town) -> None:
         assert np.concatenate(shares[first]) == pytest.approx(step)
 
 
-def test_the_first_impression_decides_who_stays(city: Town) -> None:
-    """After a bad first visit many leave within the month; three months on, fewer of those are there."""
+def test_bad_first_visit_raises_churn(city: Town) -> None:
+    """Churn after a bad first visit is higher both within the month and over 3 months."""
     at_once: dict[bool, list[np.ndarray]] = {True: [], False: []}
     after_three: dict[bool, list[np.ndarray]] = {True: [], False: []}
     for year in city.watched:
@@ -78,7 +78,7 @@ def test_the_first_impression_decides_who_stays(city: Town) -> None:
 
 
 def test_satisfaction_comes_before_loyalty(city: Town) -> None:
-    """Who stands above stable at the year's end was satisfied before, and is no newcomer."""
+    """Established customers above the stable tier were satisfied earlier; newcomers are never above it."""
     for one, year in zip(city.today.projected, city.watched, strict=True):
         world = one.option_state
         ours = np.flatnonzero(world.is_retained & (world.state.tenure >= 12 + RULES.leaving.newcomer_months))
@@ -94,11 +94,11 @@ def test_satisfaction_comes_before_loyalty(city: Town) -> None:
         ).all()
 
 
-def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain(city: Town) -> None:
-    """Of customers whose visits scored alike on average, those whose visits differed more are less content.
+def test_variable_service_lowers_satisfaction(city: Town) -> None:
+    """At the same mean visit score, customers with more variable scores are less satisfied.
 
-    By least squares over who came five times or more in the year: satisfaction at its end on the mean and the
-    standard deviation of the scores of one's visits.
+    Year-end satisfaction is regressed on the mean and standard deviation of each customer's scores, for
+    customers with at least 5 visits.
     """
     slopes, errors = [], []
     for year in city.watched:
@@ -123,10 +123,10 @@ def test_service_that_varies_displeases_more_than_service_that_is_evenly_plain(c
     assert np.mean(slopes) + SURE * error < -0.1
 
 
-def test_what_a_lived_through_reaches_b_and_c(city: Town) -> None:
-    """A tells B, B tells C, who were not there: it moves what they have heard of us, not their satisfaction.
+def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
+    """A tells B and B tells C, which changes our reputation with them but not their satisfaction.
 
-    Each hearer passes a story on to a tenth of a person on average, those counted who have heard it already.
+    Each recipient passes a story on to 0.1 people on average, including people who have already heard it.
     """
     told = relayed = 0
     for month in months_of(city):
@@ -152,8 +152,8 @@ def test_what_a_lived_through_reaches_b_and_c(city: Town) -> None:
     assert 0.75 * most < relayed / told < most
 
 
-def test_people_choose_a_bank_by_what_they_have_heard(city: Town) -> None:
-    """Who comes to us had heard better of us than who goes to another bank."""
+def test_reputation_affects_bank_choice(city: Town) -> None:
+    """People who choose us have a better opinion of us than people who choose another bank."""
     ours, others = [], []
     for month in months_of(city):
         chose = month.choices
@@ -165,7 +165,7 @@ def test_people_choose_a_bank_by_what_they_have_heard(city: Town) -> None:
 
 
 def chances(chose: Choices) -> np.ndarray:
-    """Shape (3, moving): of the bank that each took, by reputation, by strength and by convenience."""
+    """Return each choice's probability by reputation, strength and convenience, shape (3, movers)."""
     people = np.arange(chose.to.size)
     utility = np.zeros((3, *chose.thought.shape))
     utility[0] = RULES.choosing.reputation * (chose.thought + chose.banks.image)
@@ -176,13 +176,13 @@ def chances(chose: Choices) -> np.ndarray:
     return pull[:, people, chose.to] / pull.sum(axis=2)
 
 
-def test_half_choose_the_bank_that_serves_best_three_in_ten_the_strongest_and_two_the_nearest(
+def test_choice_is_50_reputation_30_strength_20_convenience(
     city: Town,
 ) -> None:
-    """By the likelihood of all choices of the year, with every split into three kinds in steps of .01.
+    """Evaluate the likelihood of the year's choices for every three-way split in steps of 0.01.
 
-    The split that is taught is as likely as the likeliest, within sampling error; all by strength or
-    convenience, all by reputation, and three alike are not.
+    A likelihood ratio test accepts the split from service training. It rejects the alternatives, such as
+    choice by reputation alone or three equal shares.
     """
     found = np.concatenate([chances(month.choices) for month in months_of(city)], axis=1)
     splits = np.array([[a, b, 100 - a - b] for a in range(101) for b in range(101 - a)]) / 100
@@ -190,7 +190,7 @@ def test_half_choose_the_bank_that_serves_best_three_in_ten_the_strongest_and_tw
         likelihood = np.array([np.log(split @ found).sum() for split in splits])
 
     def short(*split: float) -> float:
-        """Twice the logarithm by which a split is less likely than the likeliest."""
+        """Return the likelihood ratio statistic of a split against the maximum likelihood split."""
         at = np.flatnonzero((np.abs(splits - split) < 1e-9).all(axis=1))
         return float(2 * (likelihood.max() - likelihood[at].item()))
 

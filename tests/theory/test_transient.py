@@ -1,4 +1,4 @@
-"""Days that open empty against published values, each other, steady states and a plain simulation."""
+"""Transient queue solutions tested against published values, steady states and a simple simulation."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ def test_erlang_a_day_40_an_hour_service_6_min_patience_21_min(hours, servers, w
     assert day.reneged_fraction == pytest.approx(reneged, abs=5e-5)
 
 
-def test_mm1_opens_empty_as_in_the_textbook():
-    """P(empty at t) of M/M/1 by its Bessel series, for a queue watched for half an hour."""
+def test_transient_mm1_matches_bessel_series():
+    """Compare the probability that an M/M/1 queue is empty after 30 min with its Bessel series."""
     up, down, minutes, places = 0.1, 0.15, 30.0, 80
     states = np.arange(places)
     chain = build_generator(
@@ -77,8 +77,8 @@ def test_evolve_is_the_matrix_exponential(seed, minutes):
 
 
 @pytest.mark.parametrize("servers", [4])
-def test_a_long_erlang_a_day_becomes_the_steady_state(servers):
-    """The empty start costs the same whatever the length, so its mean effect falls as 1/hours."""
+def test_long_erlang_a_day_approaches_steady_state(servers):
+    """The total effect of the empty start is fixed, so its effect on the mean falls as 1/hours."""
     steady = formulas.erlang_a(40, 6, servers, 21)
     for name in ("wait_mean_min", "waited_fraction", "reneged_fraction", "queue_length_mean", "utilisation"):
         gaps = [
@@ -91,7 +91,7 @@ def test_a_long_erlang_a_day_becomes_the_steady_state(servers):
 
 
 def test_periods_after_warm_up_are_the_steady_state():
-    """By-period values depend on what came before only through the start, and settle hour by hour."""
+    """Earlier periods affect a period only through its initial state, so later periods converge."""
     cases = [
         (formulas.erlang_a(40, 6, 4, 21), queue_day([Period(10, 40, 4)] * 2, 6, patience_mean_min=21)),
         (formulas.limited_queue(40, 6, 4, 7), queue_day([Period(10, 40, 4)] * 2, 6, waiting_places=7)),
@@ -108,8 +108,8 @@ def test_periods_after_warm_up_are_the_steady_state():
         assert settled.wait_served_mean_min == pytest.approx(served, rel=1e-9)
 
 
-def test_the_last_to_go_serves_who_waits_and_nobody_joins_after():
-    """As if the doors had shut after the first hour."""
+def test_last_server_clears_the_queue_and_arrivals_are_rejected():
+    """A roster that drops to zero after one hour is equivalent to closing at that time."""
     shut, result = queue_day([Period(1, 20, 1)], 6), queue_day([Period(1, 20, 1), Period(3, 10, 0)], 6)
     assert result.periods[0].wait_mean_min == pytest.approx(shut.day.wait_mean_min)
     assert result.periods[1].rejected_fraction == 1
@@ -117,8 +117,8 @@ def test_the_last_to_go_serves_who_waits_and_nobody_joins_after():
     assert result.overtime_min == pytest.approx(shut.overtime_min)
 
 
-def test_no_servers_before_the_doors_are_staffed():
-    """Ten arrivals an hour find nobody for half an hour: each waits at least until then."""
+def test_early_arrivals_wait_for_the_first_server():
+    """There is no server for the first 30 min, so early arrivals wait 15 min on average."""
     result = queue_day([Period(0.5, 10, 0), Period(2, 0, 50)], 6)
     assert result.periods[0].wait_mean_min == pytest.approx(15)
     assert result.periods[0].waited_fraction == 1
@@ -127,16 +127,16 @@ def test_no_servers_before_the_doors_are_staffed():
 
 
 def test_overtime_of_one_server_after_closing():
-    """One customer at most: the server works on with the chance of having one, for a mean service."""
+    """With no waiting room, overtime is the probability of being busy times the mean service time."""
     busy = 5 / 60 / (5 / 60 + 1 / 6) * (1 - math.exp(-60 * (5 / 60 + 1 / 6)))
     assert queue_day([Period(1, 5, 1)], 6, waiting_places=0).overtime_min == pytest.approx(6 * busy)
 
 
-def test_a_falling_roster_lets_services_finish_and_takes_nobody_until_it_fits():
-    """Five at work and two in line when the roster falls to one.
+def test_roster_decrease_lets_current_services_finish():
+    """Five customers are in service and two are waiting when the roster falls to one server.
 
-    Four of the five work on above the roster. The line moves when all five have finished: the last of them
-    was the one on the roster.
+    Four of the five servers work overtime. The queue moves only when all five have finished, because the last
+    to finish counts as the rostered server.
     """
     result = queue_day([Period(0.01, 600_000, 5), Period(10, 0, 1)], 6, waiting_places=2)
     all_five = 6 * sum(1 / k for k in range(1, 6))
@@ -144,8 +144,8 @@ def test_a_falling_roster_lets_services_finish_and_takes_nobody_until_it_fits():
     assert result.periods[1].queue_length_mean * 600 == pytest.approx(all_five + all_five + 6, rel=5e-4)
 
 
-def test_a_rising_roster_takes_from_the_line_at_once():
-    """One at work and six in line when three more come: three wait on, for one, two and three of 6/4 min."""
+def test_roster_increase_serves_the_queue_immediately():
+    """When 3 servers join 1 with 6 customers waiting, the last 3 wait 1, 2 and 3 times 6/4 min."""
     result = queue_day([Period(0.01, 600_000, 1), Period(10, 0, 4)], 6, waiting_places=6)
     assert result.periods[1].queue_length_mean * 600 == pytest.approx(6 / 4 * (1 + 2 + 3), rel=5e-4)
     assert result.periods[1].utilisation * 4 * 600 == pytest.approx(7 * 6, rel=5e-4)
@@ -153,7 +153,7 @@ def test_a_rising_roster_takes_from_the_line_at_once():
 
 
 def _simulated_day(periods, service, patience, places, luck):
-    """One day by rule 4 of the roster, event by event; sums by period of arrival."""
+    """Simulate one day event by event with a changing roster; return totals by period and overtime."""
     opens = np.concatenate(([0.0], np.cumsum([period.hours * 60 for period in periods])))
     events = [(float(opens[k]), 1, k, k) for k in range(len(periods))]
     serial = len(periods)
@@ -203,8 +203,8 @@ def _simulated_day(periods, service, patience, places, luck):
 
 
 @pytest.mark.claims
-def test_a_changing_roster_against_a_plain_simulation():
-    """Rejected, reneged, minutes waited and minutes waited by the served, by period of arrival; overtime."""
+def test_changing_roster_matches_a_simple_simulation():
+    """Compare rejections, abandonments and waits by period of arrival, and the total overtime."""
     periods = [Period(2, 50, 6), Period(1, 60, 2), Period(2, 30, 4), Period(1, 10, 1)]
     exact = queue_day(periods, 6, patience_mean_min=15, waiting_places=12)
     luck = random.Random(5)
@@ -221,28 +221,28 @@ def test_a_changing_roster_against_a_plain_simulation():
             (joined - reneged) * part.wait_served_mean_min,
         ]
     truth.append(exact.overtime_min)
-    # Hardly anybody is rejected in the last period, so that its error is that of a Poisson count.
+    # Rejections are very rare in the last period, so use the standard error of a Poisson count as a floor.
     error = np.maximum(seen.std(axis=0, ddof=1), np.sqrt(truth)) / math.sqrt(len(days))
     assert np.all(np.abs(seen.mean(axis=0) - truth) <= 3.5 * error)
 
 
 @pytest.mark.parametrize(("arrivals", "service"), [(8, 6), (12, 6), (9, 2)])
 def test_mg1_day_with_exponential_service_is_the_mm1_day(arrivals, service):
-    """Takacs's formula and Kolmogorov's equations share no step."""
+    """Takacs's formula and Kolmogorov's equations are independent methods."""
     work, chain = single_server_day(8, arrivals, service, 1), queue_day([Period(8, arrivals, 1)], service).day
     assert work.wait_mean_min == pytest.approx(chain.wait_mean_min, rel=1e-9)
     assert work.waited_fraction == pytest.approx(chain.waited_fraction, rel=1e-9)
 
 
 @pytest.mark.parametrize("phases", [2, 5])
-def test_mg1_day_with_erlang_service_is_its_chain_of_phases(phases):
+def test_mg1_day_with_erlang_service_matches_phase_chain(phases):
     work = single_server_day(8, 8, 6, phases**-0.5)
     (chain,) = priority_day(8, [PriorityClass(8, 6, phases)], 1)
     assert work.wait_mean_min == pytest.approx(chain.wait_mean_min, rel=1e-9)
     assert work.waited_fraction == pytest.approx(chain.waited_fraction, rel=1e-9)
 
 
-def test_mg1_day_with_constant_service_is_the_limit_of_small_spread():
+def test_mg1_day_converges_to_md1_as_cv_vanishes():
     constant = single_server_day(8, 8, 6, 0).wait_mean_min
     gaps = [single_server_day(8, 8, 6, cv).wait_mean_min - constant for cv in (0.1, 0.05)]
     assert gaps[0] == pytest.approx(4 * gaps[1], rel=0.02)
@@ -250,14 +250,14 @@ def test_mg1_day_with_constant_service_is_the_limit_of_small_spread():
 
 
 @pytest.mark.parametrize("cv", [0.5])
-def test_a_long_mg1_day_becomes_the_steady_state(cv):
+def test_long_mg1_day_approaches_steady_state(cv):
     steady = formulas.single_server(4, 6, cv)
     gaps = [steady.wait_mean_min - single_server_day(h, 4, 6, cv).wait_mean_min for h in (16, 32)]
     assert gaps[0] == pytest.approx(2 * gaps[1], rel=1e-5)
     assert single_server_day(32, 4, 6, cv).waited_fraction == pytest.approx(steady.waited_fraction, rel=0.01)
 
 
-def test_priorities_only_reorder_a_day():
+def test_priorities_preserve_the_overall_mean_wait():
     classes = priority_day(8, [PriorityClass(8, 6), PriorityClass(32, 6)], 5)
     whole = queue_day([Period(8, 40, 5)], 6).day
     assert (8 * classes[0].wait_mean_min + 32 * classes[1].wait_mean_min) / 40 == pytest.approx(
@@ -279,8 +279,8 @@ def test_one_class_with_patience_is_an_erlang_a_day():
     )
 
 
-def test_feedback_makes_a_service_of_many_rounds():
-    """Whoever returns with probability 1/4 keeps the server 4/3 as long, so the line is that of M/M/1."""
+def test_feedback_is_equivalent_to_longer_service():
+    """A return probability of 1/4 gives an M/M/1 queue whose service takes 4/3 as long."""
     network, single = network_day(8, [6], [6], [1], [[0.25]]), queue_day([Period(8, 6, 1)], 8).day
     assert network.wait_mean_min == pytest.approx(single.wait_mean_min, rel=1e-9)
     assert network.nodes[0].steps_mean == pytest.approx(64)
@@ -288,7 +288,7 @@ def test_feedback_makes_a_service_of_many_rounds():
     assert network.nodes[0].queue_length_mean == pytest.approx(single.queue_length_mean, rel=1e-9)
 
 
-def test_the_first_node_of_a_tandem_does_not_feel_the_second():
+def test_first_tandem_node_is_independent_of_the_second():
     network, first = (
         network_day(8, [20, 0], [2, 6], [1, 3], [[0, 0.8], [0, 0]]),
         queue_day([Period(8, 20, 1)], 2),
@@ -298,7 +298,7 @@ def test_the_first_node_of_a_tandem_does_not_feel_the_second():
     assert network.nodes[1].steps_mean == pytest.approx(128)
 
 
-def test_a_long_network_day_becomes_jackson():
+def test_long_network_day_approaches_jackson_network():
     outside, service, servers, routing = case = ([10, 0], [3, 6], [1, 2], [[0, 0.6], [0.25, 0.1]])
     steady = list(map(formulas.erlang_c, traffic_equations(outside, routing), service, servers))
     days = [network_day(hours, *case) for hours in (100, 200)]

@@ -24,7 +24,7 @@ def test_closed_forms():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("model", "reproduction"), [("well_mixed", 2), ("cascade", 3)])
-def test_final_size_is_that_of_reed_and_frost(model, reproduction):
+def test_final_size_matches_reed_frost(model, reproduction):
     simulated, theory = outbreak(model, reproduction, 8)
     error = standard_error(simulated[:, -1])
     assert error < 0.005

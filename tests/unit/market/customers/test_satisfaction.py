@@ -1,4 +1,4 @@
-"""Satisfaction, harm remembered, tempers, rungs, telling and hearing, against numbers worked out by hand."""
+"""Satisfaction, complaints, loyalty tiers, stories and reputation, tested against hand calculations."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ from journeysim.market.customers.satisfaction import (
 )
 from journeysim.market.word_of_mouth import CombinedExposures, sample_stories, update_reputation
 
-# A third of the way at first, a fifth later, down twice as fast; nobody complains.
+# Satisfaction moves 60% of the way to the score on a first visit and 20% later, twice as fast downwards. No
+# customer complains.
 PLAIN = behaviour_with(
     satisfaction__first_visit=0.6,
     satisfaction__later_visit=0.2,
@@ -36,7 +37,7 @@ def lived(state: State, visits: Visits, behaviour=PLAIN, left: float = 1.0) -> n
     return update_satisfaction(state, visits, behaviour, np.full(2, left), LUCK)
 
 
-def test_a_first_visit_takes_the_large_step_and_later_ones_the_small():
+def test_first_visit_has_a_larger_step_than_later_visits():
     state = state_of([0, 0], visits=[0, 5])
     state.memory[:] = 0.5
     lived(state, visits_of([0, 1], [0.5, 0.5], harm=[[0, 0], [1, 1], [0.5, 0.5]]))
@@ -45,14 +46,14 @@ def test_a_first_visit_takes_the_large_step_and_later_ones_the_small():
     assert_array_equal(state.visits, [1, 6])
 
 
-def test_a_step_down_is_larger_and_never_goes_beyond_the_score():
+def test_downward_step_is_larger_but_does_not_overshoot():
     state = state_of([0, 0], satisfaction=0.5, visits=[3, 0])
     lived(state, visits_of([0, 1], [-0.5, -0.5]))
-    # 0.5 - 0.4 of the way down; a first visit would go 1.2 of the way, so it goes all of it.
+    # A later visit moves 0.4 of the way down. A first visit would move 1.2 of the way, which is capped at 1.
     assert_allclose(state.satisfaction, [0.1, -0.5])
 
 
-def test_visits_of_one_person_count_one_after_the_other():
+def test_visits_of_one_person_are_applied_in_order():
     state = state_of([0], visits=[0], idle=[4])
     lived(state, visits_of([0, 0], [0.5, -0.3], harm=[[1, 0], [0, 0], [0, 0]]))
     assert_allclose(state.satisfaction, [0.3 - 0.4 * 0.6])
@@ -60,7 +61,7 @@ def test_visits_of_one_person_count_one_after_the_other():
     assert state.idle[0] == 0
 
 
-def test_recovery_undoes_part_of_the_fall_of_who_complains():
+def test_complaint_recovery_restores_some_satisfaction():
     angry = behaviour_with(
         complaints__grumble=0.0, complaints__complain=1.0, complaints__media=0.0, complaints__recovery="slow"
     )
@@ -68,12 +69,12 @@ def test_recovery_undoes_part_of_the_fall_of_who_complains():
     visits = visits_of([0, 1], [-0.5, 0.0], harm=[[0.5, 0.5], [0, 0], [0, 0]])
     temper = lived(state, visits, angry, left=0.31)
     assert_array_equal(temper, [VisitReaction.COMPLAINS, VisitReaction.CONTENT])
-    # Later visits: 0.3, down 0.45 of the way; a visit that is not bad enough brings no complaint.
+    # The step of a later visit is 0.3, or 0.45 downwards. The second visit is not bad enough for a complaint.
     assert_allclose(state.satisfaction, [0.5 - 0.45 * 0.31, 0.5 - 0.45 * 0.5])
     assert_allclose(state.memory[0], [0.3 * 0.31 * 0.5, 0.3 * 0.5])
 
 
-def test_tempers_come_in_their_shares():
+def test_visit_reactions_match_their_probabilities():
     people = 40_000
     mixed = behaviour_with(complaints__grumble=0.6, complaints__complain=0.3, complaints__media=0.1)
     state = state_of([0] * people)
@@ -82,7 +83,7 @@ def test_tempers_come_in_their_shares():
     assert_allclose(shares, [0, 0.6, 0.3, 0.1], atol=4 * np.sqrt(0.24 / people))
 
 
-def test_rungs_follow_satisfaction_tenure_and_the_time_since_the_last_visit():
+def test_loyalty_tier_depends_on_satisfaction_tenure_and_recency():
     examples = {
         "enthusiast": {"satisfaction": 0.6},
         "active": {"satisfaction": 0.59},
@@ -97,7 +98,7 @@ def test_rungs_follow_satisfaction_tenure_and_the_time_since_the_last_visit():
         assert LOYALTY_TIERS[number] == rung
 
 
-def test_who_joins_brings_what_was_heard_and_what_was_lived_through():
+def test_joiner_starts_from_reputation_and_past_experience():
     state = state_of([0, 0, 1], satisfaction=[-0.5, -0.4, 0.2], disposition=0.1, tenure=30, memory=0.4)
     state.heard[1] = [0.8, 0.8, 0.0]
     state.known[1] = [np.nan, 0.2, np.nan]
@@ -105,7 +106,7 @@ def test_who_joins_brings_what_was_heard_and_what_was_lived_through():
     assert_allclose(state.satisfaction, [0.8, 0.5, 0.2])
     assert_allclose(state.known[0, :2], [-0.5, -0.4])
     assert_array_equal(state.tenure, [0, 0, 30])
-    # What the other bank did is no reason to leave this one.
+    # Harm caused by the previous bank is not held against the new bank.
     assert (state.memory[:, :2] == 0).all()
     assert (state.memory[:, 2] == 0.4).all()
     join_bank(state, np.array([2]), np.array([0]), np.array([-0.3]))
@@ -114,7 +115,7 @@ def test_who_joins_brings_what_was_heard_and_what_was_lived_through():
     assert state.satisfaction[2] == 0.0
 
 
-def test_thirteen_in_a_hundred_tell_more_than_twenty():
+def test_13_percent_tell_more_than_20_people():
     u = (np.arange(100_000) + 0.5) / 100_000
     people_told = told_quantile(u, 9.0, 0.6)
     assert (people_told > 20).mean() == pytest.approx(0.130, abs=0.001)
@@ -126,18 +127,18 @@ def test_thirteen_in_a_hundred_tell_more_than_twenty():
 
 @pytest.mark.parametrize("dispersion", [0.1, 0.6, 50.0, 1e9, 1e17])
 @pytest.mark.parametrize("mean", [0.01, 3.0])
-def test_the_number_told_keeps_its_mean_for_any_dispersion(mean, dispersion):
+def test_mean_audience_is_independent_of_dispersion(mean, dispersion):
     u = (np.arange(100_000) + 0.5) / 100_000
     assert told_quantile(u, mean, dispersion).mean() == pytest.approx(mean, rel=0.02)
 
 
-def test_where_hardly_anybody_tells_nobody_the_quantile_is_still_right():
-    # P(N = 0) is e**-800 here, less than any number.
+def test_audience_quantile_survives_underflow():
+    # P(N = 0) is e**-800 here, which underflows to zero.
     assert told_quantile(np.array([0.5]), 800.0, 1e9)[0] == pytest.approx(800, abs=1)
     assert_array_equal(told_quantile(np.array([0.001, 0.999]), 0.0, 0.6), [0, 0])
 
 
-def test_only_good_and_bad_visits_are_told_and_bad_ones_to_twice_as_many():
+def test_neutral_visits_are_not_told_and_bad_ones_reach_more():
     people = 20_000
     visits = visits_of(list(range(people)), [(-0.5, 0.0, 0.5)[k % 3] for k in range(people)])
     stories = sample_stories(visits, PLAIN.telling, LUCK)
@@ -156,20 +157,21 @@ def heard_of(listener, bank, sign, strong) -> CombinedExposures:
     )
 
 
-def test_hearing_moves_by_the_weights_of_the_stories_and_fades():
+def test_reputation_moves_by_story_weights_and_fades():
     state = state_of([0, 0, 0], heard=0.5)
     rules = behaviour_with(hearing__strong=0.12, hearing__weak=0.04, hearing__fading=0.05).hearing
     update_reputation(
         state, heard_of([0, 1, 1, 1], [0, 0, 0, 1], [1, -1, -1, 1], [True, True, False, False]), rules
     )
-    # One story of weight w: (1 - w) before + w. Two alike: 1 - (1 - w)(1 - v) of the way.
+    # One story of weight w gives (1 - w) * before + w. Two stories of the same sign move 1 - (1 - w)(1 - v)
+    # of the way.
     assert state.heard[0, 0] == pytest.approx(0.95 * (0.88 * 0.5 + 0.12))
     assert state.heard[0, 1] == pytest.approx(0.95 * (-1 + 0.88 * 0.96 * 1.5))
     assert state.heard[1, 1] == pytest.approx(0.95 * (0.96 * 0.5 + 0.04))
     assert state.heard[0, 2] == pytest.approx(0.95 * 0.5)
 
 
-def test_a_good_and_a_bad_story_of_one_weight_meet_in_the_middle():
+def test_equal_good_and_bad_stories_pull_towards_zero():
     state = state_of([0], heard=0.5)
     rules = behaviour_with(hearing__fading=0.0).hearing
     update_reputation(state, heard_of([0, 0], [0, 0], [1, -1], [True, True]), rules)

@@ -1,4 +1,4 @@
-"""How many customers an option owes to what people heard, beside options in which nobody tells anything."""
+"""Attribution of an option's change in customers to word of mouth."""
 
 from __future__ import annotations
 
@@ -34,11 +34,11 @@ def by_word_of_mouth(done: Projection) -> float:
     return done.months[-1]["customers_by_word_of_mouth"]
 
 
-def test_nobody_comes_or_goes_for_what_nobody_tells():
+def test_nothing_is_attributed_without_word_of_mouth():
     assert [by_word_of_mouth(done) for done in projected(SILENT)] == [0, 0, 0]
 
 
-def test_stories_bring_customers_to_a_better_branch_and_cost_a_worse_one_some():
+def test_word_of_mouth_amplifies_better_and_worse_service():
     accounts = [[by_word_of_mouth(done) for done in projected(TALKING, number)] for number in range(6)]
     today, better, worse = (sum(account) / len(accounts) for account in zip(*accounts, strict=True))
     assert today == 0
@@ -46,7 +46,7 @@ def test_stories_bring_customers_to_a_better_branch_and_cost_a_worse_one_some():
     assert worse < -1
 
 
-def test_an_option_alone_has_the_same_account():
+def test_attribution_is_the_same_for_an_option_run_alone():
     together = projected(TALKING)
     for number in (1, 2):
         (alone,) = projected(TALKING, only=[number])
@@ -54,7 +54,7 @@ def test_an_option_alone_has_the_same_account():
 
 
 @pytest.mark.parametrize("change", [{"arrivals.scale": 0}, {"hours": {"mon": "09:00-10:00"}}])
-def test_branches_that_close_have_an_account(change):
+def test_attribution_works_for_closed_branches(change):
     scenario = scenario_of({"Today": {}, "Closed": {"set": change}})
     options = [MarketOption(option.name, option.market, option.behaviour) for option in scenario.options]
     today, closed = project_options(options, 0, seed=5, replication=0, target_wait_min=10.0)

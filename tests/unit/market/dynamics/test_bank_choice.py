@@ -1,4 +1,4 @@
-"""Which bank people choose, and the constants with which every bank keeps its customers of every segment."""
+"""Bank choice, and the calibrated constants that keep each bank's segments at a steady size."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def banks_of(
 
 
 def crowd() -> State:
-    """People of two segments; the second thinks less of our bank, and remembers more harm."""
+    """Return people in two segments; the second rates our bank lower and remembers more harm."""
     random = np.random.default_rng(1)
     state = state_of(random.choice(3, PEOPLE, p=SHARES).tolist(), banks=3)
     state.segment[:] = random.random(PEOPLE) < 0.2
@@ -52,7 +52,7 @@ def crowd() -> State:
 def chances(
     state: State, people: np.ndarray, own: np.ndarray, banks: BankChoiceSet, constants: FloatArray
 ) -> FloatArray:
-    """Chance that each takes each bank, shape (people, banks), by the whole formula of the choice."""
+    """Return choice probabilities of shape (people, banks) from the full mixed logit formula."""
     liked = CHOOSING.reputation * (compute_opinions(state)[:, people].T + banks.image)
     elsewhere = banks.is_open & (np.arange(banks.is_open.size) != own[:, None])
     total = np.zeros(liked.shape)
@@ -67,7 +67,7 @@ def chances(
 
 
 def coming(state: State, left: ChurnProbabilities, constants: FloatArray) -> FloatArray:
-    """People expected to come to each bank, shape (banks, segments)."""
+    """Return the expected number of people who join each bank, shape (banks, segments)."""
     everybody, nobody = np.arange(state.people), np.full(state.people, -1)
     each = left.voluntary[:, None] * chances(state, everybody, state.bank, BANKS, constants)
     each += left.involuntary[:, None] * chances(state, everybody, nobody, BANKS, constants)
@@ -75,7 +75,7 @@ def coming(state: State, left: ChurnProbabilities, constants: FloatArray) -> Flo
 
 
 def expected_losses(state: State) -> ChurnProbabilities:
-    """Those of banks whose customers leave at the hazards as they stand."""
+    """Return the churn probabilities that result from the unscaled hazards."""
     usual = ChurnCalibration(np.ones(3), np.ones((3, 2)))
     drawn = build_attraction(state, BANKS, CHOOSING)
     return ChurnProbabilities.from_hazards(
@@ -84,11 +84,11 @@ def expected_losses(state: State) -> ChurnProbabilities:
 
 
 def pull(state: State, banks: BankChoiceSet) -> FloatArray:
-    """How much the other banks draw each person."""
+    """Return how strongly the other banks attract each person."""
     return compute_rival_pull(build_attraction(state, banks, CHOOSING), state.bank)
 
 
-def test_reputation_is_what_was_heard_or_the_mean_with_what_was_lived_through():
+def test_opinion_averages_reputation_and_past_experience():
     state = state_of([0, 0])
     state.heard[:] = [[0.2, 0.4], [0.6, -0.2]]
     state.known[1, 1] = 0.8
@@ -99,7 +99,8 @@ def test_choices_by_hand():
     state = state_of([0, 1])
     state.heard[1] = np.log(3) / CHOOSING.reputation
     probabilities = chances(state, np.arange(2), np.array([-1, 1]), banks_of([0.8, 0.2]), np.zeros((2, 1)))
-    # By reputation 1 : 3, by strength 4 : 1, by convenience 1 : 1; who leaves bank 1 has only bank 0.
+    # The odds are 1:3 by reputation, 4:1 by strength and 1:1 by convenience. A customer who leaves bank 1 can
+    # only choose bank 0.
     assert_allclose(probabilities, [[0.5 / 4 + 0.3 * 0.8 + 0.1, 0.5 * 3 / 4 + 0.3 * 0.2 + 0.1], [1, 0]])
 
 
@@ -113,7 +114,7 @@ def test_choice_probabilities_are_a_mixture_of_three_logits():
     assert_allclose(found.newcomer_choice.T, chances(state, everybody, np.full(PEOPLE, -1), BANKS, constants))
 
 
-def test_distance_decides_for_those_who_choose_by_convenience():
+def test_distance_affects_choice_by_convenience():
     state, distance = state_of([1, 1, 1, 0], banks=3), np.array([0.0, -1.0, 1.0, -1.0])
     found = move_model_of(state, distance=distance).compute_probabilities()
     assert_allclose(found.switcher_choice[0], [1 / 2, 0.8 / 2 + 0.2, 0.8 / 2, 0])
@@ -123,7 +124,7 @@ def test_distance_decides_for_those_who_choose_by_convenience():
     assert closed.switcher_choice[0, 2] == closed.newcomer_choice[0, 2] == 0
 
 
-def test_choices_come_with_their_probabilities():
+def test_sampled_choices_match_their_probabilities():
     people = 60_000
     state = state_of([1] * people, banks=3)
     state.heard[:] = np.array([[0.1], [0.3], [-0.1]])
@@ -136,7 +137,7 @@ def test_choices_come_with_their_probabilities():
         assert (np.abs(shares - expected) <= 4 * np.sqrt(expected * (1 - expected) / people)).all()
 
 
-def test_a_bank_that_is_not_open_is_not_chosen_and_draws_nobody():
+def test_unopened_bank_is_not_chosen_and_has_no_pull():
     state = state_of([0] * 1000, banks=3)
     state.heard[2] = 1.0
     shut = banks_of([0.6, 0.4, 0.0], is_open=[True, True, False])
@@ -146,7 +147,7 @@ def test_a_bank_that_is_not_open_is_not_chosen_and_draws_nobody():
     assert_allclose(pull(state, shut), pull(two, banks_of([0.6, 0.4])))
 
 
-def test_what_draws_people_by_hand():
+def test_rival_pull_by_hand():
     state = state_of([0, 1], banks=3)
     state.heard[:] = np.array([[0.1], [0.2], [0.0]])
     pulls = pull(state, banks_of([0.5, 0.3, 0.2], image=[0, 0, 0.1]))
@@ -155,7 +156,7 @@ def test_what_draws_people_by_hand():
     assert pull(alone, banks_of([1.0])) == -np.inf
 
 
-def test_a_bank_that_is_where_it_began_keeps_every_segment():
+def test_calibration_balances_flows_in_every_segment():
     state = crowd()
     left = expected_losses(state)
     this_month, for_good = calibrate_choice_constants(
@@ -165,13 +166,13 @@ def test_a_bank_that_is_where_it_began_keeps_every_segment():
     out = np.bincount(cell, left.voluntary + left.involuntary, minlength=6).reshape(3, 2)
     assert_allclose(coming(state, left, this_month), out, rtol=1e-4)
     assert_allclose(for_good, this_month, atol=1e-4)
-    # One constant for both segments would not do it: the second thinks otherwise of the banks.
+    # The segments rate the banks differently, so each segment needs its own constants.
     assert np.abs(for_good[:, 0] - for_good[:, 1]).max() > 0.05
-    # So a bank yet to open, whose constant is 0, is like the one that the mean customer comes to.
+    # The constants are centred, so a new bank with a constant of 0 is like the average chosen bank.
     assert_allclose((for_good * out).sum(axis=0), 0, atol=1e-9)
 
 
-def test_a_bank_that_lost_customers_by_luck_gets_them_back_and_that_does_not_last():
+def test_calibration_temporarily_corrects_random_losses():
     state = crowd()
     at_start = state.bank.copy()
     at_start[np.flatnonzero(state.bank == 1)[:300]] = 0
@@ -180,11 +181,11 @@ def test_a_bank_that_lost_customers_by_luck_gets_them_back_and_that_does_not_las
         state, left, at_start, BANKS, np.zeros((3, 2)), CHOOSING
     )
     back, kept = (coming(state, left, constants)[0].sum() for constants in (this_month, for_good))
-    # By a quarter of the leavers at most.
+    # The correction is capped at 25% of the customers who leave.
     assert 1.1 * kept < back < 1.3 * kept
 
 
-def test_people_prefer_the_banks_as_their_named_reputations_say():
+def test_preference_shares_match_entered_reputations():
     state = crowd()
     named = np.array([0.3, -0.1, 0.1])
     is_open = np.ones(3, dtype=bool)
@@ -193,7 +194,7 @@ def test_people_prefer_the_banks_as_their_named_reputations_say():
     assert_allclose(
         compute_preference_shares(state, image, is_open, CHOOSING), weight / (1 + weight.sum()), rtol=1e-5
     )
-    # Of a bank that is yet to open nobody has to say anything.
+    # A bank that has not opened yet does not need a reputation.
     four = state_of([0] * 10, banks=4)
     absent = np.array([True, True, True, False])
     with_absent = fit_images(four, np.append(named, np.nan), np.zeros(4), absent, CHOOSING)
@@ -205,7 +206,7 @@ def test_people_prefer_the_banks_as_their_named_reputations_say():
     assert with_absent[3] == 0
 
 
-def test_where_some_banks_have_no_named_reputation_the_others_are_thought_of_as_named():
+def test_partly_entered_reputations_set_mean_opinions():
     state = crowd()
     named = np.array([0.3, np.nan, -0.2])
     image = fit_images(state, named, np.zeros(3), np.ones(3, dtype=bool), CHOOSING)
@@ -216,5 +217,5 @@ def test_where_some_banks_have_no_named_reputation_the_others_are_thought_of_as_
     assert_array_equal(none, 0)
 
 
-def test_tags_of_banks_are_those_of_their_names():
+def test_bank_tags_are_hashes_of_their_names():
     assert BANKS.tags == tuple(map(hash_name, NAMES))

@@ -37,7 +37,7 @@ def simulate(programme, replication, **market):
         ({"until": "2026-12-20"}, [False, False, False, False]),
     ],
 )
-def test_only_a_programme_that_is_already_running_is_in_the_warm_up(dates, active):
+def test_warm_up_includes_only_programmes_already_running(dates, active):
     programme = Programme.model_validate({"churn": 0.5} | dates)
     market = SimpleNamespace(first_day=date(2027, 1, 1))
     assert [is_active(programme, market, month) for month in (-12, -1, 0, 1)] == active
@@ -54,7 +54,7 @@ def test_only_a_programme_that_is_already_running_is_in_the_warm_up(dates, activ
     ],
     ids=str,
 )
-def test_customers_and_todays_churn_stay_as_entered(programme):
+def test_baseline_customers_and_churn_stay_as_entered(programme):
     results = [simulate(programme, replication) for replication in range(3)]
     start = np.mean([today.months[0]["customer_months"] for today, _ in results])
     end, ended = np.mean([[each.months[-1]["customers"] for each in both] for both in results], axis=0)
@@ -67,7 +67,7 @@ def test_customers_and_todays_churn_stay_as_entered(programme):
 
 
 @pytest.mark.parametrize("entered", [{}, {"rating": 3.2}])
-def test_the_rating_stays_where_answering_reviews_has_brought_it(entered):
+def test_baseline_rating_is_steady_with_a_review_programme(entered):
     reviews = {"reviews": REVIEWS["reviews"] | entered}
     today, ended = simulate({"stars": 2, "up_to_stars": 3}, 0, word_of_mouth=reviews, customers=300)
     start = today.option_state.memory["reviews"].start[0]

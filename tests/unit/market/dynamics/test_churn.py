@@ -1,4 +1,4 @@
-"""Who leaves and why, against numbers worked out by hand and probabilities against frequencies."""
+"""Churn hazards and reasons, tested against hand calculations and sampled frequencies."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ STAYS = -1
 
 
 def leavers(state: State, usual: ChurnCalibration, month: int = 0, rules: ChurnRules = LEAVING) -> IntArray:
-    """Reasons of those who leave where nobody feels the leaving of friends."""
+    """Sample each person's churn reason, or `STAYS`, without churn contagion."""
     moves = (
         move_model_of(state, usual=usual, leaving=rules)
         .sample_churn_and_choice(month, LUCK, DrawCache())
@@ -47,7 +47,7 @@ def tied(people: int, person: list[int], other: list[int]) -> Network:
 
 
 def crowd(people: int = 30_000) -> State:
-    """People of three banks and two segments who think and remember all sorts of things."""
+    """Return a varied population with three banks and two segments."""
     random = np.random.default_rng(1)
     state = state_of(random.choice(3, people, p=[0.35, 0.4, 0.25]).tolist(), banks=3)
     state.segment[:] = random.random(people) < 0.3
@@ -58,8 +58,9 @@ def crowd(people: int = 30_000) -> State:
     return state
 
 
-def test_contagion_counts_friends_who_left_the_own_bank_by_their_age():
-    # 0 knows 1, 2, 3; 4 knows nobody. 1 left bank 0 last month, 2 two months before, 3 left another bank.
+def test_contagion_weights_friends_who_left_by_recency():
+    # Person 0 knows 1, 2 and 3, and person 4 knows nobody. Person 1 left bank 0 last month, person 2 left it
+    # two months earlier, and person 3 left another bank.
     network = tied(5, [0, 0, 0], [1, 2, 3])
     state = state_of([0, 1, 1, 1, 0])
     state.left_bank[1:4] = [0, 0, 1]
@@ -67,13 +68,13 @@ def test_contagion_counts_friends_who_left_the_own_bank_by_their_age():
     felt = compute_contagion(state, network, 10, behaviour_with(leaving__contagion_months=2.0).leaving)
     assert_allclose(felt, np.log(1.8) * np.array([1 + np.exp(-1), 0, 0, 0, 0]))
     assert compute_contagion(state, network, 10, behaviour_with(leaving__contagion=0.0).leaving).max() == 0
-    # Who is with the bank that somebody else left feels it from the other side of the tie, too.
+    # Contagion works in both directions of a tie.
     state.bank[3] = 0
     state.left_bank[0], state.left_month[0] = 0, 9
     assert_allclose(compute_contagion(state, network, 10, LEAVING)[3], np.log(1.8))
 
 
-def test_a_leaving_long_ago_is_forgotten():
+def test_contagion_expires():
     network = tied(2, [0], [1])
     state = state_of([0, 1])
     state.left_bank[1] = 0
@@ -95,25 +96,25 @@ def test_hazards_by_hand():
     state.heard[0] = [0.4, 0.1, 0]
     state.heard[1] = 0.1
     state.tenure[:] = [12, 11, 30]
-    # The other bank draws the customers of ours .3 more than usual.
+    # The rival's pull on our customers is 0.3 above its usual level.
     usual = ChurnCalibration(np.array([CHOOSING.reputation * 0.1 - 0.3, 0.0]), np.array([[1.0], [3.0]]))
     hazard = compute_hazards(state, np.array([2 * np.log(1.8), 0, 0]), others(state), usual, rules)
     common = 1.8**2 * np.exp(-0.3) * np.exp(-0.6 * 0.4)
-    # A month's: death, moving, other relationships, a rival, the product, the staff, waiting.
+    # Monthly hazards are in the order: death, moving, other relationships, rival, product, staff, waiting.
     drawn = np.exp(0.5 * (1 + 2 * 0.5) * 0.3)
     theirs = common * np.array([0.03, 0.04 * drawn, 0.1 * 0.3, 0.2 * 0.2, 0.05 * 0.1])
     assert_allclose(hazard[:, 0], [0.01, 0.02, *theirs])
-    # Nothing went wrong, so nobody leaves for it; a newcomer leaves more easily.
+    # With no remembered harm, the service hazards are zero. A new customer has higher hazards.
     indifferent = np.exp(0.6 * 0.1)
     newcomers = indifferent * np.array([0.06, 0.08 * np.exp(0.5 * 0.3)])
     assert_allclose(hazard[:, 1], [0.01, 0.02, *newcomers, 0, 0, 0])
-    # Who thinks ill of their bank is not drawn by a better one: they did not choose it for its service. Their
-    # bank's customers leave three times as easily for all but death and moving.
+    # A dissatisfied customer did not choose the bank for its service, so a better rival has no extra pull.
+    # This bank's hazards are scaled by 3, except for death and moving.
     theirs = np.exp(0.6 * 0.7) * np.array([0.09, 0.12, 0, 0.3, 0])
     assert_allclose(hazard[:, 2], [0.01, 0.02, *theirs])
 
 
-def test_satisfaction_keeps_customers():
+def test_satisfaction_lowers_churn():
     state = state_of([0, 0], satisfaction=[0.7, 0.2])
     state.memory[:] = 0.1
     hazard = compute_hazards(
@@ -124,7 +125,7 @@ def test_satisfaction_keeps_customers():
     assert LEAVING.satisfied > 0
 
 
-def test_on_the_baseline_rivals_lose_of_each_segment_the_share_that_we_do():
+def test_calibration_gives_rivals_our_churn_by_segment():
     state = crowd()
     nobody = np.zeros(state.people)
     usual = calibrate_churn(state, nobody, others(state), LEAVING, 2)
@@ -137,7 +138,7 @@ def test_on_the_baseline_rivals_lose_of_each_segment_the_share_that_we_do():
     assert (usual.scale[0] == 1).all()
 
 
-def test_a_bank_that_knows_its_yearly_loss_has_that():
+def test_calibration_matches_entered_annual_churn():
     state = crowd()
     rules = behaviour_with(leaving__per_year=0.4).leaving
     nobody = np.zeros(state.people)
@@ -148,7 +149,7 @@ def test_a_bank_that_knows_its_yearly_loss_has_that():
 
 
 @pytest.mark.parametrize("per_year", ["unknown", 0.4])
-def test_a_bank_that_knows_who_leaves_for_its_service_has_that(per_year):
+def test_calibration_matches_entered_service_churn_share(per_year):
     state, nobody = crowd(), np.zeros(30_000)
     ours = state.bank == 0
 
@@ -159,27 +160,27 @@ def test_a_bank_that_knows_who_leaves_for_its_service_has_that(per_year):
 
     before, after = reasons("unknown"), reasons(0.3)
     assert after[IS_SERVICE_REASON].sum() / after.sum() == pytest.approx(0.3, rel=1e-3)
-    # As many leave, and the reasons on either side keep their proportions.
+    # Total churn is unchanged, and so are the proportions within each group of reasons.
     assert after.sum() == pytest.approx(before.sum(), rel=0.01)
     assert_allclose(after[IS_SERVICE_REASON] / before[IS_SERVICE_REASON], after[-1] / before[-1])
     assert_allclose(after[:FIRST_VOLUNTARY], before[:FIRST_VOLUNTARY])
 
 
-def test_an_option_is_blamed_for_as_many_as_it_adds():
+def test_extra_churn_is_attributed_to_the_option():
     state = state_of([0, 0, 0])
-    burdens = np.array([[np.log(2), np.log(2), 0.0], [np.log(3), 0.0, -1.0]])
+    penalties = np.array([[np.log(2), np.log(2), 0.0], [np.log(3), 0.0, -1.0]])
     plain, churn = (
-        move_model_of(state, burdens=each).compute_probabilities().churn for each in (None, burdens)
+        move_model_of(state, penalties=each).compute_probabilities().churn for each in (None, penalties)
     )
     assert_allclose(churn.sum(axis=0), plain.sum(axis=0))
     assert_allclose(churn[:FIRST_VOLUNTARY], plain[:FIRST_VOLUNTARY])
-    # Of six who leave, one would have left anyway; of two, one.
+    # The hazards are multiplied by 6 and by 2, so 1/6 and 1/2 of the churn would have happened anyway.
     price, branch = churn[len(BASE_REASONS) :] / plain[FIRST_VOLUNTARY:].sum(axis=0)
     assert_allclose(price, [5 / 6 * np.log(2) / np.log(6), 0.5, 0])
     assert_allclose(branch, [5 / 6 * np.log(3) / np.log(6), 0, 0])
 
 
-def test_leavings_come_with_their_probabilities():
+def test_sampled_churn_matches_its_probabilities():
     state, months = crowd(), 20
     count, expected = np.zeros(len(BASE_REASONS)), np.zeros(len(BASE_REASONS))
     usual = ChurnCalibration(np.ones(3), np.full((3, 2), 3.0))
@@ -194,7 +195,7 @@ def test_leavings_come_with_their_probabilities():
     assert (np.abs(count - expected) < 4 * np.sqrt(expected)).all()
 
 
-def test_churn_probabilities_are_those_of_competing_risks():
+def test_churn_probabilities_follow_competing_risks():
     state = crowd()
     usual = ChurnCalibration(np.ones(3), np.full((3, 2), 10.0))
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
@@ -203,7 +204,7 @@ def test_churn_probabilities_are_those_of_competing_risks():
     assert_allclose(churn[: len(BASE_REASONS)], hazard / total * -np.expm1(-total), rtol=1e-10)
 
 
-def test_the_dead_are_the_same_whoever_else_leaves():
+def test_involuntary_churn_is_independent_of_other_hazards():
     state = crowd()
     now, fewer = (
         leavers(state, ChurnCalibration(np.ones(3), np.full((3, 2), scale))) for scale in (1.0, 0.01)
@@ -214,7 +215,7 @@ def test_the_dead_are_the_same_whoever_else_leaves():
     assert ((fewer >= FIRST_VOLUNTARY) <= (now != STAYS)).all()
 
 
-def test_who_has_nowhere_to_go_stays():
+def test_no_voluntary_churn_without_rivals():
     state = state_of([0] * 20_000, banks=1, satisfaction=-1.0, memory=1.0)
     rules = behaviour_with(leaving__died=0.2, leaving__moved=0.2).leaving
     usual = ChurnCalibration(np.zeros(1), np.ones((1, 1)))

@@ -1,4 +1,4 @@
-"""Expected moves have the mean of sampled ones, with less noise, whatever changes who leaves or joins."""
+"""Expected customer flows have the same mean as sampled flows, with less noise, for every effect."""
 
 from __future__ import annotations
 
@@ -33,21 +33,21 @@ def varied_people():
 def influences(name, state):
     random, ours = np.random.default_rng(2), state.bank == OURS
     distance = random.choice([-1.0, 0.0, 0.4, 1.0], PEOPLE)
-    burdens = np.stack([np.full(PEOPLE, 0.3), distance]) * ours
+    penalties = np.stack([np.full(PEOPLE, 0.3), distance]) * ours
     treatment = ProgrammeEffects(np.ones(PEOPLE), 0.4 * ours, random.uniform(0, 0.1, PEOPLE) * ~ours, {}, {})
     return {
         "nothing": {},
-        "a price and other hours": {"distance": distance, "burdens": burdens},
+        "a price and other hours": {"distance": distance, "penalties": penalties},
         "closed for good": {"distance": np.abs(distance), "has_closed": True},
         "a custom hazard": {"factor": random.choice([0.0, 3.0], PEOPLE)},
-        "programmes": {"treatment": treatment},
+        "programmes": {"effects": treatment},
     }[name]
 
 
 @pytest.mark.parametrize(
     "name", ["nothing", "a price and other hours", "closed for good", "a custom hazard", "programmes"]
 )
-def test_expected_moves_are_the_mean_of_many_sampled_months(name):
+def test_expected_flows_equal_the_mean_of_sampled_flows(name):
     state, months = varied_people(), 300
     model = move_model_of(
         state, usual=ChurnCalibration(np.ones(3), np.ones((3, 2))), **influences(name, state)
@@ -71,7 +71,7 @@ def test_programmes_by_hand():
         {"call": state.bank == OURS},
         {"reward": state.bank == 1},
     )
-    model = move_model_of(state, treatment=treatment)
+    model = move_model_of(state, effects=treatment)
     treated = model.compute_probabilities()
     gone, switches = plain.churn[:2].sum(axis=0), plain.churn[2:].sum(axis=0)
     joins = 0.9 * switches[1] + 0.1 * (1 - gone[1])
@@ -81,7 +81,7 @@ def test_programmes_by_hand():
     assert model.count_treated(treatment, customers) == pytest.approx({"call": switches[0], "reward": joins})
 
 
-def test_a_cohort_without_simulated_people_leaves_like_the_rest_of_its_bank():
+def test_cohort_without_simulated_people_churns_like_its_bank():
     before, to_bank = np.array([[0.0], [50.0], [100.0]]), np.zeros((3, 1, 2))
     to_bank[RETAINED_COHORT, 0, 1], to_bank[1, 0, OURS] = 10.0, 5.0
     flows = CustomerFlows(before, to_bank.sum(axis=2, keepdims=True), to_bank).rescale(
@@ -128,13 +128,15 @@ def reported_and_sampled(result):
     months, last = result.months, result.months[-1]
     reported = [last["customers"], *(sum(month[way] for month in months) for way in ("lost", "acquired"))]
     sampled = [np.count_nonzero(result.option_state.state.bank == OURS)]
-    sampled += [sum(getattr(month.sampled, way).sum() for month in months) for way in ("lost", "acquired")]
+    sampled += [
+        sum(getattr(month.sampled_flows, way).sum() for month in months) for way in ("lost", "acquired")
+    ]
     return [[*reported, last["retained"]], [*sampled, result.option_state.is_retained.sum()]]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(CASES))
-def test_reported_counts_have_the_mean_of_the_uncorrected_ones(name):
+def test_reported_counts_are_unbiased(name):
     seeds = 16
     # Shape (seeds, options, reported or sampled, counts).
     counts = np.array(
@@ -152,7 +154,7 @@ def test_reported_counts_have_the_mean_of_the_uncorrected_ones(name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["onboarding", "save call", "win-back", "referral"])
-def test_programmes_pay_for_as_many_as_counting_people_gives(name, monkeypatch):
+def test_programme_costs_match_sampled_counts(name, monkeypatch):
     rewarded = []
 
     def count_rewards(world, treated, joiners, *others):
@@ -163,7 +165,7 @@ def test_programmes_pay_for_as_many_as_counting_people_gives(name, monkeypatch):
     paid, counted = [], []
     for seed in range(12):
         _, result = simulate(name, seed)
-        sampled = [month.sampled for month in result.months]
+        sampled = [month.sampled_flows for month in result.months]
         switched = np.array([month.by_reason[:, :, FIRST_VOLUNTARY:].sum() for month in sampled])
         people = {
             "onboarding": sum(merge_our_cohorts(month.before)[OURS].sum() for month in sampled[1:]),
@@ -181,7 +183,10 @@ def test_programmes_pay_for_as_many_as_counting_people_gives(name, monkeypatch):
 @pytest.mark.parametrize("name", ["hours", "closed", "price", "new customers", "referral"])
 def test_counts_add_up(name):
     _, result = simulate(name, 1)
-    before, at_start = result.option_state.at_start.sum(), result.option_state.at_start.sum()
+    before, at_start = (
+        result.option_state.initial_customers.sum(),
+        result.option_state.initial_customers.sum(),
+    )
     lost_so_far = 0.0
     for month in result.months:
 

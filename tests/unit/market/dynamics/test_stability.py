@@ -1,4 +1,4 @@
-"""Reproduction of leaving and of stories: by hand, against simulated waves, and what is said of them."""
+"""Reproduction numbers of churn contagion and stories, and the warnings about them."""
 
 from __future__ import annotations
 
@@ -15,28 +15,28 @@ from journeysim.market.projection.metrics import ReproductionNumbers, reproducti
 
 
 def leavers(network: Network, share: float, hazard: float, contagion: float, months: float) -> float:
-    """How many leave because one did."""
+    """Return the expected number of customers who churn because one friend did."""
     rule = {"share": share, "hazard_per_month": hazard, "contagion": contagion, "contagion_months": months}
     return reproduction(network, **rule, relay=0).contagion
 
 
 def hearers(network: Network, relay: float) -> float:
-    """To how many people a hearer passes a story on."""
+    """Return the expected number of people to whom a recipient passes a story on."""
     rule = {"share": 0, "hazard_per_month": 0, "contagion": 0, "contagion_months": 1}
     return reproduction(network, **rule, relay=relay).relay
 
 
 def test_contagion_by_hand():
-    # Who leaves has another fifteen ties beside the one along which it came.
+    # A customer who churns has 15 ties other than the one that carried the contagion.
     ring = small_world(100, 16, 0, RandomStreams(1, 0))
     months = sum(math.exp(-age / 1.0) for age in range(60))
     assert leavers(ring, 0.35, 0.0135, 0.8, 1.0) == pytest.approx(15 * 0.35 * 0.0135 * 0.8 * months)
-    # Hardly any of it is left after the month itself.
+    # With a very short memory, only the first month counts.
     assert leavers(ring, 0.5, 0.01, 0.8, 0.01) == pytest.approx(0.06)
     assert leavers(ring, 0.35, 0.0135, 0.0, 1.0) == 0
 
 
-def test_relay_is_itself_with_poisson_ties_and_more_where_few_know_many():
+def test_relay_number_is_higher_in_networks_with_hubs():
     luck = RandomStreams(1, 0)
     poisson = random_ties(100_000, 16, luck)
     assert hearers(poisson, 0.1) == pytest.approx(0.1, rel=0.01)
@@ -44,11 +44,11 @@ def test_relay_is_itself_with_poisson_ties_and_more_where_few_know_many():
     assert hearers(hubs, 0.1) == pytest.approx(0.1 * hubs.onward_ties / hubs.mean_ties)
     assert hearers(hubs, 0.1) > 0.25
     assert hearers(Network.without_ties(5), 0.5) == 0
-    # Nobody tells more people than they know.
+    # The number is capped by the number of ties.
     assert hearers(star(9), 1000) == star(9).onward_ties
 
 
-def test_relay_says_how_large_cascades_are():
+def test_relay_number_predicts_cascade_size():
     network = random_ties(50_000, 16, RandomStreams(2, 0))
     number = hearers(network, 0.5)
     sizes = cascade_sizes(network, np.arange(50_000), 0.5 / network.mean_ties, RandomStreams(2, 1))
@@ -57,7 +57,7 @@ def test_relay_says_how_large_cascades_are():
 
 
 @pytest.mark.parametrize(
-    ("contagion", "relay", "said"),
+    ("contagion", "relay", "expected"),
     [
         (0.1, 0.1, []),
         (0.49, 0.499, []),
@@ -66,28 +66,28 @@ def test_relay_says_how_large_cascades_are():
             0.1,
             [
                 (
-                    "customers who leave because friends left: each brings about 0.75 more, which is "
-                    "near-critical: the whole effect is 4.0 times the first"
+                    "churn contagion between friends: each case causes about 0.75 more, which is close to "
+                    "self-sustaining: the total effect is 4.0 times the initial one"
                 )
             ],
         ),
-        (0.1, 1.0, ["stories passed on: each brings about 1.00 more, which never ends"]),
+        (0.1, 1.0, ["passing on of stories: each case causes about 1.00 more, so the spread never dies out"]),
     ],
 )
-def test_what_is_said(contagion, relay, said):
-    assert ReproductionNumbers(contagion, relay).warnings() == said
+def test_warning_text(contagion, relay, expected):
+    assert ReproductionNumbers(contagion, relay).warnings() == expected
 
 
-def test_both_are_told():
+def test_both_warnings_can_appear_together():
     assert len(ReproductionNumbers(2.0, 0.5).warnings()) == 2
 
 
-def test_leaving_spreads_over_the_ties_of_who_stands_at_the_end_of_one():
-    """A wave of leavers on a network with hubs."""
+def test_churn_contagion_uses_the_excess_degree():
+    """Simulate a cascade of churn on a network with hubs."""
     network = scale_free(20_000, 8, RandomStreams(3, 0))
     rule = {"share": 1.0, "hazard_per_month": 0.01, "contagion": 0.8, "contagion_months": 0.5}
     growth = reproduction(network, **rule, relay=0.1)
-    # Each tied customer follows with this probability in all, so leavers are a cascade along ties.
+    # Each tied customer follows with this total probability, so churn is an independent cascade.
     follows = 0.01 * 0.8 / (1 - math.exp(-2))
     assert growth.contagion == pytest.approx(follows * network.onward_ties)
     sizes = cascade_sizes(network, np.arange(20_000), follows, RandomStreams(3, 1))

@@ -11,14 +11,14 @@ from journeysim.market import TenureCurve, load_behaviour
 CURVE = TenureCurve(level=0.4, variance=1.5, newcomer=2.0, newcomer_months=12, involuntary=0.01)
 
 
-def test_survival_is_that_of_a_lomax_distribution():
+def test_survival_follows_a_lomax_distribution():
     # After three years the cumulative hazard is 0.4 * (2 + 1 + 1).
     assert np.exp(CURVE.log_survival(np.array(36))) == pytest.approx(
         (1 + 1.5 * 1.6) ** (-1 / 1.5) * np.exp(-0.03)
     )
 
 
-def test_customers_drawn_given_their_tenure_leave_at_the_steady_rate():
+def test_sampled_customers_churn_at_the_steady_state_rate():
     u = np.random.default_rng(1).random((2, 30_000))
     tenure = CURVE.sample_tenure(u[0])
     propensity = CURVE.sample_propensity(u[1], tenure)
@@ -27,11 +27,11 @@ def test_customers_drawn_given_their_tenure_leave_at_the_steady_rate():
 
 
 @pytest.mark.parametrize("churn", [0.02, 0.5])
-def test_the_level_is_solved_for_a_churn_rate(churn):
+def test_solve_level_matches_a_churn_rate(churn):
     assert CURVE.solve_level(lambda curve: curve.annual_churn, churn).annual_churn == pytest.approx(churn)
 
 
-def test_a_complete_behaviour_from_before_the_spread_opens_without_a_warning():
+def test_older_behaviour_without_spread_loads_without_warning():
     data = load_behaviour().data
     leaving = {key: value for key, value in data["leaving"].items() if key != "spread"}
     loaded = load_behaviour(
@@ -41,6 +41,6 @@ def test_a_complete_behaviour_from_before_the_spread_opens_without_a_warning():
 
 
 @pytest.mark.parametrize("spread", [-1, 4, "wide"])
-def test_impossible_spreads_are_refused(spread):
+def test_invalid_spreads_are_rejected(spread):
     with pytest.raises(InputError, match="spread"):
         load_behaviour({"set": {"leaving.spread": spread}})

@@ -81,7 +81,7 @@ def test_strength_can_be_a_flag_a_word_or_a_weight(strong):
         (pd.DataFrame({"source": [1, 2], "target": [2, None]}), "row 2, column target is empty"),
         (pl.DataFrame({"source": [1]}), "the columns source and target"),
         ({"graph": [(1, 2)]}, "a networkx graph or a DataFrame is required, found list"),
-        ({"graph": nx.path_graph(3), "strong_from": 2}, "strong_from needs numeric weights"),
+        ({"graph": nx.path_graph(3), "strong_from": 2}, "strong_from requires numeric weights"),
         (
             with_banks(nx.path_graph(3), ("Rival a", 1)),
             "unknown bank, found Rival a, hint: did you mean Rival A",
@@ -92,15 +92,13 @@ def test_strength_can_be_a_flag_a_word_or_a_weight(strong):
         ),
     ],
 )
-def test_unusable_networks_are_refused(network, message):
+def test_invalid_networks_are_rejected(network, message):
     with pytest.raises(InputError, match=message):
         town(network=network)
 
 
-def test_the_hint_for_a_network_that_is_too_large_works():
-    with pytest.raises(
-        InputError, match=r"at most 400 people is required, found 501 people.* to 176 or more"
-    ):
+def test_hint_for_an_oversized_network_works():
+    with pytest.raises(InputError, match=r"must have at most 400 people, found 501 people.* to 176 or more"):
         town(network=named_graph(501))
     assert not network_warnings(town(network=named_graph(501), customers=176))
     crowded = with_banks(named_graph(), ("ours", 150))
@@ -116,7 +114,7 @@ def test_our_nodes_are_shared_among_the_branches():
         market_of(town(network=graph, customers=None, branches=branches)), RandomStreams(1, 0)
     )
     assert np.bincount(places.nearest_branch[places.bank == 0]).tolist() == [100, 40]
-    with pytest.raises(InputError, match="give the branches 140 customers or more"):
+    with pytest.raises(InputError, match="give the branches at least 140 customers"):
         town(network=graph, customers=None, branches={"Centre": {"customers": 100}})
 
 
@@ -127,7 +125,7 @@ def test_partial_coverage_is_reported():
     assert not network_warnings(town(network=named_graph(140), customers=49))
 
 
-def test_without_customers_the_network_is_the_market():
+def test_network_sets_market_size_when_customers_is_omitted():
     assert market_of(town(network=named_graph(), customers=None)).people == 400
 
 
@@ -142,7 +140,7 @@ def test_banks_are_counted_from_a_fully_labelled_network():
     assert "100 nodes, 140 customers" in warning
 
 
-def test_attributes_are_kept_and_the_rest_fill_up_the_shares():
+def test_node_attributes_are_kept_and_others_fill_the_shares():
     graph = with_banks(nx.cycle_graph(300), ("ours", 90), ("Rival B", 100))
     nx.set_node_attributes(graph, dict.fromkeys(range(50, 200), "young"), "segment")
     places = assign_population(market_of(town(network=graph)), RandomStreams(1, 0))
@@ -154,7 +152,7 @@ def test_attributes_are_kept_and_the_rest_fill_up_the_shares():
 
 
 @pytest.mark.slow
-def test_our_nodes_are_our_customers_after_the_warm_up_and_visit_at_the_usual_rate():
+def test_our_nodes_remain_customers_and_visit_at_the_usual_rate():
     graph = with_banks(nx.cycle_graph(140), ("ours", 140))
     nx.set_node_attributes(graph, "young", "segment")
     run = simulate(town(network=graph, burn_in_months=12, months=1), steps=True)
@@ -174,7 +172,7 @@ def test_a_saved_run_stores_the_graph_as_data_files(tmp_path):
         assert simulate(again, out=tmp_path).folder == run.folder
 
 
-def test_a_scenario_file_names_a_table_of_nodes(tmp_path):
+def test_scenario_file_can_name_a_node_table(tmp_path):
     (tmp_path / "ties.csv").write_text("from,to\n王,李\n", encoding="utf-8")
     (tmp_path / "people.csv").write_text("客户;银行\n王;ours\n李;\n张;Rival A\n", encoding="gb18030")
     network = {"file": "ties.csv", "nodes": {"file": "people.csv", "id": "客户", "bank": "银行"}}
@@ -193,7 +191,8 @@ def test_a_scenario_file_names_a_table_of_nodes(tmp_path):
 def test_networkx_and_pandas_are_optional():
     code = (
         "import sys; sys.modules.update(networkx=None, pandas=None)\n"
-        "import polars as pl; from tests.support.market.small_town import simulate, town; from journeysim import report\n"
+        "import polars as pl; from journeysim import report\n"
+        "from tests.support.market.small_town import simulate, town\n"
         "run = simulate(town(network=pl.DataFrame({'source': ['a'], 'target': ['b']})))\n"
         "assert run.network.height == 1"
     )

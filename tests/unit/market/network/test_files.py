@@ -1,4 +1,4 @@
-"""Files of ties: numbers and ids, CSV and Parquet, and every row that makes no sense."""
+"""Reading ties from CSV and Parquet files, with numeric or text ids and invalid rows."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def ties_of(network: Network) -> list[tuple[int, int, bool]]:
 
 
 def read(path: Path, people: int, **columns: str) -> tuple[Network | None, list[str]]:
-    """The network of a file beside a scenario, and what is wrong with it."""
+    """Return the network read from a scenario's data file, and any problems with the file."""
     document = parse_document(f"market:\n  network:\n    file: {path.name}\n", "s.yaml", path.parent)
     form = NetworkForm.model_validate({"file": path.name, **columns})
     edges, faults = read_edge_list(form, document, ("market", "network"))
@@ -50,37 +50,37 @@ def problems(path: Path, people: int = 100, **columns: str) -> list[str]:
     return faults
 
 
-def test_people_by_their_numbers(tmp_path):
+def test_integer_ids_are_person_numbers(tmp_path):
     network = from_file(written(tmp_path, "from,to\n4,0\n2,4\n"), 6)
     assert_proper(network)
     assert network.people == 6
     assert ties_of(network) == [(0, 4, True), (2, 4, True)]
 
 
-def test_people_by_any_ids_are_numbered_in_ascending_order(tmp_path):
+def test_text_ids_are_numbered_in_ascending_order(tmp_path):
     path = written(tmp_path, "from,to\nWang,李\nAdam,Wang\n")
     network = from_file(path, 10)
     assert ties_of(network) == [(0, 1, True), (1, 2, True)]
     assert network.people == 10
 
 
-def test_numbers_beyond_the_market_are_ids_in_the_order_of_numbers(tmp_path):
+def test_ids_above_market_size_are_numbered_in_numeric_order(tmp_path):
     path = written(tmp_path, "from,to\n100,20\n20,3\n")
     assert ties_of(from_file(path, 3)) == [(0, 1, True), (1, 2, True)]
     assert ties_of(from_file(path, 101)) == [(3, 20, True), (20, 100, True)]
 
 
-def test_numbers_with_leading_zeros_are_people_of_their_own(tmp_path):
+def test_leading_zeros_make_distinct_ids(tmp_path):
     path = written(tmp_path, "from,to\n007,7\n7,8\n")
     assert ties_of(from_file(path, 10)) == [(0, 1, True), (1, 2, True)]
 
 
-def test_numbers_that_other_programs_wrote(tmp_path):
+def test_ids_written_as_floats(tmp_path):
     path = written(tmp_path, "from,to\n10.0,2\n2,3.0\n")
     assert ties_of(from_file(path, 11)) == [(2, 3, True), (2, 10, True)]
     assert problems(written(tmp_path, "from,to\n1.2E+11,2\nNaN,2\n")) == [
-        ":2:1: row 1, column from: a person is required, found 1.2E+11",
-        ":3:1: row 2, column from: a person is required, found NaN",
+        ":2:1: row 1, column from: a person id is required, found 1.2E+11",
+        ":3:1: row 2, column from: a person id is required, found NaN",
     ]
 
 
@@ -92,7 +92,7 @@ def test_strengths_and_columns_by_name(tmp_path):
     assert from_file(path, 3, **ends).strong.all()
 
 
-def test_a_tie_may_stand_from_both_of_its_ends(tmp_path):
+def test_tie_can_be_listed_in_both_directions(tmp_path):
     path = written(tmp_path, "from,to,s\n0,1,weak\n1,2,strong\n1,0,weak\n")
     assert ties_of(from_file(path, 3, strength="s")) == [(0, 1, False), (1, 2, True)]
 
@@ -106,21 +106,21 @@ def test_parquet(tmp_path, kind):
     assert ties_of(from_file(path, 4)) == [(0, 3, True), (1, 2, True)]
 
 
-def test_all_rows_that_make_no_sense_are_named(tmp_path):
+def test_all_invalid_rows_are_reported(tmp_path):
     path = written(tmp_path, "from,to,s\na,,weak\n  ,b,strong\nb,c,middling\n")
     assert problems(path, strength="s") == [
-        ":3:1: row 2, column from: a person is required, found nothing",
-        ":2:1: row 1, column to: a person is required, found nothing",
-        ":4:1: row 3, column s: an unknown strength, found middling, hint: known: strong, weak",
+        ":3:1: row 2, column from: a person id is required, found nothing",
+        ":2:1: row 1, column to: a person id is required, found nothing",
+        ":4:1: row 3, column s: unknown strength, found middling, hint: known: strong, weak",
     ]
 
 
-def test_rows_that_make_no_tie_are_named(tmp_path):
+def test_self_loops_duplicates_and_conflicts_are_reported(tmp_path):
     path = written(tmp_path, "from,to,s\na,b,weak\nb,b,weak\na,b,weak\nb,a,strong\n")
     assert problems(path, strength="s") == [
-        ":3:1: row 2, column to: a tie to somebody else is required, found b",
-        ":4:1: row 3, column to: a tie that no earlier row holds is required, found b",
-        ":5:1: row 4, column s: the strength that an earlier row gives this tie is required, found strong",
+        ":3:1: row 2, column to: a person cannot be tied to themselves, found b",
+        ":4:1: row 3, column to: this tie is already listed in an earlier row, found b",
+        ":5:1: row 4, column s: the strength must match that of the same tie in an earlier row, found strong",
     ]
 
 
@@ -138,13 +138,13 @@ def test_many_bad_rows_are_counted(tmp_path):
         ("from,to\n", "the data file has no rows"),
     ],
 )
-def test_files_that_cannot_be_used_are_refused(tmp_path, text, problem):
+def test_unusable_files_are_rejected(tmp_path, text, problem):
     (refusal,) = problems(written(tmp_path, text), 3)
     assert problem in refusal
 
 
-def test_a_file_that_is_not_there_or_no_table_is_refused(tmp_path):
-    assert "there is no such data file" in problems(tmp_path / "none.csv")[0]
+def test_missing_or_unsupported_file_is_rejected(tmp_path):
+    assert "this data file does not exist" in problems(tmp_path / "none.csv")[0]
     (tmp_path / "ties.doc").write_text("from,to\n0,1\n")
     assert "a .csv, .xlsx or .parquet file" in problems(tmp_path / "ties.doc")[0]
     path = tmp_path / "ties.parquet"
@@ -152,7 +152,7 @@ def test_a_file_that_is_not_there_or_no_table_is_refused(tmp_path):
     assert "a column of whole numbers or text is required, found Float64" in problems(path)[0]
 
 
-def test_a_scenario_names_a_file_in_its_folder(tmp_path):
+def test_file_is_resolved_in_the_scenario_folder(tmp_path):
     written(tmp_path, "a,b\n0,1\n")
     document = parse_document(
         "market:\n  network:\n    file: ties.csv\n    from: a\n    to: c\n", "s.yaml", tmp_path
@@ -171,7 +171,7 @@ def test_a_scenario_names_a_file_in_its_folder(tmp_path):
         "s.yaml:5:9: market.network.to: the data file has no such column, found c, hint: known: a, b"
     ]
     outside = NetworkForm.model_validate({"file": "../ties.csv"})
-    assert "in the map's folder or below" in str(read_edge_list(outside, document, loc)[1][0])
+    assert "in the map's folder or a subfolder" in str(read_edge_list(outside, document, loc)[1][0])
 
 
 def test_ties_of_at_least_the_mean_weight_are_strong(tmp_path):
@@ -187,7 +187,7 @@ def test_equal_weights_are_all_strong(tmp_path):
     assert from_file(path, 4, strength="w").strong.all()
 
 
-def test_bad_weights_are_named(tmp_path):
+def test_invalid_weights_are_reported(tmp_path):
     path = written(tmp_path, "from,to,w\n0,1,-1\n1,2,often\n2,3,4\n")
     assert problems(path, strength="w") == [
         ":2:1: row 1, column w: a weight of 0 or more is required, found -1",

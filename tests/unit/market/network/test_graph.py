@@ -1,4 +1,4 @@
-"""Networks: arrays by hand, refusals, small sizes, strengths, and the same ones on every machine."""
+"""Network arrays, argument checks, small sizes, tie strengths and reproducibility across platforms."""
 
 from __future__ import annotations
 
@@ -38,21 +38,21 @@ def test_arrays_by_hand():
     assert network.onward_ties == 1
 
 
-def test_ends_of_ties_lead_on_to_more_than_people_do():
-    """Half of a star's ends of ties are the middle, which leads on to all leaves but one."""
+def test_excess_degree_exceeds_mean_degree_in_a_star():
+    """Half of a star's tie ends are at the centre, which leads on to all the other leaves."""
     network = star(9)
     assert network.mean_ties == 18 / 10
     assert network.onward_ties == pytest.approx((9 * 8 + 9 * 0) / 18)
 
 
-def test_long_rows_are_sorted_as_short_ones_are():
+def test_long_adjacency_rows_are_sorted():
     leaves = np.random.default_rng(1).permutation(np.arange(1, 400))
     network = of_pairs(400, np.zeros(399), leaves, strong=leaves % 3 == 0)
     assert network.of(0).tolist() == list(range(1, 400))
     assert network.strong[:399].tolist() == [person % 3 == 0 for person in range(1, 400)]
 
 
-def test_nobody_knows_anybody():
+def test_network_without_ties():
     network = Network.without_ties(4)
     assert_proper(network)
     assert network.mean_ties == network.onward_ties == 0
@@ -63,30 +63,33 @@ def test_nobody_knows_anybody():
     [
         (lambda: small_world(10, 3, 0.1, LUCK), "even number of ties is required, not 3"),
         (lambda: small_world(10, 0, 0.1, LUCK), "even number"),
-        (lambda: small_world(4, 4, 0.1, LUCK), "4 ties a person take more than 4 people"),
-        (lambda: small_world(10, 4, 1.1, LUCK), "rewire must lie between 0 and 1, not 1.1"),
-        (lambda: small_world(10, 4, float("nan"), LUCK), "rewire must lie"),
-        (lambda: scale_free(10, 4, LUCK, weak_share=-1), "weak_share must lie"),
-        (lambda: generate_block_network(np.zeros(10, dtype=np.int64), 4, 2.0, LUCK), "within must lie"),
+        (lambda: small_world(4, 4, 0.1, LUCK), "4 ties per person require more than 4 people"),
+        (lambda: small_world(10, 4, 1.1, LUCK), "rewire must be between 0 and 1, not 1.1"),
+        (lambda: small_world(10, 4, float("nan"), LUCK), "rewire must be between"),
+        (lambda: scale_free(10, 4, LUCK, weak_share=-1), "weak_share must be between"),
+        (
+            lambda: generate_block_network(np.zeros(10, dtype=np.int64), 4, 2.0, LUCK),
+            "within must be between",
+        ),
         (lambda: generate_block_network(np.arange(10) - 1, 4, 0.5, LUCK), "numbered from 0"),
         (lambda: random_ties(10, 5, LUCK), "between 0 and 4.5, not 5"),
         (lambda: random_regular(11, 1, LUCK), "even"),
         (lambda: random_regular(30, 4, LUCK), "a tenth"),
     ],
 )
-def test_what_no_network_can_be_is_refused(make, message):
+def test_invalid_arguments_are_rejected(make, message):
     with pytest.raises(ValueError, match=message):
         make()
 
 
-def test_a_market_of_one_more_than_the_ties_is_complete():
+def test_smallest_possible_network_is_complete():
     for network in (small_world(5, 4, 1.0, LUCK), generate_block_network(np.arange(5) % 2, 4, 0.5, LUCK)):
         assert_proper(network)
     assert small_world(5, 4, 1.0, LUCK).ties.tolist() == [4] * 5
     assert complete(5).tie.tolist() == small_world(5, 4, 0, LUCK).tie.tolist()
 
 
-def test_segments_too_small_for_their_ties_tie_to_anybody():
+def test_small_segments_form_ties_with_other_segments():
     segment = np.array([0] * 200 + [1, 1, 2])
     network = generate_block_network(segment, 6, 1.0, LUCK)
     assert_proper(network)
@@ -95,18 +98,18 @@ def test_segments_too_small_for_their_ties_tie_to_anybody():
     assert 201 in network.of(200)
 
 
-def test_random_ties_are_as_many_as_asked_for():
+def test_random_network_has_the_requested_number_of_ties():
     assert random_ties(50, 24, LUCK).tie.size == 50 * 24
     assert_proper(random_ties(50, 24, LUCK))
 
 
-def test_everybody_in_a_regular_network_has_as_many_ties():
+def test_regular_network_has_constant_degree():
     network = random_regular(100, 10, LUCK)
     assert_proper(network)
     assert set(network.ties.tolist()) == {10}
 
 
-def test_strength_belongs_to_a_tie_and_is_as_likely_as_asked_for():
+def test_tie_strength_is_symmetric_with_requested_weak_share():
     network = small_world(20_000, 10, 0.3, LUCK, weak_share=0.25)
     assert_proper(small_world(300, 10, 0.3, LUCK, weak_share=0.25))
     ties = network.tie.size // 2
@@ -115,8 +118,8 @@ def test_strength_belongs_to_a_tie_and_is_as_likely_as_asked_for():
     assert small_world(300, 10, 0.3, LUCK).strong.all()
 
 
-def test_a_tie_between_the_same_people_is_as_strong_in_any_network():
-    """Whichever of the two drew it."""
+def test_tie_strength_depends_only_on_the_pair():
+    """The strength is the same whichever of the two people created the tie."""
     strengths = []
     for network in (
         small_world(60, 20, 0.5, LUCK, weak_share=0.5),
@@ -130,19 +133,19 @@ def test_a_tie_between_the_same_people_is_as_strong_in_any_network():
     assert all(strengths[0][pair] == strengths[1][pair] for pair in common)
 
 
-def test_rewired_ties_may_be_the_weak_ones():
+def test_rewired_ties_can_be_made_weak():
     network = small_world(20_000, 10, 0.3, LUCK, rewired_are_weak=True)
     owner = np.repeat(np.arange(20_000), network.ties)
     away = np.minimum((owner - network.tie) % 20_000, (network.tie - owner) % 20_000)
     assert not network.strong[away > 5].any()
-    # A tie drawn anew may lead to a neighbour, but hardly ever does.
+    # A rewired tie can end at a neighbour on the ring, but this is rare.
     assert network.strong[away <= 5].mean() > 0.99
     ties = network.tie.size // 2
     assert abs((~network.strong).mean() - 0.3) < 4 * np.sqrt(0.3 * 0.7 / ties)
 
 
-def test_ties_drawn_anew_lead_to_anybody_alike():
-    """All people, the first and the last among them; chi-square of a tenth each, 9 degrees of freedom."""
+def test_rewired_targets_are_uniform():
+    """Targets include the first and last person and pass a chi-square test with 10 equal bins."""
     people = 10_000
     rows = np.full((people, 5), -1, dtype=np.int32)
     assert market_loops.rewire(rows, 2**32, LUCK.key("anybody")).all()
@@ -168,8 +171,8 @@ def test_arrays_are_compact():
         (lambda luck: random_regular(500, 8, luck), "regular"),
     ],
 )
-def test_a_network_never_changes(make, frozen):
-    """Frozen: if this moves, every stored result of a market moves (raise RESULTS, say so in results.md)."""
+def test_generated_networks_match_frozen_digests(make, frozen):
+    """A change here alters all saved market results: increment RESULTS and note it in results.md."""
     network = make(LUCK)
     assert_proper(network)
     assert digest(network.first, network.tie, network.strong) == FROZEN[frozen]

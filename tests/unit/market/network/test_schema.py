@@ -1,4 +1,4 @@
-"""Networks as scenarios write them: every form, every refusal, and what each makes."""
+"""The network section of a scenario: its valid forms, its errors and the networks it generates."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ SEGMENT = np.arange(300) % 3
     ],
     ids=["none", "small world", "small world with weak ties", "scale free", "blocks"],
 )
-def test_every_kind_is_made_as_it_says(data, network):
+def test_each_form_generates_its_network(data, network):
     assert same(generate_network(read(data), 300, SEGMENT, LUCK), network)
 
 
@@ -65,15 +65,15 @@ def test_file_with_its_columns():
     assert form.columns == {"from": "a", "to": "b", "strength": "kind"}
     assert read({"file": "ties.csv"}).columns == {"from": "from", "to": "to", "strength": None}
     assert form.fewest_people == 1
-    with pytest.raises(ValueError, match="read, not made"):
+    with pytest.raises(ValueError, match="a network from a file cannot be generated"):
         generate_network(form, 300, SEGMENT, LUCK)
 
 
-def test_smallest_market_that_a_network_fits():
+def test_minimum_market_size():
     form = read({"small_world": {"ties": 16, "rewire": 0.25}})
     assert form.fewest_people == 17
     assert generate_network(form, 17, SEGMENT[:17], LUCK).people == 17
-    with pytest.raises(ValueError, match="16 ties a person take more than 16 people"):
+    with pytest.raises(ValueError, match="16 ties per person require more than 16 people"):
         generate_network(form, 16, SEGMENT[:16], LUCK)
 
 
@@ -93,19 +93,19 @@ def test_smallest_market_that_a_network_fits():
         ),
         (
             {"scale_free": {"ties": 4}, "from": "a", "strength": "s"},
-            "from and strength name columns of a file",
+            "column names (from and strength) require a file of ties",
             "for example file: data/ties.csv",
         ),
-        ({"to": "b"}, "to name columns of a file", "for example file: data/ties.csv"),
+        ({"to": "b"}, "column names (to) require a file of ties", "for example file: data/ties.csv"),
         ({"scale_free": {"ties": 5}}, "an even number of ties is required", "for example 6"),
-        ("None", "none or a network is required", "{small_world: {ties: 16, rewire: 0.25}}"),
-        (16, "none or a network is required", "{small_world: {ties: 16, rewire: 0.25}}"),
+        ("None", "a network or the word none is required", "{small_world: {ties: 16, rewire: 0.25}}"),
+        (16, "a network or the word none is required", "{small_world: {ties: 16, rewire: 0.25}}"),
         ({"scale_free": {"ties": 2.5}}, "a whole number is required", ""),
         ({"scale_free": {"ties": True}}, "a whole number is required", ""),
     ],
     ids=str,
 )
-def test_forms_that_are_no_network_are_refused(data, problem, hint):
+def test_invalid_forms_are_rejected(data, problem, hint):
     assert faults(data) == [(problem, hint)]
 
 
@@ -118,10 +118,10 @@ def test_forms_that_are_no_network_are_refused(data, problem, hint):
         {"scale_free": {"ties": 16}},
     ],
 )
-def test_how_stories_will_run_is_known_before_a_network_is_made(data: Any) -> None:
+def test_predicted_reproduction_number_matches_the_network(data: Any) -> None:
     scenario = scenario_of(market={"network": data, "customers": 1750}, set={"behaviour.telling.relay": 0.9})
     (number,) = re.findall(
-        r"passed on: each brings about ([\d.]+) more", "\n".join(map(str, scenario.warnings))
+        r"passing on of stories: each case causes about ([\d.]+) more", "\n".join(map(str, scenario.warnings))
     )
     network = generate_network(read(data), 5000, np.arange(5000) % 3, LUCK)
     assert float(number) == pytest.approx(
@@ -146,11 +146,11 @@ def test_how_stories_will_run_is_known_before_a_network_is_made(data: Any) -> No
     ],
     ids=str,
 )
-def test_values_out_of_bounds_and_unknown_keys_are_refused(data):
+def test_out_of_range_values_and_unknown_keys_are_rejected(data):
     assert len(faults(data)) == 1
 
 
-def test_schema_takes_what_the_models_take():
+def test_json_schema_agrees_with_the_models():
     schema = to_json_schema(MarketFile, "networks")
     checker = jsonschema.Draft202012Validator(schema)
     for data in ("none", {"blocks": {"ties": 8, "within": 0.8}}, {"file": "t.csv", "from": "a", "to": "b"}):
@@ -159,7 +159,7 @@ def test_schema_takes_what_the_models_take():
         assert not checker.is_valid({"network": data})
 
 
-def test_every_key_is_explained_with_an_example_that_fits():
+def test_every_key_has_a_description_and_valid_examples():
     schema = to_json_schema(MarketFile, "networks")
     for name in ("NetworkForm", "SmallWorldForm", "ScaleFreeForm", "BlocksForm"):
         for key, value in schema["$defs"][name]["properties"].items():

@@ -23,7 +23,7 @@ def write_older_copy(preset, tmp_path):
     return tmp_path / "older.yaml"
 
 
-def test_only_the_evidence_preset_switches_them_on_and_the_free_group_stays_free():
+def test_only_the_evidence_preset_enables_added_effects():
     assert [effects(load_preset(name).behaviour) for name in PRESETS] == [(0, 1), (1, 2)]
     assert [len(load_preset(name).behaviour.worlds) for name in PRESETS] == [15, 15]
 
@@ -49,7 +49,7 @@ def test_a_partial_behaviour_follows_its_preset():
 
 
 @pytest.mark.parametrize("changes", [{}, {"telling.intensity": 1.0}])
-def test_a_run_with_an_older_behaviour_reads_back_as_it_was_saved(changes, tmp_path):
+def test_run_with_an_older_behaviour_round_trips(changes, tmp_path):
     behaviour = {"file": str(write_older_copy("evidence", tmp_path)), "set": changes}
     run = simulate(town(settings={"behaviour": behaviour, "worlds": "spread"}), out=tmp_path)
     again = journeysim.load_scenario(run.folder / "scenario.yaml")

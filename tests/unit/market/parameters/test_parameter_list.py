@@ -1,4 +1,4 @@
-"""The list of constants: none is missing, each has a source, and what a scenario changes is told apart."""
+"""The parameter list is complete, gives a source for each value and marks a scenario's changes."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def leaves(data: Any, path: str = "") -> list[str]:
 
 
 @pytest.mark.parametrize("name", PRESETS)
-def test_every_constant_of_a_preset_has_a_source(name: str) -> None:
+def test_every_preset_parameter_has_a_source(name: str) -> None:
     preset = load_preset(name)
     listed = list_parameters(preset.behaviour, find_parameter_sources(preset))
     without = [constant.path for constant in listed if not SOURCE.search(constant.source)]
@@ -52,7 +52,7 @@ def test_every_constant_of_a_preset_has_a_source(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", PRESETS)
-def test_the_list_is_whole_and_says_what_the_file_says(name: str) -> None:
+def test_list_is_complete_and_matches_the_preset(name: str) -> None:
     preset = load_preset(name)
     listed = list_parameters(preset.behaviour)
     assert [constant.path for constant in listed] == [
@@ -63,7 +63,7 @@ def test_the_list_is_whole_and_says_what_the_file_says(name: str) -> None:
     ]
 
 
-def test_what_the_scenario_sets_says_so(folder: Path) -> None:
+def test_values_set_by_the_scenario_are_marked(folder: Path) -> None:
     text = HEAD + (
         "behaviour: {preset: evidence, set: {telling.told_bad: 12, telling.told_good: 4.5}}\n"
         "set: {behaviour.waiting.unnoticed: 90 s}\n"
@@ -90,7 +90,7 @@ def test_what_the_scenario_sets_says_so(folder: Path) -> None:
     ]
 
 
-def test_a_file_has_its_own_sources_at_the_ends_of_its_lines(folder: Path) -> None:
+def test_sources_are_read_from_end_of_line_comments(folder: Path) -> None:
     text = load_preset("evidence").text
     for path, line in {
         "  told_bad: ": "7  # branch survey # 2026",
@@ -112,16 +112,16 @@ def test_a_file_has_its_own_sources_at_the_ends_of_its_lines(folder: Path) -> No
     assert {sources[f"effort.{name}"] for name in ("contact", "handover", "failure", "most")} == {"flow"}
 
 
-def test_a_resolved_scenario_keeps_the_sources_of_what_it_took_over(folder: Path) -> None:
+def test_resolved_scenario_keeps_inherited_sources(folder: Path) -> None:
     text = HEAD + "behaviour: {preset: evidence, set: {telling.told_bad: 12}}\n"
     resolved = parse_scenario(text, "s.yaml", folder).resolved
     again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
     sources = {constant.path: constant.source for constant in collect_assumptions(again).parameters}
-    assert sources["telling.told_bad"] == "set here; 9.0 in the preset evidence"
+    assert sources["telling.told_bad"] == "set in this scenario; 9.0 in the preset evidence"
     assert sources["telling.dispersion"].startswith("TARP")
 
 
-def test_the_table_fits_whatever_the_names(folder: Path) -> None:
+def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     name = "柜台[/red]" * 9
     text = HEAD + f"options: {{A: {{}}, '{name}': {{set: {{behaviour.telling.told_bad: 3}}}}}}\n"
     (folder / "s.yaml").write_text(text)
@@ -130,7 +130,7 @@ def test_the_table_fits_whatever_the_names(folder: Path) -> None:
     assert any(name[:20] in line for line in lines)
     column = next(line for line in lines if line.startswith("path ")).index("meaning")
     joined = " ".join(line[column:].strip() for line in lines)
-    assert "service training: eight to ten" in joined
+    assert "service training: 8 to 10 people" in joined
     for path in leaves(default_behaviour().model_dump()):
         if path not in ("behaviour", "description", "preset", "known"):
             assert any(line.startswith(f"{path} ") for line in lines), path

@@ -1,4 +1,4 @@
-"""Behaviours as input: presets, files, changes, and everything that is refused."""
+"""Loading a behaviour from presets, files and overrides, and rejecting invalid input."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def told_bad(text: str, folder: Path) -> list[float]:
     return [option.behaviour.telling.told_bad for option in scenario.options]
 
 
-def test_the_default_is_what_training_teaches() -> None:
+def test_default_preset_is_rules_of_thumb() -> None:
     default = default_behaviour()
     assert default.behaviour == "Rules of thumb"
     assert load_behaviour().behaviour == load_behaviour("rules-of-thumb").behaviour == default
@@ -63,13 +63,13 @@ def test_the_default_is_what_training_teaches() -> None:
 
 
 @pytest.mark.parametrize("name", PRESETS)
-def test_data_of_a_preset_is_the_whole_of_it(name: str) -> None:
+def test_preset_data_round_trips(name: str) -> None:
     loaded = load_preset(name)
     assert load_behaviour(loaded.data).behaviour == loaded.behaviour
     assert loaded.data == loaded.base.data
 
 
-def test_presets_say_the_same_keys_in_the_same_order() -> None:
+def test_presets_have_the_same_keys_in_the_same_order() -> None:
     def keys(data: Any) -> Any:
         return {name: keys(inner) for name, inner in data.items()} if isinstance(data, dict) else None
 
@@ -83,16 +83,16 @@ def to_yaml_order(keys: Any) -> list[Any]:
     return [(name, to_yaml_order(inner)) for name, inner in keys.items()] if keys else []
 
 
-def test_evidence_takes_published_numbers() -> None:
+def test_evidence_preset_uses_published_values() -> None:
     training, evidence = (load_preset(name).behaviour for name in PRESETS)
     assert (training.waiting.overestimation, evidence.waiting.overestimation) == (1.2, 1.36)
-    # Mortality nearer 1% a year, and good stories three times the bad at six good visits for a bad one.
+    # Mortality is about 1% a year. With 6 good visits per bad one, good stories outnumber bad ones 3 to 1.
     assert evidence.leaving.died == pytest.approx(0.01, abs=0.001)
     assert 6 * evidence.telling.told_good / evidence.telling.told_bad == pytest.approx(3)
     assert evidence.leaving.contagion == 0.8
 
 
-def test_a_file_beside_the_scenario(folder: Path) -> None:
+def test_behaviour_file_in_the_scenario_folder(folder: Path) -> None:
     assert load_behaviour("own.yaml", folder).behaviour.telling.told_bad == 7
     assert load_behaviour({"file": "own.yaml"}, folder).behaviour.waiting.overestimation == 1.36
     changed = load_behaviour({"file": "own.yaml", "set": {"telling.told_bad": 8}}, folder)
@@ -101,7 +101,7 @@ def test_a_file_beside_the_scenario(folder: Path) -> None:
     assert told_bad("behaviour: own.yaml\n", folder) == [7]
 
 
-def test_a_preset_with_changes(folder: Path) -> None:
+def test_preset_with_overrides(folder: Path) -> None:
     loaded = load_behaviour({"preset": "evidence", "set": {"waiting.acceptable.median": "12 min"}})
     assert (loaded.behaviour.behaviour, loaded.behaviour.waiting.acceptable.median) == ("Evidence", 12)
     only_changes = load_behaviour({"set": {"telling.told_good": 1}}).behaviour
@@ -110,7 +110,7 @@ def test_a_preset_with_changes(folder: Path) -> None:
     assert default_behaviour().telling.told_bad == 9
 
 
-def test_changes_apply_from_the_outside_in(folder: Path) -> None:
+def test_override_precedence(folder: Path) -> None:
     text = (
         "behaviour: {preset: evidence, set: {telling.told_bad: 1, telling.told_good: 1}}\n"
         "set: {behaviour.telling.told_bad: 2, staff.tellers.count: 4}\n"
@@ -128,7 +128,7 @@ def test_changes_apply_from_the_outside_in(folder: Path) -> None:
     assert bare.options[0].behaviour.telling.told_bad == 12
 
 
-def test_a_resolved_scenario_has_the_behaviour_in_it(folder: Path) -> None:
+def test_resolved_scenario_includes_the_behaviour(folder: Path) -> None:
     text = (
         "behaviour: {file: own.yaml, set: {telling.told_good: 3}}\nset: {behaviour.waiting.unnoticed: 90 s}\n"
         "options: {A: {}, B: {set: {behaviour.complaints.recovery: fast}}}\n"
@@ -144,7 +144,7 @@ def test_a_resolved_scenario_has_the_behaviour_in_it(folder: Path) -> None:
     assert Behaviour.model_validate(plain.resolved["behaviour"]) == default_behaviour()
 
 
-def test_a_kept_run_reproduces_its_behaviour(folder: Path) -> None:
+def test_saved_run_reproduces_its_behaviour(folder: Path) -> None:
     (folder / "s.yaml").write_text(HEAD + "days: 1\nreplications: 2\nbehaviour: own.yaml\n")
     done = run(load_scenario(folder / "s.yaml"), jobs=1, out=folder / "runs")
     assert done.folder is not None
@@ -152,7 +152,7 @@ def test_a_kept_run_reproduces_its_behaviour(folder: Path) -> None:
     assert load_scenario(done.folder / "scenario.yaml").options[0].behaviour.telling.told_bad == 7
 
 
-def test_extends_finds_the_behaviour_where_the_base_looks_for_it(folder: Path) -> None:
+def test_extends_resolves_behaviour_relative_to_the_base(folder: Path) -> None:
     (folder / "base").mkdir()
     (folder / "own.yaml").rename(folder / "base" / "own.yaml")
     for form in ("own.yaml", "{file: own.yaml, set: {telling.told_good: 3}}"):
@@ -164,7 +164,7 @@ def test_extends_finds_the_behaviour_where_the_base_looks_for_it(folder: Path) -
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "expected"),
     [
         (
             "behaviour: evidenc",
@@ -179,18 +179,21 @@ def test_extends_finds_the_behaviour_where_the_base_looks_for_it(folder: Path) -
             "s.yaml:3:1: behaviour: a preset, a file or a mapping is required, found []",
         ),
         ("behaviour: nowhere.yaml", "s.yaml:3:12: behaviour: there is no such file, found nowhere.yaml"),
-        ("behaviour: map.yaml", "s.yaml:3:12: behaviour: a behaviour is required, found a journey: map.yaml"),
-        ("behaviour:", "s.yaml:3:1: behaviour: nothing follows this key"),
+        (
+            "behaviour: map.yaml",
+            "s.yaml:3:12: behaviour: a behaviour file is required, found a journey: map.yaml",
+        ),
+        ("behaviour:", "s.yaml:3:1: behaviour: this key has no value"),
         ("behaviour: {prset: x}", "s.yaml:3:13: behaviour.prset: unknown key, hint: did you mean preset?"),
-        ("behaviour: {preset: 7}", "s.yaml:3:21: behaviour.preset: a preset's name is required, found 7"),
-        ("behaviour: {file: [x]}", "s.yaml:3:13: behaviour.file: a file is required, found [x]"),
+        ("behaviour: {preset: 7}", "s.yaml:3:21: behaviour.preset: a preset name is required, found 7"),
+        ("behaviour: {file: [x]}", "s.yaml:3:13: behaviour.file: a file name is required, found [x]"),
         (
             "behaviour: {preset: evidence, set: 7}",
             "s.yaml:3:36: behaviour.set: a mapping of paths to values is",
         ),
         (
             "behaviour: {preset: evidence, file: own.yaml}",
-            "s.yaml:3:31: behaviour.file: a preset or a file, not both",
+            "s.yaml:3:31: behaviour.file: give either a preset or a file, not both",
         ),
         (
             "behaviour: {set: {telling.tolld_bad: 3}}",
@@ -212,9 +215,12 @@ def test_extends_finds_the_behaviour_where_the_base_looks_for_it(folder: Path) -
             "set: {behaviour.teling.told_bad: 3}",
             "s.yaml:3:7: behaviour.teling.told_bad: unknown path, found teling",
         ),
-        ("set: {behaviour: evidence}", "s.yaml:3:7: behaviour: a path into it is required"),
+        ("set: {behaviour: evidence}", "s.yaml:3:7: behaviour: the path must name a key inside this section"),
         ("set: {behaviour.: 3}", "s.yaml:3:7: behaviour: a path of names joined by dots is required"),
-        ("remove: [behaviour.telling]", "s.yaml:3:10: behaviour.telling: a constant cannot be removed"),
+        (
+            "remove: [behaviour.telling]",
+            "s.yaml:3:10: behaviour.telling: a behaviour parameter cannot be removed",
+        ),
         (
             "options: {A: {}, B: {set: {behaviour.complaints.recovery: quick}}}",
             "s.yaml:3:59: behaviour.complaints.recovery: one of 'none', 'unresolved', 'slow' or 'fast'",
@@ -225,20 +231,20 @@ def test_extends_finds_the_behaviour_where_the_base_looks_for_it(folder: Path) -
         ),
     ],
 )
-def test_refused_with_the_place_in_the_scenario(folder: Path, text: str, said: str) -> None:
+def test_errors_give_their_location_in_the_scenario(folder: Path, text: str, expected: str) -> None:
     problems = scenario_problems(text + "\n", folder)
-    assert any(line.startswith(said) for line in problems), problems
+    assert any(line.startswith(expected) for line in problems), problems
     assert len(problems) == len(set(problems))
 
 
-def test_a_setting_on_the_command_line_is_named(folder: Path) -> None:
+def test_error_names_the_command_line_setting(folder: Path) -> None:
     with pytest.raises(
         InputError, match=r"--set behaviour\.telling\.told_bad=x: behaviour\.telling\.told_bad: a num"
     ):
         load_scenario(folder / "map.yaml", changes=["behaviour.telling.told_bad=x"])
 
 
-def test_everything_wrong_with_a_file_at_once(folder: Path) -> None:
+def test_all_errors_in_a_file_are_reported_together(folder: Path) -> None:
     text = (
         load_preset("evidence")
         .text.replace("told_bad: 9.0", "told_bad: nine")
@@ -255,7 +261,7 @@ def test_everything_wrong_with_a_file_at_once(folder: Path) -> None:
         "complaints: grumble, complain, media must sum to 1, found 1.03",
         "waiting.acceptable.median: the unit",
     )
-    starts += ("leaving.contagion_months: nothing follows",)
+    starts += ("leaving.contagion_months: this key has no value",)
     for start in starts:
         assert any(line.startswith("bad.yaml:") and f": {start}" in line for line in problems), start
     assert any("leaving.rival" in line for line in problems)
@@ -275,9 +281,9 @@ SUMS = [
 
 
 @pytest.mark.parametrize(("section", "name"), SUMS)
-def test_shares_that_do_not_sum_to_one(section: str, name: str) -> None:
+def test_shares_must_sum_to_one(section: str, name: str) -> None:
     (line,) = problems_of({"set": {f"{section}.{name}": 0.5}})
-    # The changed value is blamed rather than a line of a preset that nobody can edit.
+    # The error points to the changed value, not to a line of the preset, which users cannot edit.
     assert line.startswith(f"behaviour: behaviour.{section}.{name}: ")
     assert "must sum to 1, found 1." in line
 
@@ -296,27 +302,27 @@ def test_shares_that_do_not_sum_to_one(section: str, name: str) -> None:
         ("telling.bad_below", "at most", "telling.good_above"),
     ],
 )
-def test_order_of_constants(path: str, word: str, limit: str) -> None:
+def test_ordering_constraints_between_parameters(path: str, word: str, limit: str) -> None:
     bound = get_nested(load_preset("rules-of-thumb").data, limit.split("."))
     assert get_nested(load_behaviour({"set": {path: bound}}).data, path.split(".")) == bound
     beyond = bound + 0.001 if word == "at most" else bound - 0.001
     if path == "encounters.attentive.low":
-        # The highest quality is 1 already, so the bound comes down.
+        # The upper quality bound is already 1, so lower that bound instead.
         path, word, limit, bound, beyond = limit, "at least", path, 0.6, 0.599
     (line,) = problems_of({"set": {path: beyond}})
     assert line.startswith(
-        f"behaviour: behaviour.{path}: {word} {limit} ({bound}) is required, found {beyond}"
+        f"behaviour: behaviour.{path}: the value must be {word} {limit} ({bound}), found {beyond}"
     )
 
 
 @pytest.mark.parametrize("path", ["hearing.strong", "hearing.weak", "leaving.per_year"])
-def test_shares_that_must_leave_something(path: str) -> None:
+def test_shares_that_must_be_below_one(path: str) -> None:
     assert get_nested(load_behaviour({"set": {path: 0.999}}).data, path.split(".")) == 0.999
     (line,) = problems_of({"set": {path: 1}})
     assert line.startswith(f"behaviour: behaviour.{path}: a number below 1 is required, found 1")
 
 
-def test_a_sum_in_a_file_points_at_its_section(folder: Path) -> None:
+def test_sum_error_in_a_file_points_to_its_section(folder: Path) -> None:
     text = load_preset("evidence").text.replace("  media: 0.03 ", "  media: 0.04 ")
     (folder / "bad.yaml").write_text(text)
     (line,) = problems_of("bad.yaml", folder)
@@ -324,7 +330,7 @@ def test_a_sum_in_a_file_points_at_its_section(folder: Path) -> None:
     assert line.startswith(f"bad.yaml:{number}:1: complaints: grumble, complain, media ")
 
 
-def test_what_a_behaviour_lacks_is_taken_from_its_preset() -> None:
+def test_missing_parameters_are_taken_from_the_preset() -> None:
     evidence, taught = (load_preset(name).behaviour for name in ("evidence", "rules-of-thumb"))
     assert evidence.telling.relay != taught.telling.relay or evidence.leaving.died != taught.leaving.died
     lacking = {"behaviour": "Evidence", "telling": {"told_bad": 3}}
@@ -332,7 +338,7 @@ def test_what_a_behaviour_lacks_is_taken_from_its_preset() -> None:
     assert loaded.behaviour.leaving == evidence.leaving
     assert loaded.behaviour.telling == evidence.telling.model_copy(update={"told_bad": 3})
     (warning,) = loaded.warnings
-    assert "taken from today's preset evidence: waiting.overestimation" in warning.problem
+    assert "taken from the current preset evidence: waiting.overestimation" in warning.problem
     named = load_behaviour({"behaviour": "Ours", "preset": "evidence", "telling": {"told_bad": 3}})
     assert (named.behaviour.leaving, named.warnings) == (evidence.leaving, ())
     assert problems_of({"behaviour": "Ours", "preset": "evidenc"}) == [
@@ -355,12 +361,12 @@ def test_what_a_behaviour_lacks_is_taken_from_its_preset() -> None:
         (7, False),
     ],
 )
-def test_the_schema_knows_the_forms(behaviour: Any, right: bool) -> None:
+def test_schema_validates_behaviour_forms(behaviour: Any, right: bool) -> None:
     document = {"scenario": "S", "journey": "map.yaml", "behaviour": behaviour}
     assert jsonschema.Draft202012Validator(build_scenario_schema()).is_valid(document) is right
 
 
-def test_the_schema_completes_paths() -> None:
+def test_schema_lists_parameter_paths() -> None:
     choice = build_scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
     assert choice["properties"]["telling.told_bad"]["description"]
     assert list(choice["properties"]) == [constant.path for constant in list_parameters(default_behaviour())]

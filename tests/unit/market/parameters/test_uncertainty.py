@@ -1,4 +1,4 @@
-"""What nobody knows differs by replication, the same for all options; what somebody knows stays."""
+"""Uncertain parameters are sampled per replication and shared by options; entered values are fixed."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def drawn(alternatives, seed=1, worlds=16, drawing="spread"):
 
 
 @pytest.mark.parametrize("seed", [1, 2])
-def test_sixteen_worlds_are_spread_evenly_and_no_two_numbers_go_together(alternatives, seed):
+def test_sixteen_samples_are_stratified_and_uncorrelated(alternatives, seed):
     worlds = drawn(alternatives(), seed)
     places = np.array([[world[name] for name in worlds[0]] for world in worlds])
     ranks = places.argsort(axis=0).argsort(axis=0)
@@ -41,25 +41,25 @@ def test_sixteen_worlds_are_spread_evenly_and_no_two_numbers_go_together(alterna
     assert np.abs(np.corrcoef(ranks.T) - np.eye(ranks.shape[1])).max() < 0.05
 
 
-def test_the_next_sixteen_mirror_the_first(alternatives):
+def test_next_sixteen_samples_are_antithetic(alternatives):
     worlds = drawn(alternatives(), worlds=32)
     heard = np.array([world["word_of_mouth"] for world in worlds])
     np.testing.assert_allclose(heard[:16] + heard[16:], 0.6)
 
 
-def test_another_seed_has_other_worlds(alternatives):
+def test_samples_depend_on_the_seed(alternatives):
     one, other = (drawn(alternatives(), seed) for seed in (1, 2))
     assert one != other
     assert drawn(alternatives(), 1) == one
     assert drawn(alternatives(), 1, drawing="random") != one
 
 
-def test_all_options_live_in_the_same_world(alternatives):
+def test_all_options_share_the_parameter_sample(alternatives):
     one, other = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")[0]
     assert one.behaviour == other.behaviour != default_behaviour()
 
 
-def test_none_gives_the_presets_own_values(alternatives):
+def test_sampling_none_keeps_preset_values(alternatives):
     before = alternatives()
     assert apply_parameter_sample(before, 0, 1, 3, "none") == (before, {})
 
@@ -72,7 +72,7 @@ def test_none_gives_the_presets_own_values(alternatives):
         "behaviour: {behaviour: Own, leaving: {per_year: 0.05}}\n",
     ],
 )
-def test_what_somebody_entered_is_known(alternatives, changes):
+def test_entered_values_are_not_sampled(alternatives, changes):
     assert "leaving" in {unknown.name for unknown in list_uncertain_parameters(alternatives()[0])}
     entered = alternatives(changes)
     assert "leaving" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
@@ -80,14 +80,14 @@ def test_what_somebody_entered_is_known(alternatives, changes):
     assert moved[0].behaviour.leaving.per_year == 0.05
 
 
-def test_the_presets_own_value_is_known_where_it_was_entered_and_unknown_where_copied(alternatives):
+def test_preset_value_is_fixed_if_set_but_sampled_if_copied(alternatives):
     entered = alternatives("set: {behaviour.money.acquisition: 6}\n")
     copied = alternatives("behaviour: {behaviour: Own, money: {acquisition: 6.0}}\n")
     assert "acquisition" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
     assert "acquisition" in {unknown.name for unknown in list_uncertain_parameters(copied[0])}
 
 
-def test_entering_one_number_leaves_the_others_as_they_were(alternatives):
+def test_fixing_one_parameter_leaves_other_samples_unchanged(alternatives):
     before, after = (
         drawn(alternatives())[5],
         drawn(alternatives("set: {behaviour.leaving.per_year: 0.05}\n"))[5],
@@ -95,7 +95,7 @@ def test_entering_one_number_leaves_the_others_as_they_were(alternatives):
     assert before == after | {"leaving": before["leaving"]}
 
 
-def test_numbers_of_the_map_are_drawn_unless_known(alternatives):
+def test_map_parameters_are_sampled_only_if_assumed(alternatives):
     (one, _), world = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")
     journey, before = one.market.banks[0].branches[0].journey, alternatives()[0].market.banks[0].branches[0]
     assert journey.arrivals.scale == pytest.approx(world["arrivals"])
@@ -109,7 +109,7 @@ def test_numbers_of_the_map_are_drawn_unless_known(alternatives):
 
 
 @pytest.mark.parametrize("preset", PRESETS)
-def test_numbers_of_the_map_are_what_it_says_in_the_mean_of_all_worlds(alternatives, preset):
+def test_sampled_map_factors_average_one(alternatives, preset):
     assumed = "set: {assumed: [arrivals, service, margin_per_year]}\n"
     worlds = drawn(alternatives(f"behaviour: {preset}\n{assumed}"))
     for name in ("arrivals", "service", "margin"):
@@ -120,7 +120,7 @@ def test_numbers_of_the_map_are_what_it_says_in_the_mean_of_all_worlds(alternati
     ("low", "high", "mean"),
     [(0.3, 1.5, 1), (1.5, 0.3, 1), (0.5, 2, 1), (0.2, 5, 1), (0.5, 1.5, 1), (1, 1.5, 1.25), (0.4, 0.8, 0.6)],
 )
-def test_a_factor_keeps_the_maps_number_unless_its_range_says_otherwise(low, high, mean):
+def test_factor_has_mean_one_if_its_range_surrounds_one(low, high, mean):
     unknown = UncertainParameter("own", 0, {"map.margin_per_year": (low, high)})
     (factors,) = zip(
         *(unknown.compute_values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
@@ -131,7 +131,7 @@ def test_a_factor_keeps_the_maps_number_unless_its_range_says_otherwise(low, hig
     )
 
 
-def test_an_options_own_constants_are_its_own(alternatives):
+def test_parameter_fixed_in_one_option_is_sampled_in_others(alternatives):
     one, other = alternatives()
     fast = other.behaviour.model_copy(update={"known": ("money.acquisition",)})
     moved, _ = apply_parameter_sample((one, replace(other, behaviour=fast)), 0, 1, 3, "spread")
@@ -139,7 +139,7 @@ def test_an_options_own_constants_are_its_own(alternatives):
     assert moved[0].behaviour.money.acquisition != other.behaviour.money.acquisition
 
 
-def test_margins_are_drawn_where_they_are_assumed_and_nobody_sets_them(alternatives):
+def test_margins_are_sampled_only_if_assumed_and_not_set(alternatives):
     assumed = "set: {assumed: [margin_per_year]}\n"
     assert "margin" in {unknown.name for unknown in list_uncertain_parameters(alternatives(assumed)[0])}
     entered = "set: {assumed: [margin_per_year], segments.regular.margin_per_year: 700}\n"
@@ -151,12 +151,12 @@ def test_margins_are_drawn_where_they_are_assumed_and_nobody_sets_them(alternati
     [
         ("leaving.per_year: 0.04 to 3", "leaving.per_year cannot be 3"),
         ("leaving.per_year: 0.04", "a range is required"),
-        ("leaving.per_yeer: 0.04 to 0.08", "the path of a constant is required"),
+        ("leaving.per_yeer: 0.04 to 0.08", "the path of a parameter is required"),
         ("complaints.recovery: 1 to 2", "complaints.recovery cannot be 1"),
         ("map.arrivals: 0 to 1", "map.arrivals cannot be 0"),
     ],
 )
-def test_a_range_has_ends_that_its_number_can_have(alternatives, ranges, problem):
+def test_invalid_ranges_are_rejected(alternatives, ranges, problem):
     with pytest.raises(InputError) as refused:
         alternatives(f"set: {{behaviour.worlds.own: {{{ranges}}}}}\n")
     assert [problem in str(refusal) for refusal in refused.value.problems] == [True]

@@ -72,7 +72,7 @@ def npv_gain(result):
 
 
 @pytest.mark.slow
-def test_fewer_drop_outs_are_worth_the_signatures_that_they_add():
+def test_npv_of_fewer_drop_outs_matches_added_sales():
     changes = NO_CHURN | {f"{DECISION}.patience": {"exponential": {"mean": "60 days"}}}
     options = options_of({"Fewer": {"touchpoints.talk.next.drops.probability": 0.1}}, changes, customers=2000)
     gains = [npv_gain(simulate(options, replication)[1]) for replication in range(4)]
@@ -82,7 +82,7 @@ def test_fewer_drop_outs_are_worth_the_signatures_that_they_add():
     assert np.mean(gains) == pytest.approx(by_hand, rel=0.07)
 
 
-def test_value_and_step_costs_enter_the_npv_once_with_the_open_cases():
+def test_value_and_step_costs_enter_npv_once_with_open_cases():
     dearer = {"touchpoints.sign.cost": 100}
     options = options_of({"Value": {"outcomes.signed.value": 1900}, "Cost": dearer}, WEEKLY | NO_CHURN, 36)
     today, value, cost = simulate(options)
@@ -105,7 +105,7 @@ def test_a_faster_decision_brings_sales_forward_but_creates_none():
     assert abs(npv_gain(faster)) < 0.5 * brought_forward
 
 
-def test_a_short_horizon_is_not_extrapolated_while_old_cases_still_end():
+def test_short_horizon_has_unsettled_cases():
     faster, slow = {"Faster": {f"{DECISION}.after": "7 days"}}, {f"{DECISION}.after": "56 days"}
     for months, expected in ((4, True), (12, False)):
         today, option = options_of(faster, slow, months)
@@ -127,7 +127,7 @@ def test_a_need_with_a_value_earns_no_served_share():
     assert all(month.values["segment", "regular", "served_cases"] == 0 for month in today.months)
 
 
-def test_a_withdrawal_is_remembered_and_told_but_is_no_visit():
+def test_withdrawal_is_a_bad_experience_but_not_a_visit():
     options = options_of({"Impatient": {f"{DECISION}.patience": {"constant": "3 days"}}}, WEEKLY, months=3)
     today, impatient = simulate(options)
 
@@ -147,5 +147,5 @@ def test_applicants_who_leave_the_bank_count_as_withdrawn():
     (loyal,) = simulate(options_of({}, changes | NO_CHURN, months=4))
     (fickle,) = simulate(options_of({}, changes | {"behaviour.leaving.per_year": 0.7}, months=4))
     assert totals(loyal, "outcome", "withdrawn")["cases_per_day"] == 0
-    # About 1.8 month ends fall into the delay, at each of which 9.5% leave.
+    # The delay spans about 1.8 month ends, and 9.5% of customers churn at each one.
     assert totals(fickle, "outcome", "withdrawn")["cases_per_day"] == pytest.approx(24 * 0.7 * 0.17, rel=0.5)

@@ -1,4 +1,4 @@
-"""What-ifs on who comes: nobody pays twice, who stays away leaves in time, new customers are new."""
+"""Options that change demand: extra visits, lost visits, closures and new customers."""
 
 from __future__ import annotations
 
@@ -18,21 +18,21 @@ NOBODY_ELSE = {"rivals": {}}
 
 
 def compared(market: dict[str, Any] | None = None, **options: dict[str, Any]) -> Run:
-    """A run of options beside Today."""
+    """Run the given options together with a baseline called Today."""
     return run(scenario_of({"Today": {}, **options}, market, worlds="none"), jobs=1, steps=False)
 
 
 def values(found: Run, metric: str) -> list[float]:
-    """Mean of a metric in each option, in their order."""
+    """Return the mean of a metric for each option, in order."""
     return [option.metrics[metric].mean for option in found.options]
 
 
 def left_for(found: Run, reason: str) -> list[float]:
-    """How many each option has lost for a reason."""
+    """Return the number of customers that each option loses for the given reason."""
     return [option.by("reason")[reason]["lost"].mean for option in found.options]
 
 
-def test_new_customers_come_as_often_as_others_and_bring_money():
+def test_new_customers_add_visits_and_value():
     found = compared(Joined={"new_customers": 150}, More={"new_customers": 250})
     today, joined, more = values(found, "customers_end")
     assert today + 100 < joined < more < today + 250
@@ -40,30 +40,30 @@ def test_new_customers_come_as_often_as_others_and_bring_money():
     assert visits[1] / visits[0] == pytest.approx(1.5, abs=0.15)
     worth = values(found, "worth_3_years")
     assert min(worth) == worth[0]
-    # Who was there before is no more likely to leave for it, but by the longer queues.
+    # Existing customers churn more only because the queues are longer.
     retained = values(found, "retained_fraction")
     assert retained[0] - 0.1 < retained[2] < 1
 
 
-def test_winning_new_customers_costs_as_much_as_winning_any():
+def test_new_customers_incur_the_usual_acquisition_cost():
     costs = values(compared(Joined={"new_customers": 150}), "acquisition_cost_per_year")
-    # Six times 5% of the margin of 120 regular customers and 30 VIPs, within a quarter of a year.
+    # The cost is 6 x 5% of the margin of 120 regular customers and 30 VIPs, annualised from one quarter.
     assert costs[1] - costs[0] == pytest.approx(4 * 0.3 * (120 * 900 + 30 * 9000), rel=0.25)
 
 
-def test_more_visits_of_the_same_people_earn_nothing_more():
+def test_extra_visits_by_existing_customers_add_no_margin():
     margins = values(compared(Busier={"set": {"arrivals.scale": 1.5}}), "margin_per_year")
     assert margins[1] < 1.01 * margins[0]
 
 
-def test_a_segment_is_paid_for_no_more_cases_than_it_brings_today():
+def test_segment_margin_is_capped_at_baseline_cases():
     shares = {"segments.vip.share": 1, "segments.regular.share": 0}
     found = compared(**{"All VIP": {"set": shares}})
     assert values(found, "margin_per_year")[1] < 0.95 * values(found, "margin_per_year")[0]
     assert values(found, "worth_3_years")[1] < values(found, "worth_3_years")[0]
 
 
-def test_who_used_to_give_up_still_pays_when_served():
+def test_serving_customers_who_abandoned_adds_margin():
     today = {"staff.tellers.count": 1}
     options = {"Today": {"set": today}, "Two tellers": {"set": {"staff.tellers.count": 2}}}
     margins = values(run(scenario_of(options, worlds="none"), jobs=1, steps=False), "margin_per_year")
@@ -71,7 +71,7 @@ def test_who_used_to_give_up_still_pays_when_served():
 
 
 @pytest.mark.parametrize("scale", [0.9, 0.5])
-def test_who_no_longer_comes_leaves_over_months(scale: float):
+def test_customers_who_stop_visiting_churn_gradually(scale: float):
     found = compared(Fewer={"set": {"arrivals.scale": scale}})
     visits = values(found, "visits_per_day")
     assert visits[1] / visits[0] == pytest.approx(scale, abs=0.06)
@@ -81,17 +81,17 @@ def test_who_no_longer_comes_leaves_over_months(scale: float):
     assert values(found, "worth_3_years")[1] < values(found, "worth_3_years")[0]
 
 
-def test_who_gets_no_appointment_stays_away():
+def test_customers_without_an_appointment_slot_stay_away():
     slots = {"arrivals.appointments": {"every": "15 min"}}
     options = {"Today": {"set": slots}, "One teller": {"set": slots | {"staff.tellers.count": 1}}}
     found = run(scenario_of(options, worlds="none"), jobs=1, steps=False)
     today, fewer = values(found, "visits_per_day")
-    # Two tellers have 16 slots a day, beside 32 customers who come without.
+    # Two tellers offer 16 slots a day, in addition to 32 walk-in customers.
     assert fewer / today == pytest.approx(1 - 8 / 48, abs=0.06)
     assert left_for(found, "branch")[1] > 0
 
 
-def test_a_branch_closed_for_good_loses_its_customers_but_not_at_once():
+def test_permanent_closure_loses_customers_gradually():
     found = compared(Closed={"set": {"arrivals.scale": 0}})
     today, closed = values(found, "customers_end")
     assert values(found, "visits_per_day")[1] == 0
@@ -100,7 +100,7 @@ def test_a_branch_closed_for_good_loses_its_customers_but_not_at_once():
     assert by_month[0].mean > by_month[1].mean > by_month[2].mean
 
 
-def test_customers_of_a_closed_branch_come_to_the_next():
+def test_customers_of_a_closed_branch_use_the_nearest_one():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     closed = {"set": {"branches.Station.arrivals.scale": 0}}
     found = compared({"customers": 300, "branches": places}, Closed=closed)
@@ -108,14 +108,14 @@ def test_customers_of_a_closed_branch_come_to_the_next():
     assert now[1] == 0
     assert now[0] == pytest.approx(usual[0] + 0.8 * usual[1], rel=0.1)
     assert (
-        "lose their branch. Of these, 51 go to the next one, near or far, and 13 stay away"
-        in found.answers["Closed"]
+        "lose their branch. Of these, 51 go to the nearest other branch, whatever the distance, and 13 stay "
+        "away" in found.answers["Closed"]
     )
     today, fewer = values(found, "customers_end")
     assert 0.9 * today < fewer < today
 
 
-def test_who_finds_nobody_at_a_branch_goes_to_the_next_from_then_on():
+def test_customers_of_an_unstaffed_branch_switch_branches():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     nobody = {"set": {"branches.Station.staff.tellers.count": 0, "branches.Station.staff.machines.count": 0}}
     found = compared({"customers": 300, "branches": places}, Nobody=nobody)
@@ -123,7 +123,7 @@ def test_who_finds_nobody_at_a_branch_goes_to_the_next_from_then_on():
     assert 0.85 * today < visits < 1.02 * today
 
 
-def test_new_people_near_a_closed_branch_come_to_us_where_nobody_else_is():
+def test_newcomers_near_a_closed_branch_join_us_without_rivals():
     market = {"customers": 300, "branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     many = {"behaviour.leaving.moved": 0.9}
     options = {"Today": {"set": many}, "Closed": {"set": many | {"branches.Station.arrivals.scale": 0}}}
@@ -131,44 +131,45 @@ def test_new_people_near_a_closed_branch_come_to_us_where_nobody_else_is():
     assert values(found, "customers_end") == [300, 300]
 
 
-def test_with_nowhere_to_go_customers_stay_and_bring_less():
+def test_without_rivals_customers_stay_but_margin_falls():
     found = compared(NOBODY_ELSE, Fewer={"set": {"arrivals.scale": 0.5}})
     today, fewer = values(found, "customers_end")
     assert today == fewer
     assert values(found, "margin_per_year")[1] < 0.95 * values(found, "margin_per_year")[0]
 
 
-def test_who_used_to_come_when_it_is_closed_comes_at_another_time_or_stays_away():
+def test_shorter_hours_shift_some_visits_and_lose_others():
     found = compared(**{"Close early": {"set": {"hours.close": "10:30"}}})
     visits = values(found, "visits_per_day")
-    # The last half hour had 6 of 32 visits, of which a fifth is lost.
+    # The last half hour had 6 of the 32 visits, and 20% of those are lost.
     assert visits[1] / visits[0] == pytest.approx(1 - 0.2 * 6 / 32, abs=0.03)
     today, early = values(found, "customers_end")
     assert 0.95 * today < early < today
 
 
-def test_who_finds_nobody_is_turned_away_once():
-    """Cash comes from the machine; who wants a loan needs the counter."""
+def test_unserved_customers_are_turned_away_only_once():
+    """Cash is available from the machine, but a loan requires the counter."""
     options = {"Today": {}, "No counter": {"set": {"staff.tellers.count": 0}}}
     scenario = scenario_of(options, plan={"needs.cash.start": "machine"}, worlds="none")
     found = run(scenario, jobs=1, steps=False)
-    assert any("is lost to the bank" in doubt.problem for doubt in scenario.warnings)
+    assert any("counts as lost to the bank" in doubt.problem for doubt in scenario.warnings)
     by_month = [option.by_month()["visits"] for option in found.options]
     ratio = [after.mean / before.mean for before, after in zip(*by_month, strict=True)]
-    # Of regular customers a fifth come for a loan, of VIPs half. They learn when they come.
+    # Loans account for 20% of regular visits and 50% of VIP visits. Customers only learn of the closure when
+    # they visit.
     assert ratio[0] == pytest.approx(1, abs=0.06)
     assert ratio[2] == pytest.approx(0.8 * 0.8 + 0.2 * 0.5, abs=0.12)
     assert values(found, "told_bad")[1] > 1.5 * values(found, "told_bad")[0]
     assert values(found, "wait_mean_min")[1] < 1
 
 
-def test_a_counter_closed_on_some_days_is_used_on_the_others():
+def test_visits_shift_to_days_when_the_counter_is_staffed():
     found = compared(Tuesdays={"set": {"staff.tellers.absent": {"mon": 2}}})
     before, after = (option.by_month()["visits"][-1].mean for option in found.options)
     assert after / before == pytest.approx(0.9, abs=0.08)
 
 
-def test_where_nobody_serves_few_stay_and_they_tell():
+def test_unstaffed_counter_causes_churn_and_bad_stories():
     found = compared(**{"No counter": {"set": {"staff.tellers.count": 0}}})
     today, left = values(found, "customers_end")
     assert left < 0.4 * today
@@ -176,7 +177,7 @@ def test_where_nobody_serves_few_stay_and_they_tell():
     assert values(found, "satisfied_fraction")[1] < 0.5
 
 
-def test_new_hours_suit_some_whom_the_old_ones_did_not():
+def test_changed_hours_affect_convenience():
     scenario = scenario_of(
         {
             "Today": {},
@@ -193,8 +194,8 @@ def test_new_hours_suit_some_whom_the_old_ones_did_not():
         done.option_state
         for done in project_options(alternatives, 0, seed=1, replication=0, target_wait_min=10)
     ]
-    # Of 32 who came until 11, 12 more come in the new hour and 6 find the last half hour closed; four in five
-    # of either would come at any time.
+    # The baseline has 32 visits until 11:00. The extra hour adds 12 visits, and closing early affects 6. In
+    # both cases, 80% of these customers would visit at any time.
     nearer, further = ([(world.distance == sign).mean() for world in worlds] for sign in (-1, 1))
     assert nearer == pytest.approx([0, 0.2 * 12 / 32, 0], abs=0.005)
     assert further == pytest.approx([0, 0, 0.2 * 6 / 32], abs=0.005)
@@ -202,7 +203,7 @@ def test_new_hours_suit_some_whom_the_old_ones_did_not():
     assert [each is not None and each[1].min() < 0 for each in burdens] == [False, True, False]
 
 
-def test_of_several_branches_each_has_its_own_people():
+def test_each_branch_has_its_own_customers():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     market = {"customers": 300, "branches": places}
     half = {"set": {"branches.Station.arrivals.scale": 0.5}}
@@ -217,58 +218,64 @@ def test_of_several_branches_each_has_its_own_people():
     assert joined == pytest.approx([1.5 * centre, 1.5 * station], rel=0.15)
 
 
-def test_a_search_from_an_option_keeps_its_new_customers():
+def test_perturbed_option_keeps_its_new_customers():
     scenario = scenario_of({"Today": {}, "Joined": {"new_customers": 150}})
     written = build_perturbed_option(scenario, "Joined", {"staff.tellers.count": 3})
     assert written == {"set": {"staff.tellers.count": 3}, "new_customers": 150}
 
 
-def test_new_customers_are_people_of_rivals_in_a_market():
+def test_new_customers_are_limited_to_rivals_customers():
     def problem(**parts: Any) -> str:
         with pytest.raises(InputError) as error:
             scenario_of({"Today": {}, "Joined": {"new_customers": 600}}, **parts)
         return str(error.value)
 
-    assert "options.Joined.new_customers: at most 557 new customers are required" in problem()
+    assert "options.Joined.new_customers: new_customers must be at most 557" in problem()
     assert "at most 0" in problem(market=NOBODY_ELSE)
 
 
-def test_check_names_the_new_customers_to_write_and_is_right():
+def test_check_suggests_the_equivalent_new_customers():
     more = {"set": {"arrivals.scale": 1.5}}
     found = compared(Busier=more, Joined={"new_customers": 150})
     (warning,) = (doubt for doubt in found.scenario.warnings if doubt.path.startswith("options"))
     assert (warning.path, warning.found) == ("options.Busier", "50% more visits")
-    assert warning.problem == "the same 300 customers come more often, which earns nothing more"
-    assert warning.hint == "if new people come, write new_customers: 150 instead of more arrivals"
+    assert warning.problem == "the same 300 customers visit more often, which earns no extra margin"
+    assert (
+        warning.hint
+        == "if the extra visits come from new customers, write new_customers: 150 instead of raising arrivals"
+    )
     _, busier, joined = values(found, "visits_per_day")
     assert joined == pytest.approx(busier, rel=0.1)
 
 
-def test_check_says_that_nobody_changes_segment():
+def test_check_warns_that_customers_do_not_change_segment():
     shares = {"segments.vip.share": 0.5, "segments.regular.share": 0.5}
     (warning,) = scenario_of({"Today": {}, "More VIPs": {"set": shares}}).warnings
-    assert warning.problem == "regular customers stay away, and vip customers come more often"
-    assert warning.hint == "to treat regular customers as vip ones, change segments.regular and not its share"
+    assert warning.problem == "regular customers stay away, and vip customers visit more often"
+    assert warning.hint == (
+        "to treat regular customers like vip customers, change the settings under segments.regular instead "
+        "of its share"
+    )
 
 
-def test_check_says_what_a_newly_opened_day_lacks():
+def test_check_warns_about_a_new_day_without_arrivals():
     opened = {"hours": {"mon-tue": "09:00-11:00", "sat": "09:00-11:00"}}
     (warning,) = scenario_of({"Today": {}, "Saturdays": {"set": opened}}).warnings
-    assert warning.problem == "it stays closed on sat, because the map has no customers then"
-    assert warning.hint == "say how many come, such as arrivals.day_of_week: {sat: 0.5}"
+    assert warning.problem == "the branch stays closed on sat, because the map has no arrivals then"
+    assert warning.hint == "specify the arrivals, for example arrivals.day_of_week: {sat: 0.5}"
     there = scenario_of({"Today": {}, "Saturdays": {"set": opened | {"arrivals.day_of_week.sat": 0.5}}})
     assert not [doubt for doubt in there.warnings if "stays closed" in doubt.problem]
 
 
-def test_an_option_that_closes_the_branch_is_told_how():
+def test_hint_explains_how_to_close_a_branch():
     hours = {"every day": "09:00-11:00", "2027-01-01..2027-06-30": "closed"}
-    with pytest.raises(InputError, match=r"hint: arrivals\.scale: 0 closes a branch for good"):
+    with pytest.raises(InputError, match=r"hint: to close a branch permanently, set arrivals\.scale: 0"):
         scenario_of({"Today": {}, "Closed": {"set": {"hours": hours}}})
     closed = scenario_of({"Today": {}, "Closed": {"set": {"arrivals.scale": 0}}})
-    assert "nobody ever comes" not in [warning.problem for warning in closed.warnings]
+    assert "no customers ever arrive" not in [warning.problem for warning in closed.warnings]
 
 
-def test_one_more_rival_leaves_those_of_a_scenario_that_names_none():
+def test_adding_a_rival_keeps_the_default_rivals():
     opens = {"market.rivals.New bank": {"score": {"mean": 0.3, "sd": 0.4}, "opens": "2027-02-01"}}
     better = {"market.rivals.Rival A.score": {"mean": 0.5, "sd": 0.4}}
     entry = {

@@ -1,4 +1,4 @@
-"""Training that fades, campaigns whose newcomers come later, and satisfied customers who buy more."""
+"""Options that change over time: fading training, campaigns, temporary closures and extra sales."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from journeysim.scenario.scenario import Option
 from journeysim.units import FloatArray
 
 TRAINED = {"staff.tellers.attentive": 0.9, "staff.tellers.time_factor": 0.8}
-"""Tellers of the small branch are attentive to 7 in 10 customers."""
+"""In the baseline, tellers of the small branch are attentive to 70% of customers."""
 
 
 def market_run(options: dict[str, Any], engine: str = "auto", **market: Any) -> Run:
@@ -25,7 +25,7 @@ def market_run(options: dict[str, Any], engine: str = "auto", **market: Any) -> 
 
 
 def by_month(found: Run, option: str, metric: str, segment: str = "") -> FloatArray:
-    """Values of the first replication."""
+    """Return a metric's monthly values in the first replication."""
     scope = "segment" if segment else "all"
     rows = found.months.filter(option=option, metric=metric, scope=scope, name=segment, replication=0)
     return rows.sort("month")["value"].to_numpy()
@@ -36,7 +36,7 @@ def map_on(option: Option, day: str) -> Journey:
     return option.market.banks[0].branches[0].on(date.fromisoformat(day))
 
 
-def test_half_of_what_was_taught_is_left_after_its_half_life():
+def test_training_effect_decays_with_its_half_life():
     taught = {"set": TRAINED, "period": {"from": "2027-02-10"}, "half_life_months": 6}
     option = scenario_of({"Today": {}, "Taught": taught}, {"months": 12}).options[1]
 
@@ -46,12 +46,12 @@ def test_half_of_what_was_taught_is_left_after_its_half_life():
         return tellers.attentive, tellers.time_factor
 
     assert skills("2027-02-09") == (0.7, 1)
-    # In the middle of the first month a 12th of a half-life has gone by, in that of the seventh 13 of them.
+    # The middle of month 1 is 1/12 of a half-life after the start, and the middle of month 7 is 13/12.
     assert skills("2027-02-10") == pytest.approx((0.7 + 0.2 * 0.9439, 1 - 0.2 * 0.9439), abs=1e-4)
     assert skills("2027-08-10") == pytest.approx((0.7 + 0.2 * 0.4719, 1 - 0.2 * 0.4719), abs=1e-4)
 
 
-def test_training_that_is_never_forgotten_is_like_any_change_and_both_engines_agree():
+def test_unfading_training_is_permanent_in_both_engines():
     options = {"Always": {"set": TRAINED}, "Kept": {"set": TRAINED, "half_life_months": 1e12}}
     options["Forgotten"] = {"set": TRAINED, "half_life_months": 3}
     found, read = market_run(options), market_run(options, engine="simpy")
@@ -64,11 +64,11 @@ def test_training_that_is_never_forgotten_is_like_any_change_and_both_engines_ag
     assert satisfied[0] < satisfied[3] < satisfied[1]
 
 
-def test_newcomers_of_a_campaign_come_in_its_weeks_and_queue_as_well():
+def test_campaign_customers_join_during_the_campaign_and_visit():
     weeks = {"from": "2027-02-20", "until": "2027-03-21"}
     campaign = {"new_customers": 100, "new_customers_come": weeks}
     found = market_run({"Campaign": campaign}, months=4)
-    # The last two of its 30 days are nearer to April 4 than to March 4.
+    # The last 2 of the campaign's 30 days are closer to 4 April than to 4 March.
     assert _build_alternatives(found.scenario.options, None, "auto")[1].joiners_by_month == (0, 0, 93, 7)
     more = by_month(found, "Campaign", "customers") - by_month(found, "Today", "customers")
     assert more[0] == more[1] == 0
@@ -76,12 +76,12 @@ def test_newcomers_of_a_campaign_come_in_its_weeks_and_queue_as_well():
     visits = by_month(found, "Campaign", "visits") / by_month(found, "Today", "visits")
     assert visits[:2].tolist() == [1, 1]
     assert visits[3] == pytest.approx(1 + more[2] / by_month(found, "Today", "customers")[2], abs=0.15)
-    # Winning them costs as much as winning any: 6 x 5% of 900 or 9,000 a year.
+    # The usual acquisition cost applies: 6 x 5% of an annual margin of 900 or 9,000.
     costs = [option.metrics["acquisition_cost_per_year"].mean / 3 for option in found.options]
     assert costs[1] - costs[0] == pytest.approx(0.3 * (80 * 900 + 20 * 9000), rel=0.3)
 
 
-def test_whom_a_passing_closure_drives_away_leaves_while_it_lasts():
+def test_temporary_closure_causes_churn_only_while_it_lasts():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     option = closed | {"period": {"from": "2027-02-04", "until": "2027-03-03"}}
     found = market_run({"Closed": option}, months=4, customers=6000)
@@ -91,7 +91,7 @@ def test_whom_a_passing_closure_drives_away_leaves_while_it_lasts():
     assert by_month[0] == by_month[2] == by_month[3] == 0
 
 
-def test_whoever_finds_us_closed_for_weeks_comes_within_two_weeks_of_their_day():
+def test_visits_during_a_long_closure_shift_by_up_to_two_weeks():
     weeks = {"from": "2027-03-04", "until": "2027-04-02"}
     found = market_run(
         {
@@ -105,11 +105,12 @@ def test_whoever_finds_us_closed_for_weeks_comes_within_two_weeks_of_their_day()
     assert closed == pytest.approx(period, rel=0.05)
     assert closed[0] == today[0]
     assert (closed[[1, 3]] > 1.1 * today[[1, 3]]).all()
-    # Of 22 working days 18 have one within two weeks on which it is open, and four in five come then.
+    # Of the 22 working days, 18 are within two weeks of an open day, and 80% of their visits move to that
+    # day.
     assert closed.sum() - today.sum() == pytest.approx((0.8 * 18 / 22 - 1) * today[2], abs=0.1 * today[2])
 
 
-def test_what_begins_later_does_as_much_from_then_on():
+def test_delayed_change_has_the_same_effect_later():
     later = {"period": {"from": "2027-02-04"}}
     closed, nobody = {"set": {"arrivals.scale": 0}}, {"set": {"staff.tellers.count": 0}}
     options = {"Closed": closed, "Later": closed | later, "Nobody": nobody, "Nobody later": nobody | later}
@@ -122,7 +123,7 @@ def test_what_begins_later_does_as_much_from_then_on():
         assert then[1:] == pytest.approx(now[:-1], rel=0.15)
 
 
-def test_a_branch_that_opens_again_after_the_horizon_is_not_closed_for_good():
+def test_reopening_after_the_horizon_is_not_a_permanent_closure():
     closed = {"set": {"arrivals.scale": 0}, "period": {"from": "2027-02-04", "until": "2027-05-31"}}
     for_good = {"set": {"arrivals.scale": 0}, "period": {"from": "2027-02-04"}}
     found = market_run({"Closed": closed, "For good": for_good}, months=3, customers=6000)
@@ -130,7 +131,7 @@ def test_a_branch_that_opens_again_after_the_horizon_is_not_closed_for_good():
     assert 1.5 * today < again < 0.6 * never
 
 
-def test_a_branch_that_nobody_uses_today_can_open_later():
+def test_branch_unused_in_the_baseline_can_open_later():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     opens = {"set": {"branches.Station.arrivals.scale": 1}, "period": {"from": "2027-02-04"}}
     closed = {"branches.Station.arrivals.scale": 0}
@@ -142,7 +143,7 @@ def test_a_branch_that_nobody_uses_today_can_open_later():
     assert later[1] > 1.2 * today[1]
 
 
-def test_a_price_rises_and_sales_grow_when_their_period_begins():
+def test_price_and_sales_changes_start_with_their_period():
     later = {"period": {"from": "2027-03-04"}}
     dearer, more = (
         {"set": {"segments.regular.margin_per_year": 1350}},
@@ -156,7 +157,7 @@ def test_a_price_rises_and_sales_grow_when_their_period_begins():
     assert customers["Dearer later"][2] < customers["Today"][2]
     today, *margins = (option.metrics["margin_per_year"].mean for option in found.options)
     gains = [margin - today for margin in margins]
-    # Two of four months, from the first of which on some leave for the price.
+    # The change covers 2 of the 4 months, and some customers churn over the price from its first month.
     assert gains[1] / gains[0] == pytest.approx(0.5, abs=0.1)
     assert gains[3] / gains[2] == pytest.approx(0.5, abs=0.02)
 
@@ -170,13 +171,13 @@ def test_satisfied_customers_buy_more():
         by_month(found, "Today", metric, "regular") for metric in ("customers", "satisfied_fraction")
     )
     first = found.metrics.filter(metric="margin_per_year", scope="all", month=0, replication=0)["value"]
-    # 900 a year from each customer, and a fifth more from each who is satisfied, in half a year.
+    # Each satisfied customer adds 20% to an annual margin of 900, over 6 months.
     more = (customers * satisfied).sum() * 0.2 * 900 / 12
     assert first[1] - first[0] == pytest.approx(2 * more)
     assert 0 < satisfied.mean() < 1
 
 
-def test_with_a_baseline_that_has_it_the_mean_customer_brings_the_margin():
+def test_baseline_extra_sales_keep_the_mean_margin():
     def margin(sold: float) -> float:
         plan = {"segments.regular.sold_if_satisfied": sold}
         scenario = scenario_of({"Today": {}}, {"months": 6}, set=plan, worlds="none")
@@ -188,13 +189,16 @@ def test_with_a_baseline_that_has_it_the_mean_customer_brings_the_margin():
 @pytest.mark.parametrize(
     ("option", "problem"),
     [
-        ({"set": {"staff.tellers.count": 3}, "half_life_months": 6}, "teaches nothing that could fade"),
+        (
+            {"set": {"staff.tellers.count": 3}, "half_life_months": 6},
+            "changes no staff skill that could fade",
+        ),
         (
             {"new_customers": 9, "new_customers_come": {"from": "2027-03-01", "until": "2028-03-01"}},
-            "days from 2027-01-04 on and before 2027-04-04 are required",
+            "the dates must be on or after 2027-01-04 and before 2027-04-04",
         ),
     ],
 )
-def test_what_makes_no_sense_is_refused(option: dict[str, Any], problem: str):
+def test_invalid_options_are_rejected(option: dict[str, Any], problem: str):
     with pytest.raises(InputError, match=problem):
         scenario_of({"Today": {}, "Odd": option})

@@ -1,4 +1,4 @@
-"""Money of the months ahead: what happens once is paid once, what lasts goes on."""
+"""Projected cash flows: one-off costs are paid once and recurring costs continue."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from journeysim.running.tasks import _build_alternatives
 
 TELLERS = "staff.tellers.count"
 TODAY = 1.1 ** (-np.arange(1, 37) / 12)
-"""Today's worth of 1 at the end of each month."""
+"""The discount factor at the end of each month."""
 
 
 def months_of(months: int = 12, **options: dict[str, Any]) -> dict[str, OptionOutlook]:
-    """The months ahead of each option of the small branch: two tellers for two hours at 60."""
+    """Return each option's outlook for the small branch (2 tellers, 2 hours a day, 60 per hour)."""
     scenario = scenario_of({"Today": {}, **options}, {"months": months})
     baseline, *others = _build_alternatives(scenario.options, None, "auto")
     return {option.name: OptionOutlook.from_option(option, baseline) for option in (baseline, *others)}
@@ -32,11 +32,11 @@ def period(first: str, last: str, **changes: Any) -> dict[str, Any]:
     }
 
 
-def test_a_helper_is_paid_until_june_and_never_again():
+def test_temporary_staff_are_paid_only_during_their_period():
     helper = period("2027-01-04", "2027-06-30", staff__tellers__count=3)
     dated = {"set": {TELLERS: {"every day": 2, "2027-01-04..2027-06-30": 3}}}
     found = months_of(Helper=helper, Dated=dated)
-    # From Monday, January 4, to June 30 there are 26 Mondays and 26 Tuesdays: 2 hours at 60 each.
+    # From Monday 4 January to 30 June there are 26 Mondays and 26 Tuesdays, each with 2 hours at 60.
     more = found["Helper"].roster_cost - found["Today"].roster_cost
     assert more.sum() == pytest.approx(52 * 2 * 60)
     assert more[:6].all()
@@ -48,21 +48,21 @@ def test_a_helper_is_paid_until_june_and_never_again():
     assert not found["Today"].changed_share.any()
 
 
-def test_pay_is_no_change_that_customers_notice():
+def test_pay_change_does_not_affect_customers():
     found = months_of(Dearer={"set": {"staff.tellers.cost_per_hour": 120}}, Third={"set": {TELLERS: 3}})
     assert found["Dearer"].roster_cost == pytest.approx(2 * found["Today"].roster_cost)
     assert not found["Dearer"].changed_share.any()
     assert found["Third"].changed_share.all()
 
 
-def test_a_group_that_is_gone_leaves_the_branch_as_it_was():
+def test_temporary_staff_group_has_no_effect_after_it_ends():
     helper = {"serves": ["line"], "count": {"every day": 0, "2027-02-01..2027-02-28": 1}, "cost_per_hour": 30}
     found = months_of(Helper={"set": {"staff.helper": helper}})
     assert (found["Helper"].roster_cost - found["Today"].roster_cost).sum() == pytest.approx(8 * 2 * 30)
     assert np.flatnonzero(found["Helper"].changed_share).tolist() == [0, 1]
 
 
-def test_a_roster_that_ends_with_the_simulated_months_goes_on():
+def test_roster_that_ends_with_the_horizon_is_repeated():
     dates = {"set": {TELLERS: {"every day": 0, "2027-01-01..2028-01-03": 2}}}
     found = months_of(Dated=dates)
     assert found["Dated"].roster_cost[:12] == pytest.approx(found["Today"].roster_cost[:12])
@@ -82,7 +82,7 @@ def test_double_pay_in_one_month_is_paid_in_that_month():
     assert double["worth_3_years"].mean - today["worth_3_years"].mean == pytest.approx(-paid * TODAY[1])
 
 
-def test_what_is_bought_once_is_paid_in_the_month_in_which_it_begins():
+def test_one_off_cost_is_paid_in_the_starting_month():
     march = {"from": "2027-03-20", "until": "2030-01-01"}
     options = {
         "Today": {},
@@ -100,16 +100,16 @@ def test_what_is_bought_once_is_paid_in_the_month_in_which_it_begins():
     assert once == [0, 1000, 1000]
 
 
-def test_a_rate_goes_on_as_far_as_the_change_is_in_force():
+def test_rates_are_extrapolated_while_the_change_applies():
     own, baseline = np.array([0.02] * 6 + [0.04] * 6), np.array([0.02] * 12)
     lasting, over = np.ones(36), np.repeat([1.0, 0.0], [12, 24])
     assert extrapolate_rates(own, baseline, lasting) == pytest.approx([0.04] * 24)
     assert extrapolate_rates(own, baseline, over) == pytest.approx([0.02] * 24)
-    # A change that has held for one month of six: at most four times what was seen is taken on.
+    # The change applied in only 1 of the last 6 months, so its observed effect is scaled up by at most 4.
     begun = np.repeat([0.0, 1.0], [11, 25])
     assert extrapolate_rates(np.array([0.02] * 11 + [0.08]), baseline, begun) == pytest.approx([0.06] * 24)
     assert extrapolate_rates(own, baseline, np.zeros(36)) == pytest.approx([0.02] * 24)
 
 
-def test_people_notice_a_change_visit_by_visit_and_forget_it_so():
+def test_perception_of_a_change_is_exponentially_smoothed():
     assert smooth_perception(np.array([1, 1, 0, 0.0]), 0.5) == pytest.approx([0.5, 0.75, 0.375, 0.1875])

@@ -1,4 +1,4 @@
-"""How a replication begins: a past of visits, and constants with which the baseline stands still."""
+"""The initial state of a replication: visit history and calibration of a steady baseline."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def world() -> OptionState:
     return begun()
 
 
-def test_everybody_has_had_the_visits_of_their_tenure(world):
+def test_visit_history_matches_tenure(world):
     state = world.state
     assert (np.abs(state.visits - state.tenure / world.mean_gap_months) < 1).all()
     assert (state.idle <= state.tenure).all()
@@ -53,12 +53,13 @@ def test_everybody_has_had_the_visits_of_their_tenure(world):
     assert (state.memory[:, state.visits > 5].mean(axis=1) > 0).all()
 
 
-def test_the_usual_gap_is_customers_by_visits_of_a_month(world):
-    # 20 and 12 an hour on nine days a month, eight in ten of them regular, as are the customers.
+def test_mean_visit_gap_is_customers_over_monthly_visits(world):
+    # There are 20 + 12 visits a day on 9 days a month. Regular customers make up 80% of visits and of
+    # customers.
     assert_allclose(np.unique(world.mean_gap_months), 300 / (32 * 9), rtol=0.35)
 
 
-def test_contacts_of_a_case_are_one_for_the_usual_gap_and_many_for_opinions(world):
+def test_case_counts_once_for_gap_but_each_contact_for_history(world):
     again = [
         {"name": "again", "to": "counter", "probability": 0.5, "after": {"constant": "35 days"}},
         {"to": "machine", "when": {"need": "cash"}, "probability": 0.4},
@@ -70,20 +71,20 @@ def test_contacts_of_a_case_are_one_for_the_usual_gap_and_many_for_opinions(worl
     assert 1.3 < often < 2.1
 
 
-def test_visits_are_of_a_month_that_has_any():
+def test_visit_history_is_sampled_from_an_open_month():
     closed = [str(date(2027, 1, 4) + timedelta(days=day)) for day in range(60)]
     world = begun(market={"months": 6}, first_day="2027-01-04", closed=closed)
     assert world.state.memory.max() > 0
 
 
-def test_a_bank_with_a_map_of_its_own_has_a_past_of_its_own():
+def test_rival_with_a_map_has_its_own_visit_history():
     careless = {"share": 0.4, "journey": changed(SMALL, {"staff.tellers.attentive": 0.0})}
     state = begun(market={"rivals.Rival A": careless}).state
     ours, theirs = (state.memory[1, (state.bank == bank) & (state.visits > 5)].mean() for bank in (0, 1))
     assert theirs > 2 * ours
 
 
-def test_visits_are_drawn_from_the_same_segment_and_named_scores_harm_by_the_usual_causes():
+def test_score_sample_draws_by_segment_and_estimates_harm():
     harm = np.array([[0.3, 0, 0, 0.3, 0], [0.2, 0, 0, 0, 0], [0, 0, 0, 0, 0]])
     sample = ScoreSample(np.array([-0.5, 0.2, 0.5, -0.6, 0.7]), harm, np.array([0, 0, 0, 2, 2]))
     assert_array_equal(
@@ -92,7 +93,7 @@ def test_visits_are_drawn_from_the_same_segment_and_named_scores_harm_by_the_usu
     assert_allclose(sample.estimate_harm(np.array([0.3, -0.8])), [[0, 0.6], [0, 0.2], [0, 0]])
 
 
-def test_the_constants_of_the_choice_are_moderate_and_frozen():
+def test_calibrated_constants_are_moderate_and_keep_shares():
     option = projected(market={"burn_in_months": 8})
     assert 0 < np.abs(option.option_state.calibration.choice_constants).max() < 1.5
     assert (option.option_state.calibration.churn.scale[0] == 1).all()
@@ -101,14 +102,14 @@ def test_the_constants_of_the_choice_are_moderate_and_frozen():
 
 
 def our_hazards(world: OptionState) -> np.ndarray:
-    """Mean hazard of each reason among our customers, where nobody feels the leaving of friends."""
+    """Return our customers' mean hazard for each churn reason, without churn contagion."""
     state, usual = world.state, world.calibration.churn
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, world.behaviour.leaving)
     return hazard[:, state.bank == 0].mean(axis=1)
 
 
 @pytest.mark.parametrize("tellers", [1, 2])
-def test_the_baseline_loses_for_its_service_the_share_that_a_bank_knows(tellers):
+def test_baseline_matches_entered_service_churn_share(tellers):
     known = {"behaviour.leaving.for_service": 0.3}
     plan = {"staff.tellers.count": tellers}
     hazard = our_hazards(
@@ -117,7 +118,7 @@ def test_the_baseline_loses_for_its_service_the_share_that_a_bank_knows(tellers)
     assert hazard[IS_SERVICE_REASON].sum() / hazard.sum() == pytest.approx(0.3, abs=0.03)
 
 
-def test_machines_in_place_of_all_staff_drive_some_customers_away():
+def test_replacing_all_staff_with_machines_causes_churn():
     machines = {"staff.tellers.kind": "machine"}
     staff = BASE_REASONS.index("indifferent_staff")
     assert our_hazards(projected(plan=machines).option_state)[staff] > 0
@@ -125,7 +126,7 @@ def test_machines_in_place_of_all_staff_drive_some_customers_away():
     assert our_hazards(projected(plan=machines, set=unminded).option_state)[staff] == 0
 
 
-def test_a_bank_with_named_reputation_is_preferred_as_named():
+def test_preference_shares_match_entered_reputations():
     named = {"heard": 0.4, "rivals.Rival A.heard": -0.2, "rivals.Rival B.heard": 0.0}
     option = projected(market=named | {"burn_in_months": 12})
     preferred = [
@@ -137,8 +138,8 @@ def test_a_bank_with_named_reputation_is_preferred_as_named():
     assert np.abs(option.option_state.image).max() > 0.1
 
 
-def test_the_first_day_sees_no_more_contacts_than_others(tmp_path):
-    """Cases of the burn-in go on where the horizon begins, the day after, as if nothing had been between."""
+def test_first_day_has_no_backlog_of_contacts(tmp_path):
+    """Cases from the warm-up continue on the first simulated day as if it were the next day."""
     journey = """\
 journey: Two contacts
 hours: {open: 09:00, close: 17:00}

@@ -1,4 +1,4 @@
-"""The calendar of a market, who lives where at the start, and what customers are worth."""
+"""A market's calendar, initial population and customer margins."""
 
 from __future__ import annotations
 
@@ -35,13 +35,13 @@ def small(**changes) -> Market:
         (date(2027, 1, 4), 24, date(2029, 1, 4)),
     ],
 )
-def test_a_month_on(day, months, found):
+def test_add_months(day, months, found):
     assert add_months(day, months) == found
 
 
 @pytest.mark.parametrize("first", [date(2027, 1, 4), date(2027, 1, 31), date(2028, 2, 29)])
 @pytest.mark.parametrize("before", [0, 1, 7])
-def test_months_follow_on_each_other_without_a_gap(first, before):
+def test_months_are_contiguous(first, before):
     timeline = Timeline.of(small(first_day=first, months=14), before)
     assert len(timeline.months) == before + 14
     days = [day for month in timeline.months[before:] for day in month.days]
@@ -54,14 +54,14 @@ def test_months_follow_on_each_other_without_a_gap(first, before):
     assert timeline.first_number % 7 == 0
 
 
-def test_the_burn_in_has_the_dates_of_the_months_that_follow():
+def test_warm_up_reuses_the_dates_of_the_horizon():
     timeline = Timeline.of(small(months=3), 5)
     dates = [[day for _, day in month.days] for month in timeline.months]
-    # The last month before the horizon is like its last one.
+    # The last warm-up month has the dates of the last month of the horizon.
     assert dates[:5] == [dates[5 + k] for k in (1, 2, 0, 1, 2)]
 
 
-def test_closed_days_and_weekdays_without_arrivals_are_shut():
+def test_open_days_exclude_closures_and_days_without_arrivals():
     market = small(months=1, closed=frozenset({date(2027, 1, 11), date(2027, 1, 13)}))
     timeline = Timeline.of(market, 0)
     open_days = timeline.open_days(market.banks[OURS].branches[0], 0)
@@ -69,7 +69,7 @@ def test_closed_days_and_weekdays_without_arrivals_are_shut():
     assert [day.number for day in open_days[:3]] == [0, 1, 8]
 
 
-def test_a_period_has_both_its_days():
+def test_period_includes_both_end_dates():
     usual, other = scenario_of(), scenario_of(plan={"staff.tellers.count": 1})
     branch = MarketBranch(
         "",
@@ -82,13 +82,13 @@ def test_a_period_has_both_its_days():
     assert held == [False, True, True, True, False]
 
 
-def test_exact_counts_sum_up_and_are_nearest():
+def test_apportion_rounds_to_an_exact_total():
     assert_array_equal(apportion(10, [0.25, 0.25, 0.5]), [3, 2, 5])
     assert_array_equal(apportion(7, [1, 1, 1]), [3, 2, 2])
     assert_array_equal(apportion(5, [0, 1]), [0, 5])
 
 
-def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
+def test_population_matches_bank_segment_and_branch_shares():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     market = scenario_of(market={"branches": branches}).options[0].market
     assert market is not None
@@ -107,7 +107,7 @@ def test_everybody_has_a_place_and_every_bank_its_share_of_each_segment():
     assert (other.bank != places.bank).mean() > 0.5
 
 
-def test_the_order_of_rivals_does_not_say_who_is_whose_customer():
+def test_population_is_independent_of_rival_order():
     rivals = dict(reversed(list(MARKET["rivals"].items())))
     market, other = (scenario_of(market={"rivals": r}).options[0].market for r in (MARKET["rivals"], rivals))
     assert market is not None
@@ -120,7 +120,7 @@ def test_the_order_of_rivals_does_not_say_who_is_whose_customer():
     assert_array_equal(places.nearest_branch, other_places.nearest_branch)
 
 
-def test_the_crowd_of_a_branch_comes_as_often_as_its_customers_are_many():
+def test_catchment_size_is_proportional_to_branch_customers():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     rivals = {"Simulated": {"share": 0.4, "journey": SMALL}, "Other": {"share": 0.25}}
     market = scenario_of(market={"branches": branches, "rivals": rivals}).options[0].market
@@ -133,13 +133,13 @@ def test_the_crowd_of_a_branch_comes_as_often_as_its_customers_are_many():
     for number, (crowd, customers) in enumerate(zip(crowds, (200, 100), strict=True)):
         near = crowd.members
         assert (places.nearest_branch[near] == number).all()
-        # Everybody who lives near comes to some bank: so many times as often as the map's own customers.
+        # The catchment includes customers of all banks, so it is this many times the branch's own customers.
         assert_allclose(crowd.members_per_customer, len(near) / customers, rtol=0.02)
     assert_array_equal(np.sort(rival.members), np.arange(market.people))
     assert_allclose(rival.members_per_customer, market.people / 343, rtol=0.01)
 
 
-def test_margins_are_those_of_the_map():
+def test_margins_come_from_the_map():
     assert_allclose(small().margins(), [900, 9000])
     silent = changed(SMALL, {"segments.vip": {"share": 0.2}})
     market = scenario_of(journey=silent).options[0].market

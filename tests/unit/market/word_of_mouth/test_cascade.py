@@ -1,4 +1,4 @@
-"""Who is told a story and who hears it passed on: by hand, in random order, and the same on every machine."""
+"""Sampling and relaying of story recipients: exact cases, uniformity and reproducibility."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ def told(network: Network, teller: list[int], number: list[int]) -> StoryAudienc
     return sample_recipients(network, np.array(teller), np.array(number), stories(len(teller)), KEY)
 
 
-def test_stories_told_to_nobody_are_heard_by_nobody():
+def test_story_without_an_audience_has_no_recipients():
     heard = told(star(4), [0, 1, 2], [0, 2, -3])
     assert heard.story.tolist() == [1, 1]
     nothing = told(star(4), [], [])
     assert nothing.recipient.size == nothing.story.size == nothing.strong.size == 0
 
 
-def test_ties_come_first_and_then_anybody_else_as_a_weak_tie():
+def test_ties_are_told_before_strangers():
     heard = told(star(6), [3] * 50, [4] * 50)
     for story in range(50):
         mine = heard.story == story
@@ -46,14 +46,14 @@ def test_ties_come_first_and_then_anybody_else_as_a_weak_tie():
         assert len({3, *heard.recipient[mine].tolist()}) == 5
 
 
-def test_at_most_all_others_are_told():
+def test_audience_is_capped_at_all_other_people():
     for network in (star(6), Network.without_ties(7), complete(7)):
         heard = told(network, [3], [1000])
         assert sorted(heard.recipient.tolist()) == [0, 1, 2, 4, 5, 6]
     assert told(Network.without_ties(1), [0], [5]).recipient.size == 0
 
 
-def test_strength_is_that_of_the_tie():
+def test_exposure_strength_matches_the_tie():
     network = small_world(1000, 8, 0.3, LUCK, weak_share=0.5)
     teller = np.arange(1000)
     heard = told(network, teller.tolist(), [3] * 1000)
@@ -64,8 +64,8 @@ def test_strength_is_that_of_the_tie():
 
 
 @pytest.mark.parametrize("leaves", [5, 400])
-def test_a_story_told_to_more_people_is_told_to_the_same_first(leaves):
-    """Few of many ties are chosen without writing their order down; the choice is the same."""
+def test_larger_audience_extends_the_same_ties(leaves):
+    """Small samples of many ties avoid a full shuffle but must select the same recipients."""
     network = star(leaves)
     everybody = told(network, [0], [leaves]).recipient.tolist()
     assert sorted(everybody) == list(range(1, leaves + 1))
@@ -74,7 +74,7 @@ def test_a_story_told_to_more_people_is_told_to_the_same_first(leaves):
         assert told(network, [0], [number]).recipient.tolist() == everybody[:number]
 
 
-def test_so_are_strangers():
+def test_larger_audience_extends_the_same_strangers():
     network = star(40)
     everybody = told(network, [5], [40]).recipient.tolist()
     for number in range(40):
@@ -82,8 +82,8 @@ def test_so_are_strangers():
 
 
 @pytest.mark.parametrize("number", [3, 7])
-def test_every_order_of_ties_is_as_likely(number):
-    """With 3 of 12 ties no order is written down, with 7 it is."""
+def test_order_of_ties_is_uniform(number):
+    """Sampling 3 of 12 ties avoids a full shuffle, while sampling 7 uses one."""
     count = 30_000
     heard = told(star(12), [0] * count, [number] * count)
     table = heard.recipient.reshape(count, number)
@@ -95,7 +95,7 @@ def test_every_order_of_ties_is_as_likely(number):
     assert stats.chisquare(both[~np.eye(12, dtype=bool)]).pvalue > 1e-3
 
 
-def test_every_stranger_is_as_likely_and_nobody_tells_themselves():
+def test_strangers_are_uniform_and_exclude_the_sender():
     count = 30_000
     heard = told(Network.without_ties(12), [4] * count, [3] * count)
     table = heard.recipient.reshape(count, 3)
@@ -105,7 +105,7 @@ def test_every_stranger_is_as_likely_and_nobody_tells_themselves():
         assert stats.chisquare(np.delete(counts, 4)).pvalue > 1e-3
 
 
-def test_a_story_is_told_alike_whatever_else_is_told():
+def test_recipients_are_independent_of_other_stories():
     network = scale_free(2000, 8, LUCK)
     teller, number = np.arange(2000), np.arange(2000) % 23
     hearings = sample_recipients(network, teller, number, stories(2000), KEY)
@@ -120,7 +120,7 @@ def test_a_story_is_told_alike_whatever_else_is_told():
     assert again.strong.tolist() == passed.strong[mine].tolist()
 
 
-def test_seed_replication_day_and_stream_change_who_is_told():
+def test_recipients_depend_on_seed_replication_day_and_stream():
     network = small_world(500, 8, 0.25, LUCK)
     teller, number = np.arange(500), np.full(500, 5)
     digests = {
@@ -132,8 +132,8 @@ def test_seed_replication_day_and_stream_change_who_is_told():
 
 
 @pytest.mark.parametrize("probability", [0.0007, 0.00625, 0.1, 1 / 3, 0.5, 0.998])
-def test_a_hearer_passes_on_along_each_tie_with_the_probability(probability):
-    """Everybody tells the middle of a star, who passes it on to the other leaves."""
+def test_each_tie_relays_with_the_given_probability(probability):
+    """Every story is told to the centre of a star, who passes it on to the other leaves."""
     count, leaves = 2000, 1001
     network = star(leaves)
     teller = np.full(count, 1)
@@ -144,7 +144,7 @@ def test_a_hearer_passes_on_along_each_tie_with_the_probability(probability):
     trials = leaves - 1
     sd = np.sqrt(trials * probability * (1 - probability))
     assert abs(sizes.mean() - trials * probability) < 3.5 * sd / np.sqrt(count)
-    # The variance of a binomial number, and each leaf as likely as the next.
+    # The count has a binomial variance, and all leaves are equally likely.
     assert stats.chi2.cdf((sizes.var() / sd**2) * count, count - 1) == pytest.approx(0.5, abs=0.4995)
     counts = np.bincount(passed.recipient, minlength=leaves + 1)
     assert counts[0] == counts[1] == 0
@@ -152,7 +152,7 @@ def test_a_hearer_passes_on_along_each_tie_with_the_probability(probability):
     assert 0.85 < spread.std() < 1.15
 
 
-def test_a_story_passed_on_for_certain_reaches_all_who_are_connected_once():
+def test_certain_relay_reaches_the_connected_component_once():
     ring = np.arange(5000)
     apart = of_pairs(
         10_000,
@@ -164,8 +164,8 @@ def test_a_story_passed_on_for_certain_reaches_all_who_are_connected_once():
     assert sorted([17, *begun.recipient.tolist(), *passed.recipient.tolist()]) == list(range(5000))
 
 
-def test_generations_follow_one_another():
-    """On a ring a story goes round both ways at one person a generation."""
+def test_cascade_is_breadth_first():
+    """On a ring, a story advances by one person per generation in both directions."""
     ring = small_world(101, 2, 0, LUCK)
     nobody = StoryAudience(
         np.ones(1, dtype=np.int64), np.array([50], dtype=np.int32), np.ones(1, dtype=np.bool_)
@@ -174,7 +174,7 @@ def test_generations_follow_one_another():
     assert np.abs(passed.recipient - 50).tolist() == [step for far in range(1, 51) for step in (far, far)]
 
 
-def test_nothing_is_passed_on_without_relay_or_ties_or_hearers():
+def test_no_relay_without_rate_ties_or_recipients():
     network = small_world(100, 4, 0.1, LUCK)
     begun = told(network, [0, 1], [3, 3])
     for passed in (
@@ -185,8 +185,8 @@ def test_nothing_is_passed_on_without_relay_or_ties_or_hearers():
         assert passed.recipient.size == passed.story.size == passed.strong.size == 0
 
 
-def test_relay_is_people_told_on_average_by_a_hearer():
-    """Hearers in different corners of a large network: nobody whom they know has heard."""
+def test_relay_rate_is_the_mean_audience_per_recipient():
+    """Each story starts from a single recipient in a large network, so cascades rarely overlap."""
     network = small_world(20_000, 10, 1.0, LUCK)
     count = 20_000
     begun = StoryAudience(
@@ -199,14 +199,14 @@ def test_relay_is_people_told_on_average_by_a_hearer():
     assert abs(sizes.mean() - direct / (1 - onward)) < 3.5 * sizes.std() / np.sqrt(count)
 
 
-def test_who_passes_on_more_than_they_have_ties_tells_all_of_them():
+def test_relay_above_the_degree_reaches_all_ties():
     ring = small_world(50, 2, 0, LUCK)
     begun = told(ring, [7], [1])
     passed = relay_stories(ring, begun, np.array([7]), 3.0, stories(1), KEY)
     assert passed.recipient.size == 48
 
 
-def test_whom_stories_reach_does_not_depend_on_the_other_options_of_the_month():
+def test_recipients_are_independent_of_other_options():
     people, rules = 2000, behaviour_with()
     network = small_world(people, 16, 0.25, LUCK)
     score = np.random.default_rng(3).uniform(-1, 1, people)
@@ -222,8 +222,8 @@ def test_whom_stories_reach_does_not_depend_on_the_other_options_of_the_month():
             assert_array_equal(value, other)
 
 
-def test_word_of_mouth_never_changes():
-    """Frozen: if this moves, every stored result of a market moves (raise RESULTS, say so in results.md)."""
+def test_word_of_mouth_matches_frozen_digests():
+    """A change here alters all saved market results: increment RESULTS and note it in results.md."""
     network = scale_free(3000, 8, LUCK, weak_share=0.3)
     teller, number = np.arange(3000), np.arange(3000) % 40
     begun = sample_recipients(network, teller, number, stories(3000), KEY)

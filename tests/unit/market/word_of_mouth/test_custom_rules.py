@@ -1,4 +1,4 @@
-"""An analyst's own word-of-mouth model and churn hazard."""
+"""Custom word-of-mouth models and churn hazards."""
 
 from __future__ import annotations
 
@@ -91,18 +91,18 @@ def test_retold_stories_come_back_next_month():
     ("name", "result", "message"),
     [
         ("spread", [1], "Exposures or None is required, found list"),
-        ("spread", Exposures([0], [400]), "recipient must hold whole numbers from 0 to 399"),
-        ("spread", Exposures([-1], [0]), "story must hold whole numbers from 0"),
-        ("spread", Exposures([0], [1.5]), "recipient must hold whole numbers"),
+        ("spread", Exposures([0], [400]), "recipient must contain integers from 0 to 399"),
+        ("spread", Exposures([-1], [0]), "story must contain integers from 0"),
+        ("spread", Exposures([0], [1.5]), "recipient must contain integers"),
         ("spread", Exposures([0], [1, 2]), r"recipient must have shape \(1,\)"),
-        ("spread", Exposures([0], [1], strong=[0.5]), "strong must hold True or False"),
-        ("spread", Exposures([], [], public=[0, np.nan, 0]), "public must hold 3 numbers"),
+        ("spread", Exposures([0], [1], strong=[0.5]), "strong must contain only True or False"),
+        ("spread", Exposures([], [], public=[0, np.nan, 0]), "public must contain 3 numbers"),
         ("churn_hazard", -1, "finite numbers of 0 or more"),
         ("churn_hazard", "high", "finite numbers of 0 or more"),
         ("churn_hazard", [1, 2], r"one number or shape \(140,\)"),
     ],
 )
-def test_impossible_results_are_refused(name, result, message):
+def test_invalid_results_are_rejected(name, result, message):
     with pytest.raises(RuleError, match=message):
         simulate(town(), rules=with_rule(name, lambda _: result))
 
@@ -113,7 +113,7 @@ def test_a_model_cannot_write_to_the_market(array):
         simulate(town(), rules=with_rule("spread", lambda month: array(month).fill(0)))
 
 
-def test_misspelt_rules_and_rules_without_a_market_are_refused():
+def test_misspelt_rules_and_rules_without_a_market_are_rejected():
     with pytest.raises(JourneySimError, match="did you mean churn_hazard"):
         simulate(town(), rules=with_rule("churn_hazzard", lambda _: None))
     with pytest.raises(JourneySimError, match="a scenario with a market"):

@@ -1,4 +1,4 @@
-"""The word-of-mouth models on single months that are written out by hand."""
+"""The word-of-mouth models, tested on single hand-built months."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def counted(history, leaves=4, **form):
     ]
 
 
-def test_threshold_needs_different_people_who_say_the_same():
+def test_threshold_requires_distinct_senders_who_agree():
     assert counted([([1, 2], {})]) == [2]
     assert counted([([1, 1], {}), ([1], {})]) == [0, 0]
     assert counted([([1], {}), ([2], {"sign": 1}), ([3], {"bank": 1})]) == [0, 0, 0]
@@ -134,7 +134,7 @@ def test_stronger_experiences_are_told_more_often(intensity, shares):
 
 
 @pytest.mark.parametrize(("ratio", "weights"), [(1, [1, 1, 1]), (2, [1.5, 0.75, 0.75])])
-def test_a_leaver_weighs_more_along_a_strong_tie_and_the_same_on_average(ratio, weights):
+def test_strong_ties_weigh_more_in_contagion_with_the_same_mean(ratio, weights):
     network = of_pairs(4, [0, 0, 0], [1, 2, 3], np.array([True, False, False]))
     state = state_of([1, 0, 0, 0])
     state.left_bank[0], state.left_month[0] = 0, 4
@@ -168,7 +168,7 @@ def test_rating_moves_half_way_in_a_half_life_and_changes_utility_per_star():
     assert public[-1] * BEHAVIOUR.choosing.reputation == pytest.approx(-0.4, abs=0.01)
 
 
-def test_many_reviews_make_a_rating_slow():
+def test_rating_changes_slowly_with_many_reviews():
     few, many = (ratings([0.5, -1], rating=4.5, posted=0.1, count=count)[0, 0] for count in (10, 10_000))
     assert few < 2.5
     assert 4.45 < many < 4.5

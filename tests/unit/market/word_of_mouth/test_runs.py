@@ -71,15 +71,15 @@ LONG = {
 }
 
 
-def test_npv_of_events_and_programmes_is_that_of_36_months_and_the_answer_says_so():
+def test_npv_of_events_and_programmes_uses_36_months_with_a_note():
     short, long = (simulate(town(LONG, months=months)) for months in (12, 36))
     for option in ("Video", "Late call"):
         assert npv(short, option) == pytest.approx(npv(long, option))
         assert abs(npv(short, option)) > 10
     assert short.months["month"].max() == 12
-    said = "Video, Late call: 36 months were simulated for the NPV only"
+    said = "Video, Late call: the NPV is based on 36 simulated months"
     assert said in json.dumps(short.document["recommendation"]["notes"])
-    assert "NPV only" not in long.to_json()
+    assert "the NPV is based on" not in long.to_json()
     without = simulate(town({"Today": {}, "Slower": SLOWER}, months=12))
     for option in ("Today", "Slower"):
         assert values(without, "worth_3_years", option) == values(short, "worth_3_years", option)
@@ -129,7 +129,7 @@ def test_parameters_of_models_are_sampled_unless_they_were_entered():
     assert plain.reviews is plain.threshold is None
 
 
-def test_a_saved_scenario_still_knows_what_was_entered(tmp_path):
+def test_saved_scenario_records_which_values_were_entered(tmp_path):
     scenario = town(word_of_mouth={"reviews": {"posted": 0.01}}, settings={"worlds": "spread"})
     reopened = journeysim.open_run(simulate(scenario, out=tmp_path).folder).scenario
     assert reopened.baseline_option.market.word_of_mouth.reviews.model_fields_set == {"posted"}

@@ -1,4 +1,4 @@
-"""Who leaves, and for what, on the city branch as it ships: the numbers that the model must give."""
+"""Churn rates and churn reasons that the model must reproduce for the shipped city branch."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from journeysim.market import OURS
 SHARES = {"died": 0.01, "moved": 0.03, "other_relationships": 0.05, "rival": 0.09, "product": 0.14}
 BY_SERVICE = 0.68
 HALF = 6
-"""Months in which customers are watched, and then as many in which they may leave."""
+"""The length in months of the observation period, and of the churn period that follows it."""
 
 
 def lost(option: Outcome, *reasons: str) -> float:
@@ -24,18 +24,18 @@ def lost(option: Outcome, *reasons: str) -> float:
 
 
 @pytest.mark.parametrize("reason", SHARES)
-def test_reasons_have_the_shares_that_training_teaches(city: Town, reason: str) -> None:
+def test_churn_reason_shares_match_service_training(city: Town, reason: str) -> None:
     assert_share(lost(city.today, reason), city.today.total("lost"), SHARES[reason])
 
 
-def test_indifferent_staff_and_waiting_are_the_rest_and_are_told_apart(city: Town) -> None:
+def test_remaining_churn_is_split_between_staff_and_waiting(city: Town) -> None:
     staff, waiting = lost(city.today, "indifferent_staff"), lost(city.today, "waiting")
     assert_share(staff + waiting, city.today.total("lost"), BY_SERVICE)
     assert 0.15 * staff < waiting < staff
 
 
-def test_as_many_leave_as_leave_a_bank(city: Town) -> None:
-    """Some 15% a year, and 19 to 25% of those in their first year as customers."""
+def test_annual_churn_is_typical_of_a_bank(city: Town) -> None:
+    """Annual churn is about 15% overall and 19% to 25% among first-year customers."""
     assert 0.14 < city.today.mean("churn_per_year") < 0.16
     risks = [
         month.risk[(month.before.bank == OURS) & (month.before.tenure < 12)]
@@ -46,11 +46,11 @@ def test_as_many_leave_as_leave_a_bank(city: Town) -> None:
 
 
 def watched_customers(outcome: Outcome, number: int, year: tuple[Month, ...]) -> pl.DataFrame:
-    """Regular customers with visits in the first half of the year: how they went, and the risk in the second.
+    """Return regular customers' visit statistics for months 1-6 and their churn risk in months 7-12.
 
     Returns
     -------
-    Columns ``gave_up`` (share of visits), ``wait_min`` (mean), ``visits``, and ``risk`` of leaving.
+    Columns ``gave_up`` (share of visits abandoned), ``wait_min`` (mean), ``visits`` and churn ``risk``.
     """
     steps = outcome.projected[number].build_steps_table()
     assert steps is not None
@@ -79,9 +79,10 @@ def watched_customers(outcome: Outcome, number: int, year: tuple[Month, ...]) ->
 
 
 def odds_of_leaving(town: Town) -> tuple[float, float]:
-    """By how much the odds rise for who gave up every time against never, and for a minute of mean wait.
+    """Return the churn odds ratios for always versus never abandoning, and per minute of mean wait.
 
-    The second by a logistic regression beside the share given up and the number of visits.
+    The second comes from a logistic regression that controls for the abandonment rate and the number of
+    visits.
     """
     found = pl.concat([watched_customers(town.today, n, year) for n, year in enumerate(town.watched)])
     always, never = (found.filter(pl.col("gave_up") == share)["risk"].mean() for share in (1, 0))
@@ -98,15 +99,15 @@ def odds_of_leaving(town: Town) -> tuple[float, float]:
     return always / (1 - always) / (never / (1 - never)), math.exp(slopes[2])
 
 
-def test_waiting_costs_customers_as_it_did_a_call_centre(city: Town) -> None:
-    """There, who hung up every time left with odds × 1.4 to 2.5; each minute of mean wait × .96 to 1.14."""
+def test_effect_of_waiting_on_churn_matches_call_centre_study(city: Town) -> None:
+    """The study found odds ratios of 1.4 to 2.5 for always abandoning and 0.96 to 1.14 per minute."""
     gave_up, minute = odds_of_leaving(city)
     assert 1.4 < gave_up < 2.5
     assert 0.96 < minute < 1.14
 
 
 def pool_of(town: Town, segment: int) -> Pool:
-    """Visits of a segment to our bank in the first year that was projected."""
+    """Return one segment's visits to our bank in the first replication."""
     of, months = town.today.projected[0].option_state.layout.segment, town.watched[0]
     visits = [(month.visits, of[month.visits.person] == segment) for month in months]
     score = np.concatenate([(all_.score - all_.disposition)[own] for all_, own in visits])
@@ -115,8 +116,8 @@ def pool_of(town: Town, segment: int) -> Pool:
     return Pool(score, harm, score.size / customers)
 
 
-def test_a_market_written_apart_agrees(city: Town) -> None:
-    """The same visits, drawn in NumPy: as many stay, are satisfied and told, and leave for the service."""
+def test_independent_market_implementation_agrees(city: Town) -> None:
+    """A NumPy model given the same visits has the same retention, satisfaction and word of mouth."""
     of = city.today.projected[0].option_state.layout.segment
     pools, vip = [pool_of(city, 0), pool_of(city, 1)], float(of.mean())
     found = second_market(pools, [1 - vip, vip], of.size, seed=3)
