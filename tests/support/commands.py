@@ -1,4 +1,4 @@
-"""The command called in this process, which spares the seconds that Python takes to start."""
+"""Run the command line in the test process, avoiding Python's start-up time."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from journeysim.cli import main
 
 
 class Terminal(io.StringIO):
-    """What a program takes for a terminal."""
+    """A text buffer that reports itself as a terminal."""
 
     def isatty(self) -> bool:
         return True
@@ -29,10 +29,10 @@ def journeysim(
     at_terminal: bool = False,
     typed: io.StringIO | None = None,
 ) -> CompletedProcess[str]:
-    """Call ``journeysim`` in a folder, with so many columns, and return what it printed.
+    """Run ``journeysim`` in a folder with a given terminal width and return its output.
 
-    ``at_terminal`` somebody looks on while it runs, and is shown progress bars. What is ``typed`` answers its
-    questions: in a `Terminal`, or as another program writes it.
+    With ``at_terminal``, stderr is a terminal, so progress bars are shown. ``typed`` supplies stdin: pass a
+    `Terminal` for interactive input or a plain buffer for piped input.
     """
     out, err, code = io.StringIO(), Terminal() if at_terminal else io.StringIO(), 0
     with (
@@ -53,7 +53,7 @@ def journeysim(
 
 @contextlib.contextmanager
 def signals_restored() -> Iterator[None]:
-    """Undo what a command does to signals, for which its own process would end."""
+    """Restore the signal handlers and signal mask that a command changes."""
     handlers = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, ())
     try:

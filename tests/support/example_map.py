@@ -1,4 +1,4 @@
-"""A map that uses most of the grammar, for tests that change one thing in it."""
+"""A map that uses most of the map syntax, for tests that change one thing in it."""
 
 from __future__ import annotations
 

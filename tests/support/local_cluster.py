@@ -1,4 +1,4 @@
-"""A Dask cluster of this machine: a scheduler and workers as a person would start them, on loopback."""
+"""A local Dask cluster on the loopback interface, started with Dask's own command line."""
 
 from __future__ import annotations
 
@@ -18,23 +18,23 @@ WORKER = ("worker", "--host", "127.0.0.1", "--nthreads", "1", "--no-dashboard", 
 
 
 class DaskHere:
-    """Starts and ends the processes of a cluster.
+    """Context manager that starts and stops the processes of a local cluster.
 
     Parameters
     ----------
-    folder : for their files and logs.
-    scheduler : further arguments of the scheduler.
-    environment : in which all of them run, beside this process's own.
+    folder : for the processes' files and logs.
+    scheduler : extra arguments for the scheduler.
+    environment : extra environment variables for all processes.
     """
 
     def __init__(self, folder: Path, scheduler: Sequence[str] = (), **environment: str) -> None:
-        pytest.importorskip("distributed", reason="no Dask here to start a cluster with")
+        pytest.importorskip("distributed", reason="Dask is not installed")
         self._folder = folder
         self._environment = environment
         self.workers: list[subprocess.Popen[bytes]] = []
         file = folder / "scheduler.json"
         self.scheduler = self._start(*SCHEDULER, *scheduler, "--scheduler-file", str(file))
-        # The file is there before it is written.
+        # The file is created before its contents are written.
         wait_until(lambda: file.exists() and file.read_text().endswith("}"))
         self.address: str = json.loads(file.read_text())["address"]
 
@@ -47,20 +47,20 @@ class DaskHere:
             process.wait()
 
     def add_workers(self, command: str) -> None:
-        """Start workers by a command line as a person writes it, with the address of this scheduler."""
+        """Start workers from a documented command line, substituting this scheduler's address."""
         words = command.replace("tcp://10.0.0.5:8786", self.address).split()
         here = ("--host", "127.0.0.1", "--no-dashboard", "--local-directory", str(self._folder / "scratch"))
         self.workers.append(self._start(*words[1:], *here))
 
     def add_worker(self, **environment: str) -> None:
-        """Start a worker; what it finds in the environment may be different."""
+        """Start one worker, optionally with extra environment variables."""
         scratch = self._folder / "scratch"
         self.workers.append(
             self._start(*WORKER, "--local-directory", str(scratch), self.address, environment=environment)
         )
 
     def wait_for_workers(self, count: int) -> None:
-        """Wait until the scheduler knows of them."""
+        """Wait until ``count`` workers have registered with the scheduler."""
         from distributed import Client
 
         with Client(self.address, set_as_default=False) as client:
@@ -80,7 +80,7 @@ class DaskHere:
 
 
 def wait_until(has_come: Callable[[], bool], seconds: float = 120) -> None:
-    """Wait for something that is sure to come."""
+    """Poll a condition until it is true, failing after a timeout."""
     deadline = time.monotonic() + seconds
     while not has_come():
         assert time.monotonic() < deadline

@@ -1,6 +1,6 @@
-"""An independent check of a week: reads who works when from the map, as the wall page does.
+"""An independent check of a weekly roster, read from the map in the same way as the wall page.
 
-It knows neither the program that plans nor the one that names what is broken.
+It shares no code with the roster planner or the product's own rule checker.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ DAY = timedelta(days=1)
 def spans_by_name(
     journey: Journey, first: date, days: int
 ) -> dict[date, dict[str, tuple[str, tuple[Span, ...]]]]:
-    """Staff group and hours of everybody, by date."""
+    """Return each employee's staff group and working hours, by date."""
     works: dict[date, dict[str, tuple[str, tuple[Span, ...]]]] = defaultdict(dict)
     for day in (first + number * DAY for number in range(days)):
         for group, members in journey.staff.items():
@@ -27,7 +27,7 @@ def spans_by_name(
 
 
 def broken(journey: Journey, first: date) -> set[tuple[str, str]]:
-    """Rules that the roster of a week breaks, each with the person or the date."""
+    """Return the rules that a week's roster violates, each with the employee or date concerned."""
     found, people, calendar = set(), journey.people, journey.calendar
     keys = min(journey.rules.keys or 1, sum(employee.keys for employee in people.values()))
     works = spans_by_name(journey, first - DAY, 9)

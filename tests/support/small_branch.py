@@ -1,4 +1,4 @@
-"""The smallest branch that is worth running, for tests of what is done with runs."""
+"""Minimal branch maps, for tests that need a quick run."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ touchpoints:
 
 
 def small_scenario(rest: str, small_map: str = SMALL_MAP) -> str:
-    """A scenario that holds the map; ``rest`` is what stands below it."""
+    """Return a scenario with the map inline, followed by the text ``rest``."""
     return f"scenario: Small\njourney:\n{indent(small_map, '  ')}{rest}"
 
 
@@ -36,7 +36,7 @@ touchpoints:
   counter: {stage: Transact, queue: line, service: {constant: 2 min}}
   desk: {stage: Transact, queue: desk line, service: {constant: 50 min}}
 """
-"""On each of five days 24 of 32 slots for appointments are taken, and 40 customers come without."""
+"""A map with 24 of 32 appointment slots booked and 40 walk-in customers on each weekday."""
 
 ADVISERS = """\
 replications: 4

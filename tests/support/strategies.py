@@ -1,9 +1,8 @@
-"""Hypothesis strategies: random journey maps that are small, varied and mostly right.
+"""Hypothesis strategies for small, varied and mostly valid journey maps.
 
-`journey_maps` gives plain data, `to_text` the YAML text of it. A map is made in the order a planner would
-think of it: who comes, when, where they wait, where they are served, where they go on to. Ways on lead to
-later touchpoints, so that everybody leaves; services may also send people back with a small probability.
-Maps with ``files`` name data files of `FILES`, which `parse_journey` finds with that folder.
+`journey_maps` generates a dictionary, and `to_text` converts it to YAML. Routes lead to later touchpoints, so
+every customer leaves, although a service can send customers back with a small probability. Maps generated
+with ``files`` refer to data files in `FILES`; pass that folder to `parse_journey`.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ FAMILIES = (
     *("constant", "exponential", "uniform", "triangular", "normal"),
     *("lognormal", "gamma", "erlang", "weibull", "empirical"),
 )
-"""A new one is at once among the maps on which the two engines must agree."""
+"""Distribution families. A family added here is included in the tests that compare the two engines."""
 BALKS: tuple[Data, ...] = (
     {"at_length": 2},
     {"at_length": 0, "probability": 0.5},
@@ -31,7 +30,7 @@ BALKS: tuple[Data, ...] = (
     {"expected_wait": True, "at_length": 3, "probability": 0.8},
 )
 FILES = Path(__file__).resolve().parents[1] / "data"
-"""Folder of the data files that maps name: arrivals, bookings and rosters, with and without dates."""
+"""Folder of the data files that maps refer to: arrivals, bookings and rosters, with and without dates."""
 
 BOOKED: tuple[Data, ...] = (
     {"file": "booked.csv", "time": "slot"},
@@ -46,14 +45,14 @@ CHINESE = ("取号", "柜台", "自助机", "理财", "大堂")
 
 
 def minutes(low: float, high: float) -> st.SearchStrategy[str]:
-    """Durations with a unit; whole minutes often, so that events tie."""
+    """Generate durations with a unit, often whole minutes so that events coincide."""
     whole = st.integers(max(1, round(low)), max(1, round(high))).map(lambda value: f"{value} min")
     seconds = st.integers(max(1, round(low * 60)), round(high * 60)).map(lambda value: f"{value} s")
     return st.one_of(whole, seconds)
 
 
 def shares(count: int) -> st.SearchStrategy[list[float]]:
-    """``count`` shares that sum to 1 exactly in tenths, some of them 0."""
+    """Generate ``count`` shares in multiples of 0.05 that sum to 1; some can be 0."""
 
     def from_cuts(cuts: list[int]) -> list[float]:
         edges = [0, *sorted(cuts), 20]
@@ -64,7 +63,7 @@ def shares(count: int) -> st.SearchStrategy[list[float]]:
 
 @st.composite
 def families(draw: st.DrawFn, low: float = 0.2, high: float = 12) -> Data:
-    """One plain family."""
+    """Generate a distribution from a single family."""
     kind = draw(st.sampled_from(FAMILIES))
     mean, cv = draw(minutes(low, high)), draw(st.sampled_from([0.3, 0.5, 0.577, 1.0, 1.5]))
     if kind == "constant":
@@ -95,7 +94,7 @@ def families(draw: st.DrawFn, low: float = 0.2, high: float = 12) -> Data:
 def distributions(
     draw: st.DrawFn, segments: list[str], needs: list[str], low: float = 0.2, high: float = 12
 ) -> Data:
-    """A family, a mixture, or one per need or segment."""
+    """Generate a single distribution, a mixture, or one distribution per need or segment."""
     kind = draw(st.sampled_from(["plain"] * 5 + ["by_need", "by_segment", "nested", "mixture"]))
     plain = families(low, high)
     if kind == "by_need":
@@ -113,14 +112,14 @@ def distributions(
 
 @st.composite
 def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, files: bool = False) -> Data:
-    """A whole map as plain data; nearly all of them pass every check.
+    """Generate a complete map as a dictionary; nearly all generated maps are valid.
 
     Parameters
     ----------
-    per_hour : most arrivals an hour.
-    further : whether there may be line groups, people waiting at opening, head starts, wrap-up, breakdowns,
-        kept servers, contacts on later days, some who come again and again, and days that differ.
-    files : whether appointments and rosters may come from the files in `FILES`.
+    per_hour : maximum arrival rate.
+    further : whether to include line groups, a queue at opening, head starts, wrap-up, breakdowns,
+        held servers, follow-up contacts, a finite population and day-to-day variation.
+    files : whether appointments and rosters can come from the files in `FILES`.
     """
     segments = draw(st.sampled_from([["regular"], ["regular", "vip"], ["普通", "No. 3", "urgent"]]))
     needs = draw(st.sampled_from([["cash"], ["cash", "advice"], ["cash", "贷款", "no"]]))
@@ -161,7 +160,7 @@ def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, f
 
 
 def to_text(data: Data) -> str:
-    """YAML text of plain data, a key a line."""
+    """Serialise a dictionary as YAML with one key per line."""
     return json.dumps(data, ensure_ascii=False, indent=1)
 
 
@@ -181,7 +180,7 @@ def _hours(draw: st.DrawFn, opening: int, closing: int) -> Data:
 
 @st.composite
 def _steps(draw: st.DrawFn, opening: int, closing: int, values: st.SearchStrategy[Any]) -> Any:
-    """One number, or one from each of several times on."""
+    """Generate a constant or a step function of the time of day."""
     if draw(st.booleans()):
         return draw(values)
     times = draw(st.sets(st.integers(opening * 60, closing * 60 - 1), min_size=1, max_size=3))
@@ -233,7 +232,7 @@ def _needs(draw: st.DrawFn, needs: list[str], segments: list[str], names: list[s
 
 
 def _queue(served: str | Data) -> str:
-    """Queue of an entry of ``serves``."""
+    """Return the queue name of an entry in ``serves``."""
     return served if isinstance(served, str) else next(iter(served))
 
 
@@ -297,7 +296,7 @@ def _touchpoints(
         point["queue"] = draw(st.sampled_from(lines))
     if draw(st.booleans()):
         point["fails"] = draw(st.sampled_from([0, 0.1, 0.3, 1]))
-    # Going back after a failure happens at every other place at most, and fails less often than not.
+    # Customers only loop back after a failure where failures are rare.
     returns = point.get("fails") == 0.1 and draw(st.booleans())
     for key in ("if_failed", "if_balked", "if_reneged", "if_rejected"):
         if draw(st.booleans()):
@@ -313,7 +312,7 @@ def _touchpoints(
         point["next"] = draw(_rules(onward, later, earlier, segments, needs))
     if draw(st.integers(0, 3)) == 0:
         point["kano"] = "attractive"
-        if later:  # a courtesy, which is passed by
+        if later:  # a courtesy step that customers can skip
             point["next"] = [{"to": name, "probability": 0.5} for name in later[1:]] + [{"to": later[0]}]
     return point
 
@@ -363,7 +362,7 @@ def _conditions(draw: st.DrawFn, segments: list[str], needs: list[str]) -> Data:
 
 
 def _reach_all(data: Data, names: list[str]) -> None:
-    """Let the first need start at the first touchpoint, and lead to every other from the one before it."""
+    """Add routes so that every touchpoint is reachable from the start of the first need."""
     first = next(iter(data["needs"].values()))
     first["start"] = names[0]
     reached = {need["start"] for need in data["needs"].values()}
@@ -378,7 +377,7 @@ def _reach_all(data: Data, names: list[str]) -> None:
 
 
 def _drop_unused(data: Data) -> None:
-    """Drop queues that no touchpoint uses, and staff that serves nothing else."""
+    """Remove unused queues and the staff groups that serve no other queue."""
     used = {point.get("queue") for point in data["touchpoints"].values()}
     data["queues"] = {name: queue for name, queue in data["queues"].items() if name in used}
     for group in data["staff"].values():
@@ -387,7 +386,7 @@ def _drop_unused(data: Data) -> None:
 
 
 def _accept_where_asked(data: Data) -> None:
-    """A queue that is balked at by the expected wait needs a segment with an acceptable wait."""
+    """Give a segment an acceptable wait if any queue uses balking by expected wait."""
     if any(queue.get("balk", {}).get("expected_wait") for queue in data["queues"].values()):
         first = next(iter(data["segments"].values()))
         first.setdefault("acceptable_wait", {"lognormal": {"median": "6 min", "sigma": 0.4}})
@@ -398,7 +397,7 @@ def _chance(draw: st.DrawFn, one_in: int = 2) -> bool:
 
 
 def _group_lines(draw: st.DrawFn, data: Data) -> None:
-    """Make a line group of the first two queues, alike where lines of a group must be, and name it."""
+    """Combine the first two queues into a line group with matching patience and balking."""
     lines = list(data["queues"])[:2]
     if len(lines) < 2 or not _chance(draw):
         return
@@ -437,7 +436,7 @@ def _let_days_differ(draw: st.DrawFn, data: Data) -> None:
 
 
 def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
-    """Breakdowns, sickness, work after the customer has gone, and servers kept while another works."""
+    """Add breakdowns, sickness, wrap-up work and held servers."""
     for group in data["staff"].values():
         if group.get("kind") == "machine" and _chance(draw):
             mean = draw(minutes(10, 200))
@@ -461,7 +460,7 @@ def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: lis
 def _lead_to_later_contacts(
     draw: st.DrawFn, data: Data, names: list[str], segments: list[str], needs: list[str]
 ) -> None:
-    """Let some visits end in a contact on a later day, most of them in none."""
+    """Add follow-up contacts on later days to some touchpoints."""
     for point in data["touchpoints"].values():
         if _chance(draw, 3):
             after = st.one_of(
@@ -480,7 +479,7 @@ def _lead_to_later_contacts(
 
 
 def _name_outcomes(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
-    """Give half of the maps outcomes, step costs, and customers who mind their delays."""
+    """Add outcomes, step costs and patience for delays to half of the maps."""
     if _chance(draw):
         return
     outcomes = {"won": {"kind": "success", "value": 99.5}, "lost": {"kind": "loss"}, "open": {}}
@@ -513,7 +512,7 @@ def _let_some_come_again(draw: st.DrawFn, data: Data, segments: list[str]) -> No
 
 def _name_files(draw: st.DrawFn, data: Data) -> None:
     if _chance(draw, 4):
-        # The first service at some of the touchpoints is as long as on record.
+        # Some touchpoints take their first service time from the log.
         columns = {name: draw(st.sampled_from(["first", "second"])) for name in list(data["touchpoints"])[:3]}
         log = {"file": "arrivals.csv", "time": "arrived", "service": columns}
         data["arrivals"] = {"from_log": log, "scale": draw(st.sampled_from([1.0, 0.5, 1.3]))}

@@ -1,4 +1,4 @@
-"""Finished runs with numbers made by hand, so that what is said of them can be held to a rule."""
+"""Finished runs with hand-picked metrics, for testing the wording of answers and reports."""
 
 from __future__ import annotations
 
@@ -52,15 +52,15 @@ def made_run(
     replications: int = 10,
     worlds: Mapping[str, Sequence[float]] | None = None,
 ) -> Run:
-    """Return a run in which each option differs from the first as said.
+    """Build a run in which each option differs from the baseline by given amounts.
 
     Parameters
     ----------
-    options : entries below ``options`` in a scenario file; the first is the baseline.
-    changes : by option and metric the mean difference and its spread over replications, or a list with the
-        difference in each; a metric that is not usual is 0 elsewhere.
-    months : of the market; 0: none.
-    worlds : what each replication drew, by name.
+    options : entries under ``options`` in a scenario file; the first is the baseline.
+    changes : by option and metric, the mean difference and its spread over replications, or a list of
+        the difference in each replication. Metrics without a default value are 0 in other options.
+    months : length of the market simulation; 0 for no market.
+    worlds : the sampled value of each uncertain parameter in each replication.
     """
     market = f"market: {{customers: 200, months: {months}}}\n" if months else ""
     text = f"{MAP}{market}replications: {replications}\noptions:\n{options}"

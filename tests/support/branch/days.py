@@ -1,4 +1,4 @@
-"""What the tests of the branch share: small maps, their draws, and days simulated from them."""
+"""Helpers for branch tests: small maps, their random draws and simulated days."""
 
 from __future__ import annotations
 
@@ -33,18 +33,18 @@ MONDAY = date(2027, 1, 4)
 
 
 def journey_of(data: dict[str, Any], folder: Path | None = None) -> Journey:
-    """A map from plain data, checked like any other."""
+    """Parse and validate a map given as a dictionary."""
     return parse_journey(json.dumps(data, ensure_ascii=False), "map.yaml", folder)
 
 
 def compile_plan(journey: Journey, day: date) -> BranchPlan | None:
-    """The plan of a date; None where the branch is closed."""
+    """Return the compiled plan for a date, or None if the branch is closed."""
     day_plan = plan_day(journey, day)
     return None if day_plan is None else compile_map(journey).with_day(day_plan, journey.booked_on(day))
 
 
 def one_queue(**changes: Any) -> dict[str, Any]:
-    """One queue and two servers from 9 to 11, as plain data; ``changes`` replace values by dotted path."""
+    """Return a map with one queue and two servers, open 09:00-11:00, with ``changes`` applied by path."""
     data = {
         "journey": "One queue",
         "hours": {"open": "09:00", "close": "11:00"},
@@ -61,7 +61,7 @@ def one_queue(**changes: Any) -> dict[str, Any]:
 
 
 def changed(data: dict[str, Any], changes: dict[str, Any]) -> dict[str, Any]:
-    """A copy of plain data with values set by dotted path."""
+    """Return a deep copy of a dictionary with values set by dotted path."""
     out = json.loads(json.dumps(data))
     for path, value in changes.items():
         *parents, last = path.split(".")
@@ -151,7 +151,7 @@ BUSY: dict[str, Any] = {
         "form": {"stage": "Leave", "service": {"uniform": {"low": "1 min", "high": "3 min"}}},
     },
 }
-"""A map with a bit of every basic rule, busy enough that all of it happens."""
+"""A map that uses every basic feature and is busy enough to exercise all of them."""
 
 EVERYTHING: dict[str, Any] = changed(
     BUSY,
@@ -194,12 +194,15 @@ EVERYTHING: dict[str, Any] = changed(
         ],
     },
 )
-"""The same with every further rule: breakdowns, line groups, head starts, wrap-up, kept servers, people at
-opening, contacts on later days, days that differ."""
+"""`BUSY` plus all the advanced features.
+
+These are breakdowns, line groups, head starts, wrap-up, held servers, a queue at opening, follow-up contacts
+and day-to-day variation.
+"""
 
 
 def with_log(journey: Journey, rows: Sequence[tuple[float, str, str]]) -> Journey:
-    """The map with one recorded Monday: minutes after midnight, segment and need of each arrival."""
+    """Attach one Monday of recorded arrivals, given as (minutes after midnight, segment, need)."""
     minutes, segments, needs = zip(*rows, strict=True) if rows else ((), (), ())
     journey.arrivals._recorded = RecordedArrivals(
         dates=(MONDAY,),
@@ -222,20 +225,20 @@ def batches_of(
     of_map: BranchPlan | None = None,
     rules: OwnRules | None = None,
 ) -> list[SimulatedDays]:
-    """Simulate days, or so many from a Monday on."""
+    """Simulate the given days, or the given number of open days starting on a Monday."""
     found = list_open_days(journey, MONDAY, days) if isinstance(days, int) else days
     luck = RandomStreams(seed, replication)
     return list(simulate_batches(journey, found, luck, engine=engine, map_plan=of_map, rules=rules))
 
 
 def batch_of(journey: Journey, days: int = 1, **options: Any) -> SimulatedDays:
-    """The same for days that are alike and few, which come in one batch."""
+    """Simulate a few identical days and return their single batch."""
     (batch,) = batches_of(journey, days, **options)
     return batch
 
 
 def arrivals_of(journey: Journey, days: int, seed: int = 1) -> ArrivalArrays:
-    """Everybody who comes on days that are alike; ``day`` counts all of them."""
+    """Return the arrivals of several identical days, with ``day`` numbered across batches."""
     parts: list[ArrivalArrays] = []
     before = 0
     for batch in batches_of(journey, days, seed):
@@ -245,16 +248,16 @@ def arrivals_of(journey: Journey, days: int, seed: int = 1) -> ArrivalArrays:
 
 
 def bounds(batch: SimulatedDays) -> list[tuple[int, int]]:
-    """First and last visit (not included) of each day."""
+    """Return the half-open range of visit indices of each day."""
     ends = np.searchsorted(batch.arrivals.day, np.arange(len(batch.days) + 1)).tolist()
     return list(pairwise(ends))
 
 
 def tied(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
-    """The map, and its plan, with as much as possible at the same moment.
+    """Return a copy of the map and its plan with as many simultaneous events as possible.
 
-    People come at whole minutes, one a minute on average, and whenever a machine breaks down or is repaired;
-    services and patience take whole minutes.
+    Customers arrive on whole minutes (one a minute on average) and whenever a machine breaks down or is
+    repaired. Service and patience times are whole minutes.
     """
     rng = np.random.default_rng(1)
     dates, day, minute = [], [], []
@@ -273,7 +276,7 @@ def tied(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
 
 
 def _in_whole_minutes(plan: BranchPlan) -> BranchPlan:
-    """The same plan with durations of whole minutes."""
+    """Return a copy of the plan in which all durations are whole minutes."""
 
     def each(by_class: tuple[Distribution | None, ...]) -> tuple[Any, ...]:
         return tuple(None if one is None else _whole_minutes(one.mean_min()) for one in by_class)
@@ -292,7 +295,7 @@ def _whole_minutes(mean: float) -> Distribution:
 
 
 def differences(one: StepArrays, other: StepArrays) -> list[str]:
-    """What two tables of steps differ in: column, first row, both values."""
+    """Describe each column in which two step tables differ: its first differing row and both values."""
     found = []
     for f in fields(StepArrays):
         a, b = getattr(one, f.name), getattr(other, f.name)

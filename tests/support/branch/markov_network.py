@@ -1,7 +1,7 @@
-"""The exact truth of a day that opens empty, beyond one line: priority classes and networks with returns.
+"""Exact transient solutions for priority queues and queueing networks that start the day empty.
 
-Markov chains of a few queues, cut off where next to nobody falls off; arrivals, service and patience stay the
-same from opening to closing, and all who are inside at closing are served.
+The models are Markov chains, truncated where the probability of overflow is negligible. Arrival, service and
+abandonment rates are constant, and all customers present at closing time are served.
 """
 
 from __future__ import annotations
@@ -21,17 +21,17 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 def traffic_equations(outside_per_hour: ArrayLike, routing: ArrayLike) -> FloatArray:
-    """Steps per hour that start at each node of an open network, feedback included.
+    """Solve the traffic equations for the hourly arrival rate at each node of an open network.
 
     Parameters
     ----------
-    outside_per_hour : shape (nodes,), >= 0: arrivals at each node from outside.
-    routing : shape (nodes, nodes), 0..1: probability of going from the row's node to the column's; what a
-        row lacks to 1 leaves. Everyone must be able to leave.
+    outside_per_hour : shape (nodes,), >= 0: external arrival rate at each node.
+    routing : shape (nodes, nodes), 0..1: probability of going from the row's node to the column's node.
+        The rest of each row is the probability of leaving. Every customer must be able to leave.
 
     Returns
     -------
-    shape (nodes,), per hour.
+    shape (nodes,), per hour, including feedback.
 
     References
     ----------
@@ -44,14 +44,14 @@ def traffic_equations(outside_per_hour: ArrayLike, routing: ArrayLike) -> FloatA
 
 @dataclass(frozen=True)
 class PriorityClass:
-    """A class of customers of a queue with priorities.
+    """A customer class in a priority queue.
 
     Parameters
     ----------
     arrivals_per_hour : > 0.
     service_mean_min : minutes, > 0.
-    service_phases : service is Erlang with so many phases, >= 1 (1: exponential, cv = 1/sqrt(phases)).
-    patience_mean_min : mean of an exponential patience, minutes; infinity: nobody gives up.
+    service_phases : number of Erlang service phases, >= 1 (1: exponential, cv = 1/sqrt(phases)).
+    patience_mean_min : mean of the exponential patience time, minutes; infinity means no abandonment.
     """
 
     arrivals_per_hour: float
@@ -61,10 +61,11 @@ class PriorityClass:
 
 
 class PriorityChain:
-    """States of a priority queue: who is in service, by class and phase; then how many wait, by class.
+    """State space of a priority queue: customers in service by class and phase, and queue lengths by class.
 
-    The states with a free server come first, one for each way to fill some of the servers (the empty one
-    first of all); then, for each way to fill all of them, a grid of the numbers waiting.
+    A *cell* is a (class, phase) pair, and a *filling* is the number of customers in service in each cell.
+    States with a free server come first, one per filling, starting with the empty state. Each filling of all
+    servers then has a grid of queue lengths.
     """
 
     def __init__(self, classes: Sequence[PriorityClass], servers: int, places: IntArray) -> None:
@@ -86,11 +87,11 @@ class PriorityChain:
         self.waiting = np.hstack([nobody, np.tile(self.line, len(full))]).astype(np.float64)
 
     def at_end(self, kind: int) -> IntArray:
-        """States whose arrivals of a class would fall off."""
+        """Return the states in which the truncated queue of a class is full."""
         return np.flatnonzero(self.waiting[kind] == self.places[kind])
 
     def generator(self, arrivals_per_min: FloatArray) -> sparse.csr_array:
-        """Rates while each class arrives so often."""
+        """Return the generator matrix for the given arrival rate of each class."""
         moves: list[ChainTransitions] = []
         for fill in self.free:
             here, single = np.array([self.first[fill]]), np.array([0])
@@ -117,7 +118,7 @@ class PriorityChain:
         return build_generator(self.states, moves)
 
     def _take_next(self, here: IntArray, left: tuple[int, ...], per_min: float) -> list[ChainTransitions]:
-        """The freed server takes the first of the best class that waits, or stays free."""
+        """Return the transitions in which a freed server takes the top-priority customer or idles."""
         better_wait = np.zeros(self.grid.size, dtype=bool)
         moves = []
         for kind in range(len(self.classes)):
@@ -131,13 +132,13 @@ class PriorityChain:
     def _to(
         self, source: IntArray, fill: tuple[int, ...], line: IntArray, per_min: float | FloatArray
     ) -> ChainTransitions:
-        """Moves to servers filled so, with these places in the grid of numbers waiting."""
+        """Return the transitions to a given filling and given positions in the grid of queue lengths."""
         return ChainTransitions(
             source, self.first[fill] + line, np.broadcast_to(np.float64(per_min), source.shape)
         )
 
     def _next(self, fill: tuple[int, ...], cell: tuple[int, int]) -> tuple[int, ...]:
-        """Filling after one of a cell has finished a phase and, if it was the last, gone."""
+        """Return the filling after a customer in ``cell`` completes a service phase."""
         kind, phase = cell
         if phase + 1 < self.classes[kind].service_phases:
             return self._moved(fill, out_of=cell, into=(kind, phase + 1))
@@ -149,7 +150,7 @@ class PriorityChain:
         out_of: tuple[int, int] | None = None,
         into: tuple[int, int] | None = None,
     ) -> tuple[int, ...]:
-        """A filling with one customer fewer in one cell, one more in another."""
+        """Return the filling with one customer moved out of one cell and into another."""
         counts = list(fill)
         if out_of is not None:
             counts[self.cells.index(out_of)] -= 1
@@ -161,18 +162,18 @@ class PriorityChain:
         return [cell for cell, count in zip(self.cells, fill, strict=True) if count]
 
     def _per_min(self, fill: tuple[int, ...], cell: tuple[int, int]) -> float:
-        """Rate at which a phase ends for one of the customers in a cell."""
+        """Return the total rate of phase completions in a cell."""
         kind = self.classes[cell[0]]
         return fill[self.cells.index(cell)] * kind.service_phases / kind.service_mean_min
 
     def _fillings(self, busy: int) -> list[tuple[int, ...]]:
-        """All ways to have so many in service."""
+        """Return all fillings with ``busy`` customers in service."""
         choices = combinations_with_replacement(range(len(self.cells)), busy)
         return [tuple(choice.count(cell) for cell in range(len(self.cells))) for choice in choices]
 
 
 class NetworkChain:
-    """States of a network: a grid of the customers at each node, waiting or in service."""
+    """State space of a network: the number of customers at each node, waiting or in service."""
 
     def __init__(
         self, service_mean_min: Sequence[float], servers: Sequence[int], routing: FloatArray, places: IntArray
@@ -189,7 +190,7 @@ class NetworkChain:
         )
 
     def generator(self, outside_per_min: FloatArray) -> sparse.csr_array:
-        """Rates while each node gets so many from outside."""
+        """Return the generator matrix for the given external arrival rate at each node."""
         moves = []
         for node in range(self.nodes):
             room = np.flatnonzero(self.present[node] < self.places[node])
@@ -206,12 +207,12 @@ class NetworkChain:
         return build_generator(self.states, [move for move in moves if move.per_min.any()])
 
     def lost(self, outside_per_min: FloatArray, during: FloatArray, after: FloatArray) -> FloatArray:
-        """Expected steps that fall off the end of each node, shape (nodes,)."""
+        """Return the expected number of arrivals lost to truncation at each node, shape (nodes,)."""
         at_end = self.present == self.places[:, np.newaxis]
         return self._arrivals_where(at_end, at_end & False, outside_per_min, during, after)
 
     def waited(self, outside_per_min: FloatArray, during: FloatArray, after: FloatArray) -> FloatArray:
-        """Expected steps that find every server of their node busy, shape (nodes,)."""
+        """Return the expected number of arrivals that find all servers busy, shape (nodes,)."""
         busy, others_fill = self.present >= self.servers, self.present > self.servers
         return self._arrivals_where(busy, others_fill, outside_per_min, during, after)
 
@@ -223,7 +224,7 @@ class NetworkChain:
         during: FloatArray,
         after: FloatArray,
     ) -> FloatArray:
-        """Expected steps that begin in some states of their node, shape (nodes,)."""
+        """Return the expected number of arrivals that find their node in given states, shape (nodes,)."""
         counts = outside_per_min * (found @ during)
         for node in range(self.nodes):
             moving = self.ends_per_min[node] * (during + after)
@@ -234,19 +235,19 @@ class NetworkChain:
 
 
 LOST_FRACTION = 1e-12
-"""Share of arrivals that may fall off the end of a cut-off queue before it is made longer."""
+"""Largest share of arrivals that can be lost to truncation before the state space is enlarged."""
 
 
 @dataclass(frozen=True)
 class StepWaits:
-    """Expected values over a day for one class or one node, from opening until the last customer has gone.
+    """Expected waiting statistics of one class or node, from opening until the last departure.
 
     Parameters
     ----------
-    steps_mean : expected number who joined.
-    waited_fraction : of them, wait above 0.
-    reneged_fraction : of them, gave up.
-    wait_mean_min : over them, until service or giving up, minutes.
+    steps_mean : expected number of customers who join the queue.
+    waited_fraction : share who have to wait.
+    reneged_fraction : share who renege.
+    wait_mean_min : mean wait until service or reneging, minutes.
     queue_length_mean : number waiting, averaged over opening hours.
     """
 
@@ -259,7 +260,7 @@ class StepWaits:
 
 @dataclass(frozen=True)
 class NetworkDay:
-    """A day of an open network.
+    """Expected waiting statistics of an open network over one day.
 
     Parameters
     ----------
@@ -272,22 +273,22 @@ class NetworkDay:
 
 
 def priority_day(hours: float, classes: Sequence[PriorityClass], servers: int) -> tuple[StepWaits, ...]:
-    """Follow a non-preemptive priority queue through a day that opens empty.
+    """Solve a non-preemptive priority queue for one day that starts empty.
 
-    Classes may differ in service; with one class this is an M/M/c, M/Ek/c or Erlang A queue.
+    Classes can have different service times. With one class this is an M/M/c, M/Ek/c or Erlang A queue.
 
-    Accuracy: uniformisation over (customers in service by class and phase, waiting by class); good to about
-    1e-9. Two classes and a few servers take seconds; every further class multiplies the work.
+    The solution uses uniformisation and is accurate to about 1e-9. Two classes and a few servers take
+    seconds, and each further class multiplies the work.
 
     Parameters
     ----------
     hours : from opening to closing, > 0.
-    classes : best class first, at least one.
+    classes : at least one, highest priority first.
     servers : >= 1.
 
     Returns
     -------
-    one for each class, in the order given.
+    The statistics of each class, in the order given.
 
     References
     ----------
@@ -331,9 +332,9 @@ def network_day(
     servers: Sequence[int],
     routing: ArrayLike,
 ) -> NetworkDay:
-    """Follow an open network of M/M/c nodes, returns included, through a day that opens empty.
+    """Solve an open network of M/M/c nodes with feedback for one day that starts empty.
 
-    Who returns to the node just left joins the end of its line, behind whoever took the freed server.
+    A customer who returns to the same node joins the back of its queue, after the freed server is taken.
 
     Accuracy: uniformisation over the customers at each node; good to about 1e-9. Two nodes take a second,
     three can take a minute.
@@ -385,7 +386,7 @@ def network_day(
 def _follow(
     while_open: sparse.csr_array, after_closing: sparse.csr_array, minutes: float
 ) -> tuple[FloatArray, FloatArray]:
-    """Minutes spent in each state while open, and from closing until nobody is left; state 0 is empty."""
+    """Return the expected minutes in each state before and after closing; state 0 is the empty system."""
     chance: FloatArray = np.eye(1, while_open.shape[0])[0]
     evolution = evolve(sparse.csr_array(while_open.T), chance, minutes)
     chance, during = evolution.end, evolution.integral

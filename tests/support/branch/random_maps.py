@@ -1,4 +1,4 @@
-"""Small random branch maps that pass every check, most of them busy, many with everything tied."""
+"""Hypothesis strategies for small valid branch maps, mostly busy and often with simultaneous events."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _SPLITS = {1: [[1.0]], 2: [[0.5, 0.5], [0.9, 0.1], [1.0, 0.0]], 3: [[0.25, 0.5, 
 
 
 def _whole_minutes(least: int = 0) -> st.SearchStrategy[dict[str, Any]]:
-    """Distributions of whole minutes only, so that events fall together."""
+    """Generate distributions of whole minutes, so that events coincide."""
     minutes = st.integers(least, 12)
     return st.one_of(
         minutes.map(lambda m: {"constant": f"{m} min"}),
@@ -45,7 +45,7 @@ def _any_minutes() -> st.SearchStrategy[dict[str, Any]]:
 
 @st.composite
 def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
-    """A map as plain data.
+    """Generate a map as a dictionary.
 
     Parameters
     ----------
@@ -122,7 +122,7 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
         if patience != "segment":
             queue["patience"] = "none" if patience == "none" else duration()
         data["queues"][name] = queue
-    # One group for each queue, each of which may help out elsewhere.
+    # Each queue has its own staff group, which can also serve other queues.
     for i, name in enumerate(queues):
         data["staff"][f"g{i}"] = {
             "count": steps(0, 1, 1, 2, 3),
@@ -151,11 +151,11 @@ def branch_maps(draw: st.DrawFn, *, tied: bool = False) -> dict[str, Any]:
                 when["failed_before"] = choose(True, False)
             if choose(True, False):
                 when["waited_over"] = choose("1 min", "5 min", "10 min")
-            # Going back takes so little that no visit comes near a thousand steps.
+            # Loops are unlikely enough that no visit comes near 1,000 steps.
             rule = {"to": choose(*points, "leave"), "probability": choose(0.1, 0.3)}
             rules.append(rule | ({"when": when} if when else {}))
         onward = choose("one", "split")
-        # Every touchpoint leads to the one behind it, so that each is reached.
+        # Each touchpoint leads to the next one, so that all are reachable.
         if onward == "one" or later[0] == "leave":
             rules.append({"to": later[0]})
         else:

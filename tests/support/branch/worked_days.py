@@ -1,4 +1,4 @@
-"""Branch days small enough to work out by hand: one counter, a desk behind it, a few customers."""
+"""Branch days small enough to calculate by hand: a counter, a desk and a few customers."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ OPENS = 540
 
 
 class Row(NamedTuple):
-    """A step as a person would note it; times are minutes after opening, None where it never was.
+    """One step of a visit. Times are minutes after opening, or None if the event did not occur.
 
-    ``released`` is when the server was free again, None where that was at the end of the step.
+    ``released`` is when the server became free, or None if that was at the end of the step.
     """
 
     visit: int
@@ -29,7 +29,7 @@ class Row(NamedTuple):
 
 
 def counter(**changes: Any) -> dict[str, Any]:
-    """One teller, five minutes for everybody, three kinds of customers; open for an hour."""
+    """Return a map with one teller, a 5-minute service and three segments, open for an hour."""
     data = {
         "journey": "By hand",
         "hours": {"open": "09:00", "close": "10:00"},
@@ -44,7 +44,7 @@ def counter(**changes: Any) -> dict[str, Any]:
 
 
 def with_desk(data: dict[str, Any], **changes: Any) -> dict[str, Any]:
-    """The same with a desk, one clerk, three minutes, behind the counter."""
+    """Add a desk with one clerk and a 3-minute service after the counter."""
     more = {
         "staff.clerks": {"count": 1, "serves": ["desk_line"]},
         "queues.desk_line": {},
@@ -55,7 +55,7 @@ def with_desk(data: dict[str, Any], **changes: Any) -> dict[str, Any]:
 
 
 def broken(queue: str) -> dict[str, Any]:
-    """A staff group of one machine that is broken all day: who joins the queue waits in vain."""
+    """Return a staff group of one machine that is broken all day, so its queue is never served."""
     never_up = {"uptime": {"constant": "1 min"}, "repair": {"constant": "1000 h"}}
     return {"count": 1, "serves": [queue], "kind": "machine", "breakdown": never_up}
 
@@ -65,10 +65,10 @@ def by_segment(**minutes: float) -> dict[str, Any]:
 
 
 def rows(engine: str, data: dict[str, Any], *came: float | tuple[float, str]) -> list[Row]:
-    """The steps of a day with the given arrivals (minutes after opening, and segment), by visit.
+    """Simulate a day with the given arrivals (minutes after opening, segment) and return its steps.
 
-    Visits are numbered by row, which is their address, whenever they came; those who wait at opening are -1,
-    -2 and so on.
+    Visits are numbered by their position in the arguments, regardless of arrival time. Customers who are
+    already waiting at opening are numbered -1, -2 and so on.
     """
     log = [one if isinstance(one, tuple) else (one, "a") for one in came]
     journey = with_log(journey_of(data), [(OPENS + minute, segment, "cash") for minute, segment in log])
@@ -99,5 +99,5 @@ def rows(engine: str, data: dict[str, Any], *came: float | tuple[float, str]) ->
 
 
 def times(found: list[Row], touchpoint: str = "counter") -> list[tuple[int, float | None, float, str]]:
-    """Visit, start, end and outcome of the steps at a touchpoint."""
+    """Return the visit number, start, end and outcome of each step at a touchpoint."""
     return [(r.visit, r.started, r.ended, r.outcome) for r in found if r.touchpoint == touchpoint]

@@ -1,4 +1,4 @@
-"""What the tests of the experience share: a small map, and visits on it written out step by step."""
+"""Helpers for experience tests: a small map and hand-written visits."""
 
 from __future__ import annotations
 
@@ -89,11 +89,11 @@ BRANCH: dict[str, Any] = {
         "app": {"stage": "Transact", "channel": "app", "service": {"constant": "1 min"}},
     },
 }
-"""Greeters, machines, counters, advisers, a back office, a voice menu that nobody answers, and an app."""
+"""A map with greeters, machines, counters, advisers, a back office, an unstaffed voice menu and an app."""
 
 
 class Step(NamedTuple):
-    """One step as a test writes it; minutes. ``work`` None: nobody served."""
+    """One hand-written step, in minutes. ``work`` is None if the customer was not served."""
 
     touchpoint: str
     wait: float = 0.0
@@ -102,7 +102,7 @@ class Step(NamedTuple):
 
 
 def rules(**changes: Any) -> ExperienceRules:
-    """The default constants, some of them changed; dots in names are written as double underscores."""
+    """Return the default experience rules with changes; write dots in paths as double underscores."""
     data = default_behaviour().model_dump(mode="json", by_alias=True)
     data = {name: data[name] for name in ExperienceRules.model_fields}
     data["waiting"]["acceptable"]["median"] = "15 min"
@@ -113,12 +113,12 @@ def rules(**changes: Any) -> ExperienceRules:
 
 
 PLAIN: dict[str, Any] = {"visits__disposition_sd": 0.0, "visits__mood_sd": 0.0}
-"""Changes by which a score is what was felt and nothing else."""
+"""Changes that remove disposition and mood noise from the scores."""
 
 
 @dataclass(frozen=True)
 class ByHand:
-    """Visits on a map."""
+    """Hand-written visits with the compiled plans needed to score them."""
 
     plan: BranchPlan
     experience: ExperiencePlan
@@ -128,7 +128,7 @@ class ByHand:
     def scores(
         self, acceptable_min: float | Sequence[float] = 10.0, disposition: FloatArray | None = None
     ) -> VisitScores:
-        """Their scores under one luck."""
+        """Score the visits with a fixed random seed."""
         acceptable = np.broadcast_to(np.array(acceptable_min), self.arrivals.tick.shape)
         ticks = np.array([to_ticks(minutes) for minutes in acceptable])
         luck = RandomStreams(3, 0)
@@ -141,7 +141,7 @@ def by_hand(
     map_changes: dict[str, Any] | None = None,
     contact: int = 1,
 ) -> ByHand:
-    """Visits of given steps, each beginning at ten in the morning."""
+    """Build visits from the given steps, each starting at 10:00."""
     journey = journey_of(changed(BRANCH, map_changes or {}))
     plan = compile_map(journey)
     compiled = compile_experience(journey, plan, experience or rules(**PLAIN))

@@ -1,7 +1,7 @@
-"""Where the commands and the Python of the pages run: an empty folder for each page, as its reader has it.
+"""A sandbox that runs the documentation's examples in an empty folder for each page.
 
-Documented commands stay as a person would type them, and the numbers of a year of a market take minutes. So
-what ships is smaller, in exactly the ways that are listed here.
+Documented commands run exactly as a user would type them. Simulating a year of a market takes minutes, so the
+shipped examples are scaled down in the ways listed here.
 """
 
 from __future__ import annotations
@@ -40,9 +40,9 @@ SMALLER_FILES = {
     "lessons/*.yaml": ((r"^market:(\n .*)+$|^year.*$", ""),),
     "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  scale: 0.1"),),
 }
-"""What is replaced in the copies of shipped files, by pattern."""
+"""Regular-expression replacements that scale down the copies of shipped files, by glob pattern."""
 WHOLE = ("yanglaojin.yaml",)
-"""Shipped files that stay as they are: they take seconds, and pages show what they answer."""
+"""Shipped files that are not scaled down, because they run in seconds and pages quote their output."""
 
 SEARCHED = {
     "lunch-hour": "scenario.yaml",
@@ -50,7 +50,7 @@ SEARCHED = {
     "Fifth teller at lunch": "One more teller",
     "approval: 90% in 3 min": "counter: 90% in 3 min",
 }
-"""What commands that search among many options work on: a branch that is open for one hour."""
+"""Argument substitutions that make the search commands use a branch that is open for one hour."""
 SEARCHES = ("golden", "select", "sensitivity", "staff")
 
 FEWER = {
@@ -60,24 +60,24 @@ FEWER = {
     "sensitivity": ("--jobs", "1", "--replications", "2"),
     "staff": ("--jobs", "1", "--replications", "2", "--fresh", "2"),
 }
-"""Options that are added to a command, by the command; what stands last counts."""
+"""Options appended to each command; the last occurrence of an option wins."""
 RUN = r"RUN|runs/[\w-]+-[0-9a-f]{8}"
-"""What pages call the folder of a run: the newest one, as one that was made small has another name."""
+"""Pattern for run folders in the docs. The newest run is used, since scaled-down runs have other ids."""
 IN_THE_PROJECT = {
     "docs/explanation/call-centre.md": "call-centre-july.parquet",
     "docs/explanation/waiting-and-leaving.md": "call-centre-customers.csv",
 }
-"""Pages that run in the project's folder, with the file of real records that each reads from beside it."""
+"""Pages that run in the project folder, with the file of real records that each one reads."""
 
 TICKETS = (("Tickets", "Mon", "Tue", "Wed", "Thu", "Fri"), ("09:00", 5, 4, 4, 5, 6), ("09:30", 9, 8, 8, 8, 9))
-"""The table of a ticket machine that pages name."""
+"""The ticket-machine table that the docs refer to."""
 
 BARE_MAP = ("--replications", "2")
-"""Options that are added to a run of a shipped map."""
+"""Options appended when a shipped map is run directly."""
 
 
 def dated_counts() -> str:
-    """Some weeks of a ticket machine: times down, weekdays by date across."""
+    """Return several weeks of ticket counts as CSV, with times in rows and dates in columns."""
     days = [date(2027, 1, 4) + timedelta(days=day) for day in range(60)]
     days = [day for day in days if day.weekday() < 5]
     rows = [["time", *map(str, days)]]
@@ -88,13 +88,13 @@ def dated_counts() -> str:
 
 
 CUSTOMERS = "month;customers at start;accounts closed;satisfied\n2026-01;9000;90;81%\n2026-02;8990;101;80%\n"
-"""What a bank counts of its customers."""
+"""A bank's monthly customer counts."""
 KEHUSHU = "月份,月初客户数,销户数,满意率\n2026-01,9000,90,81%\n2026-02,8990,101,80%\n"
-"""The same as a Chinese bank writes it."""
+"""`CUSTOMERS` with Chinese column headings."""
 
 
 def write_records(folder: Path) -> None:
-    """Write the records that pages name: counts, the sample log, whole and as two months, and customers."""
+    """Write the data files that the docs refer to: ticket counts, sample logs and customer counts."""
     with xlsxwriter.Workbook(folder / "tickets.xlsx") as book:
         sheet = book.add_worksheet()
         for number, row in enumerate(TICKETS):
@@ -118,7 +118,7 @@ def write_records(folder: Path) -> None:
 
 
 class Sandbox:
-    """What ships, made small, and beside it an empty folder for each page."""
+    """Scaled-down copies of the shipped examples, and an empty working folder for each page."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -139,7 +139,7 @@ class Sandbox:
 
     @contextlib.contextmanager
     def entered(self, page: str) -> Iterator[None]:
-        """Work in a folder that holds what a reader of the page brings, on a terminal of 100 columns."""
+        """Enter a page's working folder, with its input files and a terminal width of 100 columns."""
         folder = self.shipped if page in IN_THE_PROJECT else self.folder / page.replace("/", " ")
         folder.mkdir(exist_ok=True)
         if page in IN_THE_PROJECT:
@@ -156,7 +156,7 @@ class Sandbox:
             yield
 
     def journeysim(self, line: str) -> CompletedProcess[str]:
-        """Run one command line in the working folder, made small where it works on shipped files."""
+        """Run one command line in the working folder, scaled down if it uses shipped files."""
         command, _, target = line.partition(" > ")
         words = [self._made(word) for word in shlex.split(command, comments=True)[1:]]
         done = journeysim(*self.smaller(_expanded(words)), columns=100)
@@ -165,7 +165,7 @@ class Sandbox:
         return done
 
     def smaller(self, arguments: list[str]) -> list[str]:
-        """Arguments of a command made small; runs of files that a page has written stay as they are."""
+        """Scale down a command's arguments, except for runs of files that the page itself wrote."""
         name = arguments[0]
         shipped = [file for word in arguments[1:] if (file := examples.find_shipped_file(word))]
         if name not in FEWER or not (shipped or name in SEARCHES):
@@ -176,12 +176,12 @@ class Sandbox:
         return [*arguments, *FEWER[name], *bare]
 
     def _searched(self, word: str) -> str:
-        """What a search works on in place of a shipped file, or of what this file names."""
+        """Return the small substitute for a shipped file, or for a name from that file, in a search."""
         name = SEARCHED.get(Path(word).stem if word.endswith(".yaml") else word, word)
         return str(self.small / name) if name.endswith(".yaml") and name != word else name
 
     def _made(self, word: str) -> str:
-        """The newest run where a page names a run, made first where the page has none."""
+        """Replace a run folder placeholder with the newest run, creating a run if there is none."""
         if not re.fullmatch(RUN, word) or Path(word).is_dir():
             return word
         if not Path("runs").is_dir():
@@ -191,7 +191,7 @@ class Sandbox:
 
 
 def _expanded(words: list[str]) -> list[str]:
-    """Words with patterns for files replaced by the files."""
+    """Expand the glob patterns in a list of arguments."""
     found: list[str] = []
     for word in words:
         matching = sorted(str(path) for path in Path().glob(word)) if "*" in word else []

@@ -1,6 +1,6 @@
-"""What the tests of the claims share: scenarios with a market, run in this process with people kept.
+"""Helpers for testing the documented claims: market scenarios run in-process with individual state.
 
-Hand-made people would show what the rules do, not that a customer of the shipped map ever meets them.
+Hand-built states would test the rules, but not that customers of the shipped map ever trigger them.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ from tests.conftest import ROOT
 from tests.support.market.monthly_trace import Month, watched
 
 SURE = 3.29
-"""Standard errors that a sum of independent luck leaves once in a thousand times."""
+"""Two-sided critical value of the normal distribution at the 0.1% level."""
 
 
 @dataclass(frozen=True)
 class Outcome:
-    """An option over the replications.
+    """The results of one option in all replications.
 
     Parameters
     ----------
@@ -40,25 +40,25 @@ class Outcome:
     found: tuple[dict[tuple[str, str, str, int], float], ...]
 
     def values(self, metric: str, scope: str = "all", name: str = "", month: int = 0) -> np.ndarray:
-        """Values of a metric, shape (replications,)."""
+        """Return a metric's value in each replication, shape (replications,)."""
         return np.array([one[scope, name, metric, month] for one in self.found])
 
     def mean(self, metric: str, scope: str = "all", name: str = "", month: int = 0) -> float:
-        """Mean over the replications."""
+        """Return the mean of a metric over the replications."""
         return float(self.values(metric, scope, name, month).mean())
 
     def total(self, metric: str, scope: str = "all", name: str = "", month: int = 0) -> float:
-        """Sum over the replications."""
+        """Return the sum of a metric over the replications."""
         return float(self.values(metric, scope, name, month).sum())
 
 
 @dataclass(frozen=True)
 class Town:
-    """A scenario as it came out.
+    """The results of a market scenario.
 
     Parameters
     ----------
-    watched : by replication, the months of the horizon person by person; of a town with one option only.
+    watched : by replication, the individual-level trace of each month; only for a single-option scenario.
     """
 
     scenario: Scenario
@@ -67,11 +67,11 @@ class Town:
 
     @property
     def today(self) -> Outcome:
-        """The baseline."""
+        """The results of the baseline option."""
         return self.options[self.scenario.baseline]
 
     def differences(self, option: str, metric: str, less: str | None = None) -> np.ndarray:
-        """Paired differences from the baseline or from another option, shape (replications,)."""
+        """Return paired differences from the baseline or another option, shape (replications,)."""
         other = self.today if less is None else self.options[less]
         return self.options[option].values(metric) - other.values(metric)
 
@@ -86,7 +86,7 @@ def town_of(
     worlds: SamplingMethod = "none",
     **market: object,
 ) -> Town:
-    """Project a town with a shipped map; ``journey`` is its file under journeys/."""
+    """Simulate a market with a shipped map; ``journey`` is its file name under journeys/."""
     document = {
         "scenario": "Claims",
         "journey": journey,
@@ -103,14 +103,14 @@ def town_of(
 
 
 def shipped_town(name: str, replications: int) -> Town:
-    """Project a shipped scenario with fewer replications."""
+    """Simulate a shipped scenario with fewer replications."""
     return projected_town(load_scenario(Path(ROOT / "scenarios" / name)), replications)
 
 
 def projected_town(
     scenario: Scenario, replications: int | None = None, worlds: SamplingMethod = "none"
 ) -> Town:
-    """Project every option of a scenario with a market, in this process."""
+    """Simulate every option of a market scenario in this process."""
     alternatives = [
         MarketOption(option.name, option.market, option.behaviour, option.cost_per_year)
         for option in scenario.options
@@ -144,28 +144,28 @@ def projected_town(
 
 
 def assert_share(count: float, total: float, share: float) -> None:
-    """A count is what so many trials of a probability give, within their sampling error."""
+    """Assert that a count matches a binomial proportion within sampling error."""
     assert total > 0
     assert abs(count / total - share) < SURE * math.sqrt(share * (1 - share) / total)
 
 
 def interval(values: np.ndarray, confidence: float = 0.99) -> tuple[float, float]:
-    """Interval of the mean of independent values, by default of 99%."""
+    """Return the confidence interval (99% by default) for the mean of independent values."""
     half = stdtrit(values.size - 1, (1 + confidence) / 2) * values.std(ddof=1) / math.sqrt(values.size)
     return float(values.mean() - half), float(values.mean() + half)
 
 
 def assert_rises(differences: np.ndarray, by: float = 0.0) -> None:
-    """A paired difference is above a bound, beyond what replications differ by."""
+    """Assert that the mean paired difference is significantly greater than ``by``."""
     assert interval(differences)[0] > by
 
 
 def assert_falls(differences: np.ndarray, by: float = 0.0) -> None:
-    """A paired difference is below nil by more than a bound, beyond what replications differ by."""
+    """Assert that the mean paired difference is significantly less than ``-by``."""
     assert interval(differences)[1] < -by
 
 
 def assert_larger(values: np.ndarray, others: np.ndarray, times: float = 1.0) -> None:
-    """The mean of independent values is so many times that of others, beyond sampling error."""
+    """Assert that the mean of ``values`` significantly exceeds ``times`` the mean of ``others``."""
     error = math.sqrt(values.var() / values.size + times**2 * others.var() / others.size)
     assert values.mean() - times * others.mean() > SURE * error

@@ -1,4 +1,4 @@
-"""Cascades from single seeds, run by the product's compiled cascade, and their closed forms."""
+"""Single-seed cascades simulated with the compiled kernel, and their closed forms."""
 
 from __future__ import annotations
 
@@ -15,16 +15,18 @@ from tests.support.market.networks import cascade
 def independent_cascade(
     network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
 ) -> StoryAudience:
-    """Cascades, one from each seed: who is reached passes it on along each tie, once, with a probability.
+    """Simulate one independent cascade from each seed.
+
+    Each person reached passes the story along each tie once, with the given probability.
 
     Parameters
     ----------
-    seeds : shape (cascades,), where each begins; cascades know nothing of each other.
+    seeds : shape (cascades,), the person at whom each cascade starts; cascades do not interact.
     probability : 0..1.
 
     Returns
     -------
-    whom each cascade reached, the seed left out; ``story`` is the number of the cascade.
+    The people reached by each cascade, excluding the seed; ``story`` is the index of the cascade.
 
     References
     ----------
@@ -40,15 +42,15 @@ def independent_cascade(
 def cascade_sizes(
     network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
 ) -> IntArray:
-    """People in each cascade of `independent_cascade`, the seed counted; shape (cascades,)."""
+    """Return the size of each independent cascade, including its seed, shape (cascades,)."""
     reached = independent_cascade(network, seeds, probability, luck)
     return np.bincount(reached.story, minlength=np.size(seeds)) + 1
 
 
 def mean_cascade_size(ties: int, probability: float) -> float:
-    """Mean size of a cascade, the seed counted, where everybody has ``ties`` ties that form no circles.
+    """Return the mean cascade size, including the seed, on a regular tree of degree ``ties``.
 
-    Infinite where who is reached reaches one more or more on average.
+    The mean is infinite if the reproduction number is 1 or more.
 
     References
     ----------
@@ -59,11 +61,11 @@ def mean_cascade_size(ties: int, probability: float) -> float:
 
 
 def final_size(reproduction: float) -> float:
-    """Share of all people whom a cascade reaches that does not die early, with Poisson numbers of ties.
+    """Return the share of people reached by a major outbreak on a network with Poisson degrees.
 
     Parameters
     ----------
-    reproduction : mean number reached by who is reached, >= 0: mean ties times probability.
+    reproduction : reproduction number, >= 0: mean ties times probability.
 
     Returns
     -------
@@ -75,7 +77,7 @@ def final_size(reproduction: float) -> float:
     """
     if reproduction <= 1:
         return 0.0
-    # Newton's method from above falls to the root without passing it, as the function is convex there.
+    # The function is convex here, so Newton's method converges from above without overshooting.
     size = 1.0
     for _ in range(200):
         left = np.exp(-reproduction * size)

@@ -1,4 +1,4 @@
-"""A small branch with a market around it, for tests of what needs one."""
+"""A small branch map and market scenario, for tests that need a market."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ options:
 
 
 def write_market(folder: Path, scenario: str = SCENARIO, journey: str = MAP) -> Path:
-    """Write a map and a scenario into a folder; returns the scenario's file."""
+    """Write a map and a scenario into a folder and return the scenario's path."""
     (folder / "map.yaml").write_text(journey, encoding="utf-8")
     path = folder / "scenario.yaml"
     path.write_text(scenario, encoding="utf-8")

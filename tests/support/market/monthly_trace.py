@@ -1,7 +1,7 @@
-"""What everybody in a projected town goes through, written down month by month as it is projected.
+"""Record the state of every person in a market simulation, month by month.
 
-Months keep totals of our bank alone. What single people lived through, heard and chose is seen here: every
-step of a month is called as ever, and what went in and came out is noted.
+Ordinary results contain only totals for our bank. This module wraps each stage of the monthly step and
+records its inputs and outputs, so tests can inspect individual visits, exposures and choices.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from journeysim.market.word_of_mouth import CombinedExposures
 
 @dataclass(frozen=True)
 class Moment:
-    """Everybody at a moment; all of shape (people,), as in `State`; ``heard`` of our bank alone."""
+    """A snapshot of the population. Arrays have shape (people,); ``heard`` is our bank's reputation."""
 
     bank: np.ndarray
     tenure: np.ndarray
@@ -35,7 +35,7 @@ class Moment:
 
     @classmethod
     def of(cls, state: State) -> Moment:
-        """A copy, in small numbers where they do."""
+        """Copy the state, using small integer types where possible."""
         return cls(
             state.bank.astype(np.int8),
             state.tenure.astype(np.int16),
@@ -48,9 +48,9 @@ class Moment:
 
 @dataclass(frozen=True)
 class OurVisits:
-    """Visits of a month to our bank, in the order they happened; ``visitors`` are those of any bank.
+    """One month's visits to our bank in time order; ``visitors`` lists the visitors of any bank.
 
-    ``disposition`` is what the visitor added to the score.
+    ``disposition`` is the visitor's personal contribution to the score.
     """
 
     person: np.ndarray
@@ -62,9 +62,10 @@ class OurVisits:
 
 @dataclass(frozen=True)
 class Stories:
-    """Hearings of a month about our bank: who heard, what sign it had, and from whom it came.
+    """One month's exposures to stories about our bank: recipient, sign and source.
 
-    The first ``told`` are first hand, then as many as ``relayed`` were passed on; the media come last.
+    The first ``told`` exposures are first-hand, the next ``relayed`` were passed on, and the rest came from
+    the media.
     """
 
     listener: np.ndarray
@@ -75,13 +76,13 @@ class Stories:
 
 @dataclass(frozen=True)
 class Choices:
-    """Who chose a bank at a month's end.
+    """The bank choices made at the end of a month.
 
     Parameters
     ----------
-    people, own, to : shape (moving,): who, which bank they left (-1: new in town), which one they took.
-    thought : shape (moving, banks), what they thought of each.
-    banks, constants : what else the choice went by; constants of shape (moving, banks).
+    people, own, to : shape (moving,): the person, their previous bank (-1: newcomer) and their new bank.
+    thought : shape (moving, banks), their opinion of each bank.
+    banks, constants : the other inputs of the choice model; constants have shape (moving, banks).
     """
 
     people: np.ndarray
@@ -94,9 +95,9 @@ class Choices:
 
 @dataclass(frozen=True)
 class Month:
-    """A month of a replication: before the visits, after them and what was told of them, and who moved.
+    """The trace of one month: state before and after visits and word of mouth, and bank choices.
 
-    ``risk`` is everybody's probability of leaving their bank at its end, for any reason.
+    ``risk`` is each person's probability of churning at the end of the month, for any reason.
     """
 
     before: Moment
@@ -108,7 +109,7 @@ class Month:
 
     @property
     def left(self) -> np.ndarray:
-        """Shape (people,), who left our bank for another at the month's end."""
+        """Mask of the people who switched from our bank at the end of the month, shape (people,)."""
         found = np.zeros(self.before.bank.size, dtype=bool)
         found[self.choices.people[self.choices.own == OURS]] = True
         return found
@@ -116,7 +117,7 @@ class Month:
 
 @contextmanager
 def watched(months: int) -> Iterator[deque[Month]]:
-    """Write down the last months of the one option that is projected within."""
+    """Record the last ``months`` months of the single option simulated inside the block."""
     found: deque[Month] = deque(maxlen=months)
     now: dict[str, Any] = {}
 

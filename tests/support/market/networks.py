@@ -1,4 +1,4 @@
-"""Small networks and addresses for the tests of word of mouth."""
+"""Small networks and draw ids for word-of-mouth tests."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ _TRIES = 100
 
 
 def stories(count: int, first: int = 0) -> DrawId:
-    """Addresses of stories ``first`` to ``first + count - 1``."""
+    """Return the draw ids of stories ``first`` to ``first + count - 1``."""
     return DrawId.of(np.arange(first, first + count), 5, np.full(count, 3))
 
 
 def matrix(network: Network) -> Any:
-    """Adjacency matrix."""
+    """Return the network's sparse adjacency matrix."""
     ones = np.ones(network.tie.size, dtype=np.int64)
     return sparse.csr_matrix((ones, network.tie, network.first), shape=(network.people, network.people))
 
@@ -35,23 +35,23 @@ def cascade(
     who: DrawId,
     key: Any,
 ) -> StoryAudience:
-    """Who hears stories that every hearer passes on along each tie with a probability."""
+    """Return the audience of stories that each recipient relays along each tie with a given probability."""
     return relay_stories(network, begun, teller, probability * network.mean_ties, who, key)
 
 
 def of_pairs(people: int, one: Any, other: Any, strong: Any = None) -> Network:
-    """Network of the ties between ``one`` and ``other``, each tie named once; all strong by default."""
+    """Build a network with ties between ``one`` and ``other``, each listed once and strong by default."""
     strong = np.ones(len(one), dtype=np.bool_) if strong is None else strong
     return build_network_from_pairs(people, np.array(one, np.int32), np.array(other, np.int32), strong)
 
 
 def star(leaves: int) -> Network:
-    """Person 0 is tied to everybody else."""
+    """Build a star network with person 0 at the centre."""
     return of_pairs(leaves + 1, np.zeros(leaves), np.arange(1, leaves + 1))
 
 
 def assert_proper(network: Network) -> None:
-    """No self ties, no double ties, neighbours ascending, both ends of a tie agree."""
+    """Assert that a network is symmetric, has sorted neighbours and has no self-loops or duplicate ties."""
     assert network.first.dtype == np.int64
     assert network.tie.dtype == np.int32
     assert network.strong.dtype == np.bool_
@@ -70,7 +70,7 @@ def assert_proper(network: Network) -> None:
 
 
 def digest(*arrays: np.ndarray[Any, Any]) -> str:
-    """Short hash of arrays, the same on every machine."""
+    """Return a short, platform-independent hash of integer arrays."""
     found = hashlib.blake2b(digest_size=8)
     for array in arrays:
         found.update(np.ascontiguousarray(array).astype("<i8").tobytes())
@@ -78,7 +78,7 @@ def digest(*arrays: np.ndarray[Any, Any]) -> str:
 
 
 def complete(people: int) -> Network:
-    """Network in which everybody knows everybody; for theory, with up to a few thousand people."""
+    """Build a complete graph; suitable for up to a few thousand people."""
     one, other = np.triu_indices(people, 1)
     return build_network_from_pairs(
         people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_)
@@ -86,11 +86,11 @@ def complete(people: int) -> Network:
 
 
 def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
-    """Random network: ``people * ties / 2`` ties between random pairs; a person's number of them is Poisson.
+    """Build a random graph with ``people * ties / 2`` ties, whose degrees are approximately Poisson.
 
     Parameters
     ----------
-    ties : mean number a person; at most half of all there could be.
+    ties : mean degree, at most half of the maximum possible.
     weak_share : share of ties that are weak, 0..1.
 
     References
@@ -115,7 +115,7 @@ def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: fl
 
 
 def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
-    """Random network in which everybody has the same number of ties.
+    """Build a random regular graph, in which everyone has the same number of ties.
 
     Parameters
     ----------
@@ -123,8 +123,8 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
 
     References
     ----------
-    Bollobás (1980): ends of ties paired at random; the few pairs that are no proper ties are paired anew with
-    others.
+    Bollobás (1980): the configuration model. Self-loops and duplicate ties are reshuffled with other
+    pairs.
     """
     if ties < 1 or people * ties % 2 or 10 * ties > people:
         raise ValueError("people times ties must be even, and ties at most a tenth of the people")
@@ -143,7 +143,7 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
             return build_network_from_pairs(
                 people, one.astype(np.int32), other.astype(np.int32), np.ones(one.size, dtype=np.bool_)
             )
-        # Bad pairs are shuffled together with as many others.
+        # Reshuffle the invalid pairs together with an equal number of other pairs.
         open_pairs = np.union1d(bad, np.argsort(rank[::2], kind="stable")[: bad.size])
         places = np.concatenate([2 * open_pairs, 2 * open_pairs + 1])
         ends[places] = ends[places[np.argsort(rank[places], kind="stable")]]
@@ -151,11 +151,11 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
 
 
 def _pairs(people: int, begin: int, count: int, luck: RandomStreams) -> tuple[np.ndarray, np.ndarray]:
-    """The lower and higher number of pairs drawn at random, from the ``begin``-th draw on."""
+    """Draw random pairs of people, starting at draw ``begin``; return the lower and higher indices."""
     replication, *key = luck.key("network/random")
     who = DrawId.of(np.arange(begin, begin + count), 0, np.zeros(count, dtype=np.int64))
     words = compiled.draw_words(who.low, who.high, who.day, replication, (key[0], key[1])).astype(np.uint64)
-    # Whole numbers below the people from the 64 bits of two words.
+    # Map two 32-bit words to an integer below `people`.
     ends = words[::2] * np.uint64(people) + (words[1::2] * np.uint64(people) >> np.uint64(32)) >> np.uint64(
         32
     )

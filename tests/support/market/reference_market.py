@@ -1,7 +1,7 @@
-"""The market written a second time, apart from the program: visits, memories, stories, leaving, choosing.
+"""An independent implementation of the market model: visits, memory, word of mouth, churn and choice.
 
-NumPy and one function; nothing is taken from the package but the preset's constants. Visits are drawn from a
-pool of scores and harm, so that the branch itself is not modelled again.
+It uses only NumPy and the preset's parameters. Visits are drawn from a pool of scores and harm, so the branch
+itself is not modelled again.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _MOST_VISITS = 8
 
 @dataclass(frozen=True)
 class Pool:
-    """Visits of a segment: scores without dispositions, harm (3, visits), and how many a customer a month."""
+    """A segment's visit pool: scores without disposition, harm (3, visits) and monthly visit rate."""
 
     score: np.ndarray
     harm: np.ndarray
@@ -29,7 +29,7 @@ class Pool:
 
 
 def ring_of_ties(people: int, random: np.random.Generator) -> np.ndarray:
-    """Sixteen neighbours each, a quarter of them anybody."""
+    """Return 16 ring neighbours for each person, with 25% of them rewired at random."""
     near = (np.arange(people)[:, None] + np.r_[-8:0, 1:9]) % people
     return np.where(random.random((people, 16)) < 0.25, random.integers(people, size=(people, 16)), near)
 
@@ -37,11 +37,11 @@ def ring_of_ties(people: int, random: np.random.Generator) -> np.ndarray:
 def second_market(
     pools: list[Pool], share: list[float], people: int, seed: int, burn_in: int = 24, months: int = 12
 ) -> dict[str, float]:
-    """A year of the baseline: retained, satisfied, told of good and of bad visits, and lost by reason.
+    """Simulate a baseline year and return retention, satisfaction, people told and churn by reason.
 
     Parameters
     ----------
-    pools, share : by segment, the latter of the people.
+    pools, share : the visit pool and population share of each segment.
     """
     leaving, random = RULES.leaving, np.random.default_rng(seed)
     ties = ring_of_ties(people, random)

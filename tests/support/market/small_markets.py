@@ -1,4 +1,4 @@
-"""What the tests of the market share: a small branch, small markets on it, and states written out by hand."""
+"""Helpers for market tests: a small branch, small markets and hand-built states."""
 
 from __future__ import annotations
 
@@ -66,7 +66,7 @@ SMALL: dict[str, Any] = {
         },
     },
 }
-"""Two tellers and a machine, open two hours on Mondays and Tuesdays; some 32 visits a day."""
+"""Two tellers and a machine, open for two hours on Mondays and Tuesdays, with about 32 visits a day."""
 
 MARKET: dict[str, Any] = {
     "customers": 300,
@@ -84,7 +84,7 @@ def scenario_of(
     folder: Path | None = None,
     **head: Any,
 ) -> Scenario:
-    """A scenario with a small market; ``market`` and ``plan`` change values by dotted path."""
+    """Build a small market scenario; ``market`` and ``plan`` change values by dotted path."""
     data = {
         "scenario": "Small market",
         "replications": 2,
@@ -99,7 +99,7 @@ def scenario_of(
 def scored_market(
     ours: ScoreDistribution, rival: ScoreDistribution, months: int = 3, **changes: Any
 ) -> Market:
-    """A market whose banks all have named scores; our branch only says who comes when."""
+    """Build a market in which every bank has a given score distribution; the map supplies only arrivals."""
     found = scenario_of(market={"months": months}).options[0].market
     assert found is not None
     named = [ours, rival, rival]
@@ -108,13 +108,13 @@ def scored_market(
 
 
 def behaviour_with(**values: Any) -> Behaviour:
-    """The default behaviour with some constants changed; dots in names are written as double underscores."""
+    """Return the default behaviour with changes; write dots in paths as double underscores."""
     changes = {path.replace("__", "."): value for path, value in values.items()}
     return load_behaviour({"preset": "rules-of-thumb", "set": changes}).behaviour
 
 
 def state_of(bank: list[int], banks: int = 2, **values: Any) -> State:
-    """People long with the given banks, of no opinion and unharmed, unless ``values`` says otherwise."""
+    """Build a state of neutral, long-standing customers of the given banks, overridden by ``values``."""
     people = len(bank)
     found = State(
         segment=np.zeros(people, dtype=np.int64),
@@ -137,7 +137,7 @@ def state_of(bank: list[int], banks: int = 2, **values: Any) -> State:
 
 
 def others(state: State) -> BankAttraction:
-    """What the other banks of a state have to draw people, where all are open and as large."""
+    """Return the attraction of the other banks when all banks are open and equally large."""
     count = state.banks
     names, there = tuple(map(str, range(count))), np.ones(count, dtype=bool)
     banks = BankChoiceSet.from_shares(names, np.full(count, 1 / count), there, np.zeros(count))
@@ -156,7 +156,7 @@ def move_model_of(
     has_closed: bool = False,
     **changes: Any,
 ) -> ChurnChoiceModel:
-    """Model the moves of a state in which nobody feels that friends left; ``changes`` are interventions."""
+    """Build the churn and choice model without peer effects; ``changes`` are interventions."""
     count, segments = state.banks, int(state.segment.max()) + 1
     banks = banks or BankChoiceSet.from_shares(
         tuple(map(str, range(count))), np.ones(count), np.ones(count, bool), np.zeros(count)
@@ -184,7 +184,7 @@ def sample_choices(
     *,
     newcomers: bool,
 ) -> IntArray:
-    """Draw the bank that each person chooses when everybody leaves theirs, or is replaced by a newcomer."""
+    """Sample each person's new bank when everyone churns or is replaced by a newcomer."""
     certain = {
         "died": 1e6 * newcomers,
         "moved": 0.0,
@@ -205,7 +205,7 @@ def visits_of(
     harm: Sequence[Sequence[float] | np.ndarray] | None = None,
     day: int = 3,
 ) -> Visits:
-    """Visits in the order given, each with luck of its own; ``harm`` by cause, none if it is not given."""
+    """Build visits in the given order, each with its own draw id; ``harm`` is by cause and defaults to 0."""
     count = len(person)
     return Visits(
         person=np.array(person, dtype=np.int64),
@@ -220,5 +220,5 @@ def visits_of(
 
 
 def told_quantile(u: np.ndarray[Any, Any], mean: float, dispersion: float) -> np.ndarray[Any, Any]:
-    """How many are told at each ``u``."""
+    """Return the quantiles of the audience size at the probabilities ``u``."""
     return np.searchsorted(audience_size_cdf(mean, dispersion), u, side="right")

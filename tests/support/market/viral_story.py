@@ -1,4 +1,4 @@
-"""One story in a town where nothing else is told, simulated by `journeysim.run`, and its closed forms."""
+"""The spread of a single story in an otherwise quiet market, and closed forms to compare it with."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ QUIET = {
 
 
 def reach_by_month(word_of_mouth, *, audience, retold, replications, network="none"):
-    """Return the share of the town for whom the story has counted, shape (replications, months).
+    """Return the cumulative share of people reached by the story, shape (replications, months).
 
-    It is seen first by 2% of the town.
+    The story initially reaches 2% of the population.
     """
     scenario = town(
         replications=replications,
@@ -52,7 +52,7 @@ def reed_frost(reproduction, seeds):
 
 @cache
 def outbreak(model, reproduction, replications):
-    """Return the simulated and the Reed-Frost curve of a story that 2% of the town see first."""
+    """Return the simulated and Reed-Frost curves of a story that initially reaches 2% of people."""
     simulated = reach_by_month(
         {"model": model}, audience=reproduction / 0.8, retold=0.8, replications=replications
     )
@@ -61,11 +61,11 @@ def outbreak(model, reproduction, replications):
 
 CONTAGIONS = {"simple": {"model": "cascade"}, "complex": {"model": "threshold", "threshold": {"contacts": 3}}}
 NETWORKS = {"clustered": 0.0, "random": 1.0}
-"""Rewiring of a ring with 16 ties each."""
+"""Rewiring probabilities of a ring network of degree 16."""
 
 
 def centola(contagion, network, replications):
-    """Return the reach by month where everybody who is convinced tells about 12 of their 16 ties."""
+    """Return the monthly reach when each convinced person tells about 12 of their 16 contacts."""
     return reach_by_month(
         CONTAGIONS[contagion],
         audience=12,

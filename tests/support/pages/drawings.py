@@ -1,4 +1,4 @@
-"""Journey drawings of any number of touchpoints, and what must hold of where their parts stand."""
+"""Hypothesis strategies for journey drawings, and checks of their layout."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ WAYS = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
 SOLID = (PanelKind.STAGE, PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT, PanelKind.QUEUE)
 BARS = (PanelKind.PLANNED, PanelKind.SIMULATED, PanelKind.TAIL)
 HAIR = 1e-4
-"""Overlaps up to this are no overlaps, inches."""
+"""Tolerance for overlaps, in inches."""
 
 NAMES = st.sampled_from(
     [
@@ -86,19 +86,19 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
 
 @st.composite
 def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
-    """What a drawing of so many touchpoints may say: long names, any ways between them."""
+    """Generate the content of a drawing with long names and arbitrary routes."""
     count = draw(counts)
     stages = draw(st.integers(1, min(count, 6)))
     was_run = draw(st.booleans())
     touchpoints = [draw(cards(number, stages, was_run)) for number in range(count)]
-    # As in every map: a stage has a touchpoint, and those of a stage stand together.
+    # As in a real map, every stage has a touchpoint and touchpoints are grouped by stage.
     used = sorted({card.stage for card in touchpoints})
     touchpoints = sorted(
         (TouchpointCard(**{**vars(card), "stage": used.index(card.stage)}) for card in touchpoints),
         key=lambda card: card.stage,
     )
     end = st.integers(0, count - 1)
-    # To one touchpoint, such as a counter, half of all ways may lead.
+    # Up to half of the routes can lead to one touchpoint, such as a counter.
     target = draw(st.sampled_from([end, st.one_of(end, st.just(draw(end)))]))
     way = st.tuples(
         end, target, st.sampled_from(list(RouteKind)), st.sampled_from([math.nan, 0.001, 0.4, 1.0])
@@ -123,14 +123,14 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
 
 
 def lost_at_the_end_of(names: list[str], draw: st.DrawFn) -> LostVisit:
-    """A visit to these touchpoints that ended unserved."""
+    """Generate a visit to these touchpoints that ends without service."""
     scores = {name: draw(st.floats(-1, 1)) for name in names}
     outcome = draw(st.sampled_from(["balked", "reneged", "rejected", "closed"]))
     return LostVisit(scores, names[-1], outcome, draw(st.floats(0, 300)), date(2027, 1, 4), 600.0, 12, 20)
 
 
 def clashes(picture: Drawing) -> list[str]:
-    """Whatever stands where something else does, or outside of the page."""
+    """List the elements of a drawing that overlap or lie outside the page."""
     words = [shape for shape in picture.shapes if isinstance(shape, TextBlock)]
     ways = [shape for shape in picture.shapes if isinstance(shape, Polyline) and shape.stroke in WAYS]
     texts = edges([word.box for word in words])
@@ -165,12 +165,12 @@ def clashes(picture: Drawing) -> list[str]:
 
 
 def panels(picture: Drawing, surfaces: tuple[PanelKind, ...]) -> list[Box]:
-    """Areas of some kinds."""
+    """Return the boxes of the panels of the given kinds."""
     return [shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface in surfaces]
 
 
 def parts_of(path: Polyline) -> list[Box]:
-    """The straight parts of a line, a hair wide; all are horizontal or vertical."""
+    """Return the horizontal and vertical segments of a line as thin boxes."""
     return [
         Box(min(x0, x1) - HAIR, min(y0, y1) - HAIR, abs(x1 - x0) + 2 * HAIR, abs(y1 - y0) + 2 * HAIR)
         for (x0, y0), (x1, y1) in pairwise(path.points)
@@ -178,19 +178,19 @@ def parts_of(path: Polyline) -> list[Box]:
 
 
 def edges(boxes: list[Box]) -> np.ndarray:
-    """Left, upper, right and lower edges, shape (boxes, 4)."""
+    """Return the left, top, right and bottom edges, shape (boxes, 4)."""
     return np.array([(box.x, box.y, box.right, box.bottom) for box in boxes]).reshape(-1, 4)
 
 
 def overlapping(some: np.ndarray, others: np.ndarray) -> np.ndarray:
-    """Which share an area, shape (some, others)."""
+    """Return a mask of the pairs of boxes that overlap, shape (some, others)."""
     low = np.maximum(some[:, None, :2], others[None, :, :2])
     high = np.minimum(some[:, None, 2:], others[None, :, 2:])
     return ((high - low) > 1.5 * HAIR).all(axis=2)
 
 
 def within(some: np.ndarray, others: np.ndarray) -> np.ndarray:
-    """Which lie in which, shape (some, others)."""
+    """Return a mask of the boxes in ``some`` that lie inside those in ``others``, shape (some, others)."""
     return (
         (some[:, None, :2] >= others[None, :, :2] - HAIR) & (some[:, None, 2:] <= others[None, :, 2:] + HAIR)
     ).all(axis=2)

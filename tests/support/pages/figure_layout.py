@@ -1,4 +1,4 @@
-"""What a reader would see wrong with a figure, found by its renderer."""
+"""Detect layout faults in a rendered Matplotlib figure."""
 
 from __future__ import annotations
 
@@ -18,13 +18,14 @@ FIGURES = sorted(
 """Functions that draw a figure from tables."""
 
 _SLACK = 1.5
-"""Pixels that texts may touch one another."""
+"""Permitted overlap between labels, in pixels."""
 
 
 def faults(figure: Figure) -> list[str]:
-    """Texts outside of the figure or over one another, and legends over what is drawn; empty: none.
+    """List labels that overlap or lie outside the figure, and legends that cover the plot.
 
-    Texts that are turned are only held to stay inside: their boxes are larger than what is written.
+    Rotated labels are only checked for lying inside the figure, because their bounding boxes are larger than
+    their text.
     """
     canvas = FigureCanvasAgg(figure)
     canvas.draw()
@@ -47,7 +48,7 @@ def faults(figure: Figure) -> list[str]:
 
 
 def texts_of(figure: Figure) -> list[str]:
-    """Everything written in a figure."""
+    """Return all visible text in a figure."""
     return [text.get_text() for text in _texts(figure)]
 
 
@@ -59,7 +60,7 @@ def _texts(artist: Artist) -> list[Text]:
 
 
 def _hidden(figure: Figure) -> set[Text]:
-    """Labels of ticks beyond the ends of their axis: they exist and are not drawn."""
+    """Return the tick labels outside the axis limits, which exist but are not drawn."""
     labels: set[Text] = set()
     for axes in figure.axes:
         for axis in (axes.xaxis, axes.yaxis):
@@ -77,7 +78,7 @@ def _legends(figure: Figure, renderer: RendererAgg) -> list[str]:
         if box.x0 < -1 or box.y0 < -1 or box.x1 > figure.bbox.x1 + 1:
             messages.append("the legend is cut off")
         if any(_overlap(box, axes.get_tightbbox(renderer)) for axes in figure.axes):
-            messages.append("the legend lies over what is drawn")
+            messages.append("the legend covers the plot")
     return messages
 
 

@@ -1,4 +1,4 @@
-"""Small tables with known numbers, for tests of what is drawn from them."""
+"""Small tables with known values, for figure tests."""
 
 from __future__ import annotations
 
@@ -47,14 +47,14 @@ WALK = journey_of(
         },
     }
 )
-"""A map in which customers pass `POINTS` in turn, but for the third, after which they leave."""
+"""A map in which customers visit `POINTS` in order and leave after the third or the last."""
 
 Row = tuple[str, str, str, int, float]
 """Scope, name, metric, month and mean of the first option."""
 
 
 def rows() -> Iterable[Row]:
-    """Means of everything that figures of summaries show, all different."""
+    """Yield a mean for every metric that the summary figures show."""
     value = 100.0
 
     def following() -> float:
@@ -82,7 +82,7 @@ def rows() -> Iterable[Row]:
 
 
 def summary_of(options: Sequence[str] = TWO, half: float | None = 0.05) -> pl.DataFrame:
-    """A summary; each option has 1% more than the one before. ``half``: of the intervals, as a share."""
+    """Build a summary in which successive options are 1% higher; ``half`` is the relative half-width."""
     means = [
         (option, scope, name, metric, month, mean * (1 + at / 100))
         for at, option in enumerate(options)
@@ -97,7 +97,7 @@ def summary_of(options: Sequence[str] = TWO, half: float | None = 0.05) -> pl.Da
 
 
 def differences_of(options: Sequence[str] = TWO, half: float | None = 0.5) -> pl.DataFrame:
-    """Differences of the options but the first: 1, 2, … for the wait, a tenth of that in shares."""
+    """Build differences from the first option, proportional to each option's position."""
     differences = [
         (option, "all", "", metric, 0, at * factor, at % 2 == 1)
         for at, option in enumerate(options[1:], start=1)
@@ -117,9 +117,9 @@ def differences_of(options: Sequence[str] = TWO, half: float | None = 0.5) -> pl
 
 
 def metrics_of(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame:
-    """Worth of each option in each world: the first has 0, the others lose in the first worlds and then gain.
+    """Build each option's NPV by replication: 0 for the first option, rising from a loss for the others.
 
-    Each loses in one world more than the one before.
+    Each option has a loss in one more replication than the previous option.
     """
     rows = [
         (option, world, "all", "", "worth_3_years", 0, 1e5 * (world - at + 0.5) if at else 0.0)
@@ -132,7 +132,7 @@ def metrics_of(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame:
 
 
 def sensitivity_of(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers.count")) -> pl.DataFrame:
-    """What `tornado` takes: each parameter moves less than the one before."""
+    """Build the input of `tornado`, with each parameter's effect smaller than the previous one."""
     moves = [
         (
             parameter,
@@ -151,7 +151,7 @@ def sensitivity_of(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers
 
 
 def steps_of(option: str, replication: int, tellers: int = 2, days: int = 5) -> pl.DataFrame:
-    """Steps of the smallest branch."""
+    """Simulate a single-queue branch and return its steps."""
     journey = journey_of(one_queue(staff__tellers__count=tellers))
     simulated = simulate_replication(
         journey,
@@ -168,6 +168,6 @@ def steps_of(option: str, replication: int, tellers: int = 2, days: int = 5) -> 
 
 
 def renamed(table: pl.DataFrame, options: Sequence[str]) -> pl.DataFrame:
-    """The rows of the first option under each of some names."""
+    """Repeat the rows of the first option under each of the given names."""
     first = table.filter(pl.col("option") == table["option"][0])
     return pl.concat([first.with_columns(option=pl.lit(option)) for option in options])

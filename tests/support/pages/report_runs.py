@@ -1,4 +1,4 @@
-"""Runs to make reports of: small, and awkward in every way that a report must bear."""
+"""Small runs that cover the awkward cases a report must handle."""
 
 from __future__ import annotations
 
@@ -69,43 +69,43 @@ LOG = "day,at,wait,outcome\n" + "".join(
     for day in (4, 5)
     for minute, wait in ((1, 0), (3, 1.5), (4, 3), (9, 0.5), (20, 0), (21, 2))
 )
-"""Minutes of waiting, of two days."""
+"""Two days of recorded arrivals, with waits in minutes."""
 
 
 def options_run() -> Run:
-    """Four options of a branch, with steps and a contrast; names hold what HTML would take for its own."""
+    """Run four branch options with steps, a contrast and names that contain HTML markup."""
     return run(parse_scenario(small_scenario(OPTIONS), "s.yaml"), jobs=1)
 
 
 def bare_run() -> Run:
-    """A map alone, one replication of it."""
+    """Run one replication of a map without options."""
     return run(parse_scenario(small_scenario("days: 2\nreplications: 1\n"), "s.yaml"), jobs=1)
 
 
 def grid_run() -> Run:
-    """Three dozen options, without steps."""
+    """Run a grid of 36 options without steps."""
     return run(parse_scenario(small_scenario(GRID), "s.yaml"), jobs=1, steps=False)
 
 
 def hundreds_run() -> Run:
-    """As many options as nobody can read."""
+    """Run a grid of 240 options, too many to display."""
     scales = ", ".join(f"{0.5 + number / 100:.2f}" for number in range(120))
     text = f"days: 1\nreplications: 2\ngrid: {{arrivals.scale: [{scales}], staff.tellers.count: [3, 4]}}\n"
     return run(parse_scenario(small_scenario(text), "s.yaml"), jobs=1, steps=False)
 
 
 def market_run(folder: Path) -> Run:
-    """Two options in a market, kept in a folder."""
+    """Run two options in a market and save the run in a folder."""
     return run(write_market(folder, MARKET), jobs=1, steps=False, out=folder)
 
 
 def branches_run(folder: Path) -> Run:
-    """A bank of two branches."""
+    """Run a bank with two branches."""
     return run(write_market(folder, BRANCHES), jobs=1, steps=True)
 
 
 def observed_run(folder: Path) -> Run:
-    """A map that has its arrivals, and what became of them, from a log."""
+    """Run a map whose arrivals and observed outcomes come from a log."""
     (folder / "log.csv").write_text(LOG)
     text = SMALL_MAP.replace(
         "{per_hour: 40}",

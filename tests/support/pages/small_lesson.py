@@ -1,4 +1,4 @@
-"""The smallest lesson, for tests of what is done with lessons."""
+"""A minimal lesson for tests."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ journey:
 
 
 def small_lesson(*changes: tuple[str, str]) -> Lesson:
-    """The lesson, with texts in its file replaced."""
+    """Parse the minimal lesson after applying (old, new) text replacements."""
     text = SMALL_LESSON
     for old, new in changes:
         assert text.count(old) == 1, old

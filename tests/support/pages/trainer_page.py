@@ -1,4 +1,4 @@
-"""The trainer's page as tests drive it."""
+"""Helpers that drive the trainer's page in a browser."""
 
 from __future__ import annotations
 
@@ -6,17 +6,17 @@ from collections.abc import Callable
 from typing import Any
 
 Open = Callable[..., Any]
-"""Opens a page and returns it when it is ready; collects what its console says in ``page.said``."""
+"""A function that opens a page, waits until it is ready and collects console output in ``page.said``."""
 
 
 def ready(page: Any) -> None:
-    """Wait until the first lesson is there."""
+    """Wait until the first lesson has loaded."""
     page.wait_for_function("window.journeysim?.ready")
     page.evaluate("journeysim.ready")
 
 
 def piles(page: Any) -> Any:
-    """How many lie in each pile, left and right."""
+    """Return the number of customers in each pile, on the left and on the right."""
     return page.evaluate("journeysim.counts()")
 
 
@@ -25,7 +25,7 @@ def step(page: Any) -> str:
 
 
 def go_to(page: Any, wanted: str) -> None:
-    """Press the clicker until a step of the lesson is reached."""
+    """Press Page Down until the lesson reaches the given step."""
     for _ in range(16):
         if step(page) == wanted:
             return

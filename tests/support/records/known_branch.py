@@ -1,4 +1,4 @@
-"""A branch whose roster, service and patience are known, and the tickets that its machine would write."""
+"""Synthetic ticket logs of a branch with a known roster, service time and patience."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ PICKS: dict[str, Callable[[dict[int, float]], int]] = {
     "lowest number": min,
     "free shortest": lambda free: max(free, key=free.__getitem__),
 }
-"""Rules by which a free server is picked: number and since when free."""
+"""Rules for choosing a server from a mapping of server number to the time it became free."""
 
 
 def tickets(
@@ -27,11 +27,11 @@ def tickets(
     patience_min: float = 21.0,
     seed: int = 1,
 ) -> pl.DataFrame:
-    """Tickets of days from 9:00 to 17:00, as `read_log` returns them; the roster is (hour, people)."""
+    """Simulate tickets from 09:00 to 17:00 in the format of `read_log`; the roster is (hour, headcount)."""
     luck = np.random.default_rng(seed)
     rows = []
     for number in range(days):
-        # Saturdays and Sundays are left out.
+        # Skip weekends.
         day = date(2027, 3, 1) + timedelta(days=number // 5 * 7 + number % 5)
         for row in _day(luck, per_hour, roster, PICKS[pick], service_min, patience_min):
             moments = [
@@ -61,7 +61,7 @@ def _day(
     service_min: float,
     patience_min: float,
 ) -> list[tuple[int | None, int | None, int | None, int | None, str | None]]:
-    """One day's (arrived, started, ended, left, server), whole seconds after midnight."""
+    """Simulate one day as (arrived, started, ended, left, server), in whole seconds after midnight."""
     order = count()
     events = [(hour * 3600.0, 0, next(order), ("roster", people)) for hour, people in roster]
     now = 9 * 3600.0

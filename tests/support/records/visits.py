@@ -1,4 +1,4 @@
-"""Visits to two desks of a made-up branch over four days, to be written as many systems write them."""
+"""Four days of synthetic visits to two desks, for writing in the formats of various ticket systems."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import polars as pl
 from journeysim.calibration import read_log
 
 IN_VAIN = timedelta(seconds=25)
-"""How long a desk waits for somebody whom it has called."""
+"""How long a desk waits for a no-show."""
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ class Visit:
 
 
 def visits() -> list[Visit]:
-    """A hundred visits; every ninth customer has gone when called, unless served at once."""
+    """Return 100 visits; every ninth customer is a no-show unless called within a minute."""
     found = []
     for day in range(4):
         opening = datetime(2027, 3, 1 + day, 9, 0, 7)  # noqa: DTZ001 (the branch's own clock)
@@ -58,7 +58,7 @@ def visits() -> list[Visit]:
 
 
 def write(path: Path, head: str | None, rows: Iterable[Sequence[Any]], separator: str = ",") -> Path:
-    """Write a log; moments as 2027-03-01 09:00:07, lengths as 00:04:00, None as nothing."""
+    """Write a log with timestamps as 2027-03-01 09:00:07, durations as 00:04:00 and None as empty."""
 
     def text(cell: Any) -> str:
         if isinstance(cell, timedelta):
@@ -74,7 +74,7 @@ def write(path: Path, head: str | None, rows: Iterable[Sequence[Any]], separator
 
 
 def measures(tickets: pl.DataFrame) -> tuple[float, ...]:
-    """Customers, mean wait and service of those served, how many gave up, needs and servers."""
+    """Return the customer count, mean wait and service time, and counts of no-shows, needs and servers."""
     served = tickets.filter("served")
     return (
         tickets.height,
@@ -87,7 +87,7 @@ def measures(tickets: pl.DataFrame) -> tuple[float, ...]:
 
 
 def truth(which: Callable[[Visit], bool] = lambda visit: True) -> tuple[float, ...]:
-    """What `measures` must find in a log of these visits."""
+    """Return the expected result of `measures` for a log of the selected visits."""
     log = [visit for visit in visits() if which(visit)]
     served = [visit for visit in log if visit.came]
     wait, service = (

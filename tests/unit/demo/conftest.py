@@ -1,4 +1,4 @@
-"""A browser with the trainer's page: the small lesson as one file."""
+"""Browser fixtures for the trainer's page, with the minimal lesson as a standalone file."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.demo import Lesson, LessonPage
 
 @pytest.fixture(scope="module")
 def opened(browser: str) -> Iterator[Open]:
-    """Open pages in one browser; each has a profile of its own."""
+    """Yield a function that opens each page in a new context of one shared browser."""
     api = pytest.importorskip("playwright.sync_api")
     with api.sync_playwright() as driver:
         chromium = driver.chromium.launch(executable_path=browser, args=list(BROWSER_FLAGS[1:]))
@@ -44,7 +44,7 @@ def lesson() -> Lesson:
 
 @pytest.fixture(scope="module")
 def file(lesson: Lesson, tmp_path_factory: pytest.TempPathFactory) -> str:
-    """Address of the small lesson as one file."""
+    """Return the URL of the minimal lesson saved as a standalone file."""
     path = tmp_path_factory.mktemp("page") / "demo.html"
     path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")
     return path.as_uri()

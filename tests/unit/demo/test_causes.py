@@ -1,4 +1,4 @@
-"""What differs between the two branches is seen, also where no staff differ; and names are read whole."""
+"""The page shows how the two branches differ, even with equal staffing, and shows names in full."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ LOOK_ALIKE = """() => {
 
 
 def shown(opened: Any, folder: Path, journey: Path, name: str, change: dict[str, Any]) -> Any:
-    """The page of one option beside today."""
+    """Open a page that compares one option with the baseline."""
     lessons = generate_lessons(what_if(load_journey(journey), {"Today": {}, name: change}))
     path = folder / "page.html"
     path.write_text(LessonPage(lessons).build_document().render_html(), encoding="utf-8")
@@ -35,9 +35,9 @@ def shown(opened: Any, folder: Path, journey: Path, name: str, change: dict[str,
 
 WINDOWS = """() => Object.fromEntries(journeysim.cause().groups.map(group => [
     journeysim.cause().map.groups[group].name,
-    [0, 1].map(side => journeysim.cause().statesOf(group, side).map(state => state[0]).join("")),
+    [0, 1].map(side => journeysim.cause().getWindowStates(group, side).map(state => state[0]).join("")),
 ]))"""
-"""How each window is drawn, by first letters: attentive, indifferent, missing, lunch, off."""
+"""The state of each counter window by initial: attentive, indifferent, missing, lunch, off."""
 
 ALL_AT_NOON = {
     "people": 4,
@@ -62,25 +62,25 @@ CAUSES: dict[str, tuple[dict[str, Any], dict[str, list[str]]]] = {
     ),
     "more customers": ({"arrivals.scale": 1.3}, {"tellers": ["aaaa", "aaaa"]}),
 }
-"""A change to the city branch, whose staff look up at 80%, and how the windows that it concerns are drawn.
+"""Changes to the city branch (80% attentive staff) and the expected states of the affected windows.
 
-Who looks up is seen only where that is what differs.
+Attentiveness is only drawn when it differs between the options.
 """
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CAUSES)
-def test_windows_show_what_is_different(opened: Any, tmp_path: Path, name: str) -> None:
+def test_windows_show_the_staffing_difference(opened: Any, tmp_path: Path, name: str) -> None:
     change, windows = CAUSES[name]
     page = shown(opened, tmp_path, CITY, name, change)
     assert page.evaluate(WINDOWS) == windows
-    # The same stands above those who left.
+    # The reveal step shows the same windows.
     go_to(page, "reveal")
     assert page.evaluate(WINDOWS) == windows
     assert page.said == []
 
 
-def test_a_group_helps_where_it_serves_a_line_of_its_own_side_alone() -> None:
+def test_extra_queues_are_those_served_in_one_option_only() -> None:
     today = load_journey(CITY)
     changed = today.patched(HELPS)
     vip, counter = list(today.staff).index("vip_window"), list(today.queues).index("counter_line")
@@ -91,13 +91,13 @@ def test_a_group_helps_where_it_serves_a_line_of_its_own_side_alone() -> None:
 @pytest.mark.parametrize(
     ("journey", "is_phone"), [("city-branch", False), ("call-centre", True), ("six-calls", True)]
 )
-def test_a_phone_line_is_known_by_its_channels(journey: str, is_phone: bool) -> None:
+def test_phone_line_is_detected_from_channels(journey: str, is_phone: bool) -> None:
     assert load_journey(ROOT / "journeys" / f"{journey}.yaml").is_phone_line is is_phone
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("change", [HELPS, REROUTED], ids=["another line", "another way"])
-def test_the_cause_is_seen_before_the_film_where_no_staff_differ(
+def test_cause_is_visible_before_playback_with_equal_staffing(
     opened: Any, tmp_path: Path, change: dict[str, Any]
 ) -> None:
     page = shown(opened, tmp_path, CITY, "Changed", change)
@@ -111,7 +111,7 @@ def test_the_cause_is_seen_before_the_film_where_no_staff_differ(
 @pytest.mark.parametrize(
     "name", ["The adviser at the VIP window helps the counter", "贵宾室柜员没有贵宾客户时也叫柜台的号码"]
 )
-def test_names_of_options_are_not_cut(opened: Any, tmp_path: Path, name: str) -> None:
+def test_option_names_are_not_truncated(opened: Any, tmp_path: Path, name: str) -> None:
     page = shown(opened, tmp_path, CITY, name, HELPS)
     for wanted in ("ask", "watch", "reveal"):
         go_to(page, wanted)
@@ -121,14 +121,14 @@ def test_names_of_options_are_not_cut(opened: Any, tmp_path: Path, name: str) ->
 
 
 @pytest.mark.slow
-def test_who_calls_hangs_up(opened: Any, tmp_path: Path) -> None:
+def test_call_centre_uses_phone_wording(opened: Any, tmp_path: Path) -> None:
     page = shown(opened, tmp_path, CALLS, "More calls", {"arrivals.scale": 1.1})
-    assert page.locator("h1").inner_text().endswith("How many hang up before somebody answers?")
+    assert page.locator("h1").inner_text().endswith("How many hang up before anyone answers?")
     assert "called" in page.locator("main h2").nth(1).inner_text()
 
 
 @pytest.mark.slow
-def test_chinese_questions_break_between_phrases_on_a_phone(opened: Any, tmp_path: Path) -> None:
+def test_chinese_questions_wrap_between_phrases_on_a_phone(opened: Any, tmp_path: Path) -> None:
     lesson = small_lesson(("How many more give up?", "柜员病了一位，中途离开的客户会多多少？"))
     path = tmp_path / "page.html"
     path.write_text(LessonPage([lesson]).build_document().render_html(), encoding="utf-8")

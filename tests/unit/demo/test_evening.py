@@ -1,4 +1,4 @@
-"""After a day: who complains to whom, who is answered, and how many hear of a bad visit."""
+"""The aftermath of a day: complaints, service recovery and word of mouth about bad visits."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ SEEDS = range(1, 21)
 
 @pytest.fixture(scope="module")
 def days() -> dict[str, list[PlaybackDay]]:
-    """Twenty days of the city branch, also with complaints solved at once, and with nobody who tells."""
+    """Simulate 20 days of the city branch: as is, with fast recovery, and without bad word of mouth."""
     options = {
         "today": {},
         "solved": {"behaviour.complaints.recovery": "fast"},
@@ -35,10 +35,10 @@ def total(days: list[PlaybackDay], name: str) -> float:
     return sum(day.compute_metrics()[name] for day in days)
 
 
-def test_most_complain_to_their_own_circle_one_in_ten_to_the_bank_and_few_to_everybody(
+def test_complaint_channels_match_the_taught_shares(
     days: dict[str, list[PlaybackDay]],
 ) -> None:
-    """As it is taught: 85 to 95%, 5 to 15% and 1 to 5%."""
+    """The taught shares are 85-95% to friends, 5-15% to the bank and 1-5% in public."""
     complaints = np.array([total(days["today"], name) for name in COMPLAINTS])
     circle, bank, everybody = complaints / complaints.sum()
     assert 0.85 < circle < 0.95
@@ -46,16 +46,16 @@ def test_most_complain_to_their_own_circle_one_in_ten_to_the_bank_and_few_to_eve
     assert 0.01 < everybody < 0.05
 
 
-def test_who_tells_of_a_bad_visit_tells_eight_to_ten_people(days: dict[str, list[PlaybackDay]]) -> None:
+def test_bad_story_reaches_about_nine_people(days: dict[str, list[PlaybackDay]]) -> None:
     tellers = sum(int((day.aftermath.bad_story_recipients > 0).sum()) for day in days["today"])
     bad = sum(int((day.scores.score < -0.2).sum()) for day in days["today"])
     assert 0 < tellers < bad / 3
-    # Some mean to tell and meet nobody, so those who do tell a few more than nine.
+    # Senders with an audience of 0 are not counted, so the mean is slightly above 9.
     assert 8 < total(days["today"], "told_bad") / tellers < 14
     assert total(days["silent"], "told_bad") == 0
 
 
-def test_a_complaint_that_is_solved_at_once_leaves_nobody_unhappy_and_changes_nobody_else(
+def test_fast_recovery_affects_only_customers_who_complain(
     days: dict[str, list[PlaybackDay]],
 ) -> None:
     solved = 0

@@ -1,4 +1,4 @@
-"""Who is followed: a real customer of both days, chosen by the rule that the page tells."""
+"""The featured customer appears in both simulated days and is chosen by the documented rule."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def followed(lesson: Lesson, days: list[PlaybackDay]) -> FollowedCustomer | None
 
 
 def piles_of(found: FollowedCustomer, days: list[PlaybackDay]) -> tuple[str, ...]:
-    """Where both visits ended."""
+    """Return the pile in which the visit ends on each day."""
     return tuple(PILES[day.pile[visit]] for day, visit in zip(days, found.visits, strict=True))
 
 
 def doubts_about(
     lesson: Lesson, days: list[PlaybackDay], both: tuple[int, int]
 ) -> tuple[bool, bool, int, bool]:
-    """Whether somebody did not look up, or was a machine; how many were met; whether the wait was odd."""
+    """Return the ranking criteria: indifferent staff, machine use, number of steps and atypical wait."""
     staff = list(lesson.today.journey.staff.values())
     is_alike = (days[0].attentive == days[1].attentive).tolist()
     ignored = at_machine = False
@@ -55,8 +55,8 @@ def doubts_about(
 
 
 @pytest.mark.parametrize("name", LESSONS)
-def test_one_customer_comes_to_both_whose_day_convinces(name: str) -> None:
-    """Counted anew, visit by visit: also where 30% more people come, and where the left side is the worse."""
+def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
+    """Recompute the ranking independently, including lessons with more arrivals or a worse left side."""
     lesson = load_lesson(ROOT / "lessons" / f"{name}.yaml")
     days = days_of(lesson)
     found = followed(lesson, days)
@@ -84,7 +84,7 @@ def test_one_customer_comes_to_both_whose_day_convinces(name: str) -> None:
     assert len(candidates) > 1
 
 
-def test_the_side_on_which_fewer_are_lost_is_the_one_where_all_goes_well() -> None:
+def test_good_visit_is_on_the_side_with_fewer_losses() -> None:
     lesson = load_lesson(ROOT / "lessons/machine-or-teller.yaml")
     days = days_of(lesson)
     found = followed(lesson, days)
@@ -92,7 +92,7 @@ def test_the_side_on_which_fewer_are_lost_is_the_one_where_all_goes_well() -> No
     assert piles_of(found, days) == ("gave_up", "fine")
 
 
-def test_where_stories_are_asked_about_the_customer_tells_one() -> None:
+def test_followed_customer_tells_a_story_in_the_story_lesson() -> None:
     lesson = load_lesson(ROOT / "lessons/bad-story.yaml")
     days = days_of(lesson)
     found = followed(lesson, days)
@@ -102,7 +102,7 @@ def test_where_stories_are_asked_about_the_customer_tells_one() -> None:
     assert piles_of(found, days)[0] == "fine"
 
 
-def test_whose_complaint_is_solved_fares_well() -> None:
+def test_followed_customer_is_fine_after_service_recovery() -> None:
     lesson = load_lesson(ROOT / "lessons/complaints.yaml")
     days = days_of(lesson)
     found = followed(lesson, days)
@@ -111,15 +111,15 @@ def test_whose_complaint_is_solved_fares_well() -> None:
     assert days[1].aftermath.is_answered[found.visits[1]]
 
 
-def test_nobody_is_followed_where_both_sides_are_alike() -> None:
+def test_nobody_is_followed_if_both_sides_are_identical() -> None:
     lesson = small_lesson(("staff.tellers.count: 2", "staff.tellers.count: 3"))
     days = days_of(lesson)
     assert days[0].pile.tolist() == days[1].pile.tolist()
     assert followed(lesson, days) is None
 
 
-def test_only_the_greeting_spoils_a_good_visit() -> None:
-    """A short wait, and a teller who looks up: nobody laughs at that day."""
+def test_greeting_is_the_only_flaw_in_the_followed_visit() -> None:
+    """The visit has a short wait and an attentive teller, so the example is believable."""
     lesson = load_lesson(ROOT / "lessons/greeting.yaml")
     days = days_of(lesson)
     found = followed(lesson, days)

@@ -1,4 +1,4 @@
-"""The room's hands, from the first press to the quiz of a week later."""
+"""Counting the audience's votes, from the first key press to the follow-up quiz."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ pytestmark = pytest.mark.slow
 
 
 def hands(page: Any) -> list[int]:
-    """How many hands each guess has, as the room reads it."""
+    """Return the displayed vote count of each guess."""
     return [int(text or 0) for text in page.locator("#guesses em").all_inner_texts()]
 
 
-def test_each_press_is_one_hand_and_can_be_taken_back(opened, file) -> None:
+def test_key_press_adds_a_vote_and_backspace_removes_it(opened, file) -> None:
     page = opened(file)
     for key in "2212":
         page.keyboard.press(key)
@@ -34,13 +34,13 @@ def test_each_press_is_one_hand_and_can_be_taken_back(opened, file) -> None:
     assert hands(page) == [1, 0]
 
 
-def test_hands_stay_until_the_answer_and_after_a_reload(opened, file) -> None:
+def test_votes_survive_playback_and_reload(opened, file) -> None:
     page = opened(file)
     for key in "21112":
         page.keyboard.press(key)
     page.keyboard.press(" ")
     assert step(page) == "watch"
-    # Nobody guesses any more once the film runs.
+    # Voting is closed once playback starts.
     page.keyboard.press("1")
     page.keyboard.press("Backspace")
     assert hands(page) == [3, 2]
@@ -51,8 +51,8 @@ def test_hands_stay_until_the_answer_and_after_a_reload(opened, file) -> None:
     assert page.locator("#guesses .right").inner_text().startswith("✓ many")
 
 
-def test_a_quiz_for_a_week_later_knows_what_the_room_had_guessed(opened, file, tmp_path: Path) -> None:
-    """One file: to answer on a phone, and to print with the answers overleaf."""
+def test_follow_up_quiz_includes_the_votes(opened, file, tmp_path: Path) -> None:
+    """The quiz is a single file that works on a phone and prints with the answers on page 2."""
     page = opened(file)
     for key in "1112":
         page.keyboard.press(key)
@@ -66,9 +66,9 @@ def test_a_quiz_for_a_week_later_knows_what_the_room_had_guessed(opened, file, t
     asked = quiz.locator("body > section").all()
     assert [one.locator("h2").inner_text() for one in asked] == [
         "How many more give up?",
-        "2 tellers: how many customers give up on a usual day?",
+        "2 tellers: how many customers give up on a typical day?",
     ]
-    room = quiz.get_by_text("Most hands in the room: none (3 of 4)").first
+    room = quiz.get_by_text("Most popular guess: none (3 of 4)").first
     assert not room.is_visible()
     asked[0].get_by_role("button", name="none").click()
     assert room.is_visible()
@@ -82,9 +82,9 @@ def test_a_quiz_for_a_week_later_knows_what_the_room_had_guessed(opened, file, t
     assert page.said == quiz.said == printed.said == []
 
 
-def test_on_a_phone_a_tap_is_a_hand_and_then_goes_on(opened, file) -> None:
+def test_tap_votes_and_advances_on_a_phone(opened, file) -> None:
     page = opened(file, 390, 844, has_touch=True, is_mobile=True)
-    assert "space" not in page.locator("#aside").inner_text()
+    assert "space" not in page.locator("#aside").inner_text().lower()
     page.locator("#guesses button").last.tap()
     assert (hands(page), step(page)) == ([0, 1], "ask")
     assert page.locator("#next").bounding_box()["width"] > 200

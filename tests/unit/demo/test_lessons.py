@@ -1,4 +1,4 @@
-"""Lessons: what is wrong with one is said with its place, and its numbers are those of a run."""
+"""Lesson files: errors are reported with their location, and numbers match those of a run."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def problems(*changes: tuple[str, str]) -> list[str]:
     return [str(problem) for problem in caught.value.problems]
 
 
-def test_all_that_is_wrong_is_said_at_once() -> None:
+def test_all_errors_are_reported_together() -> None:
     found = problems(
         ("right: 2", "right: 2\nseeds: 4"),
         ("staff.tellers.count", "staff.teller.count"),
@@ -47,7 +47,7 @@ def test_all_that_is_wrong_is_said_at_once() -> None:
     assert found[:3] == [
         "lesson.yaml:5:1: seeds: unknown key, hint: did you mean seed?",
         "lesson.yaml:6:34: staff.teller.count: unknown path, found teller, hint: did you mean tellers?",
-        "lesson.yaml:8:9: reveal: nothing that is counted, found {ratio:gaveup}, hint: did you mean gave_up?",
+        "lesson.yaml:8:9: reveal: unknown metric, found {ratio:gaveup}, hint: did you mean gave_up?",
     ]
     assert "write 4 min" in found[3]
     assert len(found) == 4
@@ -56,20 +56,24 @@ def test_all_that_is_wrong_is_said_at_once() -> None:
 @pytest.mark.parametrize(
     ("old", "new", "said"),
     [
-        ("right: 2", "right: 3", ":4:8: right: the number of a guess is required, 1 to 2, found 3"),
+        ("right: 2", "right: 3", ":4:8: right: a guess number from 1 to 2 is required, found 3"),
         (
             'reveal: "{difference:gave_up} more, {ratio:gave_up} times as many."',
             "",
             "hint: for example reveal: Then",
         ),
-        ("[none, many]", "[many, many]", "guesses must differ"),
+        ("[none, many]", "[many, many]", "all guesses must be different"),
         ('"09:10"', '"09:50"', "until must be later than from"),
-        ('"09:10"', '"07:10"', "show.from: the branch is closed then, found 07:10"),
+        ('"09:10"', '"07:10"', "show.from: the branch is closed at this time, found 07:10"),
         ("{median:gave_up:today}", "{median:gave_up}", "hint: write {median:gave_up:today} or"),
         ("{ratio:gave_up}", "{ratio:gave_up:today}", "hint: write {ratio:gave_up}"),
         ("{ratio:gave_up}", "{rate:gave_up}", "unknown placeholder, found {rate:gave_up}"),
-        ("right: 2", "right: 2\nyear: So many.", "year: only with a market, hint: for example market: {cust"),
-        ("right: 2", "right: 2\nexpect: {gone: {ratio_at_least: 2}}", "expect.gone: nothing that is counted"),
+        (
+            "right: 2",
+            "right: 2\nyear: So many.",
+            "year: this key requires a market, hint: for example market: {cust",
+        ),
+        ("right: 2", "right: 2\nexpect: {gone: {ratio_at_least: 2}}", "expect.gone: unknown metric"),
         ("right: 2", "right: 2\nexpect: {fine: {}}", "at least one bound is required"),
         (
             "right: 2",
@@ -78,15 +82,15 @@ def test_all_that_is_wrong_is_said_at_once() -> None:
         ),
         ('show: {from: "09:10", until: "09:40"}\n', "", "the key show is missing"),
         ("right: 2", "right: 2\nyear_ask: How many?", "the key year is missing"),
-        ("right: 2", "right: 2\nyear_guesses: [20, 20]", "guesses must differ"),
+        ("right: 2", "right: 2\nyear_guesses: [20, 20]", "all guesses must be different"),
     ],
 )
-def test_slip_is_named_with_what_to_write(old: str, new: str, said: str) -> None:
+def test_mistake_is_reported_with_a_hint(old: str, new: str, said: str) -> None:
     (found,) = problems((old, new))
     assert said in found
 
 
-def test_a_room_may_watch_past_midnight() -> None:
+def test_playback_can_span_midnight() -> None:
     night = ("{open: 09:00, close: 10:00}", "{every day: '22:00-02:00'}")
     for begins, until, watched in (("23:30", "00:30", (1410, 1470)), ("00:00", "02:00", (1440, 1560))):
         lesson = small_lesson(night, ('"09:10"', f'"{begins}"'), ('"09:40"', f'"{until}"'))
@@ -95,20 +99,20 @@ def test_a_room_may_watch_past_midnight() -> None:
     assert of_a_map.playback_span == (1320, 1560)
 
 
-def test_a_text_that_begins_with_a_number_wants_quotes() -> None:
+def test_text_starting_with_a_placeholder_needs_quotes() -> None:
     with pytest.raises(InputError, match=r'write typical: "{ratio:gave_up} more\."'):
         small_lesson(
             ('"Usually {median:gave_up:today} and {median:gave_up:changed}."', "{ratio:gave_up} more.")
         )
 
 
-def test_examples_in_hints_may_be_copied() -> None:
+def test_examples_in_hints_are_valid_yaml() -> None:
     for key in ("ask", "reveal", "typical", "year"):
         for example in LessonFile.model_fields[key].examples or ():
             assert parse_leniently(f"{key}: {example}", "lesson.yaml")[0].data == {key: example}
 
 
-def test_a_translation_names_only_its_texts(tmp_path: Path) -> None:
+def test_translation_overrides_only_text(tmp_path: Path) -> None:
     lesson, translation = tmp_path / "ill.yaml", tmp_path / "ill.zh.yaml"
     lesson.write_text(SMALL_LESSON.replace("right: 2", "right: 2\nthen: ill"), encoding="utf-8")
     written = "extends: ill.yaml\nlanguage: zh\nlesson: 病了\nchanged: {name: 两位}\n"
@@ -121,7 +125,7 @@ def test_a_translation_names_only_its_texts(tmp_path: Path) -> None:
     assert find_translated_file(translation, "en") == lesson
 
 
-def test_a_shown_day_counts_what_the_run_of_its_seed_does() -> None:
+def test_playback_metrics_match_a_run_with_the_same_seed() -> None:
     lesson = small_lesson(("right: 2", "right: 2\nseed: 6"))
     done = run(lesson.day, jobs=1, steps=False, progress=None)
     for option, result in zip(lesson.day.options, done.options, strict=True):
@@ -134,11 +138,11 @@ def test_a_shown_day_counts_what_the_run_of_its_seed_does() -> None:
         assert found["busy"] == pytest.approx(of_run["utilisation"])
         assert sum(found[pile] for pile in ("gave_up", "unhappy", "fine")) == visits
         assert found["gave_up"] > 0
-        # Who has left by a time has left later as well.
+        # Counts are cumulative over the day.
         assert 0 < day.compute_metrics(9 * 60 + 30)["fine"] < found["fine"]
 
 
-def test_numbers_in_texts_are_of_the_day_shown_and_of_twenty_whole_ones() -> None:
+def test_placeholders_use_the_shown_day_and_twenty_full_days() -> None:
     lesson = small_lesson(("right: 2", "right: 2\nseed: 3"))
     numbers = simulate_lesson(lesson)
     assert lesson.file.show
@@ -159,7 +163,7 @@ def test_numbers_in_texts_are_of_the_day_shown_and_of_twenty_whole_ones() -> Non
     assert usual[1] > usual[0] > 0
 
 
-def test_check_doubts_an_unusual_day_and_names_a_usual_one() -> None:
+def test_check_warns_of_an_atypical_seed_and_suggests_another() -> None:
     by_seed = {
         seed: [
             one
@@ -178,52 +182,52 @@ def test_check_doubts_an_unusual_day_and_names_a_usual_one() -> None:
     ]
 
 
-def test_check_wants_the_right_guess_in_numbers() -> None:
+def test_check_suggests_bounds_for_the_right_guess() -> None:
     (found,) = [one for one in find_lesson_warnings(small_lesson()) if one.path == "right"]
     _, _, expect = found.hint.partition("expect: ")
     held = small_lesson(("right: 2", f"right: 2\nexpect: {expect}"))
     assert not [one for one in find_lesson_warnings(held) if one.path == "right"]
 
 
-def test_check_calls_a_guess_right_only_where_the_days_say_so() -> None:
+def test_check_confirms_a_guess_only_if_the_simulation_agrees() -> None:
     said = {
-        "": "nothing says whether guess 2 is right (many)",
+        "": "guess 2 (many) is not checked against the simulation",
         "\nexpect: {gave_up: {ratio_at_least: 1.5}}": "guess 2 is right (many)",
-        "\nexpect: {gave_up: {ratio_at_most: 1.1}}": "guess 2 is not right (many)",
+        "\nexpect: {gave_up: {ratio_at_most: 1.1}}": "guess 2 is wrong (many)",
     }
     for expect, found in said.items():
         assert describe_lesson_verdict(small_lesson(("right: 2", f"right: 2{expect}"))).startswith(
-            f"{found}; usually gave_up "
+            f"{found}; on a typical day, gave_up is "
         )
 
 
 NOTHING = {
     "nobody has a patience": (
         (", patience: {exponential: {mean: 10 min}}", ""),
-        "nobody ever gives up, as no segment has a patience, found gave_up 0 and 0",
+        "nobody ever gives up, because no segment has a patience setting, found gave_up 0 and 0",
         "none of the guesses can be right",
     ),
     "hardly anybody comes": (
         ("right: 2", "right: 2\ntoday: {set: {arrivals.scale: 0.05}}"),
-        "nothing to guess: people wait 0 min, and the busiest staff work ",
+        "there is nothing to guess: customers wait 0 min, and the busiest staff are at",
         "none of the guesses can be right",
     ),
     "only the unhappy are more": (
         ("staff.tellers.count: 2", "staff.tellers.attentive: 0"),
-        "the same in both branches on every day; what changes is unhappy ",
-        "nothing says whether guess 2 is right",
+        "the result is the same in both branches on every day; the difference is in unhappy",
+        "guess 2 (many) is not checked against the simulation",
     ),
     "nothing is changed": (
         ("staff.tellers.count: 2", "staff.tellers.count: 3"),
-        "the same in both branches on every day: the change affects nobody, found gave_up ",
-        "nothing says whether guess 2 is right",
+        "the result is the same in both branches on every day, so the change affects nobody, found gave_up",
+        "guess 2 (many) is not checked against the simulation",
     ),
 }
-"""What makes a lesson empty, what `check` then names as the reason, and what it says of the guess."""
+"""Changes that make a lesson trivial, with the reason and verdict that `check` reports."""
 
 
 @pytest.mark.parametrize("name", NOTHING)
-def test_check_names_the_reason_where_nothing_happens(name: str) -> None:
+def test_check_explains_why_a_lesson_shows_no_effect(name: str) -> None:
     change, reason, judged = NOTHING[name]
     changes = [change]
     if name == "hardly anybody comes":
@@ -235,7 +239,7 @@ def test_check_names_the_reason_where_nothing_happens(name: str) -> None:
     assert describe_lesson_verdict(lesson).startswith(judged)
 
 
-def test_check_says_when_what_is_expected_is_not_true(tmp_path: Path) -> None:
+def test_check_reports_an_expectation_that_fails(tmp_path: Path) -> None:
     false = SMALL_LESSON.replace(
         "right: 2", "right: 2\nexpect: {gave_up: {ratio_at_least: 1, ratio_at_most: 1.1}}"
     )
@@ -245,29 +249,30 @@ def test_check_says_when_what_is_expected_is_not_true(tmp_path: Path) -> None:
     assert done.returncode == 0
     today, changed = (f"{one['gave_up']:.0f}" for one in (usual.today, usual.changed))
     assert (
-        f"lesson.yaml: ok, One teller is ill: guess 2 is not right (many); usually gave_up {today} and "
-        f"{changed}, {format_ratio(usual.compute_ratio('gave_up'))} times as many" in done.stdout
+        f"lesson.yaml: ok, One teller is ill: guess 2 is wrong (many); on a typical day, "
+        f"gave_up is {today} today and {changed} with the change "
+        f"({format_ratio(usual.compute_ratio('gave_up'))} times as many)" in done.stdout
     )
     assert "warning: lesson.yaml:5:" in done.stderr
-    assert "expect.gave_up.ratio_at_most: not true on usual days, found " in done.stderr
-    assert "then guess 2 (many) may be wrong as well" in done.stderr
+    assert "expect.gave_up.ratio_at_most: this bound does not hold on a typical day, found" in done.stderr
+    assert "guess 2 (many) may therefore be wrong too" in done.stderr
     assert "ratio_at_least" not in done.stderr
 
 
-def test_schema_file_is_what_the_models_say() -> None:
+def test_lesson_schema_file_is_up_to_date() -> None:
     text = (ROOT / "schemas" / "lesson.json").read_text(encoding="utf-8")
     fresh = json.dumps(build_lesson_schema(), ensure_ascii=False, indent=2) + "\n"
-    assert text == fresh, "renew it: journeysim schema lesson > schemas/lesson.json"
+    assert text == fresh, "regenerate it: journeysim schema lesson > schemas/lesson.json"
 
 
-def test_the_year_after_it_rests_on_the_presets_own_values() -> None:
+def test_year_projection_does_not_sample_parameters() -> None:
     year = load_lesson(ROOT / "lessons/one-teller-ill.yaml").year
     assert year is not None
     assert year.worlds == "none"
 
 
-def test_the_day_of_a_scenarios_lesson_agrees_with_its_right_guess() -> None:
-    """A few more or fewer are easily as many on one day: such a day would contradict the guess."""
+def test_generated_lesson_shows_a_day_that_matches_its_answer() -> None:
+    """A small effect can vanish on a single day, which would contradict the right guess."""
     for factor in (0.94, 0.97, 1.03, 1.06):
         (lesson,) = generate_lessons(
             what_if(small_lesson().today.journey, {"Today": {}, "Other": {"arrivals.scale": factor}})

@@ -1,4 +1,4 @@
-"""The game "Who eats at noon?": its customers are the program's, and any pair of hands gets through it."""
+"""The game "Who eats at noon?" uses simulated customers and works with any input device."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ MARKET = "market: {customers: 300, months: 1, burn_in_months: 1}\n"
 
 
 def game(folder: Path, more: str = "", **changes: Any) -> Lesson:
-    """The game in the shipped branch with changes."""
+    """Load the game for the shipped branch, with changes."""
     file = folder / "game.yaml"
     changed = ", ".join(f"{path.replace('__', '.')}: {value}" for path, value in changes.items())
     text = f"lesson: Lunch\npage: lunch\njourney: {ROOT.as_posix()}/journeys/four-tellers.yaml\n{more}"
@@ -44,7 +44,7 @@ def _one_round(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) 
 
 @pytest.fixture(scope="module")
 def shipped(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The page of the shipped game."""
+    """Write the page of the shipped game and return its path."""
     path = tmp_path_factory.mktemp("game") / "game.html"
     path.write_text(
         LessonPage([load_lesson("who-eats-at-noon")]).build_document().render_html(), encoding="utf-8"
@@ -63,7 +63,7 @@ def planned(page: Any) -> Any:
 
 
 def begin(page: Any, tables: int, keys: str = "") -> None:
-    """Seat the room, and press what its first plans say."""
+    """Set the number of tables and enter their first plans."""
     page.keyboard.press(str(tables))
     page.keyboard.press("PageDown")
     for key in keys:
@@ -83,7 +83,7 @@ THREE = {"staff__tellers__count": 3, "arrivals__scale": 0.5}
 
 
 @pytest.mark.parametrize("changes", [{}, THREE], ids=["shipped", "three tellers"])
-def test_the_second_day_changes_the_answer(changes: dict[str, Any], tmp_path: Path) -> None:
+def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_path: Path) -> None:
     lesson = game(tmp_path, **changes)
     played, two = two_days_in(lesson)
     assert two is not None
@@ -91,28 +91,28 @@ def test_the_second_day_changes_the_answer(changes: dict[str, Any], tmp_path: Pa
     for kind, other in (two, two[::-1]):
         gave_up = kind.abandonments.mean(axis=1)
         assert gave_up[other.best_plan] > 3 * gave_up[kind.best_plan] + 5
-        # Sharing the hours, which is best on usual days, is best on neither.
+        # Staggered lunches are best on typical days, but not on either of these.
         assert gave_up[usual.best_plan] > gave_up[kind.best_plan] + 2
-        # A room of any size sees it on every day that is shown.
+        # The difference is visible for any audience size on every day shown.
         for place in kind.select_typical_days(3, worse=other.best_plan):
             lost = kind.crowds[place].abandoned.cumsum(axis=1)[:, 7:]
             assert (lost[other.best_plan] > lost[kind.best_plan]).all()
 
 
 @pytest.mark.slow
-def test_where_no_day_asks_for_another_plan_one_is_played(tmp_path: Path, opened: Open) -> None:
+def test_one_day_is_played_without_a_contrasting_day(tmp_path: Path, opened: Open) -> None:
     lesson = game(tmp_path, staff__tellers__count=3, arrivals__scale=1.2)
     assert two_days_in(lesson)[1] is None
     page = opened_game(opened, tmp_path, lesson)
     begin(page, 2)
-    assert headline(page).startswith("It hardly matters here who eats when: ")
+    assert headline(page).startswith("Lunch times hardly matter here:")
     page.keyboard.press("PageDown")
-    assert (headline(page), planned(page)) == ("3 tellers: when does each eat?", [[[None] * 3] * 2])
+    assert (headline(page), planned(page)) == ("3 tellers: when does each one eat?", [[[None] * 3] * 2])
     assert steps_of(page) == ["plan", "count", "stand", "monday"]
 
 
 def steps_of(page: Any) -> list[str]:
-    """The steps from this one to the last."""
+    """Advance to the last step and return the steps visited."""
     steps = [step(page)]
     while steps[-1] != "monday":
         page.keyboard.press("PageDown")
@@ -121,7 +121,7 @@ def steps_of(page: Any) -> list[str]:
 
 
 @pytest.mark.slow
-def test_the_room_are_the_programs_customers(shipped: Path, opened: Open) -> None:
+def test_audience_roles_match_simulated_customers(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     played, two = two_days_in(load_lesson("who-eats-at-noon"))
     assert two is not None
@@ -140,19 +140,19 @@ def test_the_room_are_the_programs_customers(shipped: Path, opened: Open) -> Non
 
 
 @pytest.mark.slow
-def test_tables_compete_on_two_days_and_their_scores_add_up(shipped: Path, opened: Open) -> None:
+def test_tables_are_scored_on_both_days(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 3, "334412342222")
     assert planned(page)[0] == [[2, 2, 3, 3], [0, 1, 2, 3], [1, 1, 1, 1]]
     go_to(page, "stand")
     page.keyboard.press("PageDown")
     lost = [_lost(page, plan, 0) for plan in planned(page)[0]]
-    assert headline(page) == f"Table 1 lost fewest: {lost[0]} of 21"
+    assert headline(page) == f"Table 1 lost the fewest: {lost[0]} of 21"
     assert lost[0] < lost[1] < lost[2]
     go_to(page, "pension")
     for key in "112233441234":
         page.keyboard.press(key)
-    # The plan that was best yesterday is the worst today.
+    # The best plan of the first day is the worst on the second.
     late = [_lost(page, plan, 1) for plan in ([0, 0, 1, 1], [2, 2, 3, 3], [0, 1, 2, 3])]
     assert late[0] < late[2] < late[1]
     go_to(page, "monday")
@@ -161,7 +161,7 @@ def test_tables_compete_on_two_days_and_their_scores_add_up(shipped: Path, opene
     cards = page.evaluate("[...document.querySelectorAll('#cards article')].map((card) => card.textContent)")
     for table, card in enumerate(cards):
         assert f"Table {table + 1}" in card
-        assert f"before one: {lost[table]} of 21 gave up · Pension day: {late[table]} of 21" in card
+        assert f"before 13:00: {lost[table]} of 21 gave up · Pension day: {late[table]} of 21" in card
         assert "gave up after" in card
     assert len(cards) == 3
     assert not page.said
@@ -174,13 +174,13 @@ def _lost(page: Any, plan: list[int], day: int) -> int:
 
 
 @pytest.mark.slow
-def test_a_clicker_with_two_buttons_is_enough(shipped: Path, opened: Open) -> None:
+def test_game_is_playable_with_a_two_button_clicker(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1)
     for _ in range(3):
         page.keyboard.press("PageUp")
     steps = steps_of(page)
-    # Whoever says nothing eats at noon.
+    # Tellers without a chosen hour eat at noon.
     assert planned(page)[0] == [[2, 1, 1, 1]]
     assert steps == [
         "plan", "count", "stand", "tell", "replan", "compare", "price", "pension", "outcome", "monday",
@@ -189,7 +189,7 @@ def test_a_clicker_with_two_buttons_is_enough(shipped: Path, opened: Open) -> No
 
 
 @pytest.mark.slow
-def test_keys_choose_hours_as_fingers_do_and_a_reload_forgets_nothing(shipped: Path, opened: Open) -> None:
+def test_keys_set_lunch_hours_and_plans_survive_reload(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1, "1234")
     page.keyboard.press("ArrowUp")
@@ -201,12 +201,12 @@ def test_keys_choose_hours_as_fingers_do_and_a_reload_forgets_nothing(shipped: P
     page.reload()
     ready(page)
     assert (step(page), planned(page)[:2]) == ("replan", [[[0, 1, 2, 1]], [[3, 1, 2, 1]]])
-    # The other half of the room has not seen the first plan.
+    # The other half of the audience starts with an empty plan.
     page.keyboard.press("h")
     assert planned(page)[1] == [[None] * 4]
 
 
-def test_a_bowl_is_dragged_to_its_hour(shipped: Path, opened: Open) -> None:
+def test_dragging_a_bowl_sets_the_lunch_hour(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 2)
     box = page.locator("main section").first.bounding_box()
@@ -222,7 +222,7 @@ def test_a_bowl_is_dragged_to_its_hour(shipped: Path, opened: Open) -> None:
     assert step(page) == "plan"
 
 
-def test_another_day_has_the_same_plans_and_other_customers(shipped: Path, opened: Open) -> None:
+def test_new_day_keeps_plans_and_changes_customers(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1)
     go_to(page, "compare")
@@ -235,7 +235,7 @@ def test_another_day_has_the_same_plans_and_other_customers(shipped: Path, opene
 
 
 @pytest.mark.slow
-def test_who_planned_best_at_once_plans_selfishly_then(shipped: Path, opened: Open) -> None:
+def test_optimal_first_plan_is_followed_by_a_selfish_round(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1, "4433")
     go_to(page, "replan")
@@ -244,7 +244,7 @@ def test_who_planned_best_at_once_plans_selfishly_then(shipped: Path, opened: Op
 
 
 @pytest.mark.slow
-def test_a_year_says_what_is_lost_beside_the_best_plan(shipped: Path, opened: Open) -> None:
+def test_year_reports_losses_relative_to_the_best_plan(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1, "1234")
     go_to(page, "replan")
@@ -257,11 +257,11 @@ def test_a_year_says_what_is_lost_beside_the_best_plan(shipped: Path, opened: Op
     for key in "2222":
         page.keyboard.press(key)
     go_to(page, "price")
-    assert re.fullmatch(r"A year like this: \d+ more gone than with the best plan", headline(page))
+    assert re.fullmatch(r"A year like this: \d+ more leave than with the best plan", headline(page))
 
 
 @pytest.mark.slow
-def test_space_goes_on_once_the_film_is_over(shipped: Path, opened: Open) -> None:
+def test_space_pauses_playback_and_advances_after_it(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1, "2222")
     go_to(page, "stand")
@@ -278,7 +278,7 @@ def test_space_goes_on_once_the_film_is_over(shipped: Path, opened: Open) -> Non
 
 
 @pytest.mark.slow
-def test_a_slow_computer_leaves_out_pictures_and_no_time(shipped: Path, opened: Open) -> None:
+def test_slow_computer_drops_frames_without_slowing_playback(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1)
     slow = "window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 500)"
@@ -296,15 +296,15 @@ def test_a_slow_computer_leaves_out_pictures_and_no_time(shipped: Path, opened: 
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
-        ({"hours__close": '"14:00"'}, "it is not open from 11:00 to 15:00"),
+        ({"hours__close": '"14:00"'}, "the branch is not open throughout 11:00 to 15:00"),
         (
             {"staff__tellers__count": 2},
-            "it takes 3 to 6 people who serve the same line all lunchtime, found tellers: 2",
+            "the game needs 3 to 6 staff who serve the same queue throughout lunchtime, found tellers: 2",
         ),
-        ({"queues__line__patience": "none"}, "nobody gives up there, no matter who eats when"),
+        ({"queues__line__patience": "none"}, "nobody gives up, whatever the lunch plan"),
     ],
 )
-def test_it_says_kindly_where_it_cannot_be_played(
+def test_unplayable_branch_is_rejected_with_a_reason(
     changes: dict[str, Any], reason: str, tmp_path: Path
 ) -> None:
     with pytest.raises(UnplayableGameError, match=reason):
@@ -312,7 +312,7 @@ def test_it_says_kindly_where_it_cannot_be_played(
 
 
 @pytest.mark.slow
-def test_a_year_is_simulated_while_the_room_plays_and_is_kept(tmp_path: Path) -> None:
+def test_year_is_simulated_in_the_background_and_cached(tmp_path: Path) -> None:
     lesson = game(tmp_path, MARKET)
     page = LessonPage([lesson])
     html = page.build_document().render_html()
@@ -331,13 +331,13 @@ def test_a_year_is_simulated_while_the_room_plays_and_is_kept(tmp_path: Path) ->
     assert LunchGame(lesson).lost == {"0400": lost, "1111": 0}
 
 
-def test_a_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
+def test_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
     played = LunchGame(game(tmp_path))
     played.simulate_years(played.plans[:2])
     assert played.lost == {}
 
 
-def test_the_other_lessons_come_while_the_room_plays(tmp_path: Path, opened: Open) -> None:
+def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> None:
     made = LessonPage([game(tmp_path), small_lesson()])
     with PageServer(
         made.build_document(first_only=True).render_html(), lunch_games=made.lunch_games
@@ -364,8 +364,8 @@ def asked(server: PageServer, target: str) -> tuple[int, Any]:
 
 
 @pytest.mark.slow
-def test_those_who_help_out_at_lunchtime_do_not_eat(tmp_path: Path) -> None:
-    """The shipped city branch has four tellers with a break each, and a fifth while they have it."""
+def test_lunch_cover_staff_are_not_in_the_plans(tmp_path: Path) -> None:
+    """The shipped city branch has four tellers with a break each, and a fifth who covers the breaks."""
     plans = LunchGame(load_lesson_of(tmp_path, "city-branch")).plans
     assert {len(plan) for plan in plans} == {4}
     assert {sum(map(int, plan)) for plan in plans} == {4}

@@ -1,4 +1,4 @@
-"""The server behind the trainer's page: it answers the page alone."""
+"""The server of the trainer's page answers only requests from that page."""
 
 from __future__ import annotations
 
@@ -28,16 +28,16 @@ def answer(server: PageServer, target: str, method: str = "GET", **headers: str)
     return response.status, response.read()
 
 
-def test_the_page_gets_itself(server) -> None:
+def test_root_serves_the_page(server) -> None:
     assert answer(server, "/") == (200, b"<p>page</p>")
 
 
 @pytest.mark.parametrize("target", ["/page.js", "/../../etc/passwd", "/?x=1", "/day?explorer=en1&at=0,5,1"])
-def test_anything_else_is_refused(server, target: str) -> None:
+def test_other_paths_return_404(server, target: str) -> None:
     assert answer(server, target) == (404, b"")
 
 
-def test_nobody_but_the_page_is_answered(server) -> None:
+def test_foreign_hosts_and_origins_are_rejected(server) -> None:
     port = server.server_port
     assert answer(server, "/", Host="evil.example")[0] == 403
     assert answer(server, "/", Host=f"evil.example:{port}")[0] == 403
@@ -48,7 +48,7 @@ def test_nobody_but_the_page_is_answered(server) -> None:
     assert answer(server, "/", "POST")[0] == 501
 
 
-def test_noise_does_not_end_it(server) -> None:
+def test_server_survives_malformed_requests(server) -> None:
     for noise in (b"\x00\xff\r\n\r\n", b"GET\r\n\r\n", b"GET / HTTP/9.9\r\n\r\n", b"G" * 70_000):
         with socket.create_connection(("127.0.0.1", server.server_port), timeout=10) as connection:
             connection.sendall(noise)
@@ -57,9 +57,9 @@ def test_noise_does_not_end_it(server) -> None:
     assert answer(server, "/")[0] == 200
 
 
-def test_a_refusal_names_the_address_that_works(server) -> None:
+def test_rejection_gives_the_correct_address(server) -> None:
     status, text = answer(server, "/", Sec_Fetch_Site="cross-site")
     english, chinese = text.decode().splitlines()
     assert status == 403
-    assert f"type {server.address} into" in english
+    assert f"Type {server.address} into" in english
     assert f"输入 {server.address}" in chinese

@@ -1,4 +1,4 @@
-"""What is taught, on the page: who hears of a bad visit, and why customers leave."""
+"""Taught figures on the page: the reach of a bad visit and the reasons for churn."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ KEEP_NUMBERS = """() => { const { prototype } = CanvasRenderingContext2D, draw =
         if (/^([0-9]+|[?])$/.test(text)) this.canvas.number = text;
         draw.call(this, text, ...place); }; }"""
 NUMBERS = "[...document.querySelectorAll('section canvas')].map(canvas => canvas.number).join(' ')"
-"""What a panel's drawing says, as its canvas keeps it."""
+"""The number last drawn on each panel's canvas."""
 
 
 def a_year(_lesson: Lesson, _progress: object) -> list[YearProjection]:
-    """A year in which 11 of 100 who leave do so for indifferent staff, and 29 for waiting."""
+    """Return a year in which 11% of churn is due to indifferent staff and 29% to waiting."""
     side = {"customers": [1000.0] * 12}
     reasons = {**dict.fromkeys(BASE_REASONS, 12.0), "indifferent_staff": 11.4, "waiting": 28.6}
     nothing = dict.fromkeys(("customers_end", "told_bad", "lost"), (0.0, -1.0, 1.0))
@@ -44,7 +44,7 @@ def saved(lesson: Lesson, folder: Path) -> str:
 
 
 @pytest.mark.slow
-def test_all_who_hear_of_a_bad_visit_stand_outside(opened: Open, tmp_path: Path) -> None:
+def test_page_shows_all_recipients_of_bad_stories(opened: Open, tmp_path: Path) -> None:
     lesson = small_lesson(('until: "09:40"', 'until: "09:40", pile: told_bad'))
     page = opened(saved(lesson, tmp_path))
     go_to(page, "reveal")
@@ -56,19 +56,19 @@ def test_all_who_hear_of_a_bad_visit_stand_outside(opened: Open, tmp_path: Path)
 
 
 @pytest.mark.slow
-def test_a_year_of_bad_stories_shows_what_they_do_alone() -> None:
+def test_story_lesson_year_isolates_word_of_mouth() -> None:
     in_market = ("right: 2", "right: 2\nmarket: {customers: 500, months: 2}")
     of_stories, _ = project_lesson_years(
         small_lesson(in_market, ('until: "09:40"', 'until: "09:40", pile: told_bad'))
     )
     of_waits, by_research = project_lesson_years(small_lesson(in_market))
     assert of_waits.run != by_research.run
-    # The same branch on both sides: its customers at the end of the year are those of the other lesson.
+    # Both sides use the changed branch, so its final customer count matches the other lesson's.
     assert of_stories.changed == of_waits.changed != of_stories.today
     assert of_stories.means["told_bad"] == 0 < of_waits.means["told_bad"]
 
 
-def test_a_slip_in_a_lesson_about_stories_is_named_once() -> None:
+def test_mistake_in_a_story_lesson_is_reported_once() -> None:
     with pytest.raises(InputError) as caught:
         small_lesson(
             ("right: 2", "right: 2\nmarket: {customers: 500, months: 2}"),
@@ -80,7 +80,7 @@ def test_a_slip_in_a_lesson_about_stories_is_named_once() -> None:
 
 
 @pytest.mark.slow
-def test_the_taught_share_stands_beside_that_of_the_branch(
+def test_taught_share_is_shown_next_to_the_simulated_share(
     opened: Open, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(lesson_page, "project_lesson_years", a_year)
@@ -88,7 +88,7 @@ def test_the_taught_share_stands_beside_that_of_the_branch(
     page.evaluate(KEEP_NUMBERS)
     go_to(page, "year")
     assert page.locator("h2").all_inner_texts() == ["As taught", "This branch"]
-    # The taught number stands there from the beginning, that of the branch comes with the answer.
+    # The taught number is shown from the start, and the simulated one appears with the answer.
     page.wait_for_function(f"{NUMBERS} === '68 ?'")
     page.keyboard.press(" ")
     page.wait_for_function(f"{NUMBERS} === '68 11'")
@@ -97,8 +97,8 @@ def test_the_taught_share_stands_beside_that_of_the_branch(
     assert page.said == []
 
 
-def test_a_slip_in_a_reason_is_named() -> None:
+def test_misspelt_churn_reason_is_reported() -> None:
     with pytest.raises(
-        InputError, match=r"no reason to leave, found \{of_100:wating\}, hint: did you mean waiting"
+        InputError, match=r"unknown churn reason, found \{of_100:wating\}, hint: did you mean waiting"
     ):
         small_lesson(("right: 2\n", TAUGHT.replace("of_100:waiting", "of_100:wating")))

@@ -1,4 +1,4 @@
-"""Traces: what the page reads of a day is what was simulated."""
+"""The packed trace that the page reads matches the simulated day."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def day_of(journey: Journey, seed: int = 7) -> PlaybackDay:
 
 
 def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
-    """The only day of a pack."""
+    """Unpack a trace that contains a single day."""
     kinds = json.loads(zlib.decompress(data))
     return {
         kind: {name: np.array(day, dtype=np.int64) for name, (day,) in columns.items()}
@@ -33,7 +33,7 @@ def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
     }
 
 
-def test_a_trace_has_what_was_simulated() -> None:
+def test_trace_matches_the_simulated_day() -> None:
     day = day_of(journey_of(EVERYTHING))
     steps = day.simulated.steps
     read = unpacked(pack_days([day]))
@@ -46,7 +46,7 @@ def test_a_trace_has_what_was_simulated() -> None:
     assert 0 < read["steps"]["indifferent"].mean() < 1
     came = np.cumsum(read["visits"]["came"])
     assert np.abs(came - day.simulated.arrivals.tick * 60 / TICKS_PER_MINUTE).max() <= 0.5
-    # Each visit step by step from its arrival comes to the second at which it ended.
+    # Adding a visit's steps to its arrival time gives its departure time.
     lasted = np.bincount(
         steps.visit, read["steps"]["early"] + read["steps"]["wait"] + read["steps"]["service"]
     )
@@ -54,7 +54,7 @@ def test_a_trace_has_what_was_simulated() -> None:
     held = np.maximum(steps.released - steps.ended, 0) * 60 / TICKS_PER_MINUTE
     assert np.abs(read["steps"]["held"] - held).max() <= 1
     assert held.max() > 30
-    # Of the machines the same one breaks down and is repaired, in turn.
+    # Each machine alternates between breakdown and repair.
     (machines,) = (group for group in day.simulated.draws.capacity[0] if any(group.down))
     of_machines = read["changes"]["group"] == list(day.simulated.plan.groups).index("machines")
     broken: set[int] = set()
@@ -66,7 +66,7 @@ def test_a_trace_has_what_was_simulated() -> None:
         assert broken == machines.down[now]
 
 
-def test_a_trace_knows_who_is_at_lunch_and_who_looks_up() -> None:
+def test_trace_records_lunch_breaks_and_attentiveness() -> None:
     shift = {
         "people": 4,
         "on": "mon-fri",
@@ -85,7 +85,7 @@ def test_a_trace_knows_who_is_at_lunch_and_who_looks_up() -> None:
 @pytest.mark.parametrize(
     "change", [{"staff.tellers.absent": {"every day": 1}}, {"staff.tellers.attentive": 0.2}]
 )
-def test_a_day_takes_5_kb_and_one_like_it_little_more(change: dict[str, object]) -> None:
+def test_day_packs_into_5_kb_and_similar_days_compress(change: dict[str, object]) -> None:
     options = what_if(load_journey(CITY), {"today": {}, "changed": change}).options
     today, changed = (day_of(option.journey) for option in options)
     assert today.compute_metrics() != changed.compute_metrics()

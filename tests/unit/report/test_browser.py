@@ -1,4 +1,4 @@
-"""The report as a browser shows and prints it."""
+"""The report as displayed and printed by a browser."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ LONG_NAMES = (
 )
 CHINESE_NAMES = ("理财经理洽谈与资产配置建议及风险承受能力评估", "柜台办理")
 SHEETS_MM = {"A4": (277, 190), "Letter": (259, 195)}
-"""What the margins leave of a turned sheet."""
+"""Printable area of a landscape sheet."""
 PIXELS_PER_MM = 96 / 25.4
 PARTS = """[...document.querySelectorAll(".sheet, .wide img, .wide figcaption")].map(part => {
   const box = part.getBoundingClientRect(); return [box.left, box.top, box.right, box.bottom] })"""
 
 
 def largest_size(printed: Path) -> float:
-    """Size of the largest letters on the first sheet, which are those of the title, points."""
+    """Return the largest font size on the first sheet (that of the title), in points."""
     sizes: list[float] = []
 
     def see(text: str, matrix: list[float], text_matrix: list[float], _font: object, size: float) -> None:
@@ -53,13 +53,13 @@ def largest_size(printed: Path) -> float:
     return max(sizes)
 
 
-def test_nothing_but_tables_and_figures_is_wider_than_a_phone(chromium, tmp_path: Path) -> None:
+def test_only_tables_and_figures_scroll_on_a_phone(chromium, tmp_path: Path) -> None:
     page = write_report(report_runs.options_run(), tmp_path / "report.html")
     text = page.read_text(encoding="utf-8")
-    # The page forbids scripts, so only a copy can be measured by one.
+    # The page forbids scripts, so measure a copy without that policy.
     text = re.sub(r"<meta http-equiv=[^>]*>", "", text).replace("</body>", MEASURE)
     unfolded = html.escape(text.replace("<details>", "<details open>"))
-    # A browser's window is at least 500 wide, a frame in it is not.
+    # A browser window is at least 500 px wide, but an iframe can be narrower.
     frame = f'<title>?</title><iframe style="border: 0; width: {PHONE}px" srcdoc="{unfolded}"></iframe>'
     page.write_text(frame, encoding="utf-8")
     shown = chromium(page, "--dump-dom")
@@ -72,7 +72,7 @@ def test_nothing_but_tables_and_figures_is_wider_than_a_phone(chromium, tmp_path
     assert max(rights) <= PHONE
 
 
-def test_printed_rows_are_whole_and_headings_stay_with_what_follows(chromium, tmp_path: Path) -> None:
+def test_page_breaks_do_not_split_rows_or_strand_headings(chromium, tmp_path: Path) -> None:
     names = [NAME.format(number) for number in range(30)]
     options = "".join(
         f"  {name}: {{set: {{arrivals.scale: 1.{number:02d}}}}}\n" for number, name in enumerate(names)
@@ -83,10 +83,10 @@ def test_printed_rows_are_whole_and_headings_stay_with_what_follows(chromium, tm
     chromium(page, "--no-pdf-header-footer", f"--print-to-pdf={printed}")
     sheets = [" ".join(sheet.extract_text().split()) for sheet in pypdf.PdfReader(printed).pages]
     assert len(sheets) > 3
-    # A browser prints everything smaller where something is wider than the paper.
+    # A browser scales the whole page down if anything is wider than the paper.
     assert largest_size(printed) == pytest.approx(TITLE_POINTS, abs=0.1)
     for name in names[1:]:
-        # In the answer, both tables, and the list of options; a name cut by the end of a sheet is not found.
+        # Each name is in the answer, both tables and the option list, unless a page break splits it.
         assert sum(sheet.count(name) for sheet in sheets) >= 4, name
     headings = re.findall(
         r"<h2[^>]*>([^<]*)</h2>|<caption[^>]*>([^<]*)</caption>", page.read_text(encoding="utf-8")
@@ -99,7 +99,7 @@ def test_printed_rows_are_whole_and_headings_stay_with_what_follows(chromium, tm
 
 
 def long_journey(names: tuple[str, ...]) -> Journey:
-    """Ten touchpoints in a row, called by these names in turn, and customers who hate to wait."""
+    """Build a map of ten sequential touchpoints with the given names and impatient customers."""
     points = [f"{number} {names[number % len(names)]}" for number in range(10)]
     service = {"constant": "1 min"}
     touchpoints = {
@@ -117,7 +117,7 @@ def long_journey(names: tuple[str, ...]) -> Journey:
 
 
 @pytest.mark.parametrize("names", [LONG_NAMES, CHINESE_NAMES], ids=["long", "Chinese"])
-def test_the_drawing_of_a_journey_fits_the_screen_and_one_sheet(
+def test_journey_drawing_fits_the_screen_and_one_sheet(
     browser: str, tmp_path: Path, names: tuple[str, ...]
 ) -> None:
     api = pytest.importorskip("playwright.sync_api")
@@ -146,7 +146,7 @@ def test_the_drawing_of_a_journey_fits_the_screen_and_one_sheet(
             assert len(turned) == 1
             text = "".join(turned[0].extract_text().split())
             assert "Thejourney" in text
-            assert "thisonehasthemiddlewait." in text
+            assert "Thisisthemedianwaitofthe" in text
 
 
 def is_turned(sheet: pypdf.PageObject) -> bool:

@@ -1,4 +1,4 @@
-"""The whole report, its figures and the workbook are Chinese where the map is."""
+"""The report, its figures and the workbook are entirely in Chinese for a Chinese map."""
 
 from __future__ import annotations
 
@@ -51,11 +51,11 @@ def english_in(texts: list[str]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def finished():
-    note = lazy_format("{} cannot be read: its replications are simulated again", "甲")
+    note = lazy_format("{} cannot be read, so its replications are simulated again", "甲")
     return replace(run(parse_scenario(SCENARIO, "窗口.yaml"), jobs=1), notes=(note,))
 
 
-def test_no_english_word_is_left_on_the_page_and_in_its_figures(finished, monkeypatch):
+def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
     drawn: list[str] = []
 
     def read(figure, _largest=0):
@@ -73,9 +73,9 @@ def test_no_english_word_is_left_on_the_page_and_in_its_figures(finished, monkey
     assert english_in(drawn) == []
 
 
-def test_no_english_word_is_left_in_the_workbook(finished, tmp_path):
+def test_chinese_workbook_contains_no_english(finished, tmp_path):
     book = CalamineWorkbook.from_path(str(write_workbook(finished, tmp_path / "窗口.xlsx")))
-    # The inputs are the scenario as a file has it.
+    # The Inputs sheet reproduces the scenario file, whose keys are English.
     sheets = [name for name in book.sheet_names if name != get_translations("zh").gettext("Inputs")]
     cells = [str(cell) for name in sheets for row in book.get_sheet_by_name(name).to_python() for cell in row]
     assert english_in([*book.sheet_names, *cells]) == []

@@ -1,4 +1,4 @@
-"""Figures of the day show what the steps say."""
+"""Time-of-day figures agree with the steps table."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ def two() -> pl.DataFrame:
 
 @pytest.fixture(scope="module")
 def busy() -> Run:
-    """A map with several groups, a roster that rises and falls, and neither wrap-up nor kept servers."""
+    """Run a map with several staff groups, a varying roster and no wrap-up or held servers."""
     return run(journey_of(BUSY), replications=2, jobs=1)
 
 
-def test_a_figure_takes_tables_of_pandas_as_well(two: pl.DataFrame) -> None:
+def test_figure_accepts_pandas_tables(two: pl.DataFrame) -> None:
     lines = [wait_by_time(table, "counter").axes[0].get_lines() for table in (two, two.to_pandas())]
     for of_polars, of_pandas in zip(*lines, strict=True):
         np.testing.assert_array_equal(of_polars.get_xydata(), of_pandas.get_xydata())
 
 
-def test_lines_hold_the_mean_waits_of_each_slot(two: pl.DataFrame) -> None:
+def test_lines_show_the_mean_wait_per_slot(two: pl.DataFrame) -> None:
     figure = wait_by_time(two, "counter", slot_min=60)
     today, more = figure.axes[0].get_lines()
     assert [line.get_label() for line in (today, more)] == ["Today", "More"]
@@ -51,12 +51,12 @@ def test_one_replication_has_no_band() -> None:
     assert corners == set(zip(line.get_xdata().tolist(), line.get_ydata().tolist(), strict=True))
 
 
-def test_a_touchpoint_without_waits_is_refused() -> None:
+def test_touchpoint_without_waits_is_rejected() -> None:
     with pytest.raises(ValueError, match="counter_2"):
         wait_by_time(steps_of("Today", 0), "counter_2")
 
 
-def test_hours_hold_mean_and_90th_percentile(two: pl.DataFrame) -> None:
+def test_hourly_waits_show_mean_and_90th_percentile(two: pl.DataFrame) -> None:
     marks = waits_by_hour(two).axes[0].get_lines()
     high, mean = marks[2], marks[3]
     assert mean.get_label() == "More"
@@ -67,8 +67,8 @@ def test_hours_hold_mean_and_90th_percentile(two: pl.DataFrame) -> None:
     assert 600 < mean.get_xdata()[1] < 660
 
 
-def test_queue_lengths_are_those_of_every_day(two: pl.DataFrame) -> None:
-    """Counted again one by one, at one moment, over the days of one option."""
+def test_queue_length_quantiles_cover_all_days(two: pl.DataFrame) -> None:
+    """Recount the queue directly at one instant on each day of one option."""
     figure = queue_lengths_by_time(two, "line", every_min=10)
     assert [axes.get_title(loc="left") for axes in figure.axes] == list(TWO)
     (median,) = figure.axes[0].get_lines()
@@ -88,8 +88,8 @@ def test_queue_lengths_are_those_of_every_day(two: pl.DataFrame) -> None:
         assert (edge.min(), edge.max()) == pytest.approx(tuple(np.quantile(lengths, ends)))
 
 
-def test_who_leaves_the_queue_at_a_moment_is_not_seen_at_it(two: pl.DataFrame) -> None:
-    """One who waits from 9:05 to 9:10, and one who starts at once at 9:20."""
+def test_customer_is_not_counted_at_the_instant_of_leaving(two: pl.DataFrame) -> None:
+    """One customer waits from 09:05 to 09:10, and another is served immediately at 09:20."""
     rows = two.head(2).with_columns(
         joined_min=pl.Series([545.0, 560.0]), started_min=pl.Series([550.0, 560.0])
     )
@@ -99,8 +99,8 @@ def test_who_leaves_the_queue_at_a_moment_is_not_seen_at_it(two: pl.DataFrame) -
     }  # fmt: skip
 
 
-def test_who_waits_at_midnight_is_seen_after_it(two: pl.DataFrame) -> None:
-    """One comes at 23:50, and one the next day at 00:05; both wait until 00:20."""
+def test_queue_carries_over_midnight(two: pl.DataFrame) -> None:
+    """Customers arrive at 23:50 and at 00:05 the next day, and both wait until 00:20."""
     rows = two.head(2).with_columns(
         day=pl.Series([0, 1], dtype=two.schema["day"]),
         joined_min=pl.Series([1430.0, 5.0]),
@@ -114,8 +114,8 @@ def test_who_waits_at_midnight_is_seen_after_it(two: pl.DataFrame) -> None:
     assert figure.axes[0].get_lines()[0].get_xdata().max() == 1440
 
 
-def test_a_day_without_anybody_in_the_queue_counts(two: pl.DataFrame) -> None:
-    """Half of the days have nobody in the second queue: its median is nobody, whatever the others have."""
+def test_days_with_an_empty_queue_are_included(two: pl.DataFrame) -> None:
+    """The second queue is empty on most days, so its median length is 0."""
     today = two.filter(pl.col("option") == "Today")
     busy_days = today.filter(pl.col("day") == 0).with_columns(queue=pl.lit("second"))
     figure = queue_lengths_by_time(pl.concat([today, busy_days]), "second")
@@ -124,8 +124,8 @@ def test_a_day_without_anybody_in_the_queue_counts(two: pl.DataFrame) -> None:
     assert figure.axes[0].collections[0].get_paths()[0].vertices[:, 1].any()
 
 
-def test_tiles_hold_the_utilisation_of_the_run(busy: Run) -> None:
-    """The last column against the metric, which the engine's own sums give."""
+def test_heatmap_matches_the_utilisation_metric(busy: Run) -> None:
+    """Compare the last column with the metric computed by the engine."""
     figure = utilisation_by_hour(busy.steps, busy.rosters)
     (axes,) = figure.axes
     shown = np.asarray(axes.images[0].get_array()) / 100
@@ -134,12 +134,12 @@ def test_tiles_hold_the_utilisation_of_the_run(busy: Run) -> None:
     of_run = busy.options[0].by("staff")
     assert shown[:, -1] == pytest.approx([of_run[group]["utilisation"].mean for group in groups], rel=1e-6)
     assert [label.get_text() for label in axes.get_xticklabels()] == ["09", "10", "11", "all day"]
-    # Of three hours with equal rosters the day is the mean.
+    # With constant staffing, daily utilisation is the mean of the three hours.
     assert shown[0, :3].mean() == pytest.approx(shown[0, 3])
     assert f"{shown[0, 0] * 100:.0f}" in {text.get_text() for text in axes.texts}
 
 
-def test_rosters_have_every_change_of_every_day(busy: Run) -> None:
+def test_rosters_list_every_staffing_change(busy: Run) -> None:
     tellers = busy.rosters.filter(pl.col("staff_group") == "tellers")
     assert tellers["date"].n_unique() == 28
     assert tellers.head(3).select("from_min", "until_min", "count").rows() == [
@@ -148,19 +148,19 @@ def test_rosters_have_every_change_of_every_day(busy: Run) -> None:
     assert set(busy.rosters.filter(pl.col("kind") == "machine")["staff_group"]) == {"machines"}
 
 
-def test_several_branches_are_refused(two: pl.DataFrame) -> None:
+def test_several_branches_are_rejected(two: pl.DataFrame) -> None:
     names = pl.when(pl.col("day") == 0).then(pl.lit("North")).otherwise(pl.lit("South"))
     with pytest.raises(ValueError, match="North, South"):
         queue_lengths_by_time(two.with_columns(branch=names), "line")
 
 
-def test_an_option_without_roster_is_refused(busy: Run) -> None:
-    with pytest.raises(ValueError, match="not found Other"):
+def test_option_without_a_roster_is_rejected(busy: Run) -> None:
+    with pytest.raises(ValueError, match="there is none for Other"):
         utilisation_by_hour(busy.steps.with_columns(option=pl.lit("Other")), busy.rosters)
 
 
-def test_a_table_that_lacks_columns_is_refused(two: pl.DataFrame) -> None:
+def test_missing_column_or_queue_is_rejected(two: pl.DataFrame) -> None:
     with pytest.raises(ValueError, match="outcome not found"):
         waits_by_hour(two.drop("outcome"))
-    with pytest.raises(ValueError, match="there are line"):
+    with pytest.raises(ValueError, match="the queues are line"):
         queue_lengths_by_time(two, "lines")

@@ -1,4 +1,4 @@
-"""What a journey drawing says, how its texts break, and where its ways run."""
+"""Content, text wrapping and route layout of the journey drawing."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ NAN = math.nan
 
 
 def branch():
-    """A greeter who sends half to a machine and half to a counter; the machine fails for a fifth."""
+    """Build a map in which a greeter splits customers between a counter and a machine that fails 20%."""
     service = {"constant": "2 min"}
     data = one_queue()
     data["segments"] = {
@@ -66,10 +66,10 @@ def branch():
     return journey_of(data)
 
 
-def test_the_plan_follows_the_routes():
+def test_planned_flows_follow_the_routes():
     points, routes = compute_planned_flows(branch())
     ways = {(route.source, route.target): (route.kind, route.share, route.per_hundred) for route in routes}
-    # Three quarters are regular, half of these go to the machine; of those a fifth fail.
+    # 75% are regular customers, half of them use the machine, and it fails for 20%.
     counter = 100 - 37.5 + 0.2 * 37.5
     assert ways.pop(("counter", "hello"))[0] is RouteKind.OCCASIONAL
     assert {way for way, _, _ in ways.values()} == {RouteKind.DIRECT}
@@ -82,11 +82,11 @@ def test_the_plan_follows_the_routes():
     assert points["counter"].leave_share == pytest.approx(0.6)
     assert points["machine"].leave_share == pytest.approx(0.8)
     assert points["hello"].start_share == pytest.approx(1)
-    # Of those at the counter a quarter of all are VIPs, who accept less.
+    # All VIPs (25 in 100 customers) go to the counter, and they accept a shorter wait.
     assert points["counter"].acceptable_min == pytest.approx((25 * 4 + (counter - 25) * 8) / counter)
 
 
-def test_a_contact_on_a_later_day_is_a_visit_of_its_own():
+def test_follow_up_contact_counts_as_a_separate_visit():
     data = one_queue()
     data["touchpoints"]["counter"]["next"] = [
         {"to": "call", "after": "2 days", "probability": 0.5},
@@ -100,20 +100,20 @@ def test_a_contact_on_a_later_day_is_a_visit_of_its_own():
     assert points["counter"].leave_share == pytest.approx(0.5)
 
 
-def test_a_window_that_opens_for_a_long_line_says_so():
+def test_overflow_staff_are_labelled_with_their_threshold():
     data = one_queue(staff__advisers={"count": 1, "serves": [{"line": {"from_length": 6}}]})
     (card,) = build_drawing_content(journey_of(data), None).cards
-    assert [group.name for group in card.groups] == ["tellers", "advisers, from 6 waiting"]
+    assert [group.name for group in card.groups] == ["tellers", "advisers, if 6+ waiting"]
 
 
-def test_touchpoints_of_a_stage_stand_together_in_the_maps_order():
+def test_touchpoints_are_grouped_by_stage_in_map_order():
     content = build_drawing_content(branch(), None)
     assert [card.name for card in content.cards] == ["hello", "machine", "counter", "check"]
     assert content.stages == ("In", "Do", "Out")
     assert [card.stage for card in content.cards] == [0, 1, 1, 2]
 
 
-def test_ways_run_straight_over_and_between():
+def test_routes_are_assigned_to_channels():
     content = build_drawing_content(branch(), None)
     ways = plan_routing(content.cards, content.routes)
     assert {(route.source, route.target) for route in ways.straight} == {
@@ -134,7 +134,7 @@ def test_ways_run_straight_over_and_between():
     assert StrokeKind.VISIBILITY in strokes
 
 
-def test_branches_from_one_side_cross_no_other_on_their_way_in():
+def test_routes_into_one_touchpoint_do_not_cross():
     data = one_queue()
     service = {"stage": "T", "service": {"constant": "1 min"}}
     data["touchpoints"] = {
@@ -153,12 +153,12 @@ def test_branches_from_one_side_cross_no_other_on_their_way_in():
     ]
     into_d = sorted(long, key=lambda shape: shape.points[0][0])[:2]
     (first, second) = (shape.points for shape in into_d)
-    # The nearer one has the lower track and arrives left of the other.
+    # The nearer route uses the lower track and arrives to the left of the other.
     assert second[1][1] > first[1][1]
     assert second[3][0] < first[3][0]
 
 
-def test_lanes_lie_on_their_side_of_the_line_of_visibility():
+def test_line_of_visibility_separates_the_lanes():
     shapes = lay_out_drawing(build_drawing_content(branch(), None)).shapes
     (line,) = [
         shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is StrokeKind.VISIBILITY
@@ -172,7 +172,7 @@ def test_lanes_lie_on_their_side_of_the_line_of_visibility():
     assert [panel.is_highlighted for panel in front] == [False, False, True]
 
 
-def test_after_a_run_the_curve_goes_through_the_scores_and_the_worst_is_flagged():
+def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     journey = branch()
     done = run(journey, replications=3, jobs=1, steps=False)
     content = build_drawing_content(journey, done, golden=["counter"])
@@ -200,16 +200,16 @@ def test_after_a_run_the_curve_goes_through_the_scores_and_the_worst_is_flagged(
         assert any(math.dist(point, (face.box.middle, middle)) < 1e-9 for point in curve.points)
     assert all(high[1] <= low[1] for high, low in zip(band.upper, band.lower, strict=True))
     signs = [shape.sign for shape in shapes if isinstance(shape, Icon)]
-    # On the touchpoint and above the curve; the golden point is in the legend, too.
+    # Each icon is on the touchpoint and above the curve; the golden point is also in the legend.
     assert (signs.count(IconKind.GOLDEN), signs.count(IconKind.WORST)) == (3, 2)
 
 
-def test_the_curve_is_parted_where_customers_do_not_go_straight_on():
+def test_curve_breaks_between_unconnected_touchpoints():
     _, routes = compute_planned_flows(branch())
     assert group_into_chains(["hello", "machine", "counter", "check"], routes) == [
         ["hello", "machine", "counter", "check"]
     ]
-    # The way back after giving up is no part of the journey.
+    # The route back after reneging does not count as a connection.
     assert group_into_chains(["machine", "check", "counter", "hello"], routes) == [
         ["machine"],
         ["check"],
@@ -218,16 +218,16 @@ def test_the_curve_is_parted_where_customers_do_not_go_straight_on():
     ]
 
 
-def test_one_replication_has_no_interval_and_says_nothing_that_needs_one():
+def test_single_replication_shows_no_intervals():
     journey = branch()
     content = build_drawing_content(journey, run(journey, replications=1, jobs=1, steps=False))
     shapes = lay_out_drawing(content).shapes
     words = [line for shape in shapes if isinstance(shape, TextBlock) for line in shape.lines]
     assert not [line for line in words if "±" in line or "nan" in line]
-    assert "that may be no" in content.notes[0]
+    assert "There is no clear difference from the next" in content.notes[0]
 
 
-def test_a_run_of_another_map_and_an_unknown_option_are_refused():
+def test_run_of_another_map_and_unknown_option_are_rejected():
     journey = branch()
     done = run(journey, replications=1, jobs=1, steps=False)
     with pytest.raises(InputError, match=r"a run of this map is required, found hello, .* not in the map"):
@@ -242,7 +242,7 @@ def test_golden_points_show_without_a_run():
 
 
 def broken(text, width, most=20):
-    """Lines of a text whose letters are all a tenth wide."""
+    """Wrap text as if every character were 0.1 wide."""
     return wrap_lines(text, width, most, lambda line: 0.1 * len(line))
 
 
@@ -260,17 +260,17 @@ def broken(text, width, most=20):
         ("  ", ()),
     ],
 )
-def test_lines_break_where_a_reader_expects(text, lines):
+def test_lines_wrap_at_natural_breaks(text, lines):
     assert broken(text, 0.8) == lines
 
 
-def test_the_only_option_of_a_map_is_named_in_the_drawings_language():
+def test_default_option_name_is_translated():
     done = run(branch(), replications=1, jobs=1, steps=False, progress=None)
     with use_language("zh"):
         assert build_drawing_content(branch(), done).caption.startswith("现在：")
 
 
-def test_what_does_not_fit_ends_in_an_ellipsis():
+def test_overflowing_text_ends_in_an_ellipsis():
     assert broken("one two three four", 0.5, 2) == ("one", "two…")
     assert broken("abcdefghij", 0.5, 1) == ("abcd…",)
 
@@ -279,18 +279,19 @@ def test_what_does_not_fit_ends_in_an_ellipsis():
     ("written", "text"),
     [
         (format_duration(NAN), "–"), (format_duration(0), "0 min"), (format_duration(0.5), "30 s"),
-        (format_duration(0.9999), "1.0 min"), (format_duration(9.96), "10 min"), (format_duration(150), "2.5 h"),
-        (format_duration(4320), "3.0 days"), (format_mean_count(0.01), "<0.1"), (format_mean_count(9.94), "9.9"),
+        (format_duration(0.9999), "1.0 min"), (format_duration(9.96), "10 min"),
+        (format_duration(150), "2.5 h"), (format_duration(4320), "3.0 days"),
+        (format_mean_count(0.01), "<0.1"), (format_mean_count(9.94), "9.9"),
         (format_mean_count(52.4), "52"), (format_share(0.004), "<1%"), (format_share(0.625), "62%"),
         (format_share(NAN), ""), (format_score(-0.125), "−0.12"), (format_score(0.3), "+0.30"),
         (format_score(-0.001), "0.00"),
     ],
 )  # fmt: skip
-def test_numbers_are_short(written, text):
+def test_numbers_are_formatted_compactly(written, text):
     assert written == text
 
 
-def test_a_dollar_is_no_formula_and_a_letter_without_a_font_is_told(monkeypatch):
+def test_missing_fonts_are_reported_and_dollars_are_literal(monkeypatch):
     monkeypatch.setattr("journeysim.report.sheet._FONTS", ("DejaVu Sans",))
     monkeypatch.setattr("journeysim.report.sheet._FONT_FILES", ("no such font",))
     assert describe_missing_fonts("$a_b$ Ünï — Приём") == ""
@@ -309,13 +310,13 @@ def test_a_dollar_is_no_formula_and_a_letter_without_a_font_is_told(monkeypatch)
         draw_journey(named)
 
 
-def test_a_letter_without_a_font_is_not_told_again_by_every_figure(recwarn):
+def test_figures_do_not_repeat_the_missing_font_warning(recwarn):
     with open_figure("ก", 1):
         pass
     assert not recwarn.list
 
 
-def test_measured_widths_grow_with_the_text_and_its_font():
+def test_text_width_depends_on_text_and_font():
     assert (
         measure_text("counter", Font(9))
         < measure_text("counter", Font(9, bold=True))
@@ -324,7 +325,7 @@ def test_measured_widths_grow_with_the_text_and_its_font():
     assert measure_text("", Font(9)) == 0
 
 
-def test_the_band_is_as_wide_as_the_interval():
+def test_band_width_follows_the_confidence_interval():
     journey = branch()
     content = build_drawing_content(journey, run(journey, replications=3, jobs=1, steps=False))
     cards = tuple(

@@ -1,4 +1,4 @@
-"""Exports, read back by tools that are not ours."""
+"""Exported files can be read by third-party tools."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from journeysim.errors import InputError, JourneySimError
 from journeysim.report import export
 from journeysim.scenario.scenario_loader import parse_scenario
 
-# Names in another script and with what XML, CSV and Mermaid give a meaning, and a case that goes on.
+# This map has Chinese names, characters special to XML, CSV and Mermaid, and multi-visit cases.
 MAP = """\
 journey: "R&D <网点>; \\u0001 \\"x\\""
 currency: CNY
@@ -61,7 +61,7 @@ def kept(tmp_path_factory) -> Run:
 
 @pytest.fixture(scope="module")
 def pm4py():
-    return pytest.importorskip("pm4py", reason="pm4py reads event logs back; it is no part of this Python")
+    return pytest.importorskip("pm4py", reason="pm4py is not installed")
 
 
 def own_steps(kept: Run) -> pl.DataFrame:
@@ -69,7 +69,7 @@ def own_steps(kept: Run) -> pl.DataFrame:
 
 
 def moments(steps: pl.DataFrame) -> Counter[str]:
-    """How often each moment happened, counted from the steps table alone."""
+    """Count the expected lifecycle events from the steps table."""
     queued, started = steps["queue"].is_not_null(), steps["started_min"].is_not_null()
     return Counter(
         schedule=queued.sum(), start=started.sum(), complete=started.sum(), withdraw=(~started).sum()
@@ -90,13 +90,13 @@ def test_xes_is_read_by_pm4py(kept, pm4py, tmp_path):
             pl.col("staff_group").is_not_null())["started_min"]).sum()
     )  # fmt: skip
     assert set(done["cost:currency"].dropna()) == {"CNY"}
-    # Cases that go on: more visits than cases, their events together and in order.
+    # Multi-visit cases keep their events together and in order.
     assert frame.groupby("case:concept:name")["visit"].nunique().max() > 1
     ordered = frame.groupby("case:concept:name")["time:timestamp"].is_monotonic_increasing
     assert ordered.all()
 
 
-def test_xes_times_are_the_branchs_clock_as_utc(kept, pm4py, tmp_path):
+def test_xes_writes_local_clock_time_as_utc(kept, pm4py, tmp_path):
     frame = pm4py.read_xes(str(export(kept, "xes", tmp_path / "log.xes")))
     first = own_steps(kept).sort("day", "joined_min").row(0, named=True)
     at = frame["time:timestamp"].min()
@@ -106,7 +106,7 @@ def test_xes_times_are_the_branchs_clock_as_utc(kept, pm4py, tmp_path):
     assert seconds == pytest.approx(first["joined_min"] * 60, abs=0.001)
 
 
-def test_xes_is_well_formed_with_characters_that_xml_has_not(kept, tmp_path):
+def test_xes_replaces_characters_invalid_in_xml(kept, tmp_path):
     path = export(kept, "xes", tmp_path / "log.xes")
     root = ET.parse(path).getroot()
     names = [tag.get("value") for tag in root.findall("{*}string") if tag.get("key") == "concept:name"]
@@ -114,12 +114,12 @@ def test_xes_is_well_formed_with_characters_that_xml_has_not(kept, tmp_path):
     stages = {tag.get("value") for tag in root.iterfind(".//{*}string") if tag.get("key") == "stage"}
     assert {"办理: a#b\nc", "办理: a#b\nc\ufffd"} <= stages
     assert "\u0001" not in path.read_text(encoding="utf-8")
-    # A case that goes on has all of its visits in one trace.
+    # All visits of a case are in one trace.
     cases = [tag.get("value") for tag in root.iterfind("{*}trace/{*}string[@key='concept:name']")]
     assert len(cases) == len(set(cases)) < own_steps(kept)["visit_id"].n_unique()
 
 
-def test_xes_has_the_order_names_and_types_of_its_schema(kept, tmp_path):
+def test_xes_follows_its_schema(kept, tmp_path):
     root = ET.parse(export(kept, "xes", tmp_path / "log.xes")).getroot()
     parts = [element.tag.partition("}")[2] for element in root]
     order = ["extension", "global", "classifier", "string", "trace"]
@@ -152,7 +152,7 @@ def test_ocel_is_read_by_pm4py(kept, pm4py, tmp_path):
     assert len(ocel.o2o) == kinds["visit"]
 
 
-def test_ocel_names_only_what_it_declares(kept, tmp_path):
+def test_ocel_uses_only_declared_types_and_objects(kept, tmp_path):
     document = json.loads(export(kept, "ocel", tmp_path / "log.json").read_text(encoding="utf-8"))
     known = {entry["id"]: entry["type"] for entry in document["objects"]}
     assert len(known) == len(document["objects"])
@@ -193,7 +193,7 @@ def test_parquet_is_read_by_pandas(kept, tmp_path):
     assert set(frame["date"]) <= {date(2027, 1, 4), date(2027, 1, 5), date(2027, 1, 6)}
 
 
-def test_vidigi_has_its_columns_and_one_arrival_and_departure_an_entity(kept, tmp_path):
+def test_vidigi_log_has_one_arrival_and_departure_per_entity(kept, tmp_path):
     with export(kept, "vidigi", tmp_path / "v.csv").open(encoding="utf-8", newline="") as opened:
         rows = list(csv.DictReader(opened))
     steps = own_steps(kept)
@@ -220,12 +220,12 @@ def test_vidigi_has_its_columns_and_one_arrival_and_departure_an_entity(kept, tm
     assert events["journey"] == steps.filter(pl.col("touchpoint") == "journey").height
 
 
-def test_no_desk_of_vidigi_serves_two_at_once_and_there_are_no_more_than_servers(kept, tmp_path):
+def test_vidigi_resource_ids_match_servers_without_overlap(kept, tmp_path):
     with export(kept, "vidigi", tmp_path / "v.csv").open(encoding="utf-8", newline="") as opened:
         rows = [row for row in csv.DictReader(opened) if row["resource_id"]]
     assert {row["resource_id"] for row in rows} == {"1", "2"}
     for desk in ("1", "2"):
-        # Whoever ends at a moment leaves before the next one starts there.
+        # At equal times, a service ends before the next one starts.
         services = sorted(
             (float(row["time"]), row["event_type"] == "resource_use", row["entity_id"])
             for row in rows
@@ -235,8 +235,8 @@ def test_no_desk_of_vidigi_serves_two_at_once_and_there_are_no_more_than_servers
             assert (begins, also, who) == (True, False, other)
 
 
-def test_vidigi_itself_takes_the_log(kept, tmp_path):
-    reason = "vidigi is one of the development tools, not of what `pip install` brings"
+def test_vidigi_reads_the_log(kept, tmp_path):
+    reason = "vidigi is a development dependency and is not installed"
     prep = pytest.importorskip("vidigi.prep", reason=reason)
     pandas = pytest.importorskip("pandas")
     events = pandas.read_csv(export(kept, "vidigi", tmp_path / "v.csv"))
@@ -244,7 +244,7 @@ def test_vidigi_itself_takes_the_log(kept, tmp_path):
     assert set(shown["event"]) >= {"柜台 <1> wait", "柜台 <1>"}
 
 
-# The lexer of Mermaid's own grammar for user journeys (MIT), rule by rule: the first that fits is taken.
+# The lexer rules of Mermaid's user journey grammar (MIT licence); the first match wins.
 _JOURNEY_RULES = [
     (kind, re.compile(pattern, re.IGNORECASE))
     for kind, pattern in (
@@ -274,7 +274,7 @@ def mermaid_tokens(text: str) -> list[tuple[str, str]]:
     return [(kind, part.strip()) for kind, part in tokens if kind not in ("newline", "space", "comment")]
 
 
-def test_mermaid_says_what_it_should_by_mermaids_own_grammar(kept, tmp_path):
+def test_mermaid_export_follows_the_mermaid_grammar(kept, tmp_path):
     tokens = mermaid_tokens(export(kept, "mermaid", tmp_path / "m.mmd").read_text(encoding="utf-8"))
     assert [kind for kind, _ in tokens][:3] == ["journey", "title", "section"]
     assert [part for kind, part in tokens if kind == "task"] == ["柜台 ＜1＞", "“title page”", "“journey”"]
@@ -286,7 +286,7 @@ def test_mermaid_says_what_it_should_by_mermaids_own_grammar(kept, tmp_path):
     assert float(scores[0][0]) == pytest.approx(3 + 2 * by_hand, abs=0.006)
 
 
-def test_without_steps_event_logs_are_refused_and_the_rest_is_not(tmp_path):
+def test_only_step_exports_require_saved_steps(tmp_path):
     scenario = parse_scenario(scenario_text("days: 1\nreplications: 2\n"))
     bare = run(scenario, jobs=1, steps=False, out=tmp_path)
     for to in ("xes", "ocel", "vidigi", "csv", "parquet"):
@@ -305,37 +305,43 @@ def test_without_steps_event_logs_are_refused_and_the_rest_is_not(tmp_path):
         ({"to": "xes", "option": "Twoo"}, "did you mean Two"),
         ({"to": "xes", "replication": 3}, "a replication from 1 to 2 is required"),
         ({"to": "csv", "table": "stpes"}, "did you mean steps"),
-        ({"to": "xes", "table": "steps"}, "--table: the format xes .* found steps, .*: csv, parquet$"),
-        ({"to": "csv", "option": "Two"}, "--option: only the roster is that of one option"),
+        ({"to": "xes", "table": "steps"}, "--table: .* the xes format, found steps, .*: csv, parquet$"),
+        ({"to": "csv", "option": "Two"}, "--option: this flag applies only to the roster table"),
         (
             {"to": "csv", "option": "Two", "replication": 1},
-            "--replication: the format csv .*: xes, ocel, vidigi$",
+            "--replication: .* the csv format.*: xes, ocel, vidigi$",
         ),
-        ({"to": "mermaid", "replication": 2}, "--replication: the format mermaid"),
-        ({"to": "xes", "excel": True}, "--excel: the format xes does not use it, hint: .*: csv, vidigi$"),
+        (
+            {"to": "mermaid", "replication": 2},
+            "--replication: this flag does not apply to the mermaid format",
+        ),
+        (
+            {"to": "xes", "excel": True},
+            "--excel: this flag does not apply to the xes format, hint: .*: csv, vidigi$",
+        ),
     ],
 )
-def test_what_is_wrong_is_told(kept, tmp_path, arguments, told):
+def test_invalid_arguments_are_reported(kept, tmp_path, arguments, told):
     with pytest.raises(InputError, match=told):
         export(kept, path=tmp_path / "x", **arguments)
     assert not list(tmp_path.iterdir())
 
 
-def test_a_run_in_memory_is_written_where_it_is_told(kept, tmp_path):
+def test_unsaved_run_needs_an_export_path(kept, tmp_path):
     unkept = run(kept.scenario, jobs=1)
-    with pytest.raises(JourneySimError, match="a file is required"):
+    with pytest.raises(JourneySimError, match="path: required for a run that is not saved"):
         export(unkept, "xes")
     written = export(unkept, "xes", tmp_path / "deep" / "a.xes").read_bytes()
     assert written == export(kept, "xes", tmp_path / "b.xes").read_bytes()
 
 
-def test_the_command_has_the_formats_that_are_tested_here():
+def test_command_offers_exactly_the_tested_formats():
     refused = journeysim("export", "run", "--format", "none").stderr
     formats = re.findall(r"'(\w+)'", refused.partition("is not one of")[2])
     assert formats == ["xes", "ocel", "csv", "parquet", "mermaid", "vidigi"]
 
 
-def test_names_in_csv_do_not_run_as_formulas(tmp_path):
+def test_csv_escapes_names_that_look_like_formulas(tmp_path):
     options = 'options: {Today: {}, "=HYPERLINK(1)": {}, "@x": {}, "-1": {set: {staff.tellers.count: 4}}}'
     small_map = SMALL_MAP.replace("cash", "'+1'")
     scenario = parse_scenario(small_scenario(f"days: 1\nreplications: 2\n{options}\n", small_map))
@@ -344,7 +350,7 @@ def test_names_in_csv_do_not_run_as_formulas(tmp_path):
     with path.open(encoding="utf-8", newline="") as file:
         rows = list(csv.DictReader(file))
     assert {row["option"] for row in rows} == {"'=HYPERLINK(1)", "'@x", "'-1"}
-    # Numbers below 0 stay numbers.
+    # Negative numbers are not escaped.
     assert min(float(row["difference"]) for row in rows if row["difference"]) < 0
     log = export(finished, "vidigi", tmp_path / "log.csv")
     assert ",'+1," in log.read_text(encoding="utf-8")
@@ -362,7 +368,7 @@ def oddly_named() -> Run:
 @pytest.mark.parametrize(
     ("form", "decimals"), [({}, "."), ({"excel": True}, "."), ({"excel": True}, ",")], ids=str
 )
-def test_names_come_back_from_csv_as_they_were(oddly_named, form, decimals, tmp_path, monkeypatch):
+def test_names_round_trip_through_csv(oddly_named, form, decimals, tmp_path, monkeypatch):
     monkeypatch.setattr(locale, "localeconv", lambda: {"decimal_point": decimals})
     path = export(oddly_named, "csv", tmp_path / "steps.csv", **form)
     with path.open(encoding="utf-8-sig", newline="") as file:
@@ -379,7 +385,7 @@ def test_only_csv_for_excel_has_a_byte_order_mark(oddly_named, to, tmp_path):
     assert export(oddly_named, to, tmp_path / "excel.csv", excel=True).read_bytes() == b"\xef\xbb\xbf" + plain
 
 
-def test_steps_that_a_spreadsheet_has_shortened_are_refused(oddly_named, tmp_path):
+def test_ids_rounded_by_a_spreadsheet_are_rejected(oddly_named, tmp_path):
     path = export(oddly_named, "csv", tmp_path / "steps.csv")
     path.write_text(re.sub(r",\d{9,},", ",4.39925E+12,", path.read_text(encoding="utf-8")), encoding="utf-8")
     with pytest.raises(InputError, match="export the steps again"):

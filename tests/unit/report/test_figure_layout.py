@@ -1,4 +1,4 @@
-"""Nothing written in a figure is cut off, crossed by other words or without a look of its own."""
+"""Labels in figures are not clipped or overlapping, and each option has a distinct style."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def busy() -> Run:
     return run(journey_of(BUSY), replications=1, jobs=1)
 
 
-def test_every_public_figure_is_held_to_its_layout() -> None:
+def test_every_public_figure_has_a_layout_test() -> None:
     assert sorted(DRAWN) == FIGURES
 
 
@@ -89,7 +89,7 @@ def test_seven_long_names_fit(name: str, busy: Run) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
 @pytest.mark.parametrize("names", [LONG, LONG[1:3], LONG[:1]], ids=["seven", "two", "one"])
-def test_every_figure_fits_its_words(name: str, names: Names, busy: Run) -> None:
+def test_labels_fit_in_every_figure(name: str, names: Names, busy: Run) -> None:
     assert not faults(DRAWN[name](names, 0.05, busy))
 
 
@@ -101,7 +101,7 @@ def test_one_replication_is_drawn_without_intervals(name: str, busy: Run) -> Non
     assert not [text for text in texts_of(figure) if "nan" in text or "None" in text]
 
 
-def test_a_name_with_dollars_is_written_as_it_is() -> None:
+def test_dollar_signs_are_not_parsed_as_maths() -> None:
     figure = report.churn_by_reason(summary_of((LONG[3], "Today")))
     assert not faults(figure)
     (legend,) = figure.legends
@@ -109,8 +109,8 @@ def test_a_name_with_dollars_is_written_as_it_is() -> None:
     assert (text.get_text(), text.get_parse_math()) == (LONG[3], False)
 
 
-def test_faults_are_found() -> None:
-    """The check itself: a word moved over another, and one moved out."""
+def test_layout_check_detects_faults() -> None:
+    """Test the check itself with one overlapping label and one outside the figure."""
     figure = report.churn_by_reason(summary_of())
     assert not faults(figure)
     (axes,) = figure.axes
@@ -122,7 +122,7 @@ def test_faults_are_found() -> None:
     assert "outside: 'beyond'" in messages
 
 
-def test_looks_differ_up_to_49_options() -> None:
+def test_styles_are_distinct_for_up_to_49_options() -> None:
     for looks in (sheet.make_line_styles(49), sheet.make_dot_styles(49)):
         assert len({tuple(map(str, look.values())) for look in looks}) == 49
 
@@ -137,22 +137,22 @@ def test_wrapped_lines_fit(name: str, width: int) -> None:
     assert unbroken.replace("\n", "").replace(" ", "") == name.replace(" ", "")
 
 
-def test_docstrings_say_what_is_taken_and_given() -> None:
+def test_figure_docstrings_have_standard_sections() -> None:
     for name in FIGURES:
         text = getattr(report, name).__doc__
         for part in ("Parameters", "Returns", "Raises"):
             assert f"{part}\n    -----" in text, name
 
 
-def test_rows_without_a_scope_do_not_matter() -> None:
-    """An empty summary is refused like one without a market, and not drawn as an empty figure."""
-    with pytest.raises(ValueError, match="none found"):
+def test_empty_summary_is_rejected() -> None:
+    """An empty summary raises an error instead of producing an empty figure."""
+    with pytest.raises(ValueError, match="no rows for score_mean"):
         report.emotion_curve(summary_of().filter(pl.lit(value=False)), WALK)
 
 
 @pytest.mark.parametrize("known", [True, False], ids=["known", "installed since"])
 def test_chinese_names_have_glyphs(chinese_font, monkeypatch: pytest.MonkeyPatch, known: bool) -> None:
-    """Also where the font was installed after matplotlib had made its list of fonts."""
+    """Glyphs are found even if the font was installed after Matplotlib cached its font list."""
     assert chinese_font
     if not known:
         latin = [font for font in font_manager.fontManager.ttflist if font.name.startswith("DejaVu")]

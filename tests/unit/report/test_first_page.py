@@ -1,4 +1,4 @@
-"""The first page of a report says what its run does, and fits on one sheet."""
+"""The first page of a report agrees with its run and fits on one sheet."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ PAYS = {
 
 
 def first_of(run, language="en") -> Element:
-    """Headline and first page of a run's report."""
+    """Return the first page of a run's report, including the headline."""
     with pytest.MonkeyPatch.context() as patch:
-        # The figures of the next pages take longer than all else.
+        # Skip the figures of later pages, which dominate the rendering time.
         patch.setattr(page_module, "render_report_figures", lambda _run: ())
         patch.setattr(page_module, "render_journey_image", lambda _run: None)
         page = html5lib.parse(report_html(run, language), namespaceHTMLElements=False)
@@ -54,22 +54,22 @@ def chinese() -> Element:
     return first_of(made_run(OPTIONS, PAYS, months=12), "zh")
 
 
-def test_it_draws_the_day_and_weighs_the_changes(chinese):
+def test_first_page_has_day_chart_and_change_table(chinese):
     assert texts(chinese, "header/h1") == ["建议：VIP window opened to all"]
-    # The worse is above, and both stand at the same time.
+    # Both peaks are at the same time, and the worse one is higher.
     today, change = chinese.findall("figure//{*}circle")
     assert (today.get("class"), change.get("class")) == ("today", "change")
     assert today.get("cx") == change.get("cx")
     assert float(today.get("cy")) < float(change.get("cy"))
     labels = chinese.findall("figure//{*}text")
     assert [label.text for label in labels if "peak" in label.get("class")] == ["30", "20"]
-    # Money is in ten thousands here.
+    # Chinese reports show money in units of 10,000.
     rows = chinese.findall("div/table/tbody/tr")
     assert [texts(row, "*")[:3] for row in rows] == [
         ["VIP window opened to all", "无", "+27.0"],
         ["Fifth teller", "+3.0", "+2.0"],
     ]
-    # A dot for each world, on its side of the line.
+    # Each replication has a dot on the correct side of the zero line.
     for row, ahead in zip(rows, (10, 5), strict=True):
         band, axis, *dots = row.find("td/{*}svg")
         assert (band.get("class"), len(dots)) == ("band", 10)
@@ -80,7 +80,7 @@ def test_it_draws_the_day_and_weighs_the_changes(chinese):
 
 
 @pytest.mark.parametrize("language", ["en", "zh"])
-def test_page_table_and_sentence_say_the_same_of_a_market(language):
+def test_page_table_and_summary_agree_for_a_market(language):
     run = made_run(OPTIONS, PAYS, months=12, replications=16)
     with use_language(language):
         page, table = build_first_page(run), build_headline_table(run)
@@ -99,13 +99,13 @@ def test_page_table_and_sentence_say_the_same_of_a_market(language):
     assert set(re.findall(r"[\d.]+", best.interval)) <= set(re.findall(r"[\d.]+\d", page.lead[0]))
 
 
-def test_a_branch_without_a_market_has_no_worlds():
+def test_run_without_a_market_has_no_replication_dots():
     changes = build_first_page(made_run(OPTIONS, {"Fifth teller": {"wait_p90_min": (-1, 0.1)}})).changes
     assert not changes.notes
     assert not any(row.dots for row in changes.rows)
 
 
-def test_where_nothing_pays_today_is_kept_and_drawn_alone():
+def test_baseline_is_kept_and_drawn_alone_if_nothing_pays_off():
     page = first_of(
         made_run(OPTIONS, {"Fifth teller": {"worth_3_years": (-9e4, 1e3)}}, months=12, replications=16)
     )
@@ -113,30 +113,30 @@ def test_where_nothing_pays_today_is_kept_and_drawn_alone():
     assert [line.get("class") for line in page.findall("figure//{*}polyline")] == ["today"]
 
 
-def test_a_name_may_have_braces():
+def test_option_names_can_contain_braces():
     page = first_of(
         made_run("  '{Today}': {}\n  '{Fifth}': {}\n", {"{Fifth}": {"worth_3_years": (1e5, 1)}}, months=12)
     )
     assert texts(page, "header/h1") == ["Recommended: {Fifth}"]
 
 
-def test_a_branch_alone_is_judged_by_who_is_served_in_time():
+def test_run_without_a_market_is_ranked_by_service_level():
     page = first_of(made_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (0.06, 0.001)}}))
     assert texts(page, "div/table/tbody/tr")[0].startswith("Fifth teller")
     assert texts(page, "div/table/tbody/tr/td")[1] == "+6"
 
 
-def test_a_change_that_only_satisfies_is_weighed_by_satisfied_visits():
-    """Of the waits nothing is drawn, as nobody is served sooner."""
+def test_satisfaction_only_change_is_ranked_by_satisfied_visits():
+    """There is no chart of waits, because the waits do not change."""
     changes = {"Fifth teller": {"good_visits_fraction": (0.03, 0.001)}}
     page = first_of(made_run(OPTIONS, changes))
     assert texts(page, "header/h1") == ["Recommended: Fifth teller"]
-    assert "Satisfied visits, of 100" in texts(page, "div/table/thead/tr/th")
+    assert "Satisfied visits, % points" in texts(page, "div/table/thead/tr/th")
     assert texts(page, "div/table/tbody/tr/td")[1] == "+3"
     assert page.find("figure") is None
 
 
-def test_that_a_saving_makes_nobody_wait_is_drawn():
+def test_cost_saving_shows_the_unchanged_waits():
     saves = {"worth_3_years": (270_000.0, 30_000.0), "staff_cost_per_year": (-90_000.0, 0.0)}
     for changes, lines in ((saves, ["today", "change"]), ({"worth_3_years": (270_000.0, 30_000.0)}, [])):
         page = first_of(made_run(OPTIONS, {"VIP window opened to all": changes}, months=12))
@@ -144,8 +144,8 @@ def test_that_a_saving_makes_nobody_wait_is_drawn():
         assert [line.get("class") for line in page.findall("figure//{*}polyline")] == lines
 
 
-def test_what_spares_contacts_is_weighed_by_them():
-    """The one with the fewest stands first, though another serves more in time."""
+def test_contact_reduction_is_ranked_by_contacts_per_case():
+    """The option with the fewest contacts comes first, although another has a higher service level."""
 
     def takes(contacts, in_time):
         days = {"days_to_resolution_mean": (0.0, 0.0)}
@@ -159,43 +159,50 @@ def test_what_spares_contacts_is_weighed_by_them():
     run = made_run(OPTIONS, changes)
     page = first_of(run)
     assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
-    assert "Contacts a case" in texts(page, "div/table/thead/tr/th")
+    assert "Contacts per case" in texts(page, "div/table/thead/tr/th")
     assert page.find("figure") is None
     rows = build_first_page(run).changes.rows
     assert [(row.name, row.effect, row.verdict, row.verdict_text) for row in rows] == [
         ("VIP window opened to all", "−2.0", "good", "fewer"),
         ("Fifth teller", "−1.0", "good", "fewer"),
     ]
-    assert describe_main_effects(run)["Fifth teller"].startswith(
-        "Fifth teller: for 82 CNY a day, a case takes 5.0 contacts"
-    )
+    effects = describe_main_effects(run)["Fifth teller"]
+    assert effects.startswith("Fifth teller: the number of contacts per case falls from 6.0 to 5.0")
+    assert effects.endswith("at a cost of 82 CNY a day.")
 
 
 @pytest.mark.parametrize(
     ("replications", "number", "words"),
     [
-        (3, "", "So few runs can mislead: ask for more"),
-        (16, "", "To find out which number matters most, ask for 32 simulations"),
+        (3, "", "So few simulations can be misleading: run more replications"),
+        (16, "", "To find out which assumption matters most, run 32 simulations"),
         (
             16,
             "",
-            "leave in a year, such as 5%, enter it under set in the scenario, as behaviour.leaving.per_year",
+            "churn rate, for example 5%, enter it as behaviour.leaving.per_year under set in the scenario",
         ),
         (
             32,
             "leaving",
-            "Once you know it, enter it under set in the scenario, as behaviour.leaving.per_year.",
+            "Enter the value as behaviour.leaving.per_year under set in the scenario.",
         ),
         (
             32,
             "margin",
-            "Once you know it, enter it under set in the scenario, as segments.regular.margin_per_year.",
+            "Enter the value as segments.regular.margin_per_year under set in the scenario.",
         ),
-        (32, "service", "how long a service takes. The log of your ticket machine or phone system has it."),
+        (
+            32,
+            "service",
+            (
+                "how long a service takes. You can measure it from the log of your ticket machine or phone "
+                "system."
+            ),
+        ),
     ],
 )
-def test_what_to_find_out_stands_there_in_words(replications, number, words):
-    """Whoever gets the page has no terminal; the commands are printed by `run`."""
+def test_next_steps_are_given_without_commands(replications, number, words):
+    """Readers of the report have no terminal, so only `run` prints commands."""
     drawn = [place / replications for place in range(1, replications + 1)]
     goes_with_none = [abs(place - 0.5) for place in drawn]
     run = made_run(
@@ -211,17 +218,17 @@ def test_what_to_find_out_stands_there_in_words(replications, number, words):
         assert (words in text) == (language == "en")
 
 
-def test_so_does_the_first_sheet_of_the_workbook(tmp_path):
+def test_workbook_next_steps_are_given_without_commands(tmp_path):
     run = made_run(OPTIONS, PAYS, months=12, worlds={"leaving": [0.1] * 10})
     sheet = CalamineWorkbook.from_path(write_workbook(run, tmp_path / "run.xlsx")).get_sheet_by_index(0)
     text = " ".join(str(cell) for row in sheet.to_python() for cell in row)
-    assert "under set in the scenario, as behaviour.leaving.per_year" in text
+    assert "as behaviour.leaving.per_year under set in the scenario" in text
     assert not re.search(r"--\w|journeysim ", text)
 
 
 @pytest.mark.parametrize("more", [1e-4, 1e-3])
-def test_a_change_that_the_answer_calls_the_same_is_none(more):
-    """Real, as the same customers come, but a small part of one in a hundred."""
+def test_negligible_difference_is_shown_as_no_change(more):
+    """The difference is statistically significant but far below one percentage point."""
     page = first_of(made_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (more, 1e-6)}}))
     row = texts(page, "div/table/tbody/tr")[0]
     assert row.startswith("Fifth teller")
@@ -230,7 +237,7 @@ def test_a_change_that_the_answer_calls_the_same_is_none(more):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("paper", ["A4", "Letter"])
-def test_it_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) -> None:
+def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) -> None:
     names = [
         f"{number} 很长的方案名称 that goes on and on until no more letters are let in" for number in range(9)
     ]
@@ -246,6 +253,6 @@ def test_it_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) -> None:
     chromium(page, "--no-pdf-header-footer", f"--print-to-pdf={printed}")
     first, second = (" ".join(sheet.extract_text().split()) for sheet in pypdf.PdfReader(printed).pages[:2])
     assert "Recommended" in first
-    assert "Further changes on the next pages: 4." in first
-    assert "All numbers and assumptions follow" in first
+    assert "More changes on the next pages: 4." in first
+    assert "Full results and assumptions follow" in first
     assert "Lunch Simulated days" in second[:40]

@@ -24,7 +24,7 @@ def count_per_day(finished, option, outcome):
     return finished.visits.filter(option=option, case_outcome=outcome).height / (2 * 15)
 
 
-def test_visits_name_the_outcome_of_each_case_once(finished):
+def test_visits_record_each_case_outcome_once(finished):
     visits = finished.visits
     assert set(visits["outcome"]) == {"served"}
     assert set(visits["case_outcome"]) == {"signed", "declined", "withdrawn", None}
@@ -37,7 +37,7 @@ def test_visits_name_the_outcome_of_each_case_once(finished):
             assert estimates["cases_per_day"].mean == pytest.approx(expected)
 
 
-def test_the_details_show_the_funnel_of_every_option(finished):
+def test_details_show_the_funnel_of_every_option(finished):
     funnel = format_run_tables(finished).partition("\nFunnel\n")[2]
     rows = {
         "lost: declined": "declined",
@@ -50,13 +50,13 @@ def test_the_details_show_the_funnel_of_every_option(finished):
 
 
 @pytest.mark.slow
-def test_the_report_shows_the_funnel(finished):
+def test_report_shows_the_funnel(finished):
     section = report_html(finished).partition('<h2 id="funnel">')[2].partition("</section>")[0]
     assert "Fewer &lt;drop&gt; out" in section
     assert re.findall(r'<tr class="(\w+)">', section) == ["reached", "loss", "loss", "reached", "success"]
 
 
-def test_every_export_of_visits_has_the_outcome_of_cases(finished, tmp_path):
+def test_visit_exports_include_the_case_outcome(finished, tmp_path):
     signed = finished.visits.filter(option="Today", replication=0, case_outcome="signed").height
     export(finished, "xes", tmp_path / "log.xes")
     assert (tmp_path / "log.xes").read_text().count('key="case_outcome" value="signed"') == signed > 0

@@ -1,4 +1,4 @@
-"""Where customers leave unserved, and whom of them the journey drawing follows."""
+"""Where customers leave unserved, and which of them the journey drawing follows."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ IMPATIENT = {"segments.all.patience": {"exponential": {"mean": "4 min"}}}
 
 
 def last_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """The step of each visit that says how it ended, if nobody served the customer."""
+    """Return the deciding step of each visit that ended unserved."""
     served = (steps["outcome"] == "served").to_numpy()
     deciding = find_deciding_steps(steps["step"].to_numpy(), steps["queue"].is_not_null().to_numpy(), served)
     return steps[deciding].filter(pl.col("outcome").is_in(UNSERVED))
@@ -33,7 +33,7 @@ def unserved(found: Run, journey: Journey) -> dict[str, list[float]]:
     return {name: by_replication.tolist() for name, by_replication in counts.items()}
 
 
-def test_everybody_who_leaves_unserved_is_counted_where_that_was():
+def test_unserved_customers_are_counted_at_the_right_touchpoint():
     journey = journey_of(BUSY)
     found = run(journey, replications=2, jobs=1)
     counts = unserved(found, journey)
@@ -46,8 +46,8 @@ def test_everybody_who_leaves_unserved_is_counted_where_that_was():
             assert by_replication[replication] == pytest.approx(100 * ended.get(name, 0) / visits)
 
 
-def test_nobody_is_followed_of_whom_no_score_tells_how_they_felt():
-    """Nobody notices how long unseen work waits."""
+def test_visit_without_a_score_is_not_followed():
+    """Customers do not experience back-office waits, so these steps have no score."""
     unseen = {"touchpoints.counter.lane": "back", "queues.line.capacity": 0, "staff.tellers.count": 1}
     journey = journey_of(changed(one_queue(), unseen))
     found = run(journey, replications=1, jobs=1)
@@ -57,8 +57,8 @@ def test_nobody_is_followed_of_whom_no_score_tells_how_they_felt():
     assert lay_out_drawing(content).shapes
 
 
-def test_who_gives_up_and_joins_another_line_is_not_lost_at_the_first():
-    """Of those who give up at the counter, 3 in 8 go past a notice to a machine, where all are served."""
+def test_reneging_customer_served_elsewhere_is_not_lost():
+    """Of those who renege at the counter, 3 in 8 pass a notice and are served at a machine."""
     notice = {"stage": "T", "service": {"constant": "5 s"}, "next": [{"to": {"machine": 0.5, "leave": 0.5}}]}
     machine = {"stage": "T", "queue": "machine_line", "service": {"constant": "10 s"}}
     data = changed(
@@ -85,13 +85,13 @@ def test_who_gives_up_and_joins_another_line_is_not_lost_at_the_first():
 @pytest.mark.parametrize(
     ("outcome", "changes", "ending"),
     [
-        ("reneged", IMPATIENT, "gave up after"),
-        ("balked", {"queues.line.balk": {"at_length": 2}}, "did not join the line"),
-        ("rejected", {"queues.line.capacity": 2}, "found no room"),
+        ("reneged", IMPATIENT, "abandoned after"),
+        ("balked", {"queues.line.balk": {"at_length": 2}}, "did not join the queue"),
+        ("rejected", {"queues.line.capacity": 2}, "found the queue full"),
         ("closed", {"hours.at_close": "leave"}, "was sent home at closing"),
     ],
 )
-def test_a_real_visit_of_the_run_is_followed_to_its_end(outcome, changes, ending):
+def test_followed_visit_comes_from_the_run(outcome, changes, ending):
     journey = journey_of(changed(one_queue(arrivals__per_hour=45), changes))
     found = run(journey, replications=3, jobs=1)
     visit = build_drawing_content(journey, found).lost_visit
@@ -110,7 +110,7 @@ def test_a_real_visit_of_the_run_is_followed_to_its_end(outcome, changes, ending
     assert words.count(ending) == 2
 
 
-def test_runs_that_kept_no_steps_follow_the_same_customer():
+def test_run_without_steps_follows_the_same_customer():
     journey = journey_of(BUSY)
     kept, lean = (run(journey, replications=2, jobs=1, steps=steps) for steps in (True, False))
     visit = build_drawing_content(journey, lean).lost_visit
@@ -123,13 +123,13 @@ def test_runs_that_kept_no_steps_follow_the_same_customer():
 
 
 class NobodyWaits(OwnRules):
-    """Everybody gives up after a second."""
+    """Custom rules under which every customer reneges after one second."""
 
     def patience_min(self, visit, queue):
         return 1 / 60
 
 
-def test_own_rules_cannot_be_followed_without_their_steps():
+def test_custom_rules_need_saved_steps_to_follow_a_visit():
     journey = journey_of(BUSY)
     kept, lean = (
         run(journey, replications=1, jobs=1, steps=steps, rules=NobodyWaits()) for steps in (True, False)
@@ -142,7 +142,7 @@ def test_own_rules_cannot_be_followed_without_their_steps():
     assert "leave unserved" in without.notes[0]
 
 
-def test_in_a_market_somebody_is_followed_too(tmp_path):
+def test_market_run_has_a_followed_visit(tmp_path):
     found = report_runs.market_run(tmp_path)
     journey = found.scenario.baseline_option.journey
     visit = build_drawing_content(journey, found).lost_visit
@@ -150,7 +150,7 @@ def test_in_a_market_somebody_is_followed_too(tmp_path):
     assert visit.days == 20
 
 
-def test_the_second_curve_runs_from_face_to_face_below_the_mean():
+def test_lost_visit_curve_joins_its_faces_below_the_mean():
     journey = journey_of(BUSY)
     content = build_drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
     assert content.lost_visit is not None
@@ -168,11 +168,11 @@ def test_the_second_curve_runs_from_face_to_face_below_the_mean():
     at_end = min(means, key=lambda face: abs(face.box.x - faces[-1].box.x))
     assert at_end.mood > faces[-1].mood
     assert at_end.box.bottom < faces[-1].box.y
-    # The flag of the worst point leads to whoever was lost there.
+    # The worst-point flag points to the customer who was lost there.
     assert leader.points[-1] == pytest.approx(middles[-1])
 
 
-def test_the_worst_point_is_where_most_leave_not_where_the_score_is_lowest():
+def test_worst_point_ranks_losses_before_scores():
     journey = load_journey(ROOT / "journeys" / "city-branch.yaml")
     found = run(journey, replications=4, jobs=1, steps=False)
     content = build_drawing_content(journey, found)
@@ -180,10 +180,10 @@ def test_the_worst_point_is_where_most_leave_not_where_the_score_is_lowest():
     assert content.worst == max(counts, key=counts.__getitem__) == "counter"
     scores = {card.name: card.simulated.score.mean for card in content.cards if card.simulated}
     assert min(scores, key=scores.__getitem__) == "kiosk"
-    assert f"{counts['counter']:.1f} of 100 customers leave unserved" in content.notes[0]
+    assert f"{counts['counter']:.1f} in 100 customers leave unserved" in content.notes[0]
 
 
-def test_where_nobody_leaves_unserved_nobody_is_followed_and_the_lowest_score_is_worst():
+def test_lowest_score_is_the_worst_point_without_losses():
     patient = {f"queues.{name}": {"patience": "none"} for name in BUSY["queues"]}
     journey = journey_of(changed(BUSY, patient))
     found = run(journey, replications=2, jobs=1, steps=False)
@@ -195,7 +195,7 @@ def test_where_nobody_leaves_unserved_nobody_is_followed_and_the_lowest_score_is
     assert "mean score" in content.notes[0]
 
 
-def test_only_the_three_most_visited_moments_of_truth_have_a_star():
+def test_only_three_most_visited_moments_of_truth_are_starred():
     every = {f"touchpoints.{name}.moment_of_truth": True for name in BUSY["touchpoints"]}
     journey = journey_of(changed(BUSY, every))
     planned = build_drawing_content(journey, None)
@@ -207,5 +207,5 @@ def test_only_the_three_most_visited_moments_of_truth_have_a_star():
     assert len(visits) == 3
     assert min(visits) > max(others)
     stars = [shape for shape in lay_out_drawing(after).shapes if isinstance(shape, Icon)]
-    # And one in the legend.
+    # The fourth star is in the legend.
     assert [star.sign for star in stars].count(IconKind.MOMENT_OF_TRUTH) == 4

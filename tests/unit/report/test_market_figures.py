@@ -1,4 +1,4 @@
-"""Figures of the market and of options show what their tables say."""
+"""Market and option figures agree with their tables."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def monthly(scope: str, name: str, metric: str, option: str) -> pl.DataFrame:
     return summary_of().filter(wanted & (pl.col("option") == option) & (pl.col("month") > 0))
 
 
-def test_what_is_told_stands_by_month() -> None:
+def test_word_of_mouth_is_plotted_by_month() -> None:
     for axes, metric in zip(told_by_month(summary_of()).axes, ("told_good", "told_bad"), strict=True):
         for line, option in zip(axes.get_lines(), TWO, strict=True):
             estimates = monthly("all", "", metric, option)
@@ -61,14 +61,15 @@ def test_what_is_told_stands_by_month() -> None:
         assert (band.min(), band.max()) == (more["low"].min(), more["high"].max())
 
 
-def test_every_rung_has_its_panel() -> None:
+def test_each_loyalty_tier_has_a_panel() -> None:
     figure = customers_by_rung(summary_of())
-    assert [axes.get_title(loc="left") for axes in figure.axes] == [r.replace("_", " ") for r in RUNGS]
+    titles = [tier.replace("_", " ").replace("freezing", "dormant") for tier in RUNGS]
+    assert [axes.get_title(loc="left") for axes in figure.axes] == titles
     last = figure.axes[-1].get_lines()[1]
     assert last.get_ydata().tolist() == monthly("rung", "at_risk", "customers", "More")["mean"].to_list()
 
 
-def test_reasons_come_by_size() -> None:
+def test_churn_reasons_are_sorted_by_size() -> None:
     figure = churn_by_reason(summary_of())
     (axes,) = figure.axes
     assert [label.get_text() for label in axes.get_yticklabels()] == [
@@ -93,7 +94,7 @@ def test_flows_are_read_from_row_to_column() -> None:
     assert f"−{abs(net):.0f}" in [text.get_text() for text in figure.axes[0].texts]
 
 
-def test_differences_are_shown_in_the_units_of_the_tables() -> None:
+def test_differences_use_the_units_of_the_tables() -> None:
     differences = differences_of(("Today", "More", "Most"))
     figure = option_differences(differences, ["satisfied_fraction", "net_value_per_year"], currency="CNY")
     satisfied, value = figure.axes
@@ -105,10 +106,10 @@ def test_differences_are_shown_in_the_units_of_the_tables() -> None:
     assert interval.get_xdata() == pytest.approx([1.0, 3.0])
     dots = [line.get_xdata()[0] for line in value.get_lines() if line.get_marker() == "o"]
     assert dots == pytest.approx([150.0, 300.0])
-    assert value.get_xlabel().replace("\n", " ") == "net value a year, thousand CNY"
+    assert value.get_xlabel().replace("\n", " ") == "annual net value, thousand CNY"
 
 
-def test_money_of_one_figure_has_one_unit() -> None:
+def test_money_panels_share_one_unit() -> None:
     differences = differences_of(("Today", "More", "Most"))
     money = differences.filter(pl.col("metric") == "net_value_per_year").with_columns(
         pl.col("difference", "low", "high") / 1000, metric=pl.lit("worth_3_years")
@@ -119,37 +120,37 @@ def test_money_of_one_figure_has_one_unit() -> None:
     assert units == ["thousand CNY"] * 2
     dots = [line.get_xdata()[0] for line in figure.axes[1].get_lines() if line.get_marker() == "o"]
     assert dots == pytest.approx([0.15, 0.3])
-    # Alone the differences are small, but the table beside them has its amounts in thousands.
+    # These differences are small, but the accompanying table is in thousands.
     for largest, unit in ((0.0, "CNY"), (8.9e4, "thousand CNY")):
         figure = option_differences(money, both[1:], currency="CNY", largest_amount=largest)
-        assert figure.axes[0].get_xlabel().replace("\n", " ") == f"worth over 3 years, {unit}"
+        assert figure.axes[0].get_xlabel().replace("\n", " ") == f"3-year NPV, {unit}"
 
 
-def test_one_replication_has_dots_alone() -> None:
+def test_single_replication_has_no_error_bars() -> None:
     figure = option_differences(differences_of(half=None), ["lost"])
     markers = [line.get_marker() for line in figure.axes[0].get_lines()]
     assert sorted(markers) == ["None", "o"]  # the line at 0, and the dot
 
 
-def test_the_default_panels_are_the_headline() -> None:
+def test_default_panels_are_the_headline_metrics() -> None:
     figure = option_differences(differences_of())
     assert len(figure.axes) == 5
-    assert figure.axes[0].get_xlabel() == "wait, min"
+    assert figure.axes[0].get_xlabel() == "mean wait, min"
 
 
-def test_each_world_has_a_dot_on_its_side() -> None:
+def test_each_replication_is_a_dot_on_its_side_of_zero() -> None:
     (axes,) = gains_by_world(metrics_of(("Today", "More", "Most")), currency="CNY").axes
     assert [label.get_text() for label in axes.get_yticklabels()] == ["More", "Most"]
     assert [text.get_text() for text in axes.texts] == ["15 of 16", "14 of 16"]
-    # Filled dots of an option, then its hollow ones.
+    # Each option has its filled dots first, then its hollow ones.
     ahead, behind, _more_ahead, twice_behind = (dots.get_offsets()[:, 0] for dots in axes.collections)
     assert (ahead.size, ahead.min() > 0) == (15, True)
     assert [*behind, *twice_behind] == pytest.approx([-0.05, -0.15, -0.05])
-    assert axes.get_xlabel() == "worth over 3 years, million CNY"
+    assert axes.get_xlabel() == "3-year NPV, million CNY"
 
 
 @pytest.mark.parametrize("places", [np.zeros(5), np.arange(40) % 7 / 2, np.linspace(0, 3, 9)])
-def test_dots_lie_beside_one_another_where_there_is_room(places) -> None:
+def test_swarm_dots_do_not_overlap_if_there_is_room(places) -> None:
     offsets = compute_swarm_offsets(places, 1.0, 50.0)
     apart = np.maximum(abs(places[:, None] - places), abs(offsets[:, None] - offsets))
     assert apart[~np.eye(places.size, dtype=bool)].min() >= 1.0
@@ -157,7 +158,7 @@ def test_dots_lie_beside_one_another_where_there_is_room(places) -> None:
     assert abs(squeezed).max() <= 1.5
 
 
-def test_worlds_of_one_option_or_none_are_refused() -> None:
+def test_gains_need_a_baseline_another_option_and_a_market() -> None:
     with pytest.raises(ValueError, match="another option are required, found Today"):
         gains_by_world(metrics_of(("Today",)))
     with pytest.raises(ValueError, match="Yesterday and another"):
@@ -166,20 +167,20 @@ def test_worlds_of_one_option_or_none_are_refused() -> None:
         gains_by_world(metrics_of(), "customers_end")
 
 
-def test_what_cannot_be_compared_is_refused() -> None:
+def test_differences_need_two_options_and_a_known_metric() -> None:
     with pytest.raises(ValueError, match="two options"):
         option_differences(differences_of(("Today",)))
     with pytest.raises(ValueError, match="wait_mean not found"):
         option_differences(differences_of(), ["wait_mean"])
 
 
-def test_retention_stands_against_cost() -> None:
+def test_retention_is_plotted_against_staff_cost() -> None:
     (axes,) = retention_against_staffing(summary_of(), currency="CNY").axes
     dots = [line for line in axes.get_lines() if line.get_marker() in ("o", "s")]
     assert [(dot.get_xdata()[0], dot.get_ydata()[0]) for dot in dots] == [
         pytest.approx((250.0, 80.0)), pytest.approx((252.5, 80.8))
     ]  # fmt: skip
-    assert axes.get_xlabel() == "staff cost a year, thousand CNY"
+    assert axes.get_xlabel() == "annual staff cost, thousand CNY"
     free = summary_of().with_columns(
         mean=pl.when(pl.col("metric") == "staff_cost_per_year").then(0.0).otherwise("mean")
     )
@@ -187,7 +188,7 @@ def test_retention_stands_against_cost() -> None:
         retention_against_staffing(free)
 
 
-def test_the_tornado_is_ranked_whatever_the_order_of_the_table() -> None:
+def test_tornado_is_sorted_by_effect_size() -> None:
     table = sensitivity_of(("a", "b", "c"))
     (axes,) = tornado(table.reverse(), "retained_fraction").axes
     assert [label.get_text() for label in axes.get_yticklabels()] == ["a", "b", "c"]
@@ -201,14 +202,14 @@ def test_the_tornado_is_ranked_whatever_the_order_of_the_table() -> None:
     assert [label.get_text() for label in few.get_yticklabels()] == ["a"]
 
 
-def test_a_tornado_speaks_chinese() -> None:
+def test_tornado_is_translated() -> None:
     figure = tornado(sensitivity_of(("甲", "乙")), "retained_fraction", language="zh")
     (axes,), (legend,) = figure.axes, figure.legends
     words = [figure.get_suptitle(), axes.get_xlabel(), *(text.get_text() for text in legend.get_texts())]
     assert not re.search("[a-z]", "".join(words))
 
 
-def test_a_tornado_of_nothing_is_refused() -> None:
+def test_tornado_rejects_invalid_tables() -> None:
     table = sensitivity_of()
     with pytest.raises(ValueError, match="found 'middle'"):
         tornado(table.with_columns(end=pl.lit("middle")), "lost")
@@ -219,7 +220,7 @@ def test_a_tornado_of_nothing_is_refused() -> None:
 @pytest.mark.parametrize(
     "draw", [told_by_month, customers_by_rung, churn_by_reason, bank_flows, retention_against_staffing]
 )
-def test_without_a_market_it_is_said_so(draw) -> None:
+def test_market_figures_require_a_market(draw) -> None:
     scores = summary_of().filter(pl.col("scope") == "touchpoint")
     with pytest.raises(ValueError, match="the scenario has no market"):
         draw(scores)

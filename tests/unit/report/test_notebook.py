@@ -1,4 +1,4 @@
-"""How maps, scenarios, runs and errors show themselves where somebody works with them in Python."""
+"""How maps, scenarios, runs and errors are displayed in notebooks."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ options:
 
 
 class ParsedHtml(HTMLParser):
-    """Texts and tags of a piece of HTML; tags must be closed in order."""
+    """The text and tags of an HTML fragment; asserts that tags are properly nested."""
 
     def __init__(self, html: str) -> None:
         super().__init__()
@@ -60,14 +60,14 @@ def run():
     return journeysim.run(parse_scenario(small_scenario(OPTIONS)), jobs=1)
 
 
-def test_a_run_shows_the_answer_before_the_tables(run):
+def test_run_shows_the_answer_before_the_tables(run):
     html = notebook_html(run)
     shown = ParsedHtml(html)
     (sentence,) = run.answers.values()
     assert html.index(escape(sentence)) < html.index(">option<")
-    assert shown.rows[0][0] == "served in 10 min %"
+    assert shown.rows[0][0] == "served within 10 min"
     head, today, other = shown.rows[3:6]
-    assert head[:2] == ["option", "wait min"]
+    assert head[:2] == ["option", "mean wait min"]
     assert today[0] == "Today (baseline)"
     assert today[1].startswith(f"{run.options[0].metrics['wait_mean_min'].mean:.1f} ±")
     assert other[0] == NASTY
@@ -75,30 +75,30 @@ def test_a_run_shows_the_answer_before_the_tables(run):
     assert shown.attributes <= {"style", "scope"}
     assert "color" not in html
     assert len(html) < 8000
-    assert any("5 replications of 2 days" in text for text in shown.texts)
+    assert any("5 simulations of 2 days" in text for text in shown.texts)
 
 
-def test_differences_are_marked_where_they_are_real(run):
+def test_significant_differences_are_marked(run):
     shown = ParsedHtml(notebook_html(run))
     (row,) = [cells for cells in shown.rows if cells[0] == NASTY and cells[1].startswith(("+", "-"))]
     assert row[1].endswith("*") == run.options[1].versus_baseline["wait_mean_min"].real
 
 
-def test_a_run_of_one_option_shows_no_differences():
+def test_single_option_run_shows_no_differences():
     result = journeysim.run(parse_journey(SMALL_MAP), replications=2, jobs=1)
     shown = ParsedHtml(notebook_html(result))
     assert [row[0] for row in shown.rows[2:]] == ["option", "Today"]
 
 
-def test_a_scenario_shows_what_its_options_change(run):
+def test_scenario_shows_the_changes_of_each_option(run):
     shown = ParsedHtml(notebook_html(run.scenario))
-    # Without a description: its cell is empty.
+    # The option has no description, so that cell is empty.
     assert [NASTY, "staff.tellers.count: 4; costs 1,200 a year"] in shown.rows
     assert "Who waits less?" in shown.texts
     assert repr(run.scenario) == "Scenario('Small': 2 options, 5 replications of 2 days, seed 1)"
 
 
-def test_a_map_shows_where_customers_go_and_who_serves_them():
+def test_map_shows_touchpoints_and_staff():
     journey = parse_journey(SMALL_MAP.replace("Small branch", f'"{NASTY}"'))
     shown = ParsedHtml(notebook_html(journey))
     assert ["counter", "Transact", "line", "tellers", "4"] in shown.rows
@@ -108,7 +108,7 @@ def test_a_map_shows_where_customers_go_and_who_serves_them():
     assert repr(journey) == f"Journey({NASTY!r}: 1 segment, 1 need, 1 touchpoint, 1 staff group)"
 
 
-def test_wrong_input_is_told_in_a_line_each_without_a_traceback():
+def test_input_error_shows_one_line_per_problem():
     wrong = SMALL_MAP.replace("count: 3", "count: -3").replace("40", "many")
     with pytest.raises(journeysim.InputError) as caught:
         parse_journey(wrong)
@@ -119,26 +119,26 @@ def test_wrong_input_is_told_in_a_line_each_without_a_traceback():
 
 
 @pytest.mark.parametrize("table", ["summary", "differences", "months", "steps", "visits"])
-def test_every_column_of_a_table_is_told_by_help(run, table):
+def test_table_docstrings_describe_every_column(run, table):
     docstring = getattr(journeysim.Run, table).__doc__
     assert [name for name in getattr(run, table).columns if f"``{name}``" not in docstring] == []
 
 
-def test_every_column_of_the_metrics_is_told_by_help(run):
+def test_run_docstring_describes_every_metrics_column(run):
     assert [name for name in run.metrics.columns if f"``{name}``" not in journeysim.Run.__doc__] == []
 
 
-def test_days_without_customers_are_closed():
+def test_days_without_arrivals_are_shown_as_closed():
     week = SMALL_MAP.replace("{per_hour: 40}", "{per_hour: 40, day_of_week: {sat: 0, sun: 0}}")
     assert "Open mon–fri 09:00–10:00" in ParsedHtml(notebook_html(parse_journey(week))).texts
 
 
-def test_a_pause_at_noon_is_told():
+def test_midday_closure_is_shown():
     pause = SMALL_MAP.replace("{open: 09:00, close: 10:00}", "{mon-fri: '09:00-12:00, 14:00-17:00'}")
     assert "Open mon–fri 09:00–12:00, 14:00–17:00" in ParsedHtml(notebook_html(parse_journey(pause))).texts
 
 
-def test_a_what_if_says_what_a_file_would_say(run):
+def test_what_if_matches_the_equivalent_scenario_file(run):
     scenario = journeysim.what_if(
         parse_journey(SMALL_MAP),
         {"Today": {}, NASTY: {"staff.tellers.count": 4}},
@@ -150,12 +150,12 @@ def test_a_what_if_says_what_a_file_would_say(run):
     assert result.summary.equals(run.summary)
 
 
-def test_a_what_if_takes_what_python_has_at_hand(tmp_path):
+def test_what_if_accepts_native_python_values(tmp_path):
     (tmp_path / "map.yaml").write_text(SMALL_MAP)
     scenario = journeysim.what_if(
         str(tmp_path / "map.yaml"), {"Cafe\u0301": {}}, first_day=date(2027, 3, 1), days=np.int64(2)
     )
-    assert scenario.options[0].name == "Caf\u00e9"  # as its file will say when the run is opened again
+    assert scenario.options[0].name == "Caf\u00e9"  # normalised, as in the saved run
     assert [day.date for day in scenario.options[0].days] == [date(2027, 3, 1), date(2027, 3, 2)]
     assert journeysim.run(scenario, replications=np.int64(1), jobs=1).scenario.replications == 1
 
@@ -173,12 +173,12 @@ def test_a_what_if_takes_what_python_has_at_hand(tmp_path):
         ),
     ],
 )
-def test_what_is_no_scenario_is_told_in_a_line(wrong, words):
+def test_wrong_argument_type_raises_input_error(wrong, words):
     with pytest.raises(journeysim.InputError, match=words):
         wrong()
 
 
-def test_a_what_if_says_all_that_is_wrong_with_it():
+def test_what_if_reports_all_errors_together():
     with pytest.raises(journeysim.InputError) as caught:
         journeysim.what_if(parse_journey(SMALL_MAP), {"Today": {"staff.teller.count": 4}}, dayz=2)
     assert {problem.path for problem in caught.value.problems} == {"dayz", "staff.teller.count"}

@@ -33,7 +33,7 @@ def source(name, run):
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.slow) for name in FIGURES]
 )
-def test_a_figure_is_drawn_from_a_run_on_the_given_axes_and_nowhere_else(name, source):
+def test_figure_draws_only_on_the_given_axes(name, source):
     figure = Figure(figsize=(12, 5))
     left, right = figure.subplots(1, 2)
     assert getattr(report, name)(source, ax=right) is figure
@@ -45,11 +45,11 @@ def test_a_figure_is_drawn_from_a_run_on_the_given_axes_and_nowhere_else(name, s
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FIGURES)
-def test_a_new_figure_is_drawn_from_a_run(name, source):
+def test_figure_is_created_if_no_axes_are_given(name, source):
     assert getattr(report, name)(source).axes[0].has_data()
 
 
-def test_a_run_gives_the_same_lines_as_its_table(run):
+def test_run_and_its_table_give_the_same_lines(run):
     of_run, of_table = (
         report.wait_by_time(each, ax=Figure().subplots()).axes[0] for each in (run, run.steps)
     )
@@ -59,21 +59,21 @@ def test_a_run_gives_the_same_lines_as_its_table(run):
     assert len(of_run.get_legend().get_texts()) == len(of_run.lines) == 2
 
 
-def test_a_run_supplies_its_currency_and_baseline():
+def test_run_supplies_currency_and_baseline():
     run = simulate(town(OPTIONS, settings={"baseline": [*OPTIONS][1], "set": {"currency": "CNY"}}))
     (axes,) = report.gains_by_world(run, ax=Figure().subplots()).axes
     assert "CNY" in axes.get_xlabel()
     assert [label.get_text() for label in axes.get_yticklabels()] == ["Today"]
 
 
-def test_names_on_the_callers_axes_are_not_read_as_formulas(run):
+def test_names_on_given_axes_are_not_parsed_as_maths(run):
     (axes,) = report.option_differences(run, ["wait_mean_min"], ax=Figure().subplots()).axes
     (label,) = axes.get_yticklabels()
     assert "$" in label.get_text()
     assert not label.get_parse_math()
 
 
-def test_panels_take_one_set_of_axes_each(run):
+def test_each_panel_takes_one_axes(run):
     grid = Figure().subplots(2, 1, sharex=True)
     assert report.told_by_month(run, ax=grid).axes == list(grid)
     assert all(len(axes.lines) == 2 for axes in grid)
@@ -81,7 +81,7 @@ def test_panels_take_one_set_of_axes_each(run):
         report.told_by_month(run, ax=Figure().subplots(3))
 
 
-def test_wrong_arguments_are_named(run):
+def test_wrong_argument_types_are_reported(run):
     with pytest.raises(TypeError, match="ax: matplotlib axes are required, found Figure"):
         report.wait_by_time(run, ax=Figure())
     with pytest.raises(TypeError, match="steps: a run or its table is required, found Scenario"):

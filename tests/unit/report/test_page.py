@@ -1,4 +1,4 @@
-"""The report as a file: valid, complete by itself, escaped, accessible, and with the numbers of the run."""
+"""The HTML report is valid, self-contained, escaped and accessible, and agrees with its run."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ KINDS = (
 
 
 class Reports:
-    """Makes each run and its report once."""
+    """A cache that builds each run and its report once."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
@@ -57,7 +57,7 @@ def reports(tmp_path_factory: pytest.TempPathFactory) -> Reports:
 
 
 def parsed(page: str) -> Element:
-    """The page as a tree; a fault in it is an error."""
+    """Parse the page strictly, so that invalid HTML raises an error."""
     tree: Element = html5lib.HTMLParser(strict=True, namespaceHTMLElements=False).parse(page)
     return tree
 
@@ -67,7 +67,7 @@ def text_of(element: Element) -> str:
 
 
 def tables(tree: Element) -> dict[str, list[list[str]]]:
-    """Rows of cells, by caption."""
+    """Return the rows of each table, keyed by caption."""
     rows_by_caption = {}
     for table in tree.iter("table"):
         caption = table.find("caption")
@@ -77,7 +77,7 @@ def tables(tree: Element) -> dict[str, list[list[str]]]:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_it_is_valid_stands_alone_and_can_be_read_out(reports: Reports, kind: str) -> None:
+def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: str) -> None:
     _, page = reports(kind)
     assert len(page.encode()) <= MOST_BYTES
     assert not re.search(r"\bnan\b|±nan|\bNone\b|Undefined", page)
@@ -106,10 +106,10 @@ def test_it_is_valid_stands_alone_and_can_be_read_out(reports: Reports, kind: st
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_figures_are_few_and_told_in_numbers(reports: Reports, kind: str) -> None:
+def test_figures_are_limited_and_have_numeric_alt_text(reports: Reports, kind: str) -> None:
     result, page = reports(kind)
     images = list(parsed(page).iter("img"))
-    # Five figures at most, and the drawing of the journey.
+    # There are at most five figures, plus the journey drawing.
     assert 1 <= len(images) <= 6
     for image in images:
         alt = image.get("alt", "")
@@ -130,12 +130,12 @@ def behind_the_first_page(page: str) -> Element:
     return section_of(page, "answer")
 
 
-def test_every_option_is_answered_in_the_words_of_the_run(reports: Reports) -> None:
+def test_report_repeats_the_answer_for_every_option(reports: Reports) -> None:
     result, page = reports("options")
     section = behind_the_first_page(page)
     items = [text_of(item) for item in section.iter("li")]
     for item, sentence in zip(items, result.answers.values(), strict=False):
-        # The name is set apart from the colon that follows it.
+        # Extracting the text puts a space between the name and its colon.
         assert item.replace(" : ", ": ").startswith(" ".join(sentence.split()))
     assert len(items) == len(result.answers) + 1
     wait = result.baseline.metrics["wait_mean_min"]
@@ -144,16 +144,16 @@ def test_every_option_is_answered_in_the_words_of_the_run(reports: Reports) -> N
     assert "<b>bold</b>" in text_of(section)
 
 
-def test_names_are_text_whatever_they_hold(reports: Reports) -> None:
+def test_option_names_are_escaped(reports: Reports) -> None:
     _, page = reports("options")
-    rows = tables(parsed(page))["Options, what they mean and what they change"]
+    rows = tables(parsed(page))["Options and their changes"]
     assert [row[0] for row in rows[1:]] == ["Today (baseline)", HOSTILE, CHINESE, LONG]
     assert rows[2][1:] == ["<i>One</i> more", "staff.tellers.count: 4"]
     assert rows[3][2].split() == ["staff.tellers.count:", "5", "costs", "1,000", "a", "year"]
 
 
 @pytest.mark.parametrize("kind", ["options", "market", "observed"])
-def test_numbers_are_those_that_the_command_prints(reports: Reports, kind: str, tmp_path: Path) -> None:
+def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path: Path) -> None:
     result, page = reports(kind)
     for name, content in {
         **result.scenario.files,
@@ -168,24 +168,24 @@ def test_numbers_are_those_that_the_command_prints(reports: Reports, kind: str, 
     rows = [
         row
         for caption, table in shown.items()
-        if caption.startswith(("The options side", "Mean ±", "Difference", "Observed"))
+        if caption.startswith(("Results by option", "Mean ±", "Difference", "Observed"))
         for row in table[1:]
     ]
     assert rows
-    # The command leaves out the columns that its width has no room for, so not every cell is printed there.
+    # The command omits columns that do not fit the terminal, so not every cell is printed.
     cells = [cell for row in rows for cell in row[1:]]
     assert sum(cell in printed for cell in cells) > 0.6 * len(cells)
     assert all(row[1] in printed for row in rows)
 
 
-def test_it_is_the_same_whenever_it_is_made(reports: Reports, tmp_path: Path) -> None:
+def test_report_is_deterministic(reports: Reports, tmp_path: Path) -> None:
     result, page = reports("options")
     path = write_report(result, tmp_path / "report.html")
     assert path.read_text(encoding="utf-8") == page
     assert [file.name for file in tmp_path.iterdir()] == ["report.html"]
 
 
-def test_of_dozens_of_options_all_are_in_the_tables_and_the_furthest_in_figures(reports: Reports) -> None:
+def test_large_grid_tabulates_all_options_and_plots_the_extremes(reports: Reports) -> None:
     result, page = reports("grid")
     tree = parsed(page)
     shown = tables(tree)
@@ -197,12 +197,12 @@ def test_of_dozens_of_options_all_are_in_the_tables_and_the_furthest_in_figures(
     ]
     lower = sum(comparison.real and comparison.difference.difference < 0 for comparison in comparisons)
     assert 0 < lower < 36
-    assert f"The mean wait, of 36 options: lower in {lower} (most in " in section
-    assert "and those 24 of 36 options whose waits differ most from it" in text_of(tree)
+    assert f"The mean wait, across 36 options: lower in {lower} (most in " in section
+    assert "and the 24 of 36 options that change the wait most" in text_of(tree)
 
 
 @pytest.mark.claims
-def test_of_hundreds_of_options_a_page_lists_the_hundred_that_differ_most() -> None:
+def test_huge_grid_lists_the_100_most_different_options() -> None:
     result = report_runs.hundreds_run()
     page = report_html(result)
     assert len(page.encode()) <= MOST_BYTES
@@ -220,7 +220,7 @@ def test_of_hundreds_of_options_a_page_lists_the_hundred_that_differ_most() -> N
 
 
 def uncertain(page: str) -> dict[str, str]:
-    """What the page says is uncertain, by subject."""
+    """Return the page's remarks on uncertainty, keyed by subject."""
     remarks: dict[str, str] = {}
     subject = ""
     for element in section_of(page, "uncertain").iterfind("dl/*"):
@@ -231,25 +231,28 @@ def uncertain(page: str) -> dict[str, str]:
     return remarks
 
 
-def test_one_replication_says_that_it_tells_nothing(reports: Reports) -> None:
+def test_single_replication_warns_that_there_are_no_intervals(reports: Reports) -> None:
     remarks = uncertain(reports("bare")[1])
-    assert remarks["Chance"] == "One replication has no interval: nothing here can be told from chance."
-    assert "Several options at once" not in remarks
+    assert (
+        remarks["Random variation"]
+        == "One simulation gives no confidence intervals, so any difference may be random variation."
+    )
+    assert "Comparing several options" not in remarks
     assert "no market" in remarks["The model"]
 
 
-def test_few_replications_are_called_few(reports: Reports) -> None:
+def test_few_replications_give_a_warning(reports: Reports) -> None:
     result, page = reports("options")
-    chance = uncertain(page)["Chance"]
-    assert "3 replications are few" in chance
+    chance = uncertain(page)["Random variation"]
+    assert "Only 3 simulations were run" in chance
     wait = result.baseline.metrics["wait_mean_min"]
     assert f"±{wait.half_width / wait.mean:.1%}" in chance
 
 
-def test_differences_are_counted_by_what_is_known_of_them(reports: Reports) -> None:
+def test_significant_differences_are_counted(reports: Reports) -> None:
     counts = re.match(
-        r"Of (\d+) differences .*? (\d+) are real",
-        uncertain(reports("options")[1])["Several options at once"],
+        r"Of the (\d+) differences .*? (\d+) are clear",
+        uncertain(reports("options")[1])["Comparing several options"],
     )
     assert counts
     total, real = map(int, counts.groups())
@@ -257,64 +260,69 @@ def test_differences_are_counted_by_what_is_known_of_them(reports: Reports) -> N
     assert 0 < real <= total * 2 / 3
 
 
-def test_a_market_tells_its_horizon_and_its_behaviour(reports: Reports) -> None:
+def test_market_report_describes_horizon_and_behaviour(reports: Reports) -> None:
     remarks = uncertain(reports("market")[1])
-    assert "times 12/5" in remarks["The horizon"]
-    assert "Behaviour: Rules of thumb, with changes. Take customers" in remarks["The model"]
+    assert "multiplied by 12/5" in remarks["The horizon"]
+    assert "Behaviour: Rules of thumb, with changes. Treat customer numbers" in remarks["The model"]
 
 
-def test_a_log_is_held_against_the_interval(reports: Reports) -> None:
+def test_log_is_compared_with_the_confidence_interval(reports: Reports) -> None:
     result, page = reports("observed")
-    remarks = uncertain(page)["Compared with records"]
-    assert "Mean wait, min: the log says 1.17, the simulation" in remarks
+    remarks = uncertain(page)["Comparison with the records"]
+    assert "Mean wait, min: 1.17 in the log and" in remarks
     assert result.observed is not None
     wait, interval = result.observed.metrics["wait_mean_min"], result.baseline.metrics["wait_mean_min"]
     is_near = interval.low <= wait <= interval.high
-    assert ("that may be chance" if is_near else "that is more than chance") in remarks
+    assert ("there is no clear difference" if is_near else "this is a clear difference") in remarks
 
 
-def test_warnings_come_without_the_place_in_somebodys_file(tmp_path: Path) -> None:
+def test_warnings_omit_local_file_paths(tmp_path: Path) -> None:
     crowded = small_scenario("days: 1\nreplications: 1\nset: {staff.tellers.count: 1}\n")
     (tmp_path / "crowded.yaml").write_text(crowded)
     page = report_html(run(load_scenario(tmp_path / "crowded.yaml"), jobs=1))
-    assert "touchpoints.counter" in uncertain(page)["What looks doubtful in the input"]
+    assert "touchpoints.counter" in uncertain(page)["Warnings about the input"]
     assert str(tmp_path) not in page
 
 
-def test_without_a_market_only_constants_that_judge_visits_are_assumed(reports: Reports) -> None:
+def test_branch_report_lists_only_experience_parameters(reports: Reports) -> None:
     of_visits, of_market = (tables(parsed(reports(kind)[1])) for kind in ("options", "market"))
-    all_constants = "Every constant of behaviour that this run uses"
-    set_by_scenario = "Constants that this scenario has set"
+    all_constants = "All behaviour parameters used in this run"
+    set_by_scenario = "Parameters set by this scenario"
     judging = {"waiting", "encounters", "effort", "visits"}
     assert {row[0].partition(".")[0] for row in of_visits[all_constants][1:]} == judging
     assert "telling.told_bad" in {row[0] for row in of_market[all_constants]}
     assert set_by_scenario not in of_visits
     assert [row[:2] for row in of_market[set_by_scenario][1:]] == [["telling.told_bad", "12.0"]]
     drawn = (
-        "What each replication draws. Those that begin with map are factors by which its numbers are "
-        "multiplied"
+        'Assumptions sampled in each simulation. Entries that start with "map" are multipliers of the '
+        "map's values"
     )
     assert drawn not in of_visits
-    assert ["money.acquisition", "2 to 20", "TARP: 2 to 20 by industry"] in [
+    assert ["money.acquisition", "2 to 20", "TARP: 2 to 20, depending on the industry"] in [
         list(row) for row in of_market[drawn]
     ]
     for kind, shown in (("options", of_visits), ("market", of_market)):
         rows = shown[all_constants][1:]
-        assert sum(int(row[1]) for row in shown["Constants of behaviour by kind of source"][1:]) == len(rows)
+        assert sum(int(row[1]) for row in shown["Behaviour parameters by type of source"][1:]) == len(rows)
         guessed = sum(row[3].startswith("assumption") for row in rows) / len(rows)
-        assert f"{guessed:.0%} are assumptions" in uncertain(reports(kind)[1])["The model"]
+        assert (
+            f"{guessed:.0%} of the behaviour parameters used are assumed"
+            in uncertain(reports(kind)[1])["The model"]
+        )
 
 
 @pytest.mark.slow
-def test_a_run_that_is_opened_again_has_the_same_report(reports: Reports) -> None:
+def test_reopened_run_gives_the_same_report(reports: Reports) -> None:
     market, page = reports("market")
     assert market.folder is not None
-    # The source of a constant that the scenario has set is told in other words.
-    source = re.compile(r"set here; 9\.0 in the preset rules-of-thumb|set by the scenario, in place of 9\.0")
+    # The source of an overridden parameter is worded differently after reopening.
+    source = re.compile(
+        r"set in this scenario; 9\.0 in the preset rules-of-thumb|set by the scenario, in place of 9\.0"
+    )
     assert source.sub("", report_html(open_run(market.folder))) == source.sub("", page)
 
 
-def test_the_scenario_in_the_report_reproduces_the_run(reports: Reports, tmp_path: Path) -> None:
+def test_embedded_scenario_reproduces_the_run(reports: Reports, tmp_path: Path) -> None:
     result, page = reports("options")
     command, scenario = ("".join(element.itertext()) for element in parsed(page).iter("pre"))
     name = command.removeprefix("journeysim run ")
@@ -327,13 +335,13 @@ COLOURS = re.compile(r"--([a-z]+): (#[0-9a-f]{6});")
 
 
 def luminance(colour: str) -> float:
-    """Relative luminance as WCAG 2.2 defines it."""
+    """Return the relative luminance as defined by WCAG 2.2."""
     parts = [int(colour[start : start + 2], 16) / 255 for start in (1, 3, 5)]
     linear = [part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4 for part in parts]
     return 0.2126 * linear[0] + 0.7152 * linear[1] + 0.0722 * linear[2]
 
 
-def test_text_stands_out_on_every_ground_in_light_dark_and_print() -> None:
+def test_text_contrast_is_sufficient_in_every_theme() -> None:
     style = resources.files("journeysim.report").joinpath("report.css").read_text(encoding="utf-8")
     themes = [dict(COLOURS.findall(block)) for block in re.findall(r":root \{[^}]*\}", style)]
     assert len(themes) == 3
@@ -342,6 +350,6 @@ def test_text_stands_out_on_every_ground_in_light_dark_and_print() -> None:
             for ground in ("ground", "band"):
                 high, low = sorted((luminance(theme[text]), luminance(theme[ground])), reverse=True)
                 assert (high + 0.05) / (low + 0.05) >= 4.5, (text, ground)
-    # Every colour of text or ground is one of these, but for figures, which are drawn on white.
+    # All text and background colours come from the theme, except in figures, which are on white.
     used = set(re.findall(r"(?<![-\w])(?:color|background): ([^;]+);", style))
     assert used <= {f"var(--{name})" for name in themes[0]} | {"#ffffff", "#545d68", "inherit", "none"}

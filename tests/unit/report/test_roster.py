@@ -1,4 +1,4 @@
-"""The roster of a change: on the first page, in the workbook, and as a file that a map reads back."""
+"""An option's roster on the first page, in the workbook and as a file that a map can read."""
 
 from __future__ import annotations
 
@@ -41,9 +41,9 @@ def finished(tmp_path_factory):
     return run(what_if(path, options, replications=2), jobs=1, progress=None), path
 
 
-def test_who_works_when_as_people_read_it(finished):
+def test_wall_roster_summarises_shifts(finished):
     roster = build_wall_roster(finished[0], None)
-    assert roster.days == ("Mon to Fri", "Sat", "25th or before: in addition")
+    assert roster.days == ("Mon to Fri", "Sat", "25th or before: additional staff")
     assert roster.rows == (
         (
             "tellers",
@@ -56,21 +56,21 @@ def test_who_works_when_as_people_read_it(finished):
 @pytest.mark.parametrize(
     ("own_days", "headings"), [("", ["mon-fri", "sat"]), ("周六: sat", ["mon-fri", "周六"])]
 )
-def test_a_shift_on_a_chinese_weekday_is_one_of_the_usual_week(own_days, headings, tmp_path):
+def test_shift_on_a_chinese_weekday_is_in_the_typical_week(own_days, headings, tmp_path):
     text = MAP.replace("on: sat}", "on: 周六}") + f"days: {{{own_days}}}\n"
     (tmp_path / "map.yaml").write_text(text, encoding="utf-8")
     week = [date(2027, 1, 4 + number) for number in range(6)]
     assert list(find_typical_duties(load_journey(tmp_path / "map.yaml"), week)) == headings
 
 
-def test_the_workbook_has_it_as_a_page_to_print(finished, tmp_path):
+def test_workbook_has_a_roster_sheet(finished, tmp_path):
     book = load_workbook(str(write_workbook(finished[0], tmp_path / "run.xlsx")))
     rows = book.get_sheet_by_name("Roster").to_python()
-    assert rows[0][0] == "Who works when: Help on pay day"
+    assert rows[0][0] == "Roster: Help on pay day"
     assert rows[3][2] == "2 × 09:00–13:00"
 
 
-def test_a_night_shift_stands_once_in_the_file_of_a_place_that_never_closes(tmp_path):
+def test_night_shift_is_counted_once_in_a_24_hour_roster(tmp_path):
     night = "{people: 1, on: every day, hours: '22:00-06:00'}"
     shifts = f"{{day: {{people: 2, on: every day, hours: '06:00-22:00'}}, night: {night}}}"
     text = SMALL_MAP.replace("{open: 09:00, close: 10:00}", "{open: 00:00, close: 24:00}")
@@ -80,7 +80,7 @@ def test_a_night_shift_stands_once_in_the_file_of_a_place_that_never_closes(tmp_
     assert table["tellers"].to_list() == [1, 2, 1] * 2
 
 
-def test_a_map_reads_its_file_back(finished):
+def test_exported_roster_round_trips_through_a_map(finished):
     result, path = finished
     export(result, "csv", path.with_name("roster.csv"), table="roster", option="Help on pay day")
     changed = result.scenario.options[1]
@@ -95,7 +95,7 @@ def test_a_map_reads_its_file_back(finished):
         }.items() <= written.items()
 
 
-def test_people_with_names_have_rows_of_their_own(tmp_path):
+def test_named_employees_have_their_own_rows(tmp_path):
     shift = "{people: 2, on: mon-fri, hours: 09:00-17:00, break: 1 h, between: 12:00-14:00}"
     names = MAP.replace(shift, shift.replace("2", "[Anna, Ben]", 1))
     (tmp_path / "map.yaml").write_text(

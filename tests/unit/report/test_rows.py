@@ -1,4 +1,4 @@
-"""Maps too long for one row: where rows end, how one finds from one to the next, and what is printed."""
+"""Drawings of long maps: splitting into rows, links between rows and printing."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SCREEN_INCHES = 1280 / 96
 
 
 def long_journey(count: int, of_stage: int):
-    """Steps in turn; from the third some go to the last, and from each tenth some back to the first."""
+    """Build a sequential map with a shortcut from step 3 and loops back from every tenth step."""
     data = one_queue(needs__any__start="step 1")
     data["touchpoints"] = {
         f"step {number}": {
@@ -46,7 +46,7 @@ def texts(picture) -> list[str]:
 
 
 @pytest.mark.parametrize(("count", "of_stage"), [(25, 25), (60, 2), (60, 20), (125, 9)])
-def test_rows_fit_a_screen_and_have_all_touchpoints_in_turn(count, of_stage):
+def test_rows_fit_the_screen_and_keep_touchpoint_order(count, of_stage):
     content = build_drawing_content(long_journey(count, of_stage), None)
     picture = lay_out_drawing(content)
     assert clashes(picture) == []
@@ -59,16 +59,16 @@ def test_rows_fit_a_screen_and_have_all_touchpoints_in_turn(count, of_stage):
     assert len(boxes) == count
     rows = split_into_rows(content)
     assert [card.number for row in rows for card in row.cards] == list(range(1, count + 1))
-    # No row but the last is nearly empty.
+    # Only the last row can be nearly empty.
     assert all(len(row.cards) > 2 for row in rows[:-1])
 
 
-def test_a_stage_stays_in_a_row_where_it_fits():
+def test_stage_is_not_split_if_it_fits_a_row():
     rows = split_into_rows(build_drawing_content(long_journey(60, 5), None))
     assert [{card.stage for card in row.cards} for row in rows] == [{stage} for stage in range(12)]
 
 
-def test_each_way_is_drawn_in_its_row_or_told_at_both_its_ends():
+def test_each_route_is_drawn_or_labelled_at_both_ends():
     content = build_drawing_content(long_journey(60, 6), None)
     rows = split_into_rows(content)
     drawn = [
@@ -89,7 +89,7 @@ def test_each_way_is_drawn_in_its_row_or_told_at_both_its_ends():
     assert "from 10, 20, 30, 40, 50" in words
 
 
-def test_an_arrow_leads_from_row_to_row():
+def test_arrows_connect_consecutive_rows():
     picture = lay_out_drawing(build_drawing_content(long_journey(30, 6), None))
     bands = [
         shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface is PanelKind.BAND
@@ -107,7 +107,7 @@ def test_an_arrow_leads_from_row_to_row():
 
 
 def test_rows_share_their_scales():
-    """As long a service has as long a bar in the first row as in the last."""
+    """Equal service times have equally long bars in every row."""
     picture = lay_out_drawing(build_drawing_content(long_journey(60, 6), None))
     bars = [
         shape.box
@@ -119,17 +119,17 @@ def test_rows_share_their_scales():
     assert len({round(box.width, 6) for lane in services for box in lane}) == 1
 
 
-def test_rows_are_printed_whole_on_sheets_that_can_be_read(tmp_path):
+def test_rows_print_unsplit_at_a_legible_size(tmp_path):
     save_drawing(build_drawing_content(long_journey(60, 6), None), tmp_path / "map.pdf")
     pages = pypdf.PdfReader(tmp_path / "map.pdf").pages
     stages = [re.findall(r"stage \d+", page.extract_text()) for page in pages]
     assert [stage for page in stages for stage in page] == [f"stage {number}" for number in range(1, 11)]
-    # The smallest letters have 7.5 points; A4, turned, is 7.5 inches high within its margins.
+    # The smallest text is 7.5 pt, and landscape A4 has a printable height of 7.5 inches.
     assert all(page.mediabox.height / 72 <= 7.5 / 6 * 7.5 for page in pages)
 
 
 @pytest.mark.slow
-def test_the_report_has_an_image_for_each_sheet():
+def test_report_has_one_image_per_sheet():
     journey = long_journey(60, 6)
     page = report_html(run(journey, replications=1, jobs=1, steps=False, progress=None))
     assert len(page) < 3_000_000

@@ -20,7 +20,7 @@ def run():
     return simulate(town({"Today": {}, "Viral": VIDEO}, replications=3))
 
 
-def test_the_maps_count_everybody_who_has_heard(run):
+def test_spread_maps_count_all_recipients(run):
     figure = report.story_spread(run)
     assert figure.get_suptitle() == "How the story “Video” spreads (Viral)"
     first = run.stories.filter(event="Video").group_by("recipient").agg(pl.col("month").min())["month"]
@@ -48,7 +48,7 @@ def test_people_are_drawn_at_the_given_positions():
         ({"option": "Virla"}, "did you mean Viral"),
         ({"story": 10**9}, "nobody hears"),
         ({"months": [0]}, "from 1 to 3"),
-        ({"positions": {"x": (0, 0)}}, "no key is the id of a person"),
+        ({"positions": {"x": (0, 0)}}, "none of the keys is a person's id"),
     ],
 )
 def test_wrong_arguments_are_explained(run, arguments, message):
@@ -56,7 +56,7 @@ def test_wrong_arguments_are_explained(run, arguments, message):
         report.story_spread(run, **arguments)
 
 
-def test_the_layout_keeps_communities_together():
+def test_layout_keeps_communities_together():
     graph = nx.random_partition_graph([100] * 4, 0.1, 0.001, seed=1)
     source, target = np.random.default_rng(1).permutation(450)[np.array(graph.edges)].T
     points = place_on_disc(order_by_ties(450, source, target))

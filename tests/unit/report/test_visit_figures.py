@@ -1,4 +1,4 @@
-"""Figures of the visit show what steps, visits and scores say."""
+"""Visit figures agree with the steps, visits and scores."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from journeysim.report import emotion_curve, outcome_flows, wait_against_score
 
 @pytest.fixture(scope="module")
 def busy() -> Run:
-    """A map where services fail and people balk, give up and find no room."""
+    """Run a map with service failures, balking, reneging and rejection."""
     return run(journey_of(BUSY), replications=2, jobs=1)
 
 
-def test_the_emotion_curve_joins_the_means_of_what_customers_pass_in_turn() -> None:
+def test_emotion_curve_joins_consecutive_touchpoints() -> None:
     figure = emotion_curve(summary_of(), WALK)
     (axes,) = figure.axes
     today, more, zero = axes.get_lines()
@@ -37,16 +37,16 @@ def test_the_emotion_curve_joins_the_means_of_what_customers_pass_in_turn() -> N
     assert spans[0][:, 1].tolist() == pytest.approx([first["low"], first["high"]])
 
 
-def test_a_touchpoint_without_score_is_left_out() -> None:
+def test_touchpoint_without_a_score_is_omitted() -> None:
     known = pl.col("name") != POINTS[2]
     summary = summary_of().with_columns(mean=pl.when(known).then("mean"))
     (axes,) = emotion_curve(summary, WALK).axes
     assert len(axes.get_xticks()) == len(POINTS) - 1
-    with pytest.raises(ValueError, match="score_mean of touchpoint"):
+    with pytest.raises(ValueError, match="score_mean in the scope touchpoint"):
         emotion_curve(summary.with_columns(mean=pl.lit(None, dtype=pl.Float64)), WALK)
 
 
-def test_scores_are_the_means_of_visits_that_waited_as_long(busy: Run) -> None:
+def test_scores_are_averaged_by_wait_bin(busy: Run) -> None:
     figure = wait_against_score(busy.visits)
     line = figure.axes[0].get_lines()[0]
     at, score = line.get_xdata(), line.get_ydata()
@@ -60,14 +60,14 @@ def test_scores_are_the_means_of_visits_that_waited_as_long(busy: Run) -> None:
     assert score[-1] < score[0] - 0.3
 
 
-def test_visits_that_all_wait_nothing_are_one_dot(busy: Run) -> None:
+def test_visits_without_waits_give_a_single_point(busy: Run) -> None:
     line = wait_against_score(busy.visits.filter(pl.col("wait_min") == 0)).axes[0].get_lines()[0]
     assert line.get_xdata().tolist() == [0.0]
     with pytest.raises(ValueError, match="score"):
         wait_against_score(busy.visits.with_columns(score=pl.lit(float("nan"))))
 
 
-def test_boxes_hold_the_share_of_visits_at_each_step(busy: Run) -> None:
+def test_boxes_show_the_share_of_visits_at_each_step(busy: Run) -> None:
     figure = outcome_flows(busy.steps)
     visits = busy.visits.height
     second = busy.steps.filter(pl.col("step") == 2)
@@ -78,8 +78,8 @@ def test_boxes_hold_the_share_of_visits_at_each_step(busy: Run) -> None:
     assert f"machine {machine:.0%}" in texts_of(figure)
 
 
-def test_stubs_hold_everybody_who_leaves(busy: Run) -> None:
-    """Whoever comes leaves once, with an outcome or beyond the steps that are shown."""
+def test_exit_stubs_sum_to_all_visits(busy: Run) -> None:
+    """Every visit exits once, either with an outcome or beyond the steps shown."""
     stubs = [box for box in _rectangles(outcome_flows(busy.steps)) if box.get_x() % 1 > 0.5]
     assert sum(box.get_height() for box in stubs) == pytest.approx(1.0)
     gave_up = busy.visits.filter(pl.col("outcome") == "reneged").height / busy.visits.height
@@ -88,15 +88,15 @@ def test_stubs_hold_everybody_who_leaves(busy: Run) -> None:
     assert sum(box.get_height() for box in hatched) == pytest.approx(gave_up - late / busy.visits.height)
 
 
-def test_flows_are_those_of_one_option(busy: Run) -> None:
+def test_flows_show_the_selected_option(busy: Run) -> None:
     both = renamed(busy.steps, TWO)
-    assert "Ways through a visit: More" in texts_of(outcome_flows(both, "More"))
-    with pytest.raises(ValueError, match="there are Today, More"):
+    assert "Routes through a visit: More" in texts_of(outcome_flows(both, "More"))
+    with pytest.raises(ValueError, match="the options are Today, More"):
         outcome_flows(both, "Most")
 
 
-def test_rare_touchpoints_stand_together() -> None:
-    """Of 300 visits, two go on to a room each that hardly anybody sees."""
+def test_rare_touchpoints_are_grouped() -> None:
+    """Two of 300 visits each continue to a different, rarely used room."""
     rows = [("Today", 1, "desk", "served")] * 298
     for room in ("one", "two"):
         rows += [("Today", 1, "desk", "served"), ("Today", 2, room, "served")]

@@ -1,4 +1,4 @@
-"""The roster of a week: a page for the wall, and a workbook that a map reads back."""
+"""The weekly roster as a printable page and as a workbook that a map can read."""
 
 from __future__ import annotations
 
@@ -49,17 +49,17 @@ def path(tmp_path):
 
 
 def rows_of(page):
-    """Texts of the cells of each row."""
+    """Return the cell text of each table row."""
     rows = re.findall("<tr.*?</tr>", page.read_text(encoding="utf-8"), re.DOTALL)
     cells = (re.findall("<t[hd].*?</t[hd]>", row, re.DOTALL) for row in rows)
     return [[" ".join(re.sub("<[^>]*>", " ", cell).split()) for cell in row] for row in cells]
 
 
-def test_the_page_says_who_works_when(path):
+def test_page_lists_each_employees_shifts(path):
     rows = rows_of(write_weekly_roster(load_journey(path), MONDAY, path.with_name("wall.html")))
     assert rows[0] == ["", "Mon 1", "Tue 2", "Wed 3", "Thu 4", "Fri 5", "Sat 6"]
     by_name = {row[0]: row[1:] for row in rows[1:]}
-    # They take turns: who eats late on one day eats early on the next.
+    # Lunch times rotate, so a late lunch is followed by an early one the next day.
     lunches = ["9–17 lunch 11:30", "9–17 lunch 12:00"]
     assert sorted([by_name["Anna"][0], by_name["Ben"][0]]) == lunches
     assert sorted(by_name["Anna"][:2]) == lunches
@@ -70,17 +70,17 @@ def test_the_page_says_who_works_when(path):
     assert by_name["one of the advisers"][0] == "9–17"
 
 
-def test_who_has_no_name_is_one_of_their_group(path):
+def test_unnamed_staff_are_labelled_by_group(path):
     journey = load_journey(path).patched({"staff.tellers.count": "+1", "staff.advisers.count": "+1"})
     names = [row[0] for row in rows_of(write_weekly_roster(journey, MONDAY, path.with_name("wall.html")))]
     assert names[1:-1] == ["Anna", "Ben", "David", "one of the tellers", *["one of the advisers"] * 3]
 
 
-def test_the_page_names_rules_that_are_not_kept(path):
+def test_page_lists_rule_violations(path):
     journey = load_journey(path)
     page = write_weekly_roster(journey, MONDAY, path.with_name("wall.html"), notes=["It could be better."])
     notes = re.search(r'class="notes">(.*?)</p>', page.read_text(encoding="utf-8"))[1]
-    assert notes.startswith("Fewer hours than agreed: David 34.")
+    assert notes.startswith("Hours short of contract: David 34.")
     assert notes.endswith("It could be better.")
     kept = journey.patched({"staff.tellers.people": {"Anna": 37, "Ben": 30, "David": 4}})
     assert 'class="notes"' not in write_weekly_roster(kept, MONDAY, page).read_text(encoding="utf-8")
@@ -90,8 +90,8 @@ def test_the_page_names_rules_that_are_not_kept(path):
     ("hours", "column", "asks"),
     [("09:00-17:00", "9:00–17:00", True), ("closed", "closed", False), ("09:00-12:00", "9:00–12:00", False)],
 )
-def test_a_public_holiday_is_named_and_the_page_asks_whether_the_branch_is_open(path, hours, column, asks):
-    """Good Friday 2027 is the 26th of March."""
+def test_public_holiday_is_named_and_queried_if_unspecified(path, hours, column, asks):
+    """Good Friday 2027 is on 26 March."""
     changes = {"country": "DE"} | ({} if asks else {"hours.holiday": hours})
     journey = load_journey(path).patched(changes)
     page = write_weekly_roster(journey, date(2027, 3, 22), path.with_name("wall.html"))
@@ -102,7 +102,7 @@ def test_a_public_holiday_is_named_and_the_page_asks_whether_the_branch_is_open(
     assert (question in page.read_text(encoding="utf-8")) is asks
 
 
-def test_the_page_shows_what_is_new_since_somebody_is_ill(path):
+def test_page_highlights_changes_after_sickness(path):
     before = load_journey(path)
     now = before.patched(
         {
@@ -111,11 +111,11 @@ def test_the_page_shows_what_is_new_since_somebody_is_ill(path):
         }
     )
     page = write_weekly_roster(now, MONDAY, path.with_name("wall.html"), before=before)
-    assert {row[0]: row for row in rows_of(page)}["Ben"][2] == "ill"
+    assert {row[0]: row for row in rows_of(page)}["Ben"][2] == "off sick"
     assert len(re.findall(r'<td class="\w* new">', page.read_text())) == 1
 
 
-def test_a_map_reads_the_workbook_back_with_its_breaks_and_what_somebody_changed(path):
+def test_roster_workbook_round_trips_through_a_map(path):
     journey = load_journey(path)
     book = write_weekly_roster(journey, MONDAY, path.with_name("week.xlsx"))
     assert load_workbook(str(book)).sheet_names == ["tellers", "advisers"]
@@ -132,7 +132,7 @@ def test_a_map_reads_the_workbook_back_with_its_breaks_and_what_somebody_changed
                 assert get_step_value(then, minute) == get_step_value(now, minute), (group, day, minute)
 
 
-def test_a_week_without_an_open_day_is_refused(path):
+def test_week_without_an_open_day_is_rejected(path):
     journey = load_journey(path).patched({'hours."2027-02-01..2027-02-07"': "closed"})
     with pytest.raises(InputError, match="the branch is closed all week, found 2027-02-01"):
         write_weekly_roster(journey, MONDAY, path.with_name("wall.html"))
@@ -141,7 +141,7 @@ def test_a_week_without_an_open_day_is_refused(path):
 @pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "zh"])
 @pytest.mark.parametrize("people", [3, 14, 25])
-def test_it_is_one_sheet_of_paper_however_many_work(path, chromium, people, language):
+def test_roster_prints_on_one_sheet_for_any_headcount(path, chromium, people, language):
     names = [f"Alexandra Konstantinopoulou {number}" for number in range(people)]
     shift = {"people": names, "on": "every day", "break": "30 min", "between": "11:30-12:30"}
     changes = {"staff.tellers.people": dict.fromkeys(names, 40), "staff.tellers.shifts": {"a": shift}}

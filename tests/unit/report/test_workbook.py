@@ -1,4 +1,4 @@
-"""The workbook holds the run's numbers as numbers, and no formula that a planner did not mean."""
+"""The workbook stores the run's results as numbers and contains no accidental formulas."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def market() -> Run:
     return made_run("  Today: {}\n  Trained: {}\n", {"Trained": {"worth_3_years": (1e5, 2e5)}}, months=12)
 
 
-def test_every_sheet_has_the_numbers_of_the_run(run: Run, tmp_path: Path):
+def test_sheets_match_the_run(run: Run, tmp_path: Path):
     book = CalamineWorkbook.from_path(str(write_workbook(run, tmp_path / "a.xlsx")))
     assert book.sheet_names == ["Answer", "Options", "Places", "Customers", "Staff", "Inputs"]
     rows = book.get_sheet_by_name("Options").to_python()
@@ -42,7 +42,7 @@ def test_every_sheet_has_the_numbers_of_the_run(run: Run, tmp_path: Path):
     assert list(table) == ["Today", *FORMULAS]
 
 
-def test_names_that_begin_like_formulas_are_text(run: Run, tmp_path: Path):
+def test_names_that_look_like_formulas_are_text(run: Run, tmp_path: Path):
     with zipfile.ZipFile(write_workbook(run, tmp_path / "a.xlsx")) as book:
         sheets = [book.read(name) for name in book.namelist() if name.startswith("xl/worksheets/sheet")]
         charts = [name for name in book.namelist() if name.startswith("xl/charts/chart")]
@@ -54,14 +54,14 @@ def test_names_that_begin_like_formulas_are_text(run: Run, tmp_path: Path):
 @pytest.mark.parametrize(
     ("metric", "column"), [("wait_within_target_fraction", "B"), ("good_visits_fraction", "E")]
 )
-def test_the_chart_shows_what_speaks_for_the_recommended_change(tmp_path: Path, metric, column):
+def test_chart_shows_the_metric_behind_the_recommendation(tmp_path: Path, metric, column):
     better = made_run("  Today: {}\n  Trained: {}\n", {"Trained": {metric: (0.03, 0.001)}})
     with zipfile.ZipFile(write_workbook(better, tmp_path / "a.xlsx")) as book:
         chart = book.read("xl/charts/chart1.xml").decode()
     assert f"<c:val><c:numRef><c:f>Answer!${column}$" in chart
 
 
-def test_the_first_sheet_has_all_costs(tmp_path: Path):
+def test_first_sheet_includes_option_costs(tmp_path: Path):
     trained = made_run(
         "  Today: {}\n  Trained: {cost_per_year: 36525}\n",
         {"Trained": {"good_visits_fraction": (0.03, 0.001)}},
@@ -71,8 +71,8 @@ def test_the_first_sheet_has_all_costs(tmp_path: Path):
     assert rows["Trained"][-1] == pytest.approx(100)
 
 
-def test_contacts_have_their_decimal_in_the_chart(tmp_path: Path):
-    """5.8 and 5.5 contacts a case are not both 6."""
+def test_chart_shows_contacts_with_one_decimal(tmp_path: Path):
+    """5.8 and 5.5 contacts per case must not both be shown as 6."""
     takes = {"contacts_per_case": (5.8, 0.01), "days_to_resolution_mean": (0.0, 0.0)}
     changes = {"Today": takes, "Reminder": takes | {"contacts_per_case": (5.5, 0.01)}}
     path = write_workbook(made_run("  Today: {}\n  Reminder: {}\n", changes), tmp_path / "a.xlsx")
@@ -81,7 +81,7 @@ def test_contacts_have_their_decimal_in_the_chart(tmp_path: Path):
     assert '<c:numFmt formatCode="0.0"' in chart
 
 
-def test_a_market_has_a_picture_of_its_worlds_in_place_of_the_chart(market: Run, tmp_path: Path):
+def test_market_workbook_has_an_npv_image_instead_of_a_chart(market: Run, tmp_path: Path):
     with zipfile.ZipFile(write_workbook(market, tmp_path / "a.xlsx")) as book:
         names = book.namelist()
     assert "xl/media/image1.png" in names
@@ -89,7 +89,7 @@ def test_a_market_has_a_picture_of_its_worlds_in_place_of_the_chart(market: Run,
 
 
 @pytest.mark.parametrize("kind", ["run", "market"])
-def test_the_same_run_gives_the_same_file(kind: str, request: pytest.FixtureRequest, tmp_path: Path):
+def test_workbook_is_deterministic(kind: str, request: pytest.FixtureRequest, tmp_path: Path):
     run = request.getfixturevalue(kind)
     first, second = (write_workbook(run, tmp_path / name).read_bytes() for name in ("a.xlsx", "b.xlsx"))
     assert first == second
