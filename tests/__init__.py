@@ -1,1 +1,1 @@
-"""Tests of journeysim. A package, since other packages install a ``tests`` of their own."""
+"""Tests of journeysim. This is a package because other distributions also install a ``tests`` module."""

@@ -1,4 +1,4 @@
-"""What all tests share: where the project lies, how hypothesis runs, and what the system may lack."""
+"""Shared test configuration: the project root, Hypothesis profiles and optional system tools."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ BROWSER_FLAGS = (
     "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
     "--disable-background-networking", "--disable-component-update", "--disable-sync",
 )  # fmt: skip
-"""Without a screen, a profile of its own, and calls home."""
+"""Chromium flags for running headless, without first-run setup or background network traffic."""
 
-# The same examples on every machine and day: a failure in CI is a failure here. `make test
-# ARGS=--hypothesis-profile=explore` looks for new ones.
+# Use the same examples on every machine, so that a CI failure can be reproduced locally. To search for new
+# examples, run `make test ARGS=--hypothesis-profile=explore`.
 settings.register_profile("same", derandomize=True, deadline=None, print_blob=True, max_examples=30)
 settings.register_profile("explore", derandomize=False, deadline=None, max_examples=1000)
 settings.load_profile("same")
 
-# Workers of pytest-xdist have a core each, and so have the commands they start: with more, what is simulated
-# there would start processes for the cores that the other workers keep busy.
+# Pin each pytest-xdist worker, and the commands it starts, to one core. Otherwise its simulations would start
+# processes on cores that the other workers are using.
 if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):
     _cores = sorted(os.sched_getaffinity(0))
     os.sched_setaffinity(0, {_cores[int(os.environ["PYTEST_XDIST_WORKER"][2:]) % len(_cores)]})
@@ -34,7 +34,7 @@ if "PYTEST_XDIST_WORKER" in os.environ and hasattr(os, "sched_setaffinity"):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark claims as slow, so that `-m "not slow"` leaves them out as well."""
+    """Mark `claims` tests as slow, so that `-m "not slow"` also skips them."""
     for item in items:
         if item.get_closest_marker("claims"):
             item.add_marker(pytest.mark.slow)
@@ -42,13 +42,13 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture(scope="session")
 def root() -> Path:
-    """Folder of the project, where shipped maps and scenarios are found."""
+    """Return the project root, which contains the built-in maps and scenarios."""
     return ROOT
 
 
 @pytest.fixture(scope="session")
 def chinese_font() -> Path:
-    """File of a font with Chinese glyphs."""
+    """Return the path of a font with Chinese glyphs, or skip the test."""
     home = Path(os.environ.get("HOME", "/"))
     folders = [Path("/usr/share/fonts"), Path("/usr/local/share/fonts"), home / ".fonts"]
     folders.append(home / ".local/share/fonts")
@@ -60,7 +60,7 @@ def chinese_font() -> Path:
 
 @pytest.fixture(scope="session")
 def browser() -> str:
-    """Path of a Chromium that can run without a screen."""
+    """Return the path of the Chromium executable, or skip the test."""
     for name in ("chromium", "chromium-browser", "google-chrome"):
         found = shutil.which(name)
         if found:
@@ -70,7 +70,7 @@ def browser() -> str:
 
 @pytest.fixture
 def chromium(browser: str, tmp_path: Path) -> Callable[..., str]:
-    """Call the browser on a page, with a profile of its own; returns what it prints."""
+    """Return a function that opens a page in Chromium with a temporary profile and returns the output."""
 
     def call(page: Path, *arguments: str) -> str:
         profile = f"--user-data-dir={tmp_path / 'profile'}"

@@ -1,4 +1,4 @@
-"""A small scenario, and ways to call the command."""
+"""A small scenario and fixtures for running the command-line interface."""
 
 from __future__ import annotations
 
@@ -47,13 +47,13 @@ options:
 """
 NO_EFFECT_WARNING = (
     'warning: scenario.yaml:9:3: options."Nothing changed": option Nothing changed cannot affect the '
-    "simulation: it simulates the same as the baseline, hint: under set, write what the option changes\n"
+    "simulation: it simulates the same as the baseline, hint: list the option's changes under set\n"
 )
 
 
 @dataclass(frozen=True)
 class Cli:
-    """Calls the command in a folder of its own that holds ``map.yaml`` and ``scenario.yaml``."""
+    """A command runner with a temporary folder that contains ``map.yaml`` and ``scenario.yaml``."""
 
     folder: Path
 
@@ -61,7 +61,7 @@ class Cli:
         return {**os.environ, "COLUMNS": "80", **more}
 
     def __call__(self, *arguments: str, **environment: str) -> subprocess.CompletedProcess[str]:
-        """Call it in this process, or, where variables are given, in one of its own that has them."""
+        """Run the command in this process, or in a subprocess if environment variables are given."""
         if not environment:
             return journeysim(*arguments, folder=self.folder)
         return subprocess.run(
@@ -75,8 +75,8 @@ class Cli:
         )
 
     def start(self, *arguments: str, **environment: str) -> subprocess.Popen[str]:
-        """Begin the command as the leader of a process group, for whoever wants to kill it."""
-        # A shell lets what it starts in the background ignore Ctrl-C, and that is inherited.
+        """Start the command as a process group leader, so that a test can signal the whole group."""
+        # Background jobs of a shell ignore SIGINT, and child processes would inherit that.
         signal.signal(signal.SIGINT, signal.default_int_handler)
         return subprocess.Popen(
             [sys.executable, "-m", "journeysim", *arguments],

@@ -1,4 +1,4 @@
-"""``journeysim assumptions``, and what `check` and `run` make of behaviours."""
+"""Tests of ``journeysim assumptions``, and of behaviour files in ``check`` and ``run``."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HEAD = "scenario: S\njourney: map.yaml\ndays: 1\nreplications: 2\n"
 
 @pytest.fixture
 def printed(cli):
-    """What the command prints."""
+    """Return a function that runs ``assumptions`` and returns its standard output."""
 
     def call(*arguments):
         done = cli("assumptions", *arguments)
@@ -24,7 +24,7 @@ def printed(cli):
     return call
 
 
-def test_presets_scenarios_maps_and_files(cli, printed):
+def test_accepts_presets_scenarios_maps_and_behaviour_files(cli, printed):
     default = printed()
     assert default.startswith("Rules of thumb: ")
     assert "telling.told_bad" in default
@@ -34,12 +34,12 @@ def test_presets_scenarios_maps_and_files(cli, printed):
     assert printed("own.yaml").startswith("Ours: ")
 
 
-def test_a_file_with_the_name_of_a_preset_comes_first(cli, printed):
+def test_file_takes_precedence_over_preset_of_same_name(cli, printed):
     cli.write("evidence", load_preset("evidence").text.replace("behaviour: Evidence", "behaviour: Ours"))
     assert printed("evidence").startswith("Ours: ")
 
 
-def test_json_and_what_options_change(cli):
+def test_json_lists_parameters_and_option_changes(cli):
     cli.write(
         "s.yaml",
         HEAD + "behaviour: {set: {telling.told_bad: 12}}\n"
@@ -60,16 +60,16 @@ def test_json_and_what_options_change(cli):
     ]
 
 
-def test_it_lists_what_worlds_draw_and_what_the_scenario_has_entered(cli, printed):
+def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     market = HEAD.replace("days: 1\n", "") + "market: {customers: 500, months: 1}\n"
     cli.write("s.yaml", market + "set: {behaviour.leaving.per_year: 0.05, assumed: [arrivals]}\n")
     numbers = {number["path"]: number for number in json.loads(printed("s.yaml", "--json"))["worlds"]}
     entered = [path for path, number in numbers.items() if number["entered"]]
     assert entered == ["leaving.per_year", "map.margin_per_year", "map.service"]
     assert (numbers["money.acquisition"]["low"], numbers["money.acquisition"]["high"]) == (2, 20)
-    assert numbers["money.acquisition"]["source"] == "TARP: 2 to 20 by industry"
+    assert numbers["money.acquisition"]["source"] == "TARP: 2 to 20, depending on the industry"
     text = printed("s.yaml")
-    assert re.search(r"^leaving\.per_year +entered +CMA 2014", text, re.MULTILINE)
+    assert re.search(r"^leaving\.per_year +set by the scenario +CMA 2014", text, re.MULTILINE)
     assert re.search(r"^money\.acquisition +2 to 20 +TARP", text, re.MULTILINE)
 
 
@@ -79,27 +79,27 @@ def test_it_lists_what_worlds_draw_and_what_the_scenario_has_entered(cli, printe
         ("evidenc", "evidenc: there is no such file, hint: did you mean evidence?"),
         ("nowhere.yaml", "nowhere.yaml: there is no such file"),
         (".", ".: a file is required, found a folder"),
-        ("", "a file is required"),
+        ("", "a file name is required"),
         ("x" * 5000, "the file cannot be read"),
         ("a\0b", "the file cannot be read"),
     ],
 )
-def test_nothing_to_be_found(cli, argument, message):
+def test_missing_or_unreadable_file_is_rejected(cli, argument, message):
     done = cli("assumptions", argument)
     assert (done.returncode, done.stdout) == (2, "")
     assert message in done.stderr
 
 
-def test_check_knows_a_behaviour(cli):
+def test_check_validates_behaviour_files(cli):
     text = load_preset("evidence").text
     wrong = text.replace("told_bad: 9.0", "told_bad: -9").replace("grumble: 0.87", "grumble: 0.8")
     cli.write("own.yaml", text)
     cli.write("bad.yaml", wrong)
-    cli.write("bare.yaml", text.replace("# TARP: nine or ten", ""))
+    cli.write("bare.yaml", text.replace("# TARP: 9 or 10 people", ""))
     good = cli("check", "own.yaml", "map.yaml", "scenario.yaml", "bare.yaml").stdout
     count = len(list_parameters(load_preset("evidence").behaviour))
-    assert f"own.yaml: ok, Evidence: {count} constants\n" in good
-    assert f"bare.yaml: ok, Evidence: {count} constants, 1 without a source\n" in good
+    assert f"own.yaml: ok, Evidence: {count} assumptions\n" in good
+    assert f"bare.yaml: ok, Evidence: {count} assumptions, 1 without a source\n" in good
     bad = cli("check", "bad.yaml", "own.yaml")
     assert bad.returncode == 2
     assert "telling.told_bad: a number of 0 or more is required, found -9" in bad.stderr
@@ -107,14 +107,14 @@ def test_check_knows_a_behaviour(cli):
     assert "own.yaml: ok" in bad.stdout
 
 
-def test_a_behaviour_cannot_be_run(cli):
+def test_run_rejects_a_behaviour_file(cli):
     cli.write("own.yaml", load_preset("evidence").text)
     done = cli("run", "own.yaml")
     assert done.returncode == 2
     assert done.stderr.startswith("own.yaml:10:1: a scenario or a journey map is required, found a behaviour")
 
 
-def test_a_run_keeps_the_whole_behaviour(cli, printed):
+def test_saved_run_stores_the_complete_behaviour(cli, printed):
     cli.write("s.yaml", HEAD + "behaviour: evidence\n")
     done = cli("run", "s.yaml", "--set", "behaviour.telling.told_bad=12", "--jobs", "1")
     assert done.returncode == 0, done.stderr
@@ -128,13 +128,13 @@ def test_a_run_keeps_the_whole_behaviour(cli, printed):
     assert "behaviour.telling.told_bat: unknown path, found told_bat, hint: did you mean" in wrong.stderr
 
 
-def test_they_are_chinese_for_a_chinese_map(printed):
+def test_output_is_chinese_for_a_chinese_map(printed):
     chinese = printed("yanglaojin")
     assert chinese.startswith("经验法则：")
-    assert "弃号" in chinese  # its customers hold tickets; the preset knows no branch
+    assert "弃号" in chinese  # this map uses tickets; the preset has no branch
     of_any_branch = printed("rules-of-thumb", "--lang", "zh")
     assert "".join(of_any_branch.replace("中途离开", "弃号").split()) == "".join(chinese.split())
-    # English are names of constants, values and commands, and who published a number, with a capital.
+    # Only parameter names, values, commands and capitalised source names remain in English.
     text = re.sub(r"(?a:`.*?`|--set \S+|[\w.]+\.\w+)", "", chinese)
     values = {"none", "unresolved", "slow", "fast", "linear", "min", "map", "set", "unknown"}
     assert set(re.findall(r"(?a:\b[a-z]{3,}\b)", text)) <= values

@@ -1,4 +1,4 @@
-"""``journeysim fit BANK``: the maps of all branches of a bank, month after month."""
+"""Tests of ``journeysim fit BANK``, which refits the maps of all branches each month."""
 
 import getpass
 import platform
@@ -30,7 +30,7 @@ STAMP = "%Y-%m-%d %H:%M:%S"
 
 @pytest.fixture
 def bank(cli):
-    """A bank with the records of two branches in one export, and of a third in a file of its own."""
+    """Create a bank folder with two branches in one export and a third in a separate file."""
     records = cli.folder / "bank" / "records"
     records.mkdir(parents=True)
     log = tickets(10, 25, ((9, 2), (12, 4), (14, 3))).select("arrived", "started", "ended", "left", "server")
@@ -42,22 +42,22 @@ def bank(cli):
 
 @pytest.fixture
 def another_process(monkeypatch):
-    """Makes and ranks the branches, on one core as well; started once for all commands of a test."""
+    """Share one worker process among a test's commands, even on a single-core machine."""
     monkeypatch.setattr(processes, "count_cores", lambda: 2)
     with processes.shared_workers(1):
         yield
 
 
 @pytest.mark.slow
-def test_each_branch_has_a_map_and_keeps_what_people_typed_month_after_month(cli, bank, another_process):
+def test_refit_writes_a_map_per_branch_and_preserves_user_edits(cli, bank, another_process):
     (bank / "made").mkdir()
-    (bank / "made" / "in-use").touch()  # as earlier versions left it
+    (bank / "made" / "in-use").touch()  # left behind by earlier versions
     (bank / "bank.yaml").write_text("\n")
     first = cli("fit", "bank")
     assert first.returncode == 0, first.stderr
-    assert first.stdout.startswith("bank, March 2027: 6,147 customers came.")
+    assert first.stdout.startswith("bank, March 2027: 6,147 customers visited.")
     assert "3 new maps" in first.stdout
-    assert "Please look" not in first.stdout
+    assert "To review" not in first.stdout
     names = {"ashton-high-street.yaml", "kelby.yaml", "garton.yaml", "bank.yaml", "records", "made"}
     assert {path.name for path in bank.iterdir()} == names
     ashton, kelby, customers = (
@@ -70,23 +70,25 @@ def test_each_branch_has_a_map_and_keeps_what_people_typed_month_after_month(cli
     (bank / "where.yaml").write_text(WHERE)
     ranking = cli("run", "bank/where.yaml")
     assert ranking.returncode == 0, ranking.stderr
-    assert "One more does most in " in ranking.stdout
+    assert "One more helps most in" in ranking.stdout
     # All three have the same customers.
-    assert "It may do just as much in " in ranking.stdout
+    assert "It may help just as much in " in " ".join(ranking.stdout.split())
     assert all(f"\n{name} " in ranking.stdout for name in ("Ashton, High Street", "Kelby", "garton"))
     move = "{branches.Kelby.staff.people.count: -1, branches.garton.staff.people.count: +1}"
     (bank / "move.yaml").write_text(WHERE.replace("{staff.people.count: +1}", move))
     moved = " ".join(cli("run", "bank/move.yaml").stdout.split())
-    assert re.search(r"One more: in all, \d+ fewer .* garton gains \d+; Kelby loses \d+\.", moved), moved
+    assert re.search(r"One more: in total, \d+ fewer .* garton gains \d+; Kelby loses \d+\.", moved), moved
     refused = cli("golden", "bank/move.yaml", "--budget", "50000")
-    assert "a budget is for options that name no branch, found One more" in refused.stderr
+    assert (
+        "--budget cannot be used with options that name a specific branch, found One more" in refused.stderr
+    )
     (bank / "move.yaml").unlink()
 
     ashton.write_text(ashton.read_text().replace("    serves: ", "    cost_per_hour: 20\n    serves: ", 1))
     wrong = kelby.read_text().replace("serves: [line]", "serves: [no line]")
     kelby.write_text(wrong)
     came = customers.read_text()
-    customers.unlink()  # as somebody might who cleans up
+    customers.unlink()  # as a user might when tidying up
     rows = (bank / "records" / "garton-2027-03.csv").read_text().splitlines(keepends=True)
     # Exported again, after the branch had moved.
     (bank / "records" / "Garton_station 2027-03.csv").write_text("".join([rows[0], *rows[200:]]))
@@ -101,25 +103,28 @@ def test_each_branch_has_a_map_and_keeps_what_people_typed_month_after_month(cli
     assert "staff.people.cost_per_hour: Ashton, High Street" in again.stdout
     assert load_journey(ashton).staff["people"].cost_per_hour == 20
     assert load_journey(bank / "made" / "ashton-high-street-before.yaml").staff["people"].cost_per_hour == 20
-    assert "bank.yaml: no map has the staff group tellers" in " ".join(again.stdout.split())
+    assert "bank.yaml: it gives a wage for the staff group tellers, which is not in any map" in " ".join(
+        again.stdout.split()
+    )
     assert cli("run", "bank/where.yaml", "--set", "nobody=1").stderr.count("nobody=1") == 1
     spending = cli("golden", "bank/where.yaml", "--budget", "50000")
     assert "Spend 41," in spending.stdout, spending.stderr
-    assert "Left out      garton: without a cost any sum would buy any number of people" in spending.stdout
+    reason = "a cost is required, otherwise any budget would pay for an unlimited number of people"
+    assert f"Left out garton: {reason}" in " ".join(spending.stdout.split())
     assert "One more, garton: too early to tell" in again.stdout
-    # A question that can no longer be asked loses no work.
+    # A scenario that is no longer valid is reported and does not stop the refit.
     assert "lost.yaml: " in again.stdout
-    assert "where.yaml: `since` is for changes in one branch" in again.stdout
-    # A map that would not run stays as it is, and the others are made.
-    assert "Please look   Kelby: " in again.stdout
-    assert "2 maps, from the records" in again.stdout
+    assert "where.yaml: `since` applies to a change in one branch" in again.stdout
+    # An invalid map is left unchanged, and the other maps are refitted.
+    assert "To review       Kelby: " in again.stdout
+    assert "2 maps refitted to the records" in again.stdout
     assert kelby.read_text() == wrong
     assert customers.read_text() == came
 
 
 @pytest.mark.slow
-def test_the_month_in_which_somebody_left_begins_her_branch_anew(cli):
-    """Ashton loses one of three on 12 April, Kelby's services get new names, and Garton closes in March."""
+def test_refit_uses_only_the_days_since_a_staff_change(cli):
+    """Ashton loses 1 of 3 staff on 12 April, Kelby renames its services, and Garton closes after March."""
     records = cli.folder / "bank" / "records"
     records.mkdir(parents=True)
     (cli.folder / "bank" / "bank.yaml").write_text("target_wait: 5 min\nstaff_names: yes")
@@ -140,46 +145,46 @@ def test_the_month_in_which_somebody_left_begins_her_branch_anew(cli):
     told = cli("fit", "bank")
     assert told.returncode == 0, told.stderr
     text = " ".join(told.stdout.split())
-    assert text.startswith("bank, April 2027: 1 of 3 branches got worse: Ashton (a person gone) Ashton: ")
-    assert "one person fewer since 12 April (desk 2). " in text
-    assert "customers a day are served within 5 min; one more person would bring " in text
-    assert "Call: Garton, no records since 1 April: closed, or an export missing?" in text
-    assert "nobody comes for" not in text
+    assert text.startswith("bank, April 2027: 1 of 3 branches got worse: Ashton (fewer staff) Ashton: ")
+    assert "1 employee fewer since 12 April (desk 2)." in text
+    assert "customers a day are served within 5 min; one more employee would add" in text
+    assert "the branch was closed or an export is missing: Garton, no records since 1 April." in text
+    assert "no customers come for" not in text
     assert f"{log.height:,} customers" in text
     assert "12 to 28 April 2027" in (cli.folder / "bank" / "ashton.yaml").read_text().splitlines()[1]
     assert "1 March to 28 April 2027" in (cli.folder / "bank" / "kelby.yaml").read_text().splitlines()[1]
 
 
-def test_a_folder_without_records_is_met_at_the_door(cli):
+def test_folder_without_records_is_rejected(cli):
     (cli.folder / "maps").mkdir()
     refused = cli("fit", "maps")
     assert refused.returncode == 2
     assert "maps/records: records are required" in refused.stderr
-    assert "put the exports of the ticket machines" in refused.stderr
+    assert "put the exports from the ticket machines" in refused.stderr
 
 
-def test_a_busy_month_is_told_with_its_days():
+def test_summary_lists_unusual_days_and_bank_wide_changes():
     days = {date(2026, 12, 23): 0.47, date(2026, 12, 31): -0.52, date(2027, 1, 25): 0.44}
     more = ChangePoint(ChangePointKind.CUSTOMERS, date(2027, 1, 4), 100, 120)
     month = BankMonth(Path("bank"), (), unusual_days=days, bank_wide_change=more)
     assert format_month(build_month_summary(month)).splitlines() == [
-        "What changed  busy everywhere on 23 December 2026 (+47%) and 25 January 2027 (+44%)",
-        "              quiet everywhere on 31 December 2026 (−52%)",
-        "              all branches: since 4 January 2027 20% more customers come",
+        "What changed    all branches were busy on 23 December 2026 (+47%) and 25 January 2027 (+44%)",
+        "                all branches were quiet on 31 December 2026 (−52%)",
+        "                all branches: since 4 January 2027, 20% more customers arrive",
     ]
     with use_language("zh"):
         assert "自 2027-01-04 起，客户增加了 20%" in format_month(build_month_summary(month))
 
 
-def test_a_second_person_is_told_who_is_at_it(cli, bank):
+def test_locked_bank_folder_names_the_lock_holder(cli, bank):
     with lock_bank_folder(bank):
         refused = cli("fit", "bank")
     assert refused.returncode == 2
-    assert f"{getpass.getuser()} ({platform.node()}) is renewing these maps right now" in refused.stderr
+    assert f"{getpass.getuser()} ({platform.node()}) is refitting these maps right now" in refused.stderr
     assert not [*(bank / "made").iterdir()]
 
 
-def test_what_is_wrong_in_the_settings_is_said(cli, bank):
+def test_invalid_bank_settings_are_reported(cli, bank):
     (bank / "bank.yaml").write_text("move: {Garton: Garton Station}")
     refused = cli("fit", "bank")
     assert refused.returncode == 2

@@ -1,4 +1,4 @@
-"""Errors and help are Chinese for whoever reads Chinese, and English for scripts."""
+"""Tests that errors and help are in Chinese for Chinese users and in English for scripts."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ touchpoints: {柜台: {stage: 办理, queue: 队伍, service: {exponential: {mea
 
 
 def english_in(text: str) -> list[str]:
-    """English words one after the other; single ones are names of keys and commands among Chinese."""
+    """Return pairs of consecutive English words, ignoring single words such as keys and commands."""
     return re.findall(
         "[A-Za-z]{2,} [a-z]{2,}", re.sub("(journeysim|tcp:)[ -~]*|--[a-z-]+|80% in 10 min", "", text)
     )
@@ -59,7 +59,7 @@ def english_in(text: str) -> list[str]:
         ("touchpoints: {", "touchpoints: [", "map.yaml:10:"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_with_a_map_is_said_in_its_language(tmp_path, right, wrong, said):
+def test_map_errors_use_the_language_of_the_map(tmp_path, right, wrong, said):
     assert right in MAP
     (tmp_path / "map.yaml").write_text(MAP.replace(right, wrong), encoding="utf-8")
     for command in ("check", "run"):
@@ -73,7 +73,7 @@ def test_what_is_wrong_with_a_map_is_said_in_its_language(tmp_path, right, wrong
     )
 
 
-def test_an_error_is_said_as_asked_else_as_a_file_says_else_as_the_system_does(tmp_path, monkeypatch):
+def test_error_language_comes_from_flag_then_file_then_locale(tmp_path, monkeypatch):
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     (tmp_path / "what.yaml").write_text("scenario: 问\njourney: map.yaml\n", encoding="utf-8")
     (tmp_path / "broken.yaml").write_bytes("journey: 小网点\nlanguage: zh\nhours: [\n".encode("gbk"))
@@ -87,18 +87,18 @@ def test_an_error_is_said_as_asked_else_as_a_file_says_else_as_the_system_does(t
     assert choose_error_language(["check", "more.yaml"]) == "zh"
     (tmp_path / "more.yaml").write_text("extends: more.yaml\n", encoding="utf-8")
     assert choose_error_language(["check", "more.yaml"]) == "en"
-    assert choose_error_language(["run", "nothing.yaml"]) == "en", "a script gets what it always got"
+    assert choose_error_language(["run", "nothing.yaml"]) == "en", "scripts must still get English errors"
     monkeypatch.setattr("sys.stderr.isatty", lambda: True)
     assert choose_error_language(["run", "nothing.yaml"]) == "zh"
     assert choose_error_language(["run", "nothing.yaml", "--lang=en"]) == "en"
 
 
-def test_errors_are_english_where_chinese_cannot_be_printed(tmp_path):
+def test_errors_are_english_if_the_encoding_lacks_chinese(tmp_path):
     (tmp_path / "map.yaml").write_text(MAP.replace("count: 1", "count: x"), encoding="utf-8")
     environment = {**os.environ, "PYTHONIOENCODING": "ascii", "PYTHONUTF8": "0"}
     command = [sys.executable, "-m", "journeysim", "check", "map.yaml"]
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
-    assert "a whole number or numbers by time of day are required, found x" in done.stderr
+    assert "either one whole number or a number for each time of day is required, found x" in done.stderr
 
 
 def test_errors_are_english_in_python():
@@ -106,11 +106,11 @@ def test_errors_are_english_in_python():
         parse_journey(MAP.replace("start: 柜台", "start: 柜抬"))
 
 
-def test_what_is_filled_in_is_said_in_the_same_language_and_names_are_kept():
+def test_nested_messages_are_translated_but_names_are_not():
     error = StoppedEarly(
-        lazy_format("{}; what had finished is kept in {}", lazy_format("stopped"), "stopped")
+        lazy_format("{}; the finished replications are saved in {}", lazy_format("stopped"), "stopped")
     )
-    assert str(error) == "stopped; what had finished is kept in stopped"
+    assert str(error) == "stopped; the finished replications are saved in stopped"
     assert error.in_language("zh") == "已停止；已完成的部分保存在 stopped"
 
 
@@ -132,7 +132,7 @@ def test_what_is_filled_in_is_said_in_the_same_language_and_names_are_kept():
         (["sensitivity", "city-branch", "--vary", "staff.tellers.count="], "须写成“低值..高值”"),
     ],
 )  # fmt: skip
-def test_wrong_arguments(tmp_path, arguments, said):
+def test_argument_errors_are_translated(tmp_path, arguments, said):
     done = journeysim(*arguments, "--lang", "zh", folder=tmp_path)
     assert done.returncode == 2
     assert said in done.stderr
@@ -140,7 +140,7 @@ def test_wrong_arguments(tmp_path, arguments, said):
 
 
 @pytest.mark.parametrize("command", ["", *COMMAND_MODULES])
-def test_help(command, tmp_path):
+def test_help_is_translated(command, tmp_path):
     done = journeysim(*command.split(), "--help", "--lang", "zh", folder=tmp_path)
     page = re.sub("^ +(journeysim|#) .*$", "", done.stdout, flags=re.MULTILINE)
     assert (done.returncode, done.stderr) == (0, "")
@@ -159,12 +159,12 @@ def test_new_writes_a_chinese_map_that_runs(tmp_path):
     journey = load_journey(written[0])
     assert (journey.name, journey.currency, journey.language) == ("我的网点", "CNY", "zh")
     rates = dict(journey.per_hour_on(date(2027, 3, 1)))
-    assert max(rates, key=rates.get) == 10 * 60  # in China most come in the morning
+    assert max(rates, key=rates.get) == 10 * 60  # Chinese branches are busiest in the morning
     answer = journeysim("run", str(written[1]), "--replications", "2", "--jobs", "1", folder=tmp_path)
     assert answer.stdout.startswith("午间要不要加人？\n\n建议 ")
 
 
-def test_new_is_chinese_for_a_chinese_table_and_english_for_other_scripts(tmp_path, monkeypatch):
+def test_new_uses_chinese_for_a_chinese_table_and_english_otherwise(tmp_path, monkeypatch):
     monkeypatch.setenv("LC_ALL", "zh_CN.UTF-8")
     (tmp_path / "客流.csv").write_text("时间,周一,周二\n09:00,9,8\n10:00,9,7\n", encoding="utf-8")
     journeysim("new", "甲", "--from", "客流.csv", folder=tmp_path)
@@ -193,8 +193,8 @@ SCREENS = {
     "run": "run what.yaml --details --steps --report",
     "run with a market": "run market.yaml --details",
     "a bare map": "run map.yaml --replications 2 --details",
-    "a kept run": "run K1 --details",
-    "a run to continue": "run what.yaml --resume",
+    "a saved run": "run K1 --details",
+    "a resumed run": "run what.yaml --resume",
     "report": "report K1 -o K1.xlsx",
     "export": "export K1 --format mermaid",
     "staff": "staff map.yaml --replications 2 --fresh 2 --hours-a-week 40",
@@ -212,7 +212,7 @@ SCREENS = {
     "new": "new N1",
     "an example": "new --example city-branch N2",
 }
-"""Every command that prints sentences."""
+"""Command lines that cover every command with text output."""
 FAULTS = [
     "check wrong.yaml", "counts counts.csv wrong.yaml", "counts map.yaml map.yaml", "demo wrong.yaml",
     "draw map.yaml -o map.txt", "export K1 --format ocel --table summary", "fit", "fit counts.csv", "new",
@@ -241,7 +241,7 @@ journey: map.yaml
 
 @pytest.fixture(scope="module", params=LANGUAGES)
 def folder(request, tmp_path_factory):
-    """Files in a language, in which all names are a letter and a digit."""
+    """Create input files in one language, with every name replaced by a letter and a digit."""
     folder = tmp_path_factory.mktemp(request.param)
     small = MAP.replace("{share: 1, p", "{share: 1, margin_per_year: 900, p")
     small = small.replace("serves: [队伍]", "serves: [队伍], cost_per_hour: 60")
@@ -272,8 +272,8 @@ def folder(request, tmp_path_factory):
 
 
 @pytest.mark.parametrize("command", [*SCREENS.values(), *FAULTS], ids=[*SCREENS, *FAULTS])
-def test_every_line_is_in_the_language_asked_for_whatever_that_of_the_files(folder, command, monkeypatch):
-    """Progress bars as well, as stderr is a terminal."""
+def test_lang_flag_overrides_the_file_language_in_all_output(folder, command, monkeypatch):
+    """Progress bars are also checked, because stderr is a terminal."""
     monkeypatch.setenv("TERM", "xterm")
     asked = "en" if "language: zh" in (folder / "map.yaml").read_text(encoding="utf-8") else "zh"
     jobs = (
@@ -292,7 +292,7 @@ def test_every_line_is_in_the_language_asked_for_whatever_that_of_the_files(fold
     assert foreign == []
 
 
-def test_no_english_word_is_left_on_the_screens_of_records_nor_in_their_map(tmp_path):
+def test_fit_and_validate_output_has_no_english_for_chinese_records(tmp_path):
     log = tickets(10, 25, ((9, 2), (12, 4), (14, 3))).select(
         pl.col("arrived").alias("取号时间"),
         pl.col("started").alias("叫号时间"),

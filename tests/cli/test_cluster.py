@@ -1,4 +1,4 @@
-"""Runs on a real Dask cluster: a scheduler and two workers on loopback."""
+"""Tests on a real Dask cluster, with a scheduler and two workers on the loopback interface."""
 
 from __future__ import annotations
 
@@ -56,8 +56,8 @@ def chunks(out: Path) -> list[Path]:
 
 
 @pytest.mark.slow
-def test_a_cluster_gives_the_same_results_and_a_killed_worker_leaves_what_finished(dask, scenario, tmp_path):
-    """One test, as starting a cluster takes longer than what is tested with it."""
+def test_cluster_matches_local_run_and_resumes_after_worker_loss(dask, scenario, tmp_path):
+    """Both checks share one test because starting a cluster takes longer than either check."""
     alone = journeysim.run(scenario, replications=60, jobs=1)
     assert_same(journeysim.run(scenario, replications=60, cluster=dask.address), alone)
 
@@ -65,7 +65,7 @@ def test_a_cluster_gives_the_same_results_and_a_killed_worker_leaves_what_finish
         if done >= 20:
             dask.workers[0].kill()
 
-    with pytest.raises(StoppedEarly, match=r"worker tcp://127.0.0.1:\d+ was lost .*is kept"):
+    with pytest.raises(StoppedEarly, match=r"worker tcp://127.0.0.1:\d+ was lost .*are saved"):
         journeysim.run(scenario, replications=40_000, cluster=dask.address, out=tmp_path, progress=kill_one)
     kept = chunks(tmp_path)
     assert kept
@@ -76,12 +76,12 @@ def test_a_cluster_gives_the_same_results_and_a_killed_worker_leaves_what_finish
 
 
 @pytest.mark.slow
-def test_a_city_and_own_rules_work_there_and_searches_share_it(dask, scenario, tmp_path):
+def test_cities_custom_rules_and_selection_match_local_runs(dask, scenario, tmp_path):
     small = ("market.months=1", "market.burn_in_months=1", "market.branches.Branch.count=2")
     city = journeysim.load_scenario(ROOT / "scenarios/city.yaml", changes=small)
     alone = journeysim.run(city, replications=2, jobs=1)
     assert_same(journeysim.run(city, replications=2, cluster=dask.address), alone)
-    # The class stands in a module that the workers cannot import.
+    # The class is defined in a module that the workers cannot import.
     with_rules = scenario_from_journey(journey_of(BUSY))
     assert_same(
         journeysim.run(with_rules, replications=3, rules=Grumble(3), cluster=dask.address),
@@ -95,7 +95,7 @@ def test_a_city_and_own_rules_work_there_and_searches_share_it(dask, scenario, t
 
 
 class Grumble(OwnRules):
-    """Who waited long goes on to advice."""
+    """Rules that route a customer to the advice desk after a long wait."""
 
     def __init__(self, minutes: float) -> None:
         self.minutes = minutes
@@ -109,7 +109,7 @@ def waited(visit: VisitSoFar) -> float:
 
 
 @pytest.mark.slow
-def test_the_command_says_what_was_lost_and_how_to_continue(dask, cli):
+def test_cluster_failure_is_reported_with_a_resume_command(dask, cli):
     on_cluster = ("run", "scenario.yaml", "--cluster", dask.address)
     long = (*on_cluster, "--replications", "40000", "--out")
 
@@ -119,26 +119,27 @@ def test_the_command_says_what_was_lost_and_how_to_continue(dask, cli):
         stop(process)
         output, errors = process.communicate(timeout=60)
         assert process.returncode == 3, errors
-        # What is lost is told once, by us: nothing of Dask's own.
+        # The failure is reported once, with no log output from Dask.
         why, continuing = errors.removeprefix(NO_EFFECT_WARNING).splitlines()
         assert continuing == f"continue with: journeysim {' '.join(long)} {out} --resume"
         assert output == ""
         return why
 
     why = stopped("interrupted", lambda process: process.send_signal(signal.SIGINT))
-    assert "replications are kept in interrupted/" in why
+    assert "replications are saved in interrupted/" in why
     why = stopped("worker", lambda _: dask.workers[0].kill())
     assert why.startswith("worker tcp://127.0.0.1:")
-    assert "is gone); what had finished is kept in worker/" in why
+    assert "or disconnected); the finished replications are saved in worker/" in why
     why = stopped("scheduler", lambda _: dask.scheduler.kill())
     assert why.startswith(
-        f"the scheduler at {dask.address} was lost; what had finished is kept in scheduler/"
+        f"the connection to the scheduler at {dask.address} was lost; "
+        "the finished replications are saved in scheduler/"
     )
 
     gone = cli(*on_cluster, "--out", "never")
     assert gone.returncode == 2
     assert gone.stderr.removeprefix(NO_EFFECT_WARNING).startswith(
-        f"cluster: no Dask scheduler answered at this address, found {dask.address}"
+        f"cluster: no Dask scheduler responded at this address, found {dask.address}"
     )
     assert len(gone.stderr.removeprefix(NO_EFFECT_WARNING).splitlines()) == 1
     assert not (cli.folder / "never").exists()
@@ -148,7 +149,7 @@ def test_the_command_says_what_was_lost_and_how_to_continue(dask, cli):
 
 
 @pytest.mark.slow
-def test_a_worker_of_other_versions_is_refused(tmp_path, scenario):
+def test_worker_with_different_package_versions_is_rejected(tmp_path, scenario):
     pretend = (
         "import importlib.metadata as metadata\n"
         "true = metadata.version\n"
@@ -170,7 +171,7 @@ def test_a_worker_of_other_versions_is_refused(tmp_path, scenario):
 
 
 @pytest.mark.slow
-def test_a_run_stops_when_its_workers_are_paused_for_lack_of_memory(scenario, tmp_path, monkeypatch):
+def test_run_stops_when_workers_are_paused_for_lack_of_memory(scenario, tmp_path, monkeypatch):
     monkeypatch.setattr("journeysim.running.cluster.STALL_SECONDS", 1.0)
     from distributed import Client
 

@@ -1,4 +1,4 @@
-"""The command as people and scripts meet it: help, exit codes, messages, the JSON document."""
+"""Tests of the command-line interface: help, exit codes, messages and JSON output."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def test_version(cli):
     assert cli("--version").stdout == f"journeysim {journeysim.__version__}\n"
 
 
-def test_the_answer_fits_on_the_screen_and_names_the_folder(cli):
+def test_answer_fits_the_screen_and_names_the_run_folder(cli):
     done = cli("run", "scenario.yaml", *FEW)
     assert (done.returncode, done.stderr) == (0, NO_EFFECT_WARNING)
     lines = done.stdout.splitlines()
@@ -62,15 +62,15 @@ def test_the_answer_fits_on_the_screen_and_names_the_folder(cli):
     assert "\n建议 " in again.stdout
 
 
-def test_tables_fit_and_name_the_folder(cli):
+def test_detail_tables_fit_the_screen_and_name_the_run_folder(cli):
     done = cli("run", "scenario.yaml", "--details", *FEW)
     assert done.returncode == 0
     assert done.stderr == NO_EFFECT_WARNING
     lines = done.stdout.splitlines()
     assert lines[0] == "Small question"
-    assert "2 replications are few: with another seed" in done.stdout
-    # A share of a variance that two numbers tell may well be less than nothing.
-    assert "Sharing luck" not in done.stdout
+    assert "Only 2 simulations were run, so another random seed" in done.stdout
+    # With only 2 replications, the estimated variance reduction can be negative, so it is not shown.
+    assert "of the variance" not in done.stdout
     assert max(cell_len(line) for line in lines) <= 100
     for word in (
         "Today (baseline)",
@@ -82,8 +82,8 @@ def test_tables_fit_and_name_the_folder(cli):
     ):
         assert word in done.stdout
     (folder,) = (cli.folder / "runs").iterdir()
-    assert f"Kept in runs/{folder.name}" in lines
-    assert any(line.startswith("Answer ") for line in lines)
+    assert f"Saved in runs/{folder.name}" in lines
+    assert any(line.startswith("Recommendation ") for line in lines)
 
 
 def test_json_is_the_only_thing_on_stdout(cli):
@@ -102,7 +102,7 @@ def test_json_is_the_only_thing_on_stdout(cli):
     assert {entry["p"] for entry in differences.values()} <= {1.0, None}
 
 
-def test_jobs_and_hash_seeds_cannot_change_a_number(cli):
+def test_results_do_not_depend_on_jobs_or_hash_seed(cli):
     runs = [
         cli("run", "scenario.yaml", "--json", "--steps", "--out", out, "--jobs", jobs, PYTHONHASHSEED=seed)
         for out, jobs, seed in (("a", "1", "1"), ("b", "2", "2"))
@@ -124,7 +124,7 @@ def test_set_changes_every_option(cli):
     assert json.loads(five.stdout)["options"] == json.loads(same.stdout)["options"]
 
 
-def test_every_mistake_at_once_with_its_place(cli):
+def test_all_errors_are_reported_together_with_locations(cli):
     cli.write(
         "wrong.yaml",
         "scenario: Wrong\n"
@@ -177,7 +177,7 @@ def test_user_text_is_never_markup(cli):
         ["walk"],
     ],
 )
-def test_wrong_input_is_exit_code_2(cli, arguments):
+def test_invalid_input_gives_exit_code_2(cli, arguments):
     done = cli(*arguments)
     assert done.returncode == 2
     assert done.stderr
@@ -185,7 +185,7 @@ def test_wrong_input_is_exit_code_2(cli, arguments):
 
 
 @pytest.mark.parametrize("arguments", [("run", "map.yaml", *FEW), ("--help",)])
-def test_a_full_disk_is_exit_code_3(cli, arguments):
+def test_full_disk_gives_exit_code_3(cli, arguments):
     if not Path("/dev/full").exists():
         pytest.skip("this system has no /dev/full")
     with Path("/dev/full").open("w") as full:
@@ -198,18 +198,18 @@ def test_a_full_disk_is_exit_code_3(cli, arguments):
     assert "Traceback" not in done.stderr
 
 
-def test_a_fault_of_ours_is_exit_code_1(cli, monkeypatch):
+def test_internal_error_gives_exit_code_1(cli, monkeypatch):
     monkeypatch.setattr("journeysim.answer.run_scenario", None)
     done = cli("run", "map.yaml", *FEW)
     assert done.returncode == 1
-    assert "a fault in journeysim, not in your input: TypeError" in done.stderr
+    assert "a bug in journeysim, not a problem with your input: TypeError" in done.stderr
     assert f"JOURNEYSIM_DEBUG=1 journeysim run map.yaml {' '.join(FEW)}" in done.stderr
     assert "Traceback" not in done.stderr
     monkeypatch.setenv("JOURNEYSIM_DEBUG", "1")
     assert "Traceback" in cli("run", "map.yaml", "--resume", *FEW).stderr
 
 
-def test_a_reader_that_leaves_is_no_fault(cli):
+def test_broken_pipe_is_not_an_error(cli):
     reading, writing = os.pipe()
     os.close(reading)
     done = subprocess.run(
@@ -221,12 +221,12 @@ def test_a_reader_that_leaves_is_no_fault(cli):
     assert done.stderr == ""
 
 
-def test_a_command_that_can_say_nothing_to_anybody(cli):
+def test_runs_with_all_standard_streams_closed(cli):
     closed = ("sh", "-c", '"$0" "$@" <&- >&- 2>&-', sys.executable, "-m", "journeysim")
     assert subprocess.run([*closed, "run", "map.yaml", *FEW], cwd=cli.folder, check=False).returncode == 0
 
 
-def test_names_in_chinese_where_files_have_none(cli):
+def test_chinese_names_with_an_ascii_file_system_encoding(cli):
     only_ascii = {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}
     cli.write("noon.yaml", "scenario: 午间\njourney: map.yaml\n")
     done = cli("run", "noon.yaml", *FEW, **only_ascii)
@@ -238,7 +238,7 @@ def test_names_in_chinese_where_files_have_none(cli):
 
 
 @pytest.mark.parametrize("output", ["--details", "--json"])
-def test_what_an_encoding_lacks(cli, output):
+def test_characters_missing_from_the_output_encoding_are_replaced(cli, output):
     fewer = SCENARIO + "  One teller fewer: {set: {staff.tellers.count: 2}}\n"
     cli.write("fewer.yaml", fewer)
     full = cli("run", "fewer.yaml", output, *FEW).stdout
@@ -247,14 +247,14 @@ def test_what_an_encoding_lacks(cli, output):
     if output == "--json":
         assert json.loads(done.stdout) == json.loads(full)
     else:
-        # A loss stays a loss, and a name in Chinese ends in no traceback.
+        # Negative numbers keep their sign, and a Chinese name does not cause a traceback.
         assert "\N{MINUS SIGN}" in full
         for sign, instead in {"\N{MINUS SIGN}": "-", "±": "+/-", "…": "...", "贵宾": "??"}.items():
             full = full.replace(sign, instead)
         assert done.stdout == full
 
 
-def test_a_billion_replications_are_refused_before_anything_is_read(cli):
+def test_excessive_replications_are_rejected_before_reading_files(cli):
     for option in ("run --replications", "golden --fresh", "select --at-most", "staff --fresh"):
         done = cli(*option.split(), "1000000000", "nothing.yaml")
         assert (done.returncode, "less than or equal to 1000000" in done.stderr) == (2, True), option
@@ -262,7 +262,7 @@ def test_a_billion_replications_are_refused_before_anything_is_read(cli):
         load_scenario(cli.folder / "scenario.yaml", replications=10**9)
 
 
-def test_two_processes_on_one_folder(cli):
+def test_second_process_cannot_use_a_locked_run_folder(cli):
     first = cli.start("run", "scenario.yaml", "--replications", "3000", "--jobs", "1")
     while not list(cli.folder.glob("runs/*/chunks/metrics-*.parquet")):
         assert first.poll() is None
@@ -271,11 +271,11 @@ def test_two_processes_on_one_folder(cli):
     first.kill()
     first.communicate()
     assert second.returncode == 2
-    assert "another process is running in this folder" in second.stderr
+    assert "another process is using this folder" in second.stderr
     assert cli("run", "scenario.yaml", "--resume", *FEW).returncode == 0
 
 
-def test_check_says_what_a_file_holds(cli):
+def test_check_summarises_each_file(cli):
     done = cli("check", "map.yaml", "scenario.yaml")
     assert done.returncode == 0
     assert done.stdout.splitlines() == [
@@ -293,13 +293,13 @@ def test_check_warns_on_stderr(cli):
 
 
 @pytest.mark.parametrize("kind", ["journey", "scenario"])
-def test_schema_prints_what_is_kept(cli, kind):
+def test_schema_output_matches_the_committed_file(cli, kind):
     kept = Path(__file__).parents[2] / "schemas" / f"{kind}.json"
-    renew = f"renew it: journeysim schema {kind} > schemas/{kind}.json"
+    renew = f"regenerate it: journeysim schema {kind} > schemas/{kind}.json"
     assert cli("schema", kind).stdout == kept.read_text(encoding="utf-8"), renew
 
 
-def test_check_shows_what_holds_on_which_day(cli):
+def test_check_calendar_shows_hours_and_staff_by_day(cli):
     text = (cli.folder / "map.yaml").read_text(encoding="utf-8")
     days = "days: {rent day: [2027-01-06], fair: [2028-05-01]}\n"
     hours = "hours: {every day: 09:00-11:00, sun: closed}\n"
@@ -312,4 +312,4 @@ def test_check_shows_what_holds_on_which_day(cli):
     lines = done.stdout.splitlines()
     assert lines[3] == "  wed 2027-01-06  09:00-11:00    66 customers  tellers 3  (rent day)"
     assert lines[7] == "  sun 2027-01-10  closed"
-    assert "days.fair: none of these days is in this run (2027-01-04 to " in done.stderr
+    assert "days.fair: none of these days is in the simulated period (2027-01-04 to" in done.stderr

@@ -1,4 +1,4 @@
-"""No control character from a user's files or arguments reaches the terminal."""
+"""Tests that control characters in files and arguments never reach the terminal."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_output_and_errors_show_control_characters_as_escapes(folder, arguments)
     assert r"\x1b" in done.stdout + done.stderr
 
 
-def test_the_progress_bar_moves_the_cursor_but_escapes_its_title(folder, monkeypatch):
+def test_progress_bar_moves_the_cursor_but_escapes_its_title(folder, monkeypatch):
     monkeypatch.setenv("TERM", "xterm")
     done = journeysim("run", "s.yaml", "--jobs", "1", folder=folder, at_terminal=True)
     assert "\x1b[?25l" in done.stderr

@@ -1,4 +1,4 @@
-"""``journeysim demo``: a page for a room, as a file or served."""
+"""Tests of ``journeysim demo``, which writes or serves the trainer's page."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from journeysim.demo import PageServer
 
 
 def page_data(html: str) -> Any:
-    """What a page is told."""
+    """Return the JSON document embedded in a page."""
     match = re.search(r'<script type="application/json" id="document">(.*?)</script>', html, re.DOTALL)
     assert match
     return json.loads(match[1])
 
 
-def test_a_scenario_becomes_a_file_with_a_lesson_for_each_option(tmp_path: Path) -> None:
+def test_scenario_gives_one_lesson_per_option(tmp_path: Path) -> None:
     changes = "{staff.tellers.count: 1}", "{staff.tellers.count: 6}", "{touchpoints.counter.stage: Else}"
     names = "Alone {B} {difference:gave_up}", "Many tellers, more than anybody has ever seen", "As before"
     options = "".join(f"  '{name}': {{set: {change}}}\n" for name, change in zip(names, changes, strict=True))
@@ -40,7 +40,7 @@ def test_a_scenario_becomes_a_file_with_a_lesson_for_each_option(tmp_path: Path)
     assert [lesson["guesses"][lesson["right"] - 1] for lesson in page["lessons"]] == [
         "more than today",
         "fewer than today",
-        "as many as today",
+        "the same as today",
     ]
     assert page["lessons"][0]["ask"] == f"{names[0]}. How many give up and leave?"
     assert page["lessons"][1]["sides"][1]["name"] == names[1]
@@ -51,25 +51,25 @@ def test_a_scenario_becomes_a_file_with_a_lesson_for_each_option(tmp_path: Path)
     assert gave_up[2] == [today, today]
 
 
-def test_a_map_alone_is_shown_with_one_fewer_in_the_language_asked_for(tmp_path: Path) -> None:
+def test_bare_map_gives_a_one_fewer_lesson_in_the_requested_language(tmp_path: Path) -> None:
     (tmp_path / "map.yaml").write_text(SMALL_MAP, encoding="utf-8")
     done = journeysim("demo", "map.yaml", "--file", "demo.html", "--lang", "zh", folder=tmp_path)
     assert done.returncode == 0, done.stderr
-    # In a branch that closes before noon nobody can plan who eats when.
+    # The lunch-break game is unavailable because this branch closes before noon.
     assert done.stdout.startswith("“中午谁去吃饭？”在这里玩不了：")
     (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
     assert lesson["language"] == "zh"
     assert [side["name"] for side in lesson["sides"]] == ["现在", "tellers少一位"]
 
 
-def test_it_serves_a_lesson_until_it_is_stopped(tmp_path: Path, monkeypatch) -> None:
+def test_lesson_is_served_until_interrupted(tmp_path: Path, monkeypatch) -> None:
     (tmp_path / "lesson.yaml").write_text(SMALL_LESSON, encoding="utf-8")
     seen: list[Any] = []
 
     has_looked = threading.Event()
 
     def look(address: str) -> None:
-        # Like a text browser, this does not return until it has the page.
+        # Like a text browser, this blocks until the page has been fetched.
         seen.extend([address, urllib.request.urlopen(address, timeout=10).read().decode()])
         has_looked.set()
 
@@ -82,11 +82,11 @@ def test_it_serves_a_lesson_until_it_is_stopped(tmp_path: Path, monkeypatch) -> 
     monkeypatch.setattr(webbrowser, "open", look)
     done = journeysim("demo", "lesson.yaml", folder=tmp_path)
     assert done.returncode == 0, done.stderr
-    assert f"{seen[0]}\nTo stop, press Ctrl-C here." in done.stdout
+    assert f"{seen[0]}\nPress Ctrl-C here to stop." in done.stdout
     assert page_data(seen[1])["lessons"][0]["ask"] == "How many more give up?"
 
 
-def test_what_is_wrong_is_said_before_anything_is_simulated(tmp_path: Path) -> None:
+def test_invalid_input_is_rejected_before_simulating(tmp_path: Path) -> None:
     (tmp_path / "lesson.yaml").write_text(SMALL_LESSON.replace("right: 2", "right: two"), encoding="utf-8")
     done = journeysim("demo", "lesson.yaml", "--file", "demo.html", folder=tmp_path)
     assert done.returncode == 2

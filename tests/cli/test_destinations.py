@@ -1,4 +1,4 @@
-"""Places that nothing can be written to are refused at the door, and only who keeps something says so."""
+"""Tests that unwritable output paths are rejected early, and that only runs report saved results."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ WAIT = ("--metric", "wait_mean_min")
 
 @pytest.fixture(scope="module")
 def kept(shared_cli):
-    """A run's folder, and a file where other runs want theirs."""
+    """Return a saved run's folder, and create a file that blocks the output path of other runs."""
     shared_cli.write("file", "")
     return run(load_scenario(shared_cli.folder / "scenario.yaml"), replications=2, jobs=1,
                out=shared_cli.folder / "runs", steps=False).folder  # fmt: skip
@@ -35,19 +35,21 @@ def kept(shared_cli):
         ("sensitivity", "scenario.yaml", *WAIT),
     ],
 )
-def test_a_folder_that_cannot_be_is_refused_before_the_scenario_is_read(shared_cli, kept, arguments):
+def test_invalid_output_folder_is_rejected_before_reading_input(shared_cli, kept, arguments):
     done = shared_cli(arguments[0], "none.yaml", *arguments[2:], "--out", "file/runs")
     assert (done.returncode, done.stdout) == (2, "")
-    assert done.stderr == "file/runs: a folder is required, found a file, file, hint: give another place\n"
+    assert (
+        done.stderr == "file/runs: a folder is required, found a file, file, hint: choose another location\n"
+    )
 
 
 @pytest.mark.parametrize(
     ("command", "name"),
     [("draw", "a.svg"), ("report", "a.html"), ("export", "a.csv"), ("sensitivity", "a.svg")],
 )
-def test_a_file_in_no_folder_is_refused_before_anything_is_read(shared_cli, kept, command, name):
+def test_missing_parent_folder_is_rejected_before_reading_input(shared_cli, kept, command, name):
     more = {"export": ("--format", "csv"), "sensitivity": WAIT}.get(command, ())
-    for folder, problem in (("nowhere", "a folder that exists is required, found no folder nowhere"),
+    for folder, problem in (("nowhere", "the output folder must already exist, found no folder nowhere"),
                           ("file", "a folder is required, found a file, file")):  # fmt: skip
         done = shared_cli(command, "none.yaml", *more, "-o", f"{folder}/{name}")
         assert (done.returncode, done.stdout) == (2, "")
@@ -55,19 +57,19 @@ def test_a_file_in_no_folder_is_refused_before_anything_is_read(shared_cli, kept
 
 
 @pytest.mark.parametrize("name", ["a.pdf", "a", "a.htm.gz"])
-def test_a_report_is_never_written_into_what_is_no_html(shared_cli, kept, name):
+def test_report_rejects_unsupported_extensions(shared_cli, kept, name):
     done = shared_cli("report", str(kept), "-o", name)
     assert done.returncode == 2
-    assert "a name that ends in .html or .htm or .xlsx is required" in done.stderr
+    assert "the file name must end in one of .html, .htm, .xlsx" in done.stderr
     assert ("hint: name it a.html and print it to PDF from the browser" in done.stderr) == (name == "a.pdf")
     assert not (shared_cli.folder / name).exists()
 
 
-def test_a_report_beside_the_run_is_refused_where_something_stands(shared_cli, kept):
+def test_report_is_rejected_if_its_default_path_is_a_folder(shared_cli, kept):
     (kept / "report.html").mkdir()
     refused = shared_cli("report", str(kept))
     assert refused.returncode == 2
-    assert "report.html: the name of a file is required, found a folder" in refused.stderr
+    assert "report.html: a file name is required, found a folder" in refused.stderr
     (kept / "report.html").rmdir()
 
 
@@ -85,9 +87,9 @@ def press_where_python_ignores_errors() -> None:
 
 
 @pytest.mark.parametrize("interrupted", [press, press_where_python_ignores_errors])
-def test_an_interruption_is_heard_and_says_no_more_than_is_true(capsys, interrupted):
+def test_interrupt_exits_without_claiming_saved_results(capsys, interrupted):
     def command() -> None:
-        # Tests that a shell runs in the background would inherit that it is ignored.
+        # Tests run as a background job of a shell would otherwise ignore SIGINT.
         signal.signal(signal.SIGINT, signal.default_int_handler)
         interrupted()
 
@@ -97,9 +99,9 @@ def test_an_interruption_is_heard_and_says_no_more_than_is_true(capsys, interrup
     assert capsys.readouterr().err == "stopped\n"
 
 
-def test_only_a_run_says_that_something_is_kept(tmp_path, monkeypatch, shared_cli, kept):
+def test_only_runs_mention_saved_results_in_write_errors(tmp_path, monkeypatch, shared_cli, kept):
     full = OSError(28, "No space left on device")
-    assert "what had finished" not in str(make_write_error(tmp_path / "a.html", full))
+    assert "finished replications" not in str(make_write_error(tmp_path / "a.html", full))
 
     def no_space(*_: object) -> None:
         raise make_write_error(tmp_path / "tables", full)
@@ -108,6 +110,6 @@ def test_only_a_run_says_that_something_is_kept(tmp_path, monkeypatch, shared_cl
     with pytest.raises(StoppedEarly) as while_running:
         run(load_scenario(shared_cli.folder / "scenario.yaml"), replications=2, jobs=1, out=tmp_path)
     assert str(while_running.value) == (
-        f"{tmp_path / 'tables'}: cannot be written: No space left on device; what had finished is kept in "
-        f"{while_running.value.kept_in}"
+        f"{tmp_path / 'tables'}: cannot be written: No space left on device; "
+        f"the finished replications are saved in {while_running.value.kept_in}"
     )

@@ -1,4 +1,4 @@
-"""``journeysim draw`` from end to end: files, what is refused, and what is said."""
+"""End-to-end tests of ``journeysim draw``: output files, errors and messages."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from journeysim.scenario.scenario_loader import load_scenario
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
-    """A map, a scenario of it, and a run of that."""
+    """Create a folder with a map, a scenario and a saved run."""
     folder = tmp_path_factory.mktemp("draw")
     (folder / "map.yaml").write_text(MAP, encoding="utf-8")
     options = "options: {Today: {}, One more: {set: {staff.tellers.count: 4}}}\n"
@@ -27,26 +27,26 @@ def folder(tmp_path_factory):
 
 
 def call(folder: Path, journey: str = "map.yaml", output: str = "out.svg", **more: str):
-    """Call the command with options by name."""
+    """Run ``draw``, passing keyword arguments as flags."""
     options = [word for name, value in more.items() for word in (f"--{name}", value)]
     return journeysim("draw", journey, "-o", output, *options, folder=folder)
 
 
 def draw(folder: Path, journey: str = "map.yaml", output: str = "out.svg", **more: str) -> bytes:
-    """What the command writes."""
+    """Run ``draw`` and return the contents of the output file."""
     done = call(folder, journey, output, **more)
     assert done.returncode == 0, done.stderr
     return (folder / output).read_bytes()
 
 
 def refused(folder: Path, journey: str = "map.yaml", output: str = "out.svg", **more: str) -> str:
-    """What it says where it writes nothing."""
+    """Run ``draw``, check that it exits with code 2, and return its error output."""
     done = call(folder, journey, output, **more)
     assert done.returncode == 2
     return done.stderr
 
 
-def test_the_command_draws_and_a_wrong_map_is_told_as_ever(shared_cli):
+def test_draws_a_valid_map_and_rejects_an_invalid_one(shared_cli):
     drawn = shared_cli("draw", "map.yaml")
     assert drawn.returncode == 0, drawn.stderr
     assert drawn.stdout == "map.svg: Small branch, 1 touchpoint\n"
@@ -60,7 +60,7 @@ def test_the_command_draws_and_a_wrong_map_is_told_as_ever(shared_cli):
 
 
 @pytest.mark.parametrize(("name", "begins"), [("a.svg", b"<?xml"), ("a.PNG", b"\x89PNG"), ("a.pdf", b"%PDF")])
-def test_the_ending_says_the_format_and_the_bytes_repeat(folder, name, begins):
+def test_extension_selects_the_format_and_output_is_reproducible(folder, name, begins):
     first = draw(folder, output=name, journey="run")
     assert first.startswith(begins)
     assert draw(folder, output=name, journey="run") == first
@@ -68,28 +68,28 @@ def test_the_ending_says_the_format_and_the_bytes_repeat(folder, name, begins):
     assert b"<dc:date>" not in first
 
 
-def test_a_map_and_its_run_may_be_named_apart(folder):
+def test_map_and_run_can_be_given_separately(folder):
     assert draw(folder, run="run") == draw(folder, "run")
     (folder / "other.yaml").write_text(MAP.replace("counter:", "desk:").replace("counter", "desk"), "utf-8")
     assert "run: a run of other.yaml is required" in refused(folder, "other.yaml", run="run")
 
 
-def test_another_ending_is_refused_before_anything_is_read(folder):
+def test_unsupported_extension_is_rejected_before_reading_input(folder):
     problem = refused(folder, output="a.jpg", journey="none.yaml")
-    assert "a.jpg: a name that ends in .svg, .png, .pdf is required, found .jpg" in problem
+    assert "a.jpg: the file name must end in one of .svg, .png, .pdf, found .jpg" in problem
 
 
-def test_an_option_is_drawn_as_it_was_run(folder):
+def test_option_flag_selects_the_option_to_draw(folder):
     today = draw(folder, "run")
     more = draw(folder, "run", option="One more")
     assert today != more
-    assert "it has Today, One more" in refused(folder, "run", option="Todya")
-    # Without a run, an option of a scenario as it is planned.
+    assert "the options are Today, One more" in refused(folder, "run", option="Todya")
+    # Without a run, the scenario's option is drawn with no simulation results.
     planned = draw(folder, journey="scenario.yaml", option="One more")
     assert planned != draw(folder, journey="scenario.yaml")
 
 
-def test_the_golden_point_comes_from_a_kept_answer_or_by_name(folder):
+def test_golden_point_is_read_from_json_or_given_by_name(folder):
     answer = folder / "golden.json"
     without = draw(folder, "run")
     answer.write_text(json.dumps({"answer": "None.", "golden_point": None}), encoding="utf-8")
@@ -105,20 +105,23 @@ def test_the_golden_point_comes_from_a_kept_answer_or_by_name(folder):
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("{", "JSON is required"),
-        ("[]", "an answer of `journeysim golden --json` is required"),
-        ('{"answer": "x"}', "an answer that names its golden point is required"),
-        ('{"answer": "x", "golden_point": {"touchpoints": [3]}}', "a golden point with its touchpoints"),
+        ("{", "the file must contain JSON"),
+        ("[]", "the file must contain the output of `journeysim golden --json`"),
+        ('{"answer": "x"}', "the file does not name a golden point"),
+        (
+            '{"answer": "x", "golden_point": {"touchpoints": [3]}}',
+            "the golden point must list its touchpoints",
+        ),
     ],
 )
-def test_what_is_no_answer_is_refused(folder, text, message):
+def test_invalid_golden_file_is_rejected(folder, text, message):
     answer = folder / "bad.json"
     answer.write_text(text, encoding="utf-8")
     assert f"{answer}: {message}" in refused(folder, golden=str(answer))
     assert "the file cannot be read" in refused(folder, golden="none.json")
 
 
-def test_missing_fonts_are_told_once_with_their_package(folder, monkeypatch):
+def test_missing_font_warning_appears_once_and_names_the_package(folder, monkeypatch):
     monkeypatch.setattr("journeysim.report.sheet._FONTS", ("DejaVu Sans",))
     monkeypatch.setattr("journeysim.report.sheet._FONT_FILES", ("no such font",))
     (folder / "网点.yaml").write_text(MAP.replace("Small branch", "城区网点"), encoding="utf-8")
@@ -127,10 +130,10 @@ def test_missing_fonts_are_told_once_with_their_package(folder, monkeypatch):
     assert "城区网点" in notes
 
 
-def test_the_roster_of_a_week_is_a_page_for_the_wall_or_a_workbook(folder):
+def test_weekly_roster_is_written_as_html_or_xlsx(folder):
     page = draw(folder, "scenario.yaml", "wall.html", week="2027-02-01", option="One more").decode()
     assert "Week of 1 February 2027" in page
     assert page.count("one of the tellers") == 4
     assert "2027年2月1日起一周" in draw(folder, output="wall.html", week="2027-02-01", lang="zh").decode()
     assert draw(folder, output="wall.xlsx", week="2027-02-01").startswith(b"PK")
-    assert "a name that ends in .html, .xlsx is required" in refused(folder, week="2027-02-01")
+    assert "the file name must end in one of .html, .xlsx" in refused(folder, week="2027-02-01")

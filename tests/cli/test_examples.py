@@ -1,4 +1,4 @@
-"""What ships is found by its name from any folder, and can be copied from there."""
+"""Tests that built-in examples can be found by name from any folder, and copied."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ touchpoints: {counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 
 
 
 @pytest.mark.parametrize("name", ["lunch-hour", "lunch-hour.yaml", "scenarios/lunch-hour.yaml"])
-def test_a_name_means_what_ships_unless_the_folder_has_a_file_of_that_name(name: str, tmp_path: Path) -> None:
+def test_local_file_takes_precedence_over_built_in_example(name: str, tmp_path: Path) -> None:
     assert journeysim("check", name, folder=tmp_path).stdout.startswith(f"{name}: ok, Lunch-hour relief: ")
     file = tmp_path / "scenarios" / "lunch-hour.yaml"
     file.parent.mkdir()
@@ -38,7 +38,7 @@ def test_a_name_means_what_ships_unless_the_folder_has_a_file_of_that_name(name:
     assert journeysim("check", name, folder=tmp_path).stdout.startswith(f"{name}: ok, My own: ")
 
 
-def test_each_loader_prefers_its_own_kind_where_names_are_equal(tmp_path: Path, monkeypatch) -> None:
+def test_each_loader_prefers_its_own_kind_of_example(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     assert len(load_scenario("six-calls").options) == 2
     assert load_journey("six-calls").name == load_journey("journeys/six-calls.yaml").name
@@ -46,9 +46,7 @@ def test_each_loader_prefers_its_own_kind_where_names_are_equal(tmp_path: Path, 
     assert load_lessons(FIRST_LESSON)[0].name == "who-eats-at-noon"
 
 
-def test_shipped_records_are_found_by_name_unless_the_folder_has_such_a_file(
-    tmp_path: Path, monkeypatch
-) -> None:
+def test_local_file_takes_precedence_over_built_in_records(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     assert read_log("branch-tickets.csv").tickets.height > 4000
     Path("branch-tickets.csv").write_text("", encoding="utf-8")
@@ -56,7 +54,7 @@ def test_shipped_records_are_found_by_name_unless_the_folder_has_such_a_file(
         read_log("branch-tickets.csv")
 
 
-def test_near_names_are_named(tmp_path: Path) -> None:
+def test_misspelt_names_get_a_suggestion(tmp_path: Path) -> None:
     (tmp_path / "my-branch.yaml").write_text(OWN_MAP, encoding="utf-8")
     for name, meant in {"lunch-huor": "lunch-hour", "my-brnch.yaml": "my-branch.yaml"}.items():
         command = journeysim("run", name, folder=tmp_path)
@@ -68,7 +66,7 @@ def test_near_names_are_named(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["lunch-hour", "ten-banks", "fewer-calls", "call-centre", "lessons/busier"])
-def test_a_copied_example_has_all_its_files(name: str, tmp_path: Path) -> None:
+def test_copied_example_includes_all_its_files(name: str, tmp_path: Path) -> None:
     command = journeysim("new", "--example", name, "my copy", folder=tmp_path)
     assert command.returncode == 0, command.stderr
     words = shlex.split(command.stdout.splitlines()[-1].partition("journeysim ")[2])
@@ -80,7 +78,7 @@ def test_a_copied_example_has_all_its_files(name: str, tmp_path: Path) -> None:
     assert schema is None or (copy.parent / schema[1]).is_file()
 
 
-def test_a_map_or_folder_that_cannot_be_run_leads_to_one_that_can(tmp_path: Path) -> None:
+def test_wrong_map_path_or_folder_gets_a_usable_hint(tmp_path: Path) -> None:
     (tmp_path / "mine.yaml").write_text(
         "scenario: Mine\njourney: ../journeys/city-branch.yaml\n", encoding="utf-8"
     )
@@ -91,7 +89,7 @@ def test_a_map_or_folder_that_cannot_be_run_leads_to_one_that_can(tmp_path: Path
     assert message.endswith("hint: for example kiosks/scenarios/kiosks.yaml\n")
 
 
-def test_without_the_name_of_an_example_all_are_listed(tmp_path: Path) -> None:
+def test_example_flag_without_a_name_lists_all_examples(tmp_path: Path) -> None:
     names = {name for kind in EXAMPLE_KINDS for name in list_shipped_names(kind)}
     listed = journeysim("new", "--example", folder=tmp_path)
     assert listed.returncode == 0
@@ -106,14 +104,14 @@ def test_without_the_name_of_an_example_all_are_listed(tmp_path: Path) -> None:
     assert not list(tmp_path.iterdir())
 
 
-def test_shifts_are_not_written_into_an_example(tmp_path: Path) -> None:
+def test_staff_does_not_write_to_a_built_in_example(tmp_path: Path) -> None:
     command = journeysim("staff", "city-branch", "--write", folder=tmp_path)
     assert command.returncode == 2
     assert "journeysim new --example city-branch my-city-branch" in command.stderr
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_help_names_only_what_an_empty_folder_can_run(language: Language) -> None:
+def test_help_examples_refer_only_to_built_in_files(language: Language) -> None:
     named = []
     for _, english in COMMAND_HELP.values():
         with use_language(language):

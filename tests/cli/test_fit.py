@@ -1,4 +1,4 @@
-"""``journeysim fit`` from end to end: a log becomes a map that is sound."""
+"""End-to-end tests of ``journeysim fit``, which fits a map to a ticket log."""
 
 import os
 import pty
@@ -25,12 +25,12 @@ def log(cli):
     return "tickets.csv"
 
 
-def test_a_log_becomes_a_map_and_the_answer_stands_first(cli, log):
+def test_fit_writes_a_map_and_prints_the_summary_first(cli, log):
     done = cli("fit", log, "-o", "my-branch.yaml", "--until", "2027-03-11")
     assert done.returncode == 0, done.stderr
     lines = done.stdout.splitlines()
-    assert lines[0].startswith("my-branch.yaml is a map of your branch, made from ")
-    assert "on 9 usual days" in " ".join(lines[:3])
+    assert lines[0].startswith("my-branch.yaml is a map of your branch, fitted to")
+    assert "on 9 typical days" in " ".join(lines[:3])
     assert lines[-1] == "Next  journeysim run my-branch.yaml"
     assert max(map(len, lines)) <= 100
     roster = load_journey(cli.folder / "my-branch.yaml").count_of("people")
@@ -46,20 +46,20 @@ def test_a_log_becomes_a_map_and_the_answer_stands_first(cli, log):
     }
 
 
-def test_who_came_outside_the_hours_is_counted(cli, log):
+def test_arrivals_outside_opening_hours_are_counted(cli, log):
     with (cli.folder / log).open("a") as file:
         file.write("2027-03-02 06:30:00,2027-03-02 06:30:05,2027-03-02 06:30:09,,test\n")
     text = cli("fit", log, "-o", "my branch.yaml").stdout
-    assert "1 more came outside the hours of the map: left out" in " ".join(text.split())
+    assert "arrived outside the map's opening hours and were left out" in " ".join(text.split())
     assert text.endswith("Next  journeysim run 'my branch.yaml'\n")
 
 
-def test_a_log_that_names_nobody_who_gave_up_does_not_say_that_nobody_does(cli):
+def test_log_without_abandonment_is_reported_as_an_assumption(cli):
     served = tickets(2, 25, ((9, 2),)).drop_nulls("started").select("arrived", "started", "ended", "server")
     served.write_csv(cli.folder / "served.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     text = " ".join(cli("fit", "served.csv").stdout.split())
-    assert "gave up waiting" not in text
-    assert "nobody gives up waiting: the records name nobody who did" in text
+    assert "abandoned the queue" not in text
+    assert "customers never abandon the queue, because the records show none who did" in text
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_a_log_that_names_nobody_who_gave_up_does_not_say_that_nobody_does(cli):
         ("tickets.parquet", b"PAR1"),
     ],
 )
-def test_a_broken_file_is_refused(cli, name, start):
+def test_corrupt_file_is_rejected(cli, name, start):
     (cli.folder / name).write_bytes(start + b"x" * 600)
     done = cli("fit", name)
     assert done.returncode == 2
@@ -82,55 +82,58 @@ def test_a_broken_file_is_refused(cli, name, start):
     [
         (
             ["arrived"],
-            "--column started=NAME; if you only know how many came, count them by date and half hour",
+            (
+                "--column started=NAME; if you only know the number of arrivals, count them by date and half "
+                "hour"
+            ),
         ),
         (["arrived", "started", "server"], "--column ended=NAME"),
     ],
 )
-def test_a_log_without_services_is_refused_with_what_would_do(cli, columns, words):
+def test_log_without_service_times_is_rejected_with_a_hint(cli, columns, words):
     tickets(5, 25, ((9, 2),)).select(columns).write_csv(cli.folder / "log.csv")
     assert words in cli("fit", "log.csv").stderr
 
 
-def test_times_in_utc_without_a_zone_are_an_assumption_that_is_named(cli, log):
+def test_utc_times_without_a_zone_are_reported_as_an_assumption(cli, log):
     table = tickets(2, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")
     table.write_csv(cli.folder / "utc.csv", datetime_format="%Y-%m-%dT%H:%M:%SZ")
     for zone, assumed in (([], True), (["--zone", "Europe/Berlin"], False)):
         text = " ".join(cli("fit", "utc.csv", *zone).stdout.split())
-        assert ("the branch keeps UTC time, as its records do" in text) == assumed
+        assert ("the branch's local time is UTC, as in its records" in text) == assumed
 
 
-def test_what_is_no_roster_is_refused_with_what_one_looks_like(cli):
+def test_invalid_roster_is_rejected_with_the_required_columns(cli):
     few = tickets(1, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")
     few.write_csv(cli.folder / "few.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     done = cli("fit", "few.csv", "--roster", "few.csv")
     assert done.returncode == 2
-    assert "hint: a roster has columns date, person, from and to" in done.stderr
+    assert "hint: a roster needs the columns date, person, from and to" in done.stderr
     assert not (cli.folder / "my-branch.yaml").exists()
     done = cli("fit", "few.csv")
     assert done.returncode == 0, done.stderr
-    assert "the records have too few days to tell whether" in " ".join(done.stdout.split())
+    assert "the records cover too few days to tell whether" in " ".join(done.stdout.split())
 
 
-def test_a_column_needs_a_meaning_that_is_known(cli, log):
+def test_unknown_column_role_is_rejected(cli, log):
     done = cli("fit", log, "--column", "colour=server")
     assert done.returncode == 2
-    assert "a meaning and a column are required, found colour=server" in done.stderr
+    assert "a role and a column name are required, found colour=server" in done.stderr
 
 
-def test_all_meanings_can_be_named():
+def test_column_flag_supports_every_role():
     assert COLUMN_ROLES == TICKET_ROLES
 
 
-def test_what_a_log_leaves_open_is_asked_on_a_terminal_and_else_told_with_the_command(cli):
+def test_ambiguous_dates_prompt_on_a_terminal_and_fail_otherwise(cli):
     few = tickets(2, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")
     few.write_csv(cli.folder / "few.csv", datetime_format="%d/%m/%Y %H:%M:%S")
     message = cli("fit", "few.csv").stderr
-    assert "day and month could be either way round" in message
+    assert "the order of day and month is ambiguous" in message
     assert message.endswith("journeysim fit few.csv --date-order dmy\n")
     ours, theirs = pty.openpty()
     command = [sys.executable, "-m", "journeysim", "fit", "few.csv"]
-    # Nobody reads the terminal: a progress bar would fill it, and wait for ever.
+    # The test does not read the terminal, so a progress bar would fill its buffer and block.
     plain = cli.environment(TERM="dumb")
     with subprocess.Popen(
         command, cwd=cli.folder, stdin=theirs, stderr=theirs, stdout=subprocess.PIPE, env=plain
@@ -140,28 +143,28 @@ def test_what_a_log_leaves_open_is_asked_on_a_terminal_and_else_told_with_the_co
         text = run.stdout.read().decode()
     os.close(theirs)
     os.close(ours)
-    assert "made from" in text
+    assert "fitted to" in text
     assert "1 to 2 March 2027" in " ".join(text.split())
 
 
 @pytest.mark.slow
-def test_pay_days_stay_in_the_map_and_are_named(cli):
+def test_pay_days_are_fitted_as_named_day_factors(cli):
     table = tickets(65, 12, ((9, 3),)).with_row_index()
     pay_days = [date(2027, *day) for day in ((3, 10), (3, 25), (4, 9), (4, 23), (5, 10), (5, 25))]
     table = table.filter(pl.col("date").is_in(pay_days) | (pl.col("index") % 5 < 3))
     columns = ("arrived", "started", "ended", "left", "server")
     table.select(columns).write_csv(cli.folder / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     text = " ".join(cli("fit", "log.csv", "-o", "map.yaml").stdout.split())
-    assert "on the 10th and the 25th 1.7 times as many customers come" in text
-    assert "on 65 usual days" in text
+    assert "on the 10th and the 25th, there are 1.7 times as many customers" in text
+    assert "on 65 typical days" in text
     journey = load_journey(cli.folder / "map.yaml")
     assert journey.arrivals.day_factor == {"10th or before, 25th or before": pytest.approx(1.67, abs=0.15)}
-    # The recorded days, which a run takes, are told apart by the same names.
+    # A run on the recorded days groups them by the same names.
     details = cli("run", "map.yaml", "--details", "--replications", "2").stdout
     assert "10th or before" in details
 
 
-def test_a_branch_that_closes_earlier_is_noticed_by_fit_and_validate(cli):
+def test_fit_and_validate_detect_earlier_closing(cli):
     table = tickets(60, 12, ((9, 3),))
     table = table.filter((pl.col("date") < date(2027, 4, 26)) | (pl.col("arrived").dt.hour() < 15))
     table = table.select("arrived", "started", "ended", "left", "server")
@@ -173,20 +176,23 @@ def test_a_branch_that_closes_earlier_is_noticed_by_fit_and_validate(cli):
     }.items():
         rows.write_csv(cli.folder / f"{name}.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     text = " ".join(cli("fit", "all.csv", "-o", "all.yaml").stdout.split())
-    assert "since 26 April 2027 nobody comes after 15:00: the map uses only the days since then" in text
+    assert (
+        "since 26 April 2027, no customers arrive after 15:00: the map is fitted only to the days since then"
+        in text
+    )
     assert load_journey(cli.folder / "all.yaml").hours_on(date(2027, 5, 3)).close_min == 15 * 60
     assert "What changed" not in cli("fit", "before.csv", "-o", "old.yaml").stdout
     answer = " ".join(cli("validate", "old.yaml", "since.csv").stdout.split())
     assert answer.startswith(
-        "Since 26 April 2027, nobody comes after 15:00: the hours in the map are no longer"
+        "Since 26 April 2027, no customers arrive after 15:00: the map's opening hours no longer match"
     )
     assert "Since" not in cli("validate", "all.yaml", "since.csv", "--out", "new").stdout
     assert (cli.folder / "new/all-validation.json").is_file()
 
 
-def test_a_chinese_map_knows_the_holidays_of_china(cli):
+def test_chinese_map_uses_chinese_public_holidays(cli):
     table = tickets(70, 12, ((9, 3),))
-    # The days move to February to May 2026, with the weekend and holidays as China had them.
+    # Shift the dates to February to May 2026, with China's holidays and make-up working day.
     later = (pl.col("arrived", "started", "ended", "left") - pl.duration(days=371)).name.keep()
     day = pl.col("arrived").dt.date()
     holidays = [date(2026, *day) for day in ((2, 23), (4, 6), (5, 1), (5, 4), (5, 5))]

@@ -1,4 +1,4 @@
-"""Whoever follows the hint of a command that was stopped gets its answer."""
+"""Tests that the resume hint of an interrupted command leads to the full answer."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ COMMANDS = {
     "run": "run days.yaml",
     "run, all branches": "run bank/question.yaml",
     "golden": "golden market.yaml --replications 2 --fresh 2",
-    "golden, a sum": "golden days.yaml --budget 90000 --replications 2 --fresh 2",
+    "golden, budget": "golden days.yaml --budget 90000 --replications 2 --fresh 2",
     "select": "select days.yaml --metric wait_mean_min --smallest --lead 5",
     "sensitivity": "sensitivity days.yaml --replications 2 --vary arrivals.scale",
     "staff": "staff map.yaml --shifts 1h --replications 2 --fresh 2",
@@ -44,7 +44,7 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_every_command_that_goes_on_is_tried_here() -> None:
+def test_every_resumable_command_is_covered() -> None:
     commands = typer.main.get_group(build_app()).commands
     going_on = {name for name, one in commands.items() if any(each.name == "resume" for each in one.params)}
     assert going_on == {name.partition(",")[0] for name in COMMANDS}
@@ -52,7 +52,7 @@ def test_every_command_that_goes_on_is_tried_here() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", COMMANDS)
-def test_the_command_that_a_hint_names_gives_the_answer(name: str, folder: Path) -> None:
+def test_resume_hint_gives_the_uninterrupted_answer(name: str, folder: Path) -> None:
     arguments = [*COMMANDS[name].split(), "--jobs", "1"]
     whole = journeysim(*arguments, "--out", "whole", folder=folder)
     assert whole.returncode == 0, whole.stderr
@@ -69,11 +69,11 @@ def test_the_command_that_a_hint_names_gives_the_answer(name: str, folder: Path)
         assert followed.stdout == whole.stdout.replace("whole/", f"{out}/")
 
 
-def test_what_a_stopped_selection_kept_says_how_it_goes_on(folder: Path) -> None:
+def test_folders_of_an_interrupted_selection_explain_how_to_resume(folder: Path) -> None:
     with mock.patch.object(RunFolder, "write_result", side_effect=KeyboardInterrupt):
         journeysim(*COMMANDS["select"].split(), "--jobs", "1", folder=folder)
     selection, again = sorted(folder.glob("runs/*"))
-    (hint,) = re.findall("journeysim (run .*) continues it", journeysim("run", str(again)).stderr)
+    (hint,) = re.findall("resume it with journeysim (run .*)", journeysim("run", str(again)).stderr)
     assert journeysim(*shlex.split(hint)).returncode == 0
     refused = journeysim("run", str(selection)).stderr
-    assert "unfinished, hint: repeat the command that began the run, with --resume" in refused
+    assert "unfinished, hint: repeat the command that started the run, adding --resume" in refused

@@ -1,6 +1,6 @@
-"""A run killed at any moment continues, and equals the uninterrupted run in every number.
+"""Tests that a run killed at any moment resumes and matches the uninterrupted run exactly.
 
-The whole process group is killed with SIGKILL, so nothing gets a chance to tidy up.
+The whole process group is killed with SIGKILL, so no clean-up code runs.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ import pytest
 from polars.testing import assert_frame_equal
 from tests.cli.conftest import NO_EFFECT_WARNING
 
-# A run short beside the start of Python, yet of many files: most of what a kill costs is that start.
+# A short run that writes many files. Python's start-up time is most of the cost of each kill.
 SCENARIO = """\
 scenario: Small question
 journey: map.yaml
@@ -73,7 +73,7 @@ def assert_same_run(folder: Path, expected: Path) -> None:
 
 @dataclass(frozen=True)
 class Moment:
-    """When to kill: once files of this pattern were written since the start, and so long after."""
+    """A kill time, given as a delay after a number of files matching a pattern have been written."""
 
     pattern: str
     files: int
@@ -81,7 +81,7 @@ class Moment:
 
     @staticmethod
     def random(dice: random.Random, chunk_files_left: int) -> Moment:
-        """Any moment after the run began to write; the first and the last ones more often."""
+        """Sample a kill time after the first write, favouring the start and end of the run."""
         kind = dice.choice(("first", "last", "between", "between", "between"))
         if kind == "first":
             return Moment("*", 1, dice.uniform(0, 0.2))
@@ -98,7 +98,7 @@ class Moment:
 
 
 def kill(process: subprocess.Popen[str], out: Path, start_ns: int, moment: Moment) -> bool:
-    """Kill the process group at the moment; False if it had ended by itself."""
+    """Kill the process group at the given moment, and return False if it had already exited."""
     deadline = time.monotonic() + 120
     while process.poll() is None and not moment.has_come(out, start_ns):
         assert time.monotonic() < deadline
@@ -147,14 +147,14 @@ def survive(cli, expected: Path, kills: int, seed: int) -> None:
 
 
 @pytest.mark.slow
-def test_killed_runs_continue_to_the_same_end(shared_cli, uninterrupted):
-    # With the kills at every single write, in tests/unit/running/test_store.py, about twenty.
+def test_killed_runs_resume_with_identical_results(shared_cli, uninterrupted):
+    # tests/unit/running/test_store.py also kills a run at every write, making about 20 kills in total.
     survive(shared_cli, uninterrupted, kills=5, seed=0)
 
 
 @pytest.mark.claims
 @pytest.mark.parametrize("seed", range(100, 120))
-def test_many_killed_runs_continue_to_the_same_end(shared_cli, uninterrupted, seed):
+def test_many_killed_runs_resume_with_identical_results(shared_cli, uninterrupted, seed):
     survive(shared_cli, uninterrupted, kills=10, seed=seed)
 
 
@@ -173,7 +173,7 @@ def test_workers_do_not_outlive_a_killed_parent(cli, steps):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("steps", ["", " --steps"], ids=["forked", "started"])
-def test_a_killed_worker_stops_the_run_and_keeps_what_finished(cli, steps):
+def test_killed_worker_stops_the_run_and_saves_finished_chunks(cli, steps):
     process = cli.start("run", "scenario.yaml", "--replications", "4000", "--jobs", "2", *steps.split())
     workers = children_at_work(process.pid)
     wait_for_chunks(cli.folder / "runs")
@@ -194,14 +194,14 @@ def test_a_killed_worker_stops_the_run_and_keeps_what_finished(cli, steps):
     ("name", "jobs"),
     [("SIGINT", "1"), pytest.param("SIGINT", "2", marks=pytest.mark.slow), ("SIGTERM", "1")],
 )
-def test_ctrl_c_keeps_what_finished_and_says_how_to_continue(cli, name, jobs):
+def test_interrupt_saves_finished_chunks_and_prints_resume_command(cli, name, jobs):
     process = cli.start("run", "scenario.yaml", "--replications", "4000", "--jobs", jobs)
     wait_for_chunks(cli.folder / "runs")
     # Ctrl-C reaches the whole group, workers included.
     os.killpg(process.pid, getattr(signal, name))
     _out, errors = process.communicate(timeout=120)
     assert process.returncode == 3
-    assert "replications are kept in runs/small-question-" in errors
+    assert "replications are saved in runs/small-question-" in errors
     assert f"continue with: journeysim run scenario.yaml --replications 4000 --jobs {jobs} --resume" in errors
     assert "Traceback" not in errors
     smaller = cli("run", "scenario.yaml", "--resume", "--json")
@@ -209,7 +209,7 @@ def test_ctrl_c_keeps_what_finished_and_says_how_to_continue(cli, name, jobs):
     assert [option["replications"] for option in json.loads(smaller.stdout)["options"]] == [6, 6, 6]
 
 
-def test_ctrl_c_before_the_command_begins_is_answered_as_well(cli):
+def test_interrupt_during_start_up_prints_resume_command(cli):
     process = cli.start("run", "scenario.yaml")
     wait_until(lambda: holds_ctrl_c(process.pid))
     for _ in range(2):
@@ -223,7 +223,7 @@ def test_ctrl_c_before_the_command_begins_is_answered_as_well(cli):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("steps", [(), ("--steps",)], ids=["forked", "started"])
-def test_workers_that_are_being_born_do_not_hear_ctrl_c(cli, steps):
+def test_starting_workers_ignore_sigint(cli, steps):
     process = cli.start("run", "scenario.yaml", "--replications", "4000", "--jobs", "2", *steps)
     wait_until(lambda: bool(children(process.pid)))
     os.killpg(process.pid, signal.SIGINT)
@@ -233,7 +233,7 @@ def test_workers_that_are_being_born_do_not_hear_ctrl_c(cli, steps):
 
 
 def holds_ctrl_c(pid: int) -> bool:
-    """Whether a process lets Ctrl-C wait."""
+    """Return whether a process has SIGINT blocked."""
     (blocked,) = re.findall(r"SigBlk:\s*(\w+)", (Path("/proc") / str(pid) / "status").read_text())
     return bool(int(blocked, 16) >> signal.SIGINT - 1 & 1)
 
@@ -250,7 +250,7 @@ def wait_for_chunks(out: Path) -> None:
 
 
 def children_at_work(parent: int) -> list[int]:
-    """Process ids of the workers, once there are two."""
+    """Wait for two workers to start and return their process ids."""
     wait_until(lambda: len(children(parent)) >= 2)
     return children(parent)
 

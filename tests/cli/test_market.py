@@ -1,4 +1,4 @@
-"""``run`` on a scenario with a market: the answer from end to end."""
+"""End-to-end tests of ``journeysim run`` on a scenario with a market."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def done(shared_cli):
     return done
 
 
-def test_a_branch_closed_for_good_is_answered(done, shared_cli):
+def test_permanently_closed_branch_can_be_simulated(done, shared_cli):
     start = SCENARIO[: SCENARIO.index("  One fewer:")]
     shared_cli.write("closed.yaml", start + "  Closed for good: {set: {arrivals.scale: 0}}\n")
     done = shared_cli(
@@ -46,20 +46,20 @@ def test_a_branch_closed_for_good_is_answered(done, shared_cli):
     assert "Closed for good" in done.stdout
 
 
-def test_tables_of_a_market_fit_and_are_all_there(done):
+def test_market_tables_are_complete_and_fit_the_screen(done):
     lines = done.stdout.splitlines()
     assert max(cell_len(line) for line in lines) <= 100
     assert lines[0] == "小市场"
-    assert lines[1].startswith("2 replications of 2 months in a market of 1,143 people, seed 3; ")
+    assert lines[1].startswith("2 simulations of 2 months in a market of 1,143 people, random seed 3;")
     for title in (
         "Difference from Today",
         "Differences of differences",
         "Customers by segment",
-        "Customers at the end by rung of loyalty",
-        "Customers lost by reason, over 2 months",
-        "Complaints and word of mouth, over 2 months",
-        "Banks, over 2 months",
-        "Money a year",
+        "Customers at the end, by loyalty tier",
+        "Customers lost over 2 months, by reason",
+        "Complaints and word of mouth over 2 months",
+        "Banks over 2 months",
+        "Annual amounts",
         "By month, Today",
         "By month, One fewer",
         "By touchpoint, Today",
@@ -73,7 +73,7 @@ def test_tables_of_a_market_fit_and_are_all_there(done):
     assert "month 2" in done.stdout
 
 
-def test_same_folder_again_answers_in_json(done, shared_cli):
+def test_saved_run_gives_json_with_contrasts(done, shared_cli):
     done = shared_cli("run", "market.yaml", "--jobs", "1", "--replications", "2", "--json")
     document = json.loads(done.stdout)
     assert (document["months"], document["people"], document["currency"]) == (2, 1143, None)
@@ -90,21 +90,21 @@ def test_same_folder_again_answers_in_json(done, shared_cli):
     assert set(table["month"]) == {0, 1, 2}
 
 
-def test_within_a_moment_two_replications_run_and_are_kept(shared_cli, done):
+def test_time_limit_still_runs_two_replications(shared_cli, done):
     more = shared_cli("run", "market.yaml", "--jobs", "1", "--within", "10 ms")
     assert more.returncode == 2
     assert more.stderr.startswith("--within: unknown unit ms, found 10 ms")
     short = shared_cli("run", "market.yaml", "--jobs", "1", "--within", "0.001s", "--out", "short", "--json")
     assert short.returncode == 0, short.stderr
-    assert "2 of 3 replications were done in 0.001s" in short.stderr.splitlines()
+    assert "2 of 3 simulations finished within 0.001s" in short.stderr.splitlines()
     document = json.loads(short.stdout)
     assert {option["replications"] for option in document["options"]} == {2}
     two = json.loads(shared_cli("run", "market.yaml", "--jobs", "1", "--replications", "2", "--json").stdout)
     assert document["options"] == two["options"]
 
 
-def test_json_says_what_to_take_and_in_how_many_worlds_it_is_ahead(done, shared_cli):
-    """A flower that costs money and does nothing is best taken away, whatever people are like."""
+def test_json_has_recommendation_and_count_of_positive_replications(done, shared_cli):
+    """Removing a cost that has no effect pays off in every replication."""
     text = SCENARIO.partition("options:")[0].replace("小市场", "Flower")
     text += "options: {With flower: {cost_per_year: 5000}, Without flower: {}}\n"
     shared_cli.write("flower.yaml", text)

@@ -1,4 +1,4 @@
-"""A market that is wrong ends the command with 2 and words, never with a traceback."""
+"""Tests that an invalid market gives exit code 2 and an error message, never a traceback."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ options:
 
 
 @pytest.mark.parametrize("command", ["run", "check"])
-def test_all_that_is_wrong_with_a_market_is_printed_at_once(cli, command):
+def test_all_market_errors_are_reported_together(cli, command):
     (cli.folder / "wrong.yaml").write_text(MARKET)
     done = cli(command, "wrong.yaml")
     assert done.returncode == 2
@@ -36,9 +36,9 @@ def test_all_that_is_wrong_with_a_market_is_printed_at_once(cli, command):
     assert "did you mean score?" in words
 
 
-def test_a_baseline_closed_for_good_is_refused(cli):
+def test_baseline_without_arrivals_is_rejected(cli):
     shut = "scenario: Shut\njourney: map.yaml\nmarket: {customers: 200}\nset: {arrivals.scale: 0}\n"
     cli.write("shut.yaml", shut)
     done = cli("run", "shut.yaml")
     assert done.returncode == 2
-    assert "a branch to which customers come is required on the baseline" in done.stderr
+    assert "the baseline must have at least one branch with arrivals" in done.stderr

@@ -11,7 +11,7 @@ import journeysim
 
 
 class Restless(journeysim.MarketRules):
-    """The workers cannot import this module."""
+    """Custom rules defined in a module that the workers cannot import."""
 
     def spread(self, month):
         told = month.first_hand()
@@ -22,7 +22,7 @@ class Restless(journeysim.MarketRules):
 
 
 @pytest.mark.slow
-def test_a_cluster_gives_the_same_results(tmp_path):
+def test_cluster_matches_local_run(tmp_path):
     scenario = town({"Today": {}, "Video": VIDEO}, replications=2)
     with DaskHere(tmp_path) as dask:
         dask.add_worker()

@@ -1,4 +1,4 @@
-"""What is said of a bank's month, on the terminal and on its page."""
+"""Tests of the forecast check in a bank's monthly summary, on the terminal and in HTML."""
 
 from __future__ import annotations
 
@@ -34,36 +34,39 @@ def said(folder, *outcomes: ImplementedChange) -> str:
 
 @pytest.mark.parametrize(
     ("change", "verdict"),
-    [(0.05, "as promised"), (-0.02, "less than promised"), (0.08, "more than promised")],
+    [(0.05, "in line with the forecast"), (-0.02, "below the forecast"), (0.08, "above the forecast")],
 )
-def test_an_effect_is_held_to_its_promise(tmp_path, change, verdict):
+def test_measured_effect_is_compared_with_the_forecast(tmp_path, change, verdict):
     assert f"Fifth teller, Ashton: {verdict}. Since " in said(tmp_path, outcome(TELLER, change=change))
 
 
-def test_money_stands_beside_what_came_of_it(tmp_path):
+def test_cost_is_shown_with_the_measured_effect(tmp_path):
     assert "That is +10 customers a day (+6 to +14) for 80 CNY a day." in said(tmp_path, outcome(TELLER))
     assert "It saves 290 CNY a day." in said(tmp_path, outcome(replace(TELLER, cost=-290)))
     assert "CNY" not in said(tmp_path, outcome(replace(TELLER, cost=0)))
-    assert "Promised" not in said(tmp_path, outcome())
+    assert "Forecast:" not in said(tmp_path, outcome())
 
 
-def test_worth_is_reckoned_as_the_question_had_it(tmp_path):
-    """Customers were to bring 90,000 on average for 3 in a hundred: 150,000 for 5, less the 60,000 spent."""
+def test_npv_uses_the_margin_assumed_by_the_scenario(tmp_path):
+    """The forecast is 90,000 for 3 percentage points, so 5 points give 150,000, less 60,000 spent."""
     in_market = replace(TELLER, earned=[80_000.0, 80_000.0, 110_000.0], spent=60_000.0, cost=20_000)
     text = said(tmp_path, outcome(in_market))
-    assert "worth +90 thousand CNY (+20 to +141)" in text
-    assert "promised: +30." in text
+    assert "The 3-year NPV is +90 thousand CNY (+20 to +141)" in text
+    assert "the forecast was +30." in text
 
 
-def test_changes_that_began_together_have_one_effect(tmp_path):
+def test_simultaneous_changes_have_one_combined_effect(tmp_path):
     text = said(tmp_path, outcome(TELLER, replace(TELLER, option="A machine", share=0.9, cost=20)))
     assert "Fifth teller and A machine, Ashton: Since " in text
-    assert "their effects cannot be told apart. Promised for each by itself: +3 and +6." in text
+    assert (
+        "their effects cannot be separated. Forecast for each change alone: +3 and +6 percentage points."
+        in text
+    )
     assert "for 100 CNY a day" in text
 
 
 @pytest.mark.parametrize("language", ["en", "zh"])
-def test_whoever_was_not_there_gets_a_page(tmp_path, language):
+def test_summary_page_shows_verdicts_and_escapes_names(tmp_path, language):
     month = BankMonth(
         tmp_path, (), (outcome(TELLER), outcome(replace(TELLER, option=LONG), branch="<城东支行>"))
     )
@@ -71,7 +74,10 @@ def test_whoever_was_not_there_gets_a_page(tmp_path, language):
     save_month_summary(month, lambda: build_month_summary(month))
     with use_language(language):
         page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
-        verdict, heading = {"en": ("as promised", "Came true?"), "zh": ("符合预期", "兑现了吗？")}[language]
+        verdict, heading = {
+            "en": ("in line with the forecast", "Forecast check"),
+            "zh": ("符合预期", "兑现了吗？"),
+        }[language]
     assert f'<td class="verdict">{verdict}</td>' in page
     assert f"<h2>{heading}</h2>" in page
     assert "&lt;城东支行&gt;" in page

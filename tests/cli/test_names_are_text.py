@@ -1,4 +1,4 @@
-"""Names that look like templates or markup are shown as typed, by every command and in both languages."""
+"""Tests that names resembling templates or markup are printed verbatim in both languages."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ FEW = "--replications 2 --fresh 2"
         ("demo days.yaml --file demo.html", "demo.html"),
     ],
 )
-def test_braces_in_names_are_no_template(tmp_path, command, shown, language):
+def test_braces_in_names_are_printed_verbatim(tmp_path, command, shown, language):
     for name, text in {"map": MAP, "days": DAYS, "market": MARKET}.items():
         (tmp_path / f"{name}.yaml").write_text(text, encoding="utf-8")
     done = journeysim(*command.split(), "--lang", language, folder=tmp_path, columns=200)

@@ -1,4 +1,4 @@
-"""``journeysim new`` and ``journeysim staff`` from end to end."""
+"""End-to-end tests of ``journeysim new`` and ``journeysim staff``."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ def searched(shared_cli):
     return done.stdout
 
 
-def test_staff_says_what_it_costs_what_touchpoints_get_and_who_works_when(searched):
+def test_staff_prints_cost_service_levels_and_shifts(searched):
     lines = searched.splitlines()
-    assert lines[0].startswith("Answer        The cheapest shifts found that meet every target cost ")
+    assert lines[0].startswith("Recommendation  The cheapest shifts found that meet every target cost")
     assert any(line.split()[:5] == ["counter", "80%", "in", "10", "min"] for line in lines)
     assert any(" x 09:00-11:00" in line for line in lines)
     assert max(map(len, lines)) <= 100
@@ -43,14 +43,14 @@ def test_staff_writes_the_shifts_into_the_map(searched, shared_cli):
     assert group.shifts
 
 
-def test_a_report_on_the_run_begins_with_what_staff_answered(searched, shared_cli):
+def test_saved_staffing_run_has_the_same_recommendation(searched, shared_cli):
     run = open_run(next((shared_cli.folder / "runs").glob("*shifts*")))
-    assert " ".join(searched.split()).startswith(f"Answer {recommend_option(run).sentences[0]}")
+    assert " ".join(searched.split()).startswith(f"Recommendation {recommend_option(run).sentences[0]}")
     with use_language("zh"):
         assert recommend_option(run).sentences[0].startswith("新排班能达到全部目标")
 
 
-def test_staff_prints_one_document(cli):
+def test_staff_prints_one_json_document(cli):
     done = cli("staff", "map.yaml", *QUICK, "--json", "--least", "tellers=3", "--target", "50% in 1 h")
     assert done.returncode == 0, done.stderr
     document = json.loads(done.stdout)
@@ -70,24 +70,24 @@ def test_staff_prints_one_document(cli):
         (("--shifts", "4"), "--shifts: "),
         (
             ("--hours-a-week", "5"),
-            "as in the longest shift are required, found 5, hint: 8",
+            "at least as long as the longest shift, found 5, hint: 8",
         ),
-        (("--least", "many"), "a number of people is required, found many"),
+        (("--least", "many"), "a number of employees is required, found many"),
         (("--least", "teller=1"), "did you mean tellers?"),
         (("--least", "tellers=2", "--most", "tellers=1"), "found tellers=1, hint: 2 or more"),
         (("--least", "tellers=2", "--most", "1"), "found 1, hint: 2 or more"),
     ],
 )
-def test_staff_refuses_what_is_wrong(shared_cli, arguments, message):
+def test_staff_rejects_invalid_arguments(shared_cli, arguments, message):
     done = shared_cli("staff", "scenario.yaml", *arguments)
     assert (done.returncode, done.stdout) == (2, "")
     assert message in done.stderr
 
 
-def test_new_asks_nothing_without_a_terminal_and_its_files_have_no_doubts(cli):
+def test_new_without_a_terminal_writes_files_without_warnings(cli):
     done = cli("new", "my-branch")
     assert done.returncode == 0, done.stderr
-    assert done.stdout.endswith("Answer it:  journeysim run my-branch/what-if.yaml\n")
+    assert done.stdout.endswith("Run it:  journeysim run my-branch/what-if.yaml\n")
     checked = cli("check", "my-branch/branch.yaml", "my-branch/what-if.yaml")
     assert (checked.returncode, checked.stderr) == (0, "")
     assert cli("new", "my-branch").returncode == 2
@@ -120,7 +120,7 @@ def test_new_asks_three_questions(cli, answers, hours, customers, people):
     assert cli("check", "mine/what-if.yaml").returncode == 0
 
 
-def test_new_takes_answers_that_another_program_gives(cli):
+def test_new_reads_piped_answers(cli):
     command = [sys.executable, "-m", "journeysim", "new", "mine"]
     subprocess.run(command, cwd=cli.folder, input="08:00-12:00\n90\n", text=True, check=True, timeout=60)
     journey = load_journey(cli.folder / "mine" / "branch.yaml")
@@ -139,8 +139,8 @@ def test_new_takes_answers_that_another_program_gives(cli):
         ("1.2万\n900元\n12.5 % a year\n", 12_000, 900, 0.125),
     ],
 )
-def test_new_asks_who_stays(cli, answers, customers, margin, leaving):
-    """Three more questions; the usual share of leavers, just accepted, is not the bank's own number."""
+def test_new_asks_market_questions(cli, answers, customers, margin, leaving):
+    """Accepting the default churn rate leaves it as an uncertain parameter."""
     typed = io.StringIO("\n\n\n" + answers)
     assert journeysim("new", "mine", "--market", folder=cli.folder, typed=typed).returncode == 0
     scenario = load_scenario(cli.folder / "mine" / "what-if.yaml")
@@ -158,7 +158,7 @@ def test_new_asks_who_stays(cli, answers, customers, margin, leaving):
         ("３５０", 350), ("5 tellers", 5), ("1，200", 1200), ("1.200", 1200), ("1 200", 1200), ("2k", 2000),
     ],
 )  # fmt: skip
-def test_new_reads_a_number_however_it_is_said(answer, number, monkeypatch):
+def test_new_parses_numbers_in_everyday_formats(answer, number, monkeypatch):
     monkeypatch.setattr("builtins.input", lambda _: answer)
     assert _ask("Customers", "120", lambda text: _parse_count(text, "day")) == number
 
@@ -172,7 +172,7 @@ def test_new_reads_a_number_however_it_is_said(answer, number, monkeypatch):
         ("3.5", "须填写 1 到 100000 之间的整数；这里是 3.5"),
     ],
 )
-def test_new_says_what_is_wrong_with_an_answer(answer, wrong, monkeypatch, capsys):
+def test_new_explains_an_invalid_answer(answer, wrong, monkeypatch, capsys):
     answers = iter([answer, "350"])
     monkeypatch.setattr("builtins.input", lambda _: next(answers))
     with use_language("zh"):
@@ -180,14 +180,14 @@ def test_new_says_what_is_wrong_with_an_answer(answer, wrong, monkeypatch, capsy
     assert wrong in capsys.readouterr().out
 
 
-def test_new_copies_an_example_as_it_is(cli):
+def test_new_rejects_market_flag_with_an_example(cli):
     refused = cli("new", "mine", "--example", "lunch-hour", "--market")
     assert refused.returncode == 2
-    assert "an example is copied as it is" in refused.stderr
+    assert "this option cannot be used when copying an example" in refused.stderr
     assert not (cli.folder / "mine").exists()
 
 
-def test_new_takes_names_that_mean_something_to_yaml_and_to_the_shell(cli):
+def test_new_quotes_names_for_yaml_and_the_shell(cli):
     cli.write("May, north #1.csv", "time,mon,tue\n09:00,9,8\n10:00,9,7\n")
     done = cli("new", "North: 2", "--from", "May, north #1.csv")
     assert done.returncode == 0, done.stderr
@@ -206,14 +206,14 @@ def test_new_takes_names_that_mean_something_to_yaml_and_to_the_shell(cli):
         ),
     ],
 )
-def test_new_sees_a_night_in_a_table(tmp_path, table, hours):
+def test_new_detects_overnight_hours_in_a_table(tmp_path, table, hours):
     (tmp_path / "t.csv").write_text(table)
     new(tmp_path / "mine", from_=tmp_path / "t.csv")
     journey = load_journey(tmp_path / "mine" / "branch.yaml")
     assert {day: opened.spans for day, opened in journey.hours.lines.items()} == hours
 
 
-def test_new_begins_with_the_ticket_machines_table(cli):
+def test_new_builds_a_map_from_a_ticket_count_table(cli):
     rows = ["Tickets;Mo;Di;Mi;Do;Fr;Sa", "08:30;5;4;4;5;6;0", "09:00;9;8;8;8;9;12", "09:30;9;8;7;8;9;11"]
     cli.write("tickets.csv", "\n".join(rows))
     done = cli("new", "mine", "--from", "tickets.csv")
@@ -222,7 +222,7 @@ def test_new_begins_with_the_ticket_machines_table(cli):
     spans = {day: hours.spans for day, hours in journey.hours.lines.items()}
     assert spans == {"mon-fri": ((510, 600),), "sat": ((540, 600),)}
     assert cli("check", "mine/what-if.yaml").returncode == 0
-    # Nor does the question hang on the shifts that the map begins with.
+    # The scenario does not depend on the names of the map's initial shifts.
     text = (cli.folder / "mine" / "branch.yaml").read_text(encoding="utf-8")
     cli.write("mine/branch.yaml", text.replace("full day:", "mon-fri 1:"))
     assert cli("check", "mine/what-if.yaml").returncode == 0
@@ -230,13 +230,13 @@ def test_new_begins_with_the_ticket_machines_table(cli):
     assert not (cli.folder / "other").exists()
 
 
-def test_an_old_search_for_a_roster_is_told_its_new_form(shared_cli):
+def test_removed_staff_flags_get_migration_hints(shared_cli):
     old = ("--target", "wait_mean_min <= 5", "--group", "tellers", "--shift-hours", "4..8", "--resume")
     done = shared_cli("staff", "map.yaml", *old)
     assert done.returncode == 2
     hints = [line.split("hint: ")[1] for line in done.stderr.splitlines()]
     assert [hint.split(",")[0] for hint in hints] == [
-        "leave it out",
-        "--shifts lists their lengths",
+        "remove it",
+        "list the shift lengths with --shifts",
         "80% in 10 min",
     ]

@@ -1,4 +1,4 @@
-"""Scores in what the command prints."""
+"""Tests of satisfaction scores in the command's output."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ touchpoints:
 """
 
 
-def test_scores_by_all_touchpoint_and_segment_in_the_document(cli):
+def test_json_has_scores_overall_by_touchpoint_and_by_segment(cli):
     document = json.loads(cli("run", "scenario.yaml", "--json", *FEW).stdout)
     today, more, same = document["options"]
     for option in document["options"]:
@@ -62,7 +62,7 @@ def test_scores_by_all_touchpoint_and_segment_in_the_document(cli):
         assert [difference[key] for key in ("difference", "low", "high", "p")] == [0.0, 0.0, 0.0, 1.0]
 
 
-def test_behaviour_of_an_option_reaches_its_scores(cli):
+def test_option_behaviour_affects_scores_but_not_waits(cli):
     text = (cli.folder / "scenario.yaml").read_text()
     changed = text.replace("  Nothing changed: {}", "  Touchy: {set: {behaviour.waiting.overestimation: 4}}")
     document = json.loads(cli("run", cli.write("touchy.yaml", changed).name, "--json", *FEW).stdout)
@@ -77,15 +77,15 @@ def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
     assert done.returncode == 0
     lines = done.stdout.splitlines()
     assert max(cell_len(line) for line in lines) <= 100
-    heading = next(line for line in lines if "net promoter" in line)
+    heading = next(line for line in lines if "NPS" in line)
     assert "score" in heading
     assert "satisfied" in heading
-    assert "The lowest point of the emotion curve, the mean score along the journey, is counter." in lines
+    assert "The lowest point of the emotion curve (the mean score at each touchpoint) is counter." in lines
     (form,) = [line for line in lines if line.startswith("form ")]
     assert "-" in form.split()
 
 
-def test_one_touchpoint_makes_no_curve(cli):
+def test_single_touchpoint_has_no_emotion_curve(cli):
     done = cli("run", "map.yaml", "--details", *FEW)
     assert "By touchpoint" in done.stdout
     assert "emotion curve" not in done.stdout

@@ -1,4 +1,4 @@
-"""``journeysim sensitivity`` and ``journeysim export`` from end to end."""
+"""End-to-end tests of ``journeysim sensitivity`` and ``journeysim export``."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ def answered(shared_cli):
     return shared_cli(*ASK, *FEW, "--option", "One more teller", "-o", "tornado.svg")
 
 
-def test_it_answers_first_and_shows_what_moves_it(answered):
+def test_answer_comes_before_the_influential_parameters(answered):
     assert answered.returncode == 0, answered.stderr
     lines = answered.stdout.splitlines()
     assert lines[1] == "What does the effect of One more teller on the mean wait depend on?"
-    assert lines[3].startswith("Answer        One more teller ")
-    assert "3 replications are few" in answered.stdout
+    assert lines[3].startswith("Answer          One more teller ")
+    assert "With only 3 simulations, a different random seed" in answered.stdout
     assert max(map(len, lines)) <= 100
     assert "4 trials with 2 numbers, 3 replications each" in answered.stderr
 
 
-def test_details_are_the_whole_ranking(shared_cli, answered):
+def test_details_show_the_full_ranking(shared_cli, answered):
     text = shared_cli(*ASK, *FEW, "--option", "One more teller", "--details").stdout
-    assert "difference of One more teller from Today in wait_mean_min is -" in text
+    assert "the difference in wait_mean_min between One more teller and Today is -" in text
     assert "number of tellers" in text
     assert "0.1 .. 1!" in text
-    assert "the range is cut" in text
-    assert "Answer        One more teller " in text
+    assert "the range was cut" in text
+    assert "Answer          One more teller " in text
 
 
-def test_pictures_and_tables_lie_where_it_says(shared_cli, answered):
+def test_figures_and_tables_are_saved(shared_cli, answered):
     (folder,) = (shared_cli.folder / "runs").glob("*-sensitivity-*")
     for path in (folder / "figures" / "tornado.svg", shared_cli.folder / "tornado.svg"):
         assert ET.parse(path).getroot().tag.endswith("svg")
@@ -44,13 +44,13 @@ def test_pictures_and_tables_lie_where_it_says(shared_cli, answered):
     assert table["end"].to_list() == ["low", "high"] * 2
 
 
-def test_where_nothing_matters_there_is_no_table(shared_cli, answered):
+def test_no_table_when_no_parameter_matters(shared_cli, answered):
     done = shared_cli(*ASK, *FEW, "--option", "One more teller", "--metric", "closed_fraction")
-    assert "None of the 2 numbers tried clearly changes" in " ".join(done.stdout.split())
+    assert "None of the 2 assumptions tested clearly changes" in " ".join(done.stdout.split())
     assert "changed to" not in done.stdout
 
 
-def test_another_metric_of_the_same_ends_is_answered_from_what_is_kept(shared_cli, answered):
+def test_another_metric_reuses_the_saved_run(shared_cli, answered):
     before = sorted((shared_cli.folder / "runs").iterdir())
     again = shared_cli(
         *("sensitivity", "scenario.yaml", "--metric", "reneged_fraction", "--replications", "3", "--json"),
@@ -67,14 +67,14 @@ def test_another_metric_of_the_same_ends_is_answered_from_what_is_kept(shared_cl
     assert document["parameters"][0]["low"]["change"]["n"] == 3
 
 
-def test_a_picture_that_cannot_be_is_told_before_anything_runs(cli):
+def test_unsupported_figure_format_is_rejected_before_simulating(cli):
     done = cli(*ASK, "-o", "tornado.doc")
     assert done.returncode == 2
-    assert "a name that ends in .svg, .png, .pdf is required" in done.stderr
+    assert "the file name must end in one of .svg, .png, .pdf" in done.stderr
     assert not (cli.folder / "runs").exists()
 
 
-def test_an_export_of_a_run_without_steps_is_refused_with_the_hint(shared_cli, answered):
+def test_export_of_a_run_without_steps_is_rejected_with_a_hint(shared_cli, answered):
     (folder,) = (shared_cli.folder / "runs").iterdir()
     refused = shared_cli("export", str(folder), "--format", "xes")
     assert refused.returncode == 2
@@ -82,7 +82,7 @@ def test_an_export_of_a_run_without_steps_is_refused_with_the_hint(shared_cli, a
     assert not (folder / "exports").exists()
 
 
-def test_of_a_run_it_asks_what_its_recommendation_hangs_on(shared_cli):
+def test_saved_run_is_analysed_for_its_recommended_option(shared_cli):
     ran = shared_cli("run", "scenario.yaml", "--replications", "4", "--jobs", "1", "--json")
     document = json.loads(ran.stdout)
     done = shared_cli(

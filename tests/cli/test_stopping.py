@@ -1,4 +1,4 @@
-"""`run` with a stop rule, after an earlier version, and where memory is limited."""
+"""Tests of ``run`` with a stopping rule, with runs of earlier versions, and under a memory limit."""
 
 from __future__ import annotations
 
@@ -21,36 +21,36 @@ def stopping(shared_cli):
     return shared_cli
 
 
-def test_it_says_where_it_stopped_and_why_and_answers_in_words(stopping):
+def test_stopping_rule_reports_replication_count_and_reason(stopping):
     done = stopping("run", "stopping.yaml", "--jobs", "1", "--details")
     assert done.returncode == 0, done.stderr
-    stopped = next(line for line in done.stdout.splitlines() if line.startswith("Stopped at "))
+    stopped = next(line for line in done.stdout.splitlines() if line.startswith("Stopped after"))
     document = json.loads(stopping("run", "stopping.yaml", "--jobs", "1", "--json").stdout)
     count = document["stop"]["replications"]
     assert document["stop"]["reason"] == "reached"
     assert 20 < count < 60
-    assert stopped.startswith(f"Stopped at {count} replications: wait_mean_min ±0.")
-    assert "(asked 0.13)" in stopped
-    assert done.stdout.splitlines()[1].startswith(f"{count} replications of 2 days")
+    assert stopped.startswith(f"Stopped after {count} simulations: wait_mean_min ±0.")
+    assert "(target 0.13)" in stopped
+    assert done.stdout.splitlines()[1].startswith(f"{count} simulations of 2 days")
     assert {option["replications"] for option in document["options"]} == {count}
     today, more, nothing = (option["answer"] for option in document["options"])
     assert today is None
     assert more.startswith("One more teller: ")
-    assert "are served within 10 min, not" in more
+    assert "served within 10 min rises from" in more
     assert nothing.startswith("Nothing changed cannot affect the simulation")
     assert more in " ".join(done.stdout.split())
 
 
-def test_a_number_takes_the_place_of_the_rule(stopping):
+def test_replications_flag_overrides_the_stopping_rule(stopping):
     done = stopping(
         "run", "stopping.yaml", "--jobs", "1", "--replications", "3", "--out", "three", "--details"
     )
     assert done.returncode == 0, done.stderr
-    assert "3 replications of 2 days" in done.stdout
+    assert "3 simulations of 2 days" in done.stdout
     assert "Stopped" not in done.stdout
 
 
-def test_to_continue_a_run_of_an_earlier_version_says_where_it_lies(cli):
+def test_resume_names_the_folder_of_an_earlier_version(cli):
     command = ("run", "scenario.yaml", "--jobs", "1", "--out", "half")
     assert cli(*command).returncode == 0
     (folder,) = (cli.folder / "half").iterdir()
@@ -62,9 +62,9 @@ def test_to_continue_a_run_of_an_earlier_version_says_where_it_lies(cli):
     assert "earlier version" not in other.stderr
     done = cli(*command, "--resume")
     assert done.returncode == 0
-    assert f"note: an earlier version began this run in half/{earlier.name}. " in done.stderr
-    assert f"journeysim run half/{earlier.name} shows them" in done.stderr
-    anew = "An earlier version began this run, so everything was simulated again."
+    assert f"note: the run in half/{earlier.name} was started by an earlier version " in done.stderr
+    assert f"to see its results, use journeysim run half/{earlier.name}" in done.stderr
+    anew = "This run was started by an earlier version, so everything was simulated again."
     assert done.stdout.splitlines()[:4] == ["Small question", "", anew, ""]
     assert cli("run", f"half/{earlier.name}").returncode == 0
     again = cli(*command, "--resume")
@@ -72,7 +72,7 @@ def test_to_continue_a_run_of_an_earlier_version_says_where_it_lies(cli):
 
 
 @pytest.mark.parametrize("out", [(), ("--out", "new")])
-def test_a_run_of_an_earlier_version_begins_anew_beside_it(cli, out):
+def test_run_of_an_earlier_version_restarts_in_a_new_folder(cli, out):
     assert cli("run", "scenario.yaml", "--jobs", "1", "--out", "kept").returncode == 0
     old = next((cli.folder / "kept").iterdir()).rename(cli.folder / "kept" / "old")
     header = json.loads((old / "run.json").read_text())
@@ -80,14 +80,14 @@ def test_a_run_of_an_earlier_version_begins_anew_beside_it(cli, out):
     before = {path: path.read_bytes() for path in old.rglob("*") if path.is_file()}
     done = cli("run", "kept/old", "--resume", "--jobs", "1", *out)
     assert done.returncode == 0, done.stderr
-    assert "An earlier version began this run" in done.stdout
-    assert done.stderr.count("journeysim run kept/old shows them") == 1
+    assert "This run was started by an earlier version" in done.stdout
+    assert done.stderr.count("to see its results, use journeysim run kept/old") == 1
     assert len(list((cli.folder / (out[1] if out else "kept")).glob("small-question-*/result.json"))) == 1
     assert {path: path.read_bytes() for path in old.rglob("*") if path.is_file()} == before
 
 
 @pytest.mark.parametrize(("megabytes", "code"), [(500, 2), (1000, 0)])
-def test_a_limit_of_memory_is_kept_to_or_named(cli, megabytes, code):
+def test_memory_limit_is_respected_or_reported(cli, megabytes, code):
     limit = megabytes << 20
     done = subprocess.run(
         [sys.executable, "-m", "journeysim", "run", "scenario.yaml", "--jobs", "1"],
@@ -100,7 +100,7 @@ def test_a_limit_of_memory_is_kept_to_or_named(cli, megabytes, code):
     )
     assert done.returncode == code, done.stderr
     assert done.stderr == (
-        "ulimit -v: 700 MB of memory or more are required, found 500 MB, hint: raise this limit\n"
+        "ulimit -v: at least 700 MB of memory is required, found 500 MB, hint: raise this limit\n"
         if code
         else NO_EFFECT_WARNING
     )

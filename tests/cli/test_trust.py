@@ -1,4 +1,4 @@
-"""Every answer says how far the map can be trusted on which it rests."""
+"""Tests that every answer states the trust level of its map."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import pytest
 from python_calamine import CalamineWorkbook
 
 SAID = (
-    "the map shows the branch as it is, but is not fit for what-ifs: it was too far off on the days "
-    "kept for a test"
+    "the map describes the branch as it is today, but is not reliable enough for what-if analysis: its "
+    "errors on the held-out test days were too large"
 )
 QUICK = ("--jobs", "1", "--seed", "3")
 ANSWERS = {
@@ -24,7 +24,7 @@ ANSWERS = {
 
 @pytest.fixture(scope="module")
 def tested(shared_cli):
-    """A folder in which the scenario's map was found to be good for today only."""
+    """Return a command runner whose map has the trust level ``today``."""
     path = shared_cli.folder / "map.yaml"
     shared_cli.write("map.yaml", f"{path.read_text(encoding='utf-8')}trust: today\n")
     return shared_cli
@@ -32,15 +32,15 @@ def tested(shared_cli):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ANSWERS.values(), ids=ANSWERS)
-def test_an_answer_says_it_in_a_line_and_in_its_document(tested, command):
+def test_trust_level_appears_in_text_and_json(tested, command):
     shown = tested(*command, *QUICK)
-    assert SAID in " ".join(shown.stdout.split()), shown.stderr
+    assert SAID in " ".join(shown.stdout.split()).lower(), shown.stderr
     if "--details" not in command:
         document = json.loads(tested(*command, *QUICK, "--json").stdout)
         assert document["trust"] == "today"
 
 
-def test_what_is_made_of_a_kept_run_says_it_too(tested):
+def test_trust_level_appears_in_reports_of_a_saved_run(tested):
     tested("run", "scenario.yaml", *QUICK, "--out", "kept")
     (run,) = (tested.folder / "kept").iterdir()
     tested.write("map.yaml", "gone")
@@ -50,4 +50,4 @@ def test_what_is_made_of_a_kept_run_says_it_too(tested):
     assert SAID[1:] in page
     book = CalamineWorkbook.from_path(str(tested.folder / "book.xlsx"))
     cells = [str(cell) for row in book.get_sheet_by_index(0).to_python() for cell in row]
-    assert any(SAID in cell for cell in cells)
+    assert any(SAID in cell.lower() for cell in cells)

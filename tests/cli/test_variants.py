@@ -1,4 +1,4 @@
-"""A scenario with variants at the command line: run, saved, resumed, reopened, reported and exported."""
+"""Tests of running, resuming, reopening, reporting and exporting a scenario with variants."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def first_run(tmp_path_factory):
 
 @pytest.fixture
 def saved(first_run, tmp_path):
-    """Return the folder of a finished run, and a function that calls the command beside it."""
+    """Return a finished run's folder and a function that runs commands in its working directory."""
     shutil.copytree(first_run[0], tmp_path, dirs_exist_ok=True)
     (folder,) = (tmp_path / "runs").iterdir()
     return folder, lambda *words: journeysim(*words, folder=tmp_path)
@@ -42,7 +42,7 @@ def name_of(folder):
     return f"runs/{folder.name}"
 
 
-def test_the_answer_is_one_sentence_and_one_table_and_can_be_shown_again(first_run, saved):
+def test_answer_has_one_sentence_and_table_and_can_be_redisplayed(first_run, saved):
     folder, call = saved
     shown = first_run[1]
     document = json.loads(call("run", name_of(folder), "--json").stdout)
@@ -56,7 +56,7 @@ def test_the_answer_is_one_sentence_and_one_table_and_can_be_shown_again(first_r
 
 
 @pytest.mark.slow
-def test_a_stopped_run_is_resumed_without_simulating_finished_variants_again(first_run, saved):
+def test_resume_skips_finished_variants(first_run, saved):
     folder, call = saved
     (finished,), (stopped,) = (
         list(folder.glob(f"{start}*/run.json")) for start in ("cascade", "b-threshold")
@@ -74,7 +74,7 @@ def test_a_stopped_run_is_resumed_without_simulating_finished_variants_again(fir
 
 
 @pytest.mark.slow
-def test_more_replications_extend_every_variant_and_fewer_lose_none(saved):
+def test_more_replications_extend_every_variant_and_fewer_discard_none(saved):
     folder, call = saved
     assert call("run", name_of(folder), "--replications", "3", "--jobs", "1").returncode == 0
     assert call(*RUN).returncode == 0
@@ -84,7 +84,7 @@ def test_more_replications_extend_every_variant_and_fewer_lose_none(saved):
 
 
 @pytest.mark.slow
-def test_a_run_that_a_time_limit_cut_short_can_be_extended(saved):
+def test_run_stopped_by_a_time_limit_can_be_extended(saved):
     folder, call = saved
     assert (
         call("run", name_of(folder), "--replications", "900", "--within", "0.01s", "--jobs", "1").returncode
@@ -97,14 +97,14 @@ def test_a_run_that_a_time_limit_cut_short_can_be_extended(saved):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("index", ["{", '{"format": 1}', "[]"])
-def test_a_damaged_index_is_refused_and_mended_by_resume(first_run, saved, index):
+def test_corrupt_index_is_rejected_and_repaired_by_resume(first_run, saved, index):
     folder, call = saved
     (folder / "variants.json").write_text(index)
     assert call("run", name_of(folder)).returncode == 2
     assert call("run", name_of(folder), "--resume").stdout == first_run[1]
 
 
-def test_the_report_is_a_page_or_a_workbook(saved):
+def test_report_is_written_as_html_or_xlsx(saved):
     folder, call = saved
     assert call("report", name_of(folder)).returncode == 0
     page = (folder / "report.html").read_text(encoding="utf-8")
@@ -117,7 +117,7 @@ def test_the_report_is_a_page_or_a_workbook(saved):
 
 
 @pytest.mark.slow
-def test_chinese_has_no_english_words_beside_names_and_commands(saved):
+def test_chinese_output_has_no_english_except_names_and_commands(saved):
     folder, call = saved
     shown = call("run", name_of(folder), "--lang", "zh", "--report").stdout
     page = (folder / "report.html").read_text(encoding="utf-8").partition("<body>")[2]
@@ -145,5 +145,5 @@ def test_other_commands_say_which_variant_they_use(saved):
     for words in (("assumptions", "scenario.yaml"), ("draw", "scenario.yaml")):
         done = call(*words)
         assert done.returncode == 0
-        assert "uses the scenario without its variants" in done.stderr
+        assert "ignores the scenario's variants" in done.stderr
     assert "uses the first variant, Cascade" in call("draw", name_of(folder)).stderr

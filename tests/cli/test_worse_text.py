@@ -1,4 +1,4 @@
-"""The first lines of a month: who got worse and why, who is named, and whom to call."""
+"""Tests of the monthly summary's opening: which branches got worse, why, and which lack records."""
 
 from __future__ import annotations
 
@@ -49,18 +49,18 @@ def branch(name: str, *costs: CauseImpact, came=CAME) -> BranchMonth:
 
 
 def lines(folder, *branches: BranchMonth, **settings) -> str:
-    """The month as it is printed, in the language that is spoken."""
+    """Return the monthly summary in the current language, with whitespace collapsed."""
     month = BankMonth(
         folder / "Banco", branches, month=APRIL, previous_month=MARCH, settings=BankSettings(**settings)
     )
     return " ".join(format_month(build_month_summary(month)).split())
 
 
-def test_a_branch_that_lost_somebody_stands_in_the_first_line(tmp_path):
+def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
     text = lines(tmp_path, branch("Elche", GONE), branch("León"))
     assert text.startswith(
-        "Banco, April 2027: 1 of 2 branches got worse: Elche (a person gone) Elche: one person fewer since "
-        "12 April. 60 fewer customers a day are served within 10 min; one more person would bring 71."
+        "Banco, April 2027: 1 of 2 branches got worse: Elche (fewer staff) Elche: 1 employee fewer since 12 "
+        "April. 60 fewer customers a day are served within 10 min; one more employee would add 71."
     )
     with use_language("zh"):
         text = lines(tmp_path, branch("Elche", GONE))
@@ -69,67 +69,67 @@ def test_a_branch_that_lost_somebody_stands_in_the_first_line(tmp_path):
     )
 
 
-def test_people_are_named_only_where_the_bank_wants_it(tmp_path):
+def test_staff_are_named_only_if_enabled(tmp_path):
     slow = cost(CauseKind.PACE, size=0.71, who=("VIG30",), is_new=True)
     both = branch("Elche", GONE), branch("Vigo", slow)
     text = lines(tmp_path, *both)
-    assert "Vigo: a new colleague takes 71% longer since 12 April." in text
+    assert "Vigo: a new employee taking 71% longer per customer since 12 April." in text
     assert not any(name in text for name in ("u1153", "VIG30"))
     text = lines(tmp_path, *both, staff_names="yes")
-    assert "one person fewer since 12 April (u1153)." in text
-    assert "a new colleague (VIG30) takes 71% longer" in text
+    assert "1 employee fewer since 12 April (u1153)." in text
+    assert "a new employee (VIG30) taking 71% longer" in text
 
 
-def test_three_branches_have_a_sentence_and_the_others_share_one(tmp_path):
+def test_only_the_three_worst_branches_get_their_own_sentence(tmp_path):
     more = [branch(f"B{n}", cost(CauseKind.CUSTOMERS, 60 - n, size=0.2)) for n in range(5)]
     text = lines(tmp_path, *more)
-    assert "5 of 5 branches got worse: B0 (more customers come), B1 (more customers come), B2" in text
+    assert "5 of 5 branches got worse: B0 (higher demand), B1 (higher demand), B2" in text
     assert "and 2 more B0: 20% more customers since 12 April." in text
     assert "Also: B3, 20% more customers since 12 April: 57 a day; B4, " in text
 
 
-def test_what_is_over_is_said_last(tmp_path):
+def test_ended_causes_are_listed_last(tmp_path):
     leave = replace(cost(CauseKind.PEOPLE, 90, size=-1), is_over=True)
     text = lines(tmp_path, branch("Alcala", leave), branch("Elche", GONE))
-    assert "Elche (a person gone), Alcala (a person gone)" in text
-    assert "one person fewer from 12 to 30 April. 90 fewer customers a day were served" in text
-    assert "that is over." in text
+    assert "Elche (fewer staff), Alcala (fewer staff)" in text
+    assert "1 employee fewer from 12 to 30 April. 90 fewer customers a day were served" in text
+    assert "but this has ended." in text
 
 
-def test_where_none_got_worse_the_better_ones_are_named(tmp_path):
+def test_improved_branches_are_named_if_none_got_worse(tmp_path):
     more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(IN_TIME, z_score=-6))
     text = lines(tmp_path, branch("Elche"), branch("León", more))
-    assert "none of 2 branches clearly got worse; better: León (one more person)" in text
+    assert "none of the 2 branches got clearly worse; better: León (more staff)" in text
     assert "58 more customers a day are served within 10 min." in text
     assert "better" not in lines(tmp_path, branch("Elche"))
 
 
-def test_branches_without_records_are_to_be_called(tmp_path):
+def test_branches_with_missing_records_are_flagged(tmp_path):
     until_march = {day: n for day, n in CAME.items() if day < APRIL.first}
     gap = {day: n for day, n in CAME.items() if not date(2027, 4, 12) <= day <= date(2027, 4, 20)}
     open_ones = [branch(name) for name in ("Elche", "León", "Vigo")]
     text = lines(tmp_path, *open_ones, branch("Jaén", came=gap), branch("Sants", came=until_march))
     assert (
-        "Call: Jaén, no records from 12 to 20 April; Sants, no records since 1 April: closed, or an export "
-        "missing?" in text
+        "Please check whether the branch was closed or an export is missing: Jaén, no records from 12 to 20 "
+        "April; Sants, no records since 1 April." in text
     )
 
 
-def test_each_branch_has_its_figures_beside_the_month_before(tmp_path):
+def test_branch_figures_include_the_previous_month(tmp_path):
     text = lines(tmp_path, branch("Elche"))
     assert "April 2027 (in brackets: March 2027)" in text
     assert "Elche 4,400 (4,100) 5.0 (5.0) 75 (75) 9 (9) 95 (95)" in text
 
 
-def test_the_first_month_counts_who_came(tmp_path):
+def test_first_month_reports_the_customer_count(tmp_path):
     first = replace(branch("Elche"), diagnosis=None, previous_figures=BranchFigures())
     text = lines(tmp_path, first)
-    assert text.startswith("Banco, April 2027: 4,400 customers came.")
+    assert text.startswith("Banco, April 2027: 4,400 customers visited.")
     assert "Elche 4,400 5.0 75 9 95" in text
 
 
 @pytest.mark.parametrize("language", ["en", "zh"])
-def test_the_page_has_what_was_printed(tmp_path, language):
+def test_saved_summary_matches_the_printed_one(tmp_path, language):
     month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, previous_month=MARCH)
     (tmp_path / "made").mkdir()
     save_month_summary(month, lambda: build_month_summary(month))
@@ -137,8 +137,8 @@ def test_the_page_has_what_was_printed(tmp_path, language):
         assert format_month(load_month_summary(tmp_path)) == format_month(build_month_summary(month))
 
 
-def test_a_month_that_an_earlier_version_kept_has_its_page(tmp_path):
-    """As 0.2.1 wrote it."""
+def test_summary_saved_by_an_earlier_version_still_loads(tmp_path):
+    """The file has the format that version 0.2.1 wrote."""
     (tmp_path / "made").mkdir()
     sections = [
         {"kind": "changed", "heading": "What changed", "texts": ["Ashton: since 2 April 3 people serve"]}
@@ -151,8 +151,8 @@ def test_a_month_that_an_earlier_version_kept_has_its_page(tmp_path):
     assert load_change_dates(tmp_path, date.max) == {}
 
 
-def test_steps_of_cases_without_waits_have_no_figures_of_them(cli):
-    """Whoever noted when each step began and ended did not note when anybody began to wait."""
+def test_case_log_without_arrival_times_has_no_wait_figures(cli):
+    """The log records when each step started and ended, but not when waiting started."""
     records = cli.folder / "bank" / "records"
     records.mkdir(parents=True)
     steps = [
@@ -166,6 +166,6 @@ def test_steps_of_cases_without_waits_have_no_figures_of_them(cli):
     (records / "ashton.csv").write_text("\n".join(["case,activity,start,end", *steps]))
     told = cli("fit", "bank")
     assert told.returncode == 0, told.stderr
-    assert told.stdout.startswith("bank, April 2027: 210 customers came.\n")
+    assert told.stdout.startswith("bank, April 2027: 210 customers visited.\n")
     assert "mean wait" not in told.stdout
     assert "ashton  210 (690)" in told.stdout
