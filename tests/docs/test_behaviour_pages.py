@@ -1,4 +1,4 @@
-"""The pages on behaviour say what the models and the presets say."""
+"""Tests that the pages on customer behaviour match the models and presets."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ LISTED = {name: {one.path: one for one in list_parameters(load_preset(name).beha
 DIFFERENT = [path for path in LISTED["evidence"] if len({LISTED[name][path].value for name in PRESETS}) > 1]
 
 
-def test_reference_has_every_constant_once() -> None:
+def test_reference_lists_every_parameter_once() -> None:
     text = render_behaviour_reference()
     assert re.findall(r"^- [*]*`([\w.]+): ", text, re.MULTILINE) == list(LISTED["evidence"])
     bold = re.findall(r"^- \*\*`([\w.]+): ", text, re.MULTILINE)
     assert bold == DIFFERENT
 
 
-def test_the_arithmetic_of_the_page() -> None:
+def test_calculations_on_the_page_match_the_presets() -> None:
     evidence = load_preset("evidence").behaviour
     large, small = (9, 19, 54, 82), (37, 46, 70, 95)
     ratios = [
@@ -48,7 +48,7 @@ def test_the_arithmetic_of_the_page() -> None:
     assert evidence.leaving.died == pytest.approx(0.01)
 
 
-def test_the_forms_that_the_reference_shows_are_read(tmp_path: Path) -> None:
+def test_behaviour_forms_in_the_reference_are_accepted(tmp_path: Path) -> None:
     forms = re.findall(r"`(behaviour: [^`]+)`", render_behaviour_reference())
     (tmp_path / "our-customers.yaml").write_text(load_preset("evidence").text, encoding="utf-8")
     (tmp_path / "map.yaml").write_bytes((ROOT / "journeys/classic-bank.yaml").read_bytes())
@@ -59,6 +59,6 @@ def test_the_forms_that_the_reference_shows_are_read(tmp_path: Path) -> None:
     assert told == [9, 9, 12]
 
 
-def test_the_constants_that_the_page_names_are_there() -> None:
+def test_parameters_named_on_the_page_exist() -> None:
     for path in re.findall(r"`behaviour\.([\w.]+)`", PAGE):
         assert path in LISTED["evidence"]

@@ -1,4 +1,4 @@
-"""Every block of code on every page is run or checked; what is not stands in a list with its reason."""
+"""Tests that every code block in the docs is run, validated, or listed as exempt with a reason."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ PYTHON_SMALLER = {
         ("30_000", "30_000, replications=2, fresh=2"),
     ),
 }
-"""What is replaced in the Python of a page before it is run."""
+"""Replacements that make a page's Python examples faster to run."""
 
 SLOW = {
     "docs/how-to/what-you-can-ask.md",
@@ -70,9 +70,9 @@ SLOW = {
     "docs/how-to/trainer.md",
     "docs/tutorial/first-what-if.md",
 }
-"""Pages that take longer than a few seconds."""
+"""Pages whose examples take more than a few seconds."""
 BEFORE_A_RELEASE = {"docs/reference/cli.md"}
-"""Pages that take a minute."""
+"""Pages whose examples take about a minute."""
 
 
 @pytest.fixture(scope="session")
@@ -109,7 +109,7 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
             elif block.language == "yaml":
                 check_yaml(block)
             else:
-                pytest.fail(f"{block.place}: say in tests/support/docs/blocks.py what this block is")
+                pytest.fail(f"{block.place}: declare this block in tests/support/docs/blocks.py")
 
 
 def run_commands(block: Block, sandbox: Sandbox) -> str:
@@ -129,7 +129,7 @@ def run_commands(block: Block, sandbox: Sandbox) -> str:
 
 
 def for_windows(block: Block | None) -> list[str]:
-    """Commands of a block as the command prompt of Windows takes them."""
+    """Return the commands of a shell block, translated for the Windows command prompt."""
     assert block
     assert block.language == "sh", block.place
     windows = {"python3 -m": "py -m", ". .venv/bin/activate": r".venv\Scripts\activate"}
@@ -140,13 +140,13 @@ def for_windows(block: Block | None) -> list[str]:
 
 
 def run_tool(words: list[str]) -> subprocess.CompletedProcess[str]:
-    """Run a program of tools/ on the files of the sandbox."""
+    """Run a script from tools/ on the files in the sandbox."""
     program, *arguments = words
     return subprocess.run([sys.executable, ROOT / program, *arguments], capture_output=True, text=True)
 
 
 def not_run(line: str) -> str | None:
-    """Key in NOT_RUN of a command."""
+    """Return the `NOT_RUN` key that matches a command, or None."""
     return next((start for start in NOT_RUN if line.removeprefix(".venv/bin/").startswith(start)), None)
 
 
@@ -174,13 +174,13 @@ def run_python(block: Block, names: dict[str, Any]) -> str:
 
 
 def branch_on(page: str) -> str:
-    """Folder of the branch that a page lets `journeysim new` write."""
+    """Return the folder that a page creates with `journeysim new`."""
     lines = [shlex.split(line) for block in PAGES[page] if block.language == "sh" for line in commands(block)]
     return next(words[2] for words in lines if words[:2] == ["journeysim", "new"])
 
 
 def check_yaml(block: Block) -> None:
-    """Check a whole map or scenario as the command does; a part of one with what it leaves out filled in."""
+    """Validate a YAML block, filling in the missing keys if the block is only a fragment."""
     if target := block.written_to:
         Path(target).parent.mkdir(exist_ok=True)
         Path(target).write_text(block.text, encoding="utf-8")
@@ -207,7 +207,7 @@ def check_yaml(block: Block) -> None:
         parse_scenario(block.text, block.place, folder)
     elif "touchpoints" in found:
         journey = parse_journey(block.text, block.place, folder)
-        # What a map on its own shows is without doubts; a page that runs one may speak of them.
+        # A standalone example map must have no warnings. A map that the page runs can have some.
         assert target or journey.warnings == ()
     elif found.keys() <= {field.alias or name for name, field in ScenarioFile.model_fields.items()}:
         ScenarioFile.model_validate({"scenario": "Part", "journey": "map.yaml", **found})
@@ -216,7 +216,7 @@ def check_yaml(block: Block) -> None:
         Journey.model_validate({**whole, **found})
 
 
-def test_there_are_pages_of_all_kinds_and_every_language_is_used() -> None:
+def test_all_page_kinds_and_block_languages_are_present() -> None:
     assert {name.split("/")[1] for name in PAGES if name.count("/") == 2 and name.startswith("docs/")} >= {
         "explanation",
         "how-to",
@@ -226,24 +226,24 @@ def test_there_are_pages_of_all_kinds_and_every_language_is_used() -> None:
     assert {block.language for block in EVERY} == {"sh", "bat", "python", "yaml", "text"}
 
 
-def test_nothing_is_indented_in_place_of_a_fence() -> None:
+def test_all_code_blocks_are_fenced() -> None:
     assert [block.place for block in EVERY if not block.language] == []
 
 
-def test_what_is_only_shown_is_there_and_who_looks_after_it_as_well() -> None:
+def test_display_only_blocks_and_their_tests_exist() -> None:
     assert {displayed(block) for block in EVERY} - {None} == set(DISPLAYED)
     named = re.findall(r"tests/\S+\.py", " ".join([*DISPLAYED.values(), *NOT_RUN.values()]))
     assert [name for name in named if not (ROOT / name).is_file()] == []
 
 
-def test_what_is_not_run_is_on_a_page_and_its_program_there() -> None:
+def test_skipped_commands_appear_in_the_docs_and_their_scripts_exist() -> None:
     lines = [line for block in EVERY if block.language == "sh" for line in commands(block)]
     assert {not_run(line) for line in lines} - {None} == set(NOT_RUN)
     for name in re.findall(r"(?:python|sh) (tools/\S+)", "\n".join(NOT_RUN)):
         assert (ROOT / name).is_file()
 
 
-def test_what_is_made_smaller_is_there() -> None:
+def test_speed_up_replacements_still_match() -> None:
     for page, replacements in PYTHON_SMALLER.items():
         code = "".join(block.text for block in PAGES[page] if block.language == "python")
         assert [old for old, _ in replacements if old not in code] == [], page

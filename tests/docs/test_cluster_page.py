@@ -1,4 +1,4 @@
-"""docs/how-to/cluster.md: its commands run on a cluster of this machine, encrypted too."""
+"""Tests that the commands in docs/how-to/cluster.md work on a local cluster, with and without TLS."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ def only(start: str) -> str:
 
 
 def small(text: str, scenario: Path, address: str) -> str:
-    """What the page says, of a scenario that takes no time."""
+    """Return a command from the page, adapted to a small scenario and the local scheduler."""
     return text.replace("lunch-hour", str(scenario)).replace(ADDRESS, address)
 
 
-def test_it_names_the_commands() -> None:
+def test_page_has_the_expected_commands() -> None:
     assert len(COMMANDS) == 5
     assert only("pip install") == "pip install '.[cluster]'"
     assert only("dask scheduler") == "dask scheduler --port 8786"
@@ -48,7 +48,7 @@ def test_it_names_the_commands() -> None:
 
 @pytest.fixture(autouse=True)
 def commands_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The environment that runs the tests has them, whether or not it was activated."""
+    """Put the test environment's commands on the PATH, even if the environment is not activated."""
     monkeypatch.setenv("PATH", os.pathsep.join([str(Path(sys.executable).parent), os.environ["PATH"]]))
 
 
@@ -61,7 +61,7 @@ def scenario(tmp_path: Path) -> Path:
 
 
 @pytest.mark.claims
-def test_its_commands_run(scenario: Path, tmp_path: Path) -> None:
+def test_commands_run_on_a_local_cluster(scenario: Path, tmp_path: Path) -> None:
     with DaskHere(tmp_path) as dask:
         dask.add_workers(only("dask worker"))
         dask.wait_for_workers(4)
@@ -75,13 +75,13 @@ def test_its_commands_run(scenario: Path, tmp_path: Path) -> None:
                 check=False,
             )
             assert done.returncode == 0, done.stderr
-            assert re.search(r"journeysim report |kept in ", done.stdout)
+            assert re.search(r"journeysim report |saved in ", done.stdout)
 
 
 @pytest.mark.slow
-def test_certificates_are_asked_for_and_used(scenario: Path, tmp_path: Path) -> None:
+def test_tls_cluster_requires_a_valid_certificate(scenario: Path, tmp_path: Path) -> None:
     if not shutil.which("openssl"):
-        pytest.skip("no openssl here to make certificates with")
+        pytest.skip("openssl is needed to create certificates")
     for name in ("mine", "other"):
         make = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=test"
         subprocess.run(
@@ -116,6 +116,6 @@ def test_certificates_are_asked_for_and_used(scenario: Path, tmp_path: Path) -> 
         wait_until(lambda: b"Registered to" in (tmp_path / "dask.log").read_bytes())
         refused = run_there(dask.address, "other")
         assert refused.returncode == 2
-        assert "no Dask scheduler answered" in refused.stderr
+        assert "no Dask scheduler responded" in refused.stderr
         done = run_there(dask.address, "mine")
         assert done.returncode == 0, done.stderr

@@ -1,6 +1,6 @@
-"""docs/how-to/drawing.md: its picture is there, and the answer that it says to keep can be drawn.
+"""Tests of the picture in docs/how-to/drawing.md.
 
-Its commands and its Python are run by test_blocks.py.
+test_blocks.py runs the page's commands.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from tests.conftest import ROOT
 PAGE = (ROOT / "docs/how-to/drawing.md").read_text(encoding="utf-8")
 
 
-def test_the_picture_is_there_and_is_what_the_program_draws():
+def test_picture_is_an_svg_without_a_timestamp():
     (picture,) = re.findall(r"!\[[^\]]+\]\(([^)]+)\)", PAGE)
     text = (ROOT / "docs/how-to" / picture).resolve().read_text(encoding="utf-8")
     assert text.startswith("<?xml")

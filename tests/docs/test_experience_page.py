@@ -1,4 +1,4 @@
-"""docs/explanation/experience.md: its example is what the program itself scores."""
+"""Tests that docs/explanation/experience.md matches the scoring model."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ def text(root: Path) -> str:
     return (root / "docs/explanation/experience.md").read_text(encoding="utf-8")
 
 
-def test_the_program_scores_the_example_as_worked() -> None:
-    """Qualities of .8 and .3 are given by bounds that leave no choice."""
+def test_worked_example_matches_the_computed_score() -> None:
+    """Equal lower and upper bounds fix the encounter qualities at 0.8 and 0.3."""
     quality = {"attentive": {"low": 0.8, "high": 0.8}, "indifferent": {"low": 0.3, "high": 0.3}}
     sure = rules(**PLAIN, **{f"encounters__{kind}": bounds for kind, bounds in quality.items()})
     visit = [[Step("door", 0.5), Step("counter", 8.0)]]
@@ -33,28 +33,28 @@ def test_the_program_scores_the_example_as_worked() -> None:
     assert moments == pytest.approx([np.nan, 0.357, 0.260, -0.350], abs=0.001, nan_ok=True)
 
 
-def test_constants_of_the_page_are_those_of_the_preset(root: Path, text: str) -> None:
+def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
     found = default_behaviour()
     metrics = (root / "docs/reference/metrics.md").read_text(encoding="utf-8")
     told = " ".join((text + metrics).split())
     for value, phrase in (
         (found.waiting.overestimation, "wait × {}"),
         (found.waiting.conditions.seated, "(seated {},"),
-        (found.waiting.power, "tanh(x^0{})"),
+        (found.waiting.power, "tanh(x^{})"),
         (found.waiting.loss_aversion, "tanh(−{} (−x)"),
         (-found.waiting.given_up, "at most −{}."),
         (found.encounters.machine, "a machine that works has {}."),
-        (found.encounters.nobody, "also does harm of {} that is put down to the staff"),
-        (found.encounters.linear.best, "`linear` from −.8 to {};"),
+        (found.encounters.nobody, "adds harm of {}, which is attributed to the staff"),
+        (found.encounters.linear.best, "`linear` from −0.8 to {};"),
         (found.encounters.attractive.best, "`attractive` from 0 to {},"),
-        (found.encounters.must_be.best, "`must_be` from −.9 to {},"),
+        (found.encounters.must_be.best, "`must_be` from −0.9 to {},"),
         (-found.encounters.must_be.worst, "`must_be` from −{} to"),
         (-found.encounters.failed, "A service that failed scores −{}."),
         (found.visits.peak, "`{} × peak"),
         (found.visits.bad_weight, "bad ones count {} times"),
         (found.visits.moment_of_truth, "weigh {} times in the mean"),
-        (SATISFIED_THRESHOLD, "visits that score {} or more -"),
-        (PROMOTER_THRESHOLD, "visits that score {} or more, less those below 0"),
+        (SATISFIED_THRESHOLD, "visits with a score of {} or more -"),
+        (PROMOTER_THRESHOLD, "share that score {} or more minus share that score below 0"),
     ):
-        assert phrase.format(f"{value:g}".removeprefix("0") or "0") in told, phrase
+        assert phrase.format(f"{value:g}") in told, phrase
     assert DETRACTOR_THRESHOLD == 0

@@ -1,4 +1,4 @@
-"""docs/how-to/exports.md says what the program does; test_blocks.py runs its commands and its Python."""
+"""Tests that docs/how-to/exports.md matches the exporters; test_blocks.py runs its commands."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def found() -> Run:
     return run(parse_scenario(small_scenario("days: 2\n", hasty), "s.yaml"), replications=2, jobs=1)
 
 
-def test_formats_and_tables_of_the_page_are_those_of_the_program(found: Run, tmp_path: Path) -> None:
+def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path) -> None:
     reference = (ROOT / "docs/reference/cli.md").read_text(encoding="utf-8")
     (formats,) = re.findall(r"`--format <(xes\S+)>`", reference)
     assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats.split("|")
@@ -32,7 +32,7 @@ def test_formats_and_tables_of_the_page_are_those_of_the_program(found: Run, tmp
         assert export(found, "csv", tmp_path / f"{table}.csv", table=table).is_file()
 
 
-def test_names_of_events_on_the_page_are_those_of_the_program(found: Run, tmp_path: Path) -> None:
+def test_page_lists_the_exported_event_names(found: Run, tmp_path: Path) -> None:
     log = json.loads(export(found, "ocel", tmp_path / "log.json").read_text(encoding="utf-8"))
     names = {event["name"] for event in log["eventTypes"]}
     names |= set(pl.read_csv(export(found, "vidigi", tmp_path / "log.csv"))["event"])

@@ -1,4 +1,4 @@
-"""The pages on the journey map say what is so."""
+"""Tests that the journey map reference pages match the program."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ BLOCKS = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_reference_is_what_the_program_says(page: str) -> None:
-    assert PAGES[page].read_text(encoding="utf-8") == render_pages()[page], "renew it: make reference"
+def test_generated_reference_is_up_to_date(page: str) -> None:
+    assert PAGES[page].read_text(encoding="utf-8") == render_pages()[page], "run: make reference"
 
 
 def test_reference_lists_every_key_once_per_kind() -> None:
@@ -38,7 +38,7 @@ def test_smallest_map_runs_without_a_warning() -> None:
     assert parse_journey(BLOCKS[0], "page").warnings == ()
 
 
-def test_days_of_the_page_hold() -> None:
+def test_calendar_example_behaves_as_described() -> None:
     data = {**parse_document(BLOCKS[0], "page").data, **parse_document(BLOCKS[1], "page").data}
     journey = parse_journey(json.dumps(data), "page")
     assert journey.roster_on("tellers", date(2027, 2, 10))[-1] == (1050, 0)
@@ -46,7 +46,7 @@ def test_days_of_the_page_hold() -> None:
     assert journey.hours_on(date(2027, 12, 24)) is None
 
 
-def test_people_of_the_page_are_on_leave_as_it_says() -> None:
+def test_leave_example_behaves_as_described() -> None:
     staff = parse_document(BLOCKS[2], "page").data
     journey = Journey.model_validate({**parse_document(BLOCKS[0], "page").data, **staff})
     tellers = journey.staff["tellers"]
@@ -55,20 +55,20 @@ def test_people_of_the_page_are_on_leave_as_it_says() -> None:
     assert journey.people["Anna"].keys
 
 
-def test_every_outcome_that_the_page_names_is_one() -> None:
+def test_documented_outcomes_exist() -> None:
     assert {"served", "reneged"} <= set(OUTCOMES)
     assert all(f"`{name}`" in KEYS for name in ("served", "reneged"))
 
 
 @pytest.mark.parametrize("name", ["leave", "none", "other"])
-def test_names_that_the_page_reserves_are_refused(name: str) -> None:
+def test_documented_reserved_names_are_rejected(name: str) -> None:
     assert f"`{name}`" in PAGE
     with pytest.raises(InputError, match=f"{name} is a reserved name"):
         parse_journey(BLOCKS[0].replace("tellers", name), "page")
 
 
 @pytest.mark.parametrize("line", re.findall(r"^- `(\w+): .*?`: (.*\{\w+, \w+\}.*)$", KEYS, re.MULTILINE))
-def test_parameters_of_a_family_work_as_listed(line: tuple[str, str]) -> None:
+def test_documented_distribution_parameters_are_accepted(line: tuple[str, str]) -> None:
     family, text = line
     values = {"cv": 0.5, "sigma": 0.4, "shape": 2, "low": "1 min", "sd": "1 min", "k": 3}
     values |= {"values": [2, 3], "unit": "min"}
@@ -76,7 +76,7 @@ def test_parameters_of_a_family_work_as_listed(line: tuple[str, str]) -> None:
         Distribution.model_validate({family: {name: values.get(name, "5 min") for name in way}})
 
 
-def test_messages_of_the_page_are_those_of_the_mistakes() -> None:
+def test_quoted_error_messages_match_the_program() -> None:
     text = BLOCKS[0].replace("count: 2", "count: -3").replace("gamma", "gama")
     with pytest.raises(InputError) as caught:
         parse_journey(text.replace("tellers", "machines"), "map.yaml")
@@ -85,7 +85,7 @@ def test_messages_of_the_page_are_those_of_the_mistakes() -> None:
     assert ["".join(line) for line in shown] == said
 
 
-def test_two_full_queues_that_send_to_one_another_are_refused() -> None:
+def test_endless_loop_between_two_queues_is_rejected() -> None:
     ways = [("if_reneged", "patience: {constant: 5 min}"), ("if_rejected", "capacity: 3")]
     for key, setting in ways:
         text = BLOCKS[0].replace("line: {}", f"line: {{{setting}}}")
@@ -96,6 +96,6 @@ def test_two_full_queues_that_send_to_one_another_are_refused() -> None:
 
 
 @pytest.mark.parametrize("path", ["staff.tellers.count", "touchpoints.counter.fails"])
-def test_paths_of_the_page_can_be_set(path: str) -> None:
+def test_documented_paths_can_be_set(path: str) -> None:
     value = 1 if path.endswith("count") else 0.5
     assert parse_journey(BLOCKS[0], "page").patched({path: value}).document.data

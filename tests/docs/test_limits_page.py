@@ -1,4 +1,4 @@
-"""The page of limits agrees with the code, and messages state the bound that a key really has."""
+"""Tests that the limits page matches the code and that error messages state the actual limits."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ PAGE = {
 
 
 def constraints(annotation, *names):
-    """Yield the constraints of these names anywhere in a type."""
+    """Yield the values of the named constraints found anywhere in a type annotation."""
     for item in getattr(annotation, "__metadata__", ()):
         for inner in item.metadata if isinstance(item, FieldInfo) else [item]:
             yield from (value for name in names if (value := getattr(inner, name, None)) is not None)
@@ -102,12 +102,12 @@ def keys_of_all_files(base=BaseModel):
             yield from keys_of_all_files(model)
 
 
-def test_the_page_states_the_constants():
+def test_page_matches_the_limits_in_the_code():
     stated = {label: limit for label, limit in PAGE.items() if not label.startswith("`")}
     assert stated == {label: limit_in_code(entry) for label, entry in CONSTANTS.items()}
 
 
-def test_the_page_lists_exactly_the_keys_of_limited_length():
+def test_page_lists_exactly_the_length_limited_keys():
     general = (PAGE["Characters in a text"], PAGE["Characters in a name"])
     in_code = {
         (key, limit)
@@ -124,7 +124,7 @@ def test_the_page_lists_exactly_the_keys_of_limited_length():
     assert listed == in_code
 
 
-def test_every_maximum_that_a_message_states_is_on_the_page():
+def test_every_maximum_in_a_message_is_documented():
     listed = {
         (entry if isinstance(entry, str) else entry[0]).rpartition(".")[2] for entry in CONSTANTS.values()
     }
@@ -135,11 +135,12 @@ def test_every_maximum_that_a_message_states_is_on_the_page():
             r'lazy_format\(\s*"[^"]*",[^()]*?\b(_?(?:MAX|MOST)_\w+)', path.read_text(encoding="utf-8")
         )
     }
+    stated.discard("_MAX_LISTED_DAYS")  # only shortens a list in a message
     assert stated - listed <= {"MAX_KINDS", "MAX_OUTCOMES", "MAX_INLINE_VALUES"}  # listed by their keys
 
 
 @pytest.mark.parametrize("extreme", [10**13, -(10**13)])
-def test_a_bound_that_a_message_states_is_accepted(extreme):
+def test_bound_stated_in_a_message_is_accepted(extreme):
     bounded = {
         repr(kind): (key, kind) for key, kind in keys_of_all_files() if len(next(iter_bounds(kind))) > 2
     }
@@ -149,7 +150,7 @@ def test_a_bound_that_a_message_states_is_accepted(extreme):
         with pytest.raises(ValidationError) as caught:
             adapter.validate_python(extreme)
         message = describe_requirement(with_tightest_bound(caught.value.errors()[0], annotation))
-        if message == "a number this large cannot be used":
+        if message == "this number is too large":
             continue
         word, number = re.search(r"(of|above|below) (-?[\d.]+)", message).groups()
         value = float(number) + {"of": 0, "above": 1e-9, "below": -1e-9}[word]
@@ -161,13 +162,13 @@ def test_a_bound_that_a_message_states_is_accepted(extreme):
     [
         ("days: 10000000", "days: a number of 10000 or less is required"),
         ("set: {arrivals.steadiness: 10000000}", "steadiness: a number of 100 or less is required"),
-        ("set: {arrivals.per_hour: 1e13}", "per_hour: a number this large cannot be used"),
+        ("set: {arrivals.per_hour: 1e13}", "per_hour: this number is too large"),
         ("set: {touchpoints.counter.service: {gamma: {mean: 3 min, cv: 0}}}", "a number of 0.001 or more"),
-        ("set: {touchpoints.counter.service: {uniform: {mean: 3 min, cv: 11}}}", "cv is at most 0.577"),
+        ("set: {touchpoints.counter.service: {uniform: {mean: 3 min, cv: 11}}}", "cv can be at most 0.577"),
         ("market: {months: 10000000}", "months: a number of 600 or less is required"),
     ],
 )
-def test_the_first_message_states_the_real_limit(tmp_path, change, message):
+def test_first_error_states_the_actual_limit(tmp_path, change, message):
     (tmp_path / "s.yaml").write_text(
         f"scenario: s\njourney: city-branch\noptions: {{Today: {{}}}}\n{change}\n"
     )

@@ -1,4 +1,4 @@
-"""The page on the market says what the default preset and the shipped scenarios are."""
+"""Tests that docs/explanation/market.md matches the default preset."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ BEHAVIOUR = default_behaviour()
 QUOTED = [
     (r"η = (\S+) on a first visit with the bank,\s+(\S+) after", "satisfaction",
      ("first_visit", "later_visit")),
-    (r"\(E < (−\S+)\) (\S+) grumble, (\S+) complain", "complaints", (None, "grumble", "complain")),
-    (r"told with probability (\S+), a bad one to (\d+) people and a good one to\s+(\S+)", "telling",
+    ((r"\(E < (−\S+)\), a customer grumbles privately with probability (\S+), "
+     r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
+    ((r"visit with probability (\S+)\. On average, a bad story reaches (\d+) people "
+     r"and a good story reaches (\S+)"), "telling",
      ("probability", "told_bad", "told_good")),
     (r"exp\(−(\S+) \(R − (\S+)\)\)", "leaving", ("heard", "usual_heard")),
     (r"exp\(−(\S+) \(A − (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
@@ -27,7 +29,7 @@ QUOTED = [
 
 
 @pytest.mark.parametrize(("pattern", "section", "keys"), QUOTED, ids=[q[1] + q[0][:12] for q in QUOTED])
-def test_constants_are_those_of_the_default_preset(
+def test_quoted_parameters_match_the_default_preset(
     pattern: str, section: str, keys: tuple[str | None, ...]
 ) -> None:
     found = re.search(pattern, " ".join(PAGE.split()))
@@ -37,7 +39,7 @@ def test_constants_are_those_of_the_default_preset(
             assert float(text.replace("−", "-")) == getattr(getattr(BEHAVIOUR, section), key), key
 
 
-def test_the_table_of_reasons_has_the_constants_of_the_default_preset() -> None:
+def test_churn_reasons_table_matches_the_default_preset() -> None:
     rows = re.findall(r"^\| ([\w ]+) \| (\S+)(?: w.*)? \| (\d+)% \|$", PAGE, re.MULTILINE)
     keys = ("died", "moved", "other_relationships", "rival", "product", "indifferent_staff", "waiting")
     assert [float(row[1]) for row in rows] == [getattr(BEHAVIOUR.leaving, key) for key in keys]

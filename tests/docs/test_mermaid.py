@@ -1,4 +1,4 @@
-"""Mermaid itself, in a browser, draws the journey that is exported to it."""
+"""Tests that Mermaid renders an exported journey in a browser."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ MERMAID = "mermaid@11"
 
 @pytest.fixture(scope="module")
 def mermaid(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Mermaid's script as npm has it."""
+    """Path to Mermaid's script, downloaded with npm."""
     npm = shutil.which("npm")
     if npm is None:
-        pytest.skip("no npm here, which brings Mermaid")
+        pytest.skip("npm is needed to download Mermaid")
     folder = tmp_path_factory.mktemp("mermaid")
     done = subprocess.run(
         [npm, "pack", MERMAID, "--silent"],
@@ -36,7 +36,7 @@ def mermaid(tmp_path_factory: pytest.TempPathFactory) -> Path:
         check=False,
     )
     if done.returncode != 0:
-        pytest.skip(f"npm cannot bring {MERMAID} here")
+        pytest.skip(f"npm could not download {MERMAID}")
     (archive,) = folder.glob("*.tgz")
     with tarfile.open(archive) as packed:
         script = packed.extractfile("package/dist/mermaid.min.js")

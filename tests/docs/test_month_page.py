@@ -1,4 +1,4 @@
-"""The guide to a bank's month, lived through from March to April as it says, in both languages."""
+"""Tests that follow the monthly review guide from March to April, in both languages."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ BRANCHES = {
 
 
 def exports(page: str) -> dict[str, pl.DataFrame]:
-    """What the machines of two branches export by month.
+    """Return synthetic ticket logs for two branches, by month.
 
-    The first has a third teller from 5 April on, the second has lost one since 12 April.
+    The first branch gains a third teller on 5 April, and the second loses a teller on 12 April.
     """
-    third, gone = datetime(2027, 4, 5), datetime(2027, 4, 12)  # noqa: DTZ001 -- as machines write it
+    third, gone = datetime(2027, 4, 5), datetime(2027, 4, 12)  # noqa: DTZ001 -- logs use local time
     first, second = BRANCHES[page]
     logs = [
         (first, tickets(44, 25, ((9, 2),)).filter(pl.col("arrived") < third)),
@@ -55,7 +55,7 @@ def without_digits(text: str) -> str:
 
 
 def type_wages(bank: Path) -> None:
-    """What the guide has people type into new maps."""
+    """Add wages and a currency to the fitted maps, as the guide instructs."""
     for branch in bank.glob("*.yaml"):
         text = branch.read_text(encoding="utf-8")
         text = text.replace("    serves: ", "    cost_per_hour: 20\n    serves: ", 1)
@@ -66,13 +66,15 @@ def type_wages(bank: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("page", HEADS)
-def test_the_month_goes_as_the_guide_says(page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_month_goes_as_the_guide_describes(
+    page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "100")
     months, printed, bank = exports(page), "", Path()
     for block in blocks(ROOT / page):
         if block.is_output:
-            # Every better estimate moves the numbers of this made-up bank a little.
+            # Ignore digits, which change slightly whenever an estimator is improved.
             check_output(block, printed, without_digits)
         elif block.written_to:
             question = Path(block.written_to)

@@ -1,4 +1,4 @@
-"""The notebooks: they run from a clean kernel, and what they have stored is what they show."""
+"""Tests that the notebooks run in a fresh kernel and that their saved outputs are current."""
 
 from __future__ import annotations
 
@@ -51,14 +51,14 @@ LONG = {
         for path in NOTEBOOKS
     ],
 )
-def test_runs_from_a_clean_kernel_and_shows_what_is_stored(path):
+def test_saved_outputs_match_a_fresh_run(path):
     assert extract_text_outputs(execute_notebook(path)) == extract_text_outputs(stored(path)), (
         "run: python tools/notebooks.py"
     )
 
 
 @each
-def test_is_stored_as_it_ran_from_top_to_bottom(path):
+def test_cells_were_executed_in_order(path):
     notebook = stored(path)
     nbformat.validate(notebook)
     cells = code_cells(notebook)
@@ -69,7 +69,7 @@ def test_is_stored_as_it_ran_from_top_to_bottom(path):
 
 
 @each
-def test_is_small_and_shows_without_a_kernel(path):
+def test_notebook_is_small_and_renders_without_a_kernel(path):
     text = path.read_text(encoding="utf-8")
     assert path.stat().st_size <= MOST_BYTES
     assert "widget" not in "".join(extract_text_outputs(stored(path)))
@@ -86,7 +86,7 @@ def test_is_small_and_shows_without_a_kernel(path):
 
 
 @each
-def test_opens_with_a_question_and_ends_with_what_was_learnt(path):
+def test_notebook_starts_with_a_question_and_ends_with_conclusions(path):
     texts = [cell.source for cell in stored(path).cells if cell.cell_type == "markdown"]
     assert texts[0].startswith("# ")
     assert "**The question.**" in texts[0]
@@ -95,7 +95,7 @@ def test_opens_with_a_question_and_ends_with_what_was_learnt(path):
 
 
 @each
-def test_uses_public_names_alone(path):
+def test_notebook_uses_only_public_names(path):
     tree = ast.parse("\n".join(cell.source for cell in code_cells(stored(path))).replace(");\n", ")\n"))
     used = {
         node.attr
@@ -127,9 +127,9 @@ def test_uses_public_names_alone(path):
 
 
 @each
-def test_stands_on_the_page_of_notebooks(path):
+def test_notebook_is_listed_in_the_docs(path):
     assert path.name in PAGE
 
 
-def test_there_is_one_for_each_of_the_nine_questions():
+def test_notebooks_are_numbered_1_to_9():
     assert [path.name[0] for path in NOTEBOOKS] == list("123456789")

@@ -1,4 +1,4 @@
-"""Notebooks and quoted outputs were produced by the current `RESULTS`; nothing is simulated here."""
+"""Tests that notebooks and quoted outputs are stamped with the current `RESULTS` version."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_quoted_outputs_were_produced_with_the_current_results():
     assert [block.place for block in quoted if CURRENT not in block.marks] == [], "run: make outputs"
 
 
-def test_renewing_an_excerpt_updates_its_numbers_and_its_stamp(tmp_path, monkeypatch):
+def test_regenerating_an_excerpt_updates_its_numbers_and_stamp(tmp_path, monkeypatch):
     page = tmp_path / "page.md"
     page.write_text("Text\n\n```text output part results=1\nToday  87\n```\n")
     block = Block("page.md", 3, "text", ("output", "part", "results=1"), "Today  87\n")

@@ -1,4 +1,4 @@
-"""The project's own files: the lock, the Makefile and the way to a first `make run`."""
+"""Tests of the lock files, the Makefile, the installer and CONTRIBUTING.md."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ LOCKS = ("requirements.lock", "requirements-dev.lock")
 
 
 def locked(name: str) -> dict[str, set[str]]:
-    """The versions that a lock holds of each distribution."""
+    """Return the locked versions of each distribution in a lock file."""
     found: dict[str, set[str]] = {}
     for entry in re.split(r"^(?=\S)", (ROOT / name).read_text(encoding="utf-8"), flags=re.MULTILINE)[1:]:
         version = re.match(r"([a-z0-9.-]+)==(\S+)", entry)
@@ -28,12 +28,12 @@ def locked(name: str) -> dict[str, set[str]]:
 
 
 @pytest.mark.parametrize("name", [*LOCKS, "requirements-compiler.lock"])
-def test_locks_name_no_host_and_no_folder(name: str) -> None:
+def test_lock_files_contain_no_hosts_or_paths(name: str) -> None:
     text = (ROOT / name).read_text(encoding="utf-8")
     assert not re.search(r"://|\.(org|com|io|net)\b|^-|^\S*/", text, re.MULTILINE)
 
 
-def test_locks_hold_what_pyproject_names() -> None:
+def test_lock_files_cover_all_dependencies() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
     groups = project["dependency-groups"]
     assert set(project["build-system"]["requires"]) <= set(groups["build"])
@@ -44,7 +44,7 @@ def test_locks_hold_what_pyproject_names() -> None:
         assert not missing, f"{name}: run make lock"
 
 
-def test_development_runs_on_the_versions_that_people_get() -> None:
+def test_development_and_runtime_locks_agree() -> None:
     runtime, development = map(locked, LOCKS)
     assert len(runtime) < 50
     differing = {name for name in runtime.keys() & development.keys() if runtime[name] != development[name]}
@@ -55,7 +55,7 @@ def make(folder: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(["make", *arguments], cwd=folder, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.skipif(not shutil.which("make"), reason="no make here")
+@pytest.mark.skipif(not shutil.which("make"), reason="make is not installed")
 def test_help_explains_every_target(root: Path) -> None:
     makefile = (root / "Makefile").read_text(encoding="utf-8")
     phony = re.search(r"^\.PHONY: (.*)$", makefile, re.MULTILINE)
@@ -66,7 +66,7 @@ def test_help_explains_every_target(root: Path) -> None:
 
 
 def defined(text: str) -> set[str]:
-    """Functions, classes, methods and constants of a module."""
+    """Return the names of a module's functions, classes, methods and constants."""
     names: set[str] = set()
     for node in ast.parse(text).body:
         if isinstance(node, ast.FunctionDef | ast.ClassDef):
@@ -80,8 +80,8 @@ def defined(text: str) -> set[str]:
     return names
 
 
-def test_contributing_names_what_there_is() -> None:
-    """Each file, function and target on the page; of one that has moved, where it is now."""
+def test_names_in_contributing_exist() -> None:
+    """Check every file, function and make target, and report the new location of moved names."""
     page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
     package = ROOT / "src/journeysim"
     there = {path: defined(path.read_text(encoding="utf-8")) for path in package.rglob("*.py")}
@@ -104,8 +104,8 @@ def test_contributing_names_what_there_is() -> None:
         assert all(re.search(rf"^{target}: ", makefile, re.MULTILINE) for target in targets.split()), targets
 
 
-def test_the_main_job_answers_within_a_minute(root: Path) -> None:
-    """With as many replications as fit; which end as at any time limit, see tests of ``--within``."""
+def test_make_run_has_a_time_limit_under_a_minute(root: Path) -> None:
+    """The tests of ``--within`` cover how the time limit is enforced."""
     done = subprocess.run(
         ["make", "--dry-run", "--assume-old", ".venv/installed", "run"],
         cwd=root,
@@ -116,7 +116,7 @@ def test_the_main_job_answers_within_a_minute(root: Path) -> None:
     assert int(limit) < 60
 
 
-def test_ci_runs_nothing_but_targets_that_people_have(root: Path) -> None:
+def test_ci_runs_only_make_targets(root: Path) -> None:
     script = (root / ".ci/run").read_text(encoding="utf-8")
     commands = [line for line in script.splitlines() if line and not line.startswith(("#", "set ", "cd "))]
     *real_data, check, test = commands
@@ -124,7 +124,7 @@ def test_ci_runs_nothing_but_targets_that_people_have(root: Path) -> None:
     assert all(line == "fi" or "../shared/data" in line for line in real_data)
 
 
-def test_every_command_is_run_with_the_lowest_versions() -> None:
+def test_lowest_versions_check_covers_every_command() -> None:
     from tools.lowest import COMMANDS
 
     documented = re.findall(
@@ -146,7 +146,7 @@ esac
 def install_with(
     folder: Path, root: Path, version: str, *, lacks_venv: bool
 ) -> subprocess.CompletedProcess[str]:
-    """Run the installer in ``folder`` where the only Python is one that says it is ``version``."""
+    """Run the installer in ``folder`` with a fake Python that reports ``version``."""
     (folder / "tools").mkdir()
     shutil.copy(root / "tools/install.sh", folder / "tools")
     python = folder / "python of mine"
@@ -163,7 +163,7 @@ def install_with(
 
 
 @pytest.mark.parametrize("version", ["2.7", "3.9", "3.10"])
-def test_python_too_old_is_told_so(tmp_path: Path, root: Path, version: str) -> None:
+def test_installer_rejects_an_old_python(tmp_path: Path, root: Path, version: str) -> None:
     done = install_with(tmp_path, root, version, lacks_venv=False)
     assert done.returncode == 1
     first, hint = done.stderr.splitlines()
@@ -173,14 +173,14 @@ def test_python_too_old_is_told_so(tmp_path: Path, root: Path, version: str) -> 
     assert not (tmp_path / ".venv").exists()
 
 
-def test_missing_venv_module_is_told_with_the_package_that_has_it(tmp_path: Path, root: Path) -> None:
+def test_installer_names_the_package_for_a_missing_venv_module(tmp_path: Path, root: Path) -> None:
     done = install_with(tmp_path, root, "3.12", lacks_venv=True)
     assert done.returncode == 1
     assert "has no venv module" in done.stderr
     assert "apt-get install python3-venv" in done.stderr
 
 
-def test_no_python_at_all_is_told(tmp_path: Path, root: Path) -> None:
+def test_installer_reports_a_missing_python(tmp_path: Path, root: Path) -> None:
     (tmp_path / "tools").mkdir()
     shutil.copy(root / "tools/install.sh", tmp_path / "tools")
     done = subprocess.run(
@@ -194,7 +194,7 @@ def test_no_python_at_all_is_told(tmp_path: Path, root: Path) -> None:
     assert done.stderr.startswith("journeysim needs Python 3.11 or newer; none was found")
 
 
-def test_editor_check_without_node_says_so_and_ends_well(root: Path) -> None:
+def test_editor_check_is_skipped_without_node(root: Path) -> None:
     done = subprocess.run(
         [sys.executable, str(root / "tools/check_editor.py")],
         env={"PATH": "/no/such/folder"},
@@ -203,4 +203,4 @@ def test_editor_check_without_node_says_so_and_ends_well(root: Path) -> None:
         check=False,
     )
     assert done.returncode == 0, done.stderr
-    assert "node and npm are not here" in done.stdout
+    assert "node and npm are not installed" in done.stdout

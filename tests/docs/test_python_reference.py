@@ -1,4 +1,4 @@
-"""The Python reference covers every public name, and the examples in docstrings are true."""
+"""Tests that the Python reference covers every public name and that docstring examples pass."""
 
 from __future__ import annotations
 
@@ -39,12 +39,12 @@ def is_documented(path):
     return bool(has_entry and value.__doc__)
 
 
-def test_the_reference_covers_every_public_name():
+def test_reference_covers_every_public_name():
     assert [path for path in PUBLIC if not is_documented(path)] == []
 
 
 @pytest.mark.parametrize("path", WITH_EXAMPLES)
-def test_the_examples_of_a_docstring_are_true(path, tmp_path, monkeypatch):
+def test_docstring_examples_pass(path, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     text = inspect.getdoc(attrgetter(path)(journeysim) if path else journeysim)
     results = doctest.DocTestRunner().run(doctest.DocTestParser().get_doctest(text, {}, path, None, 0))
@@ -52,6 +52,6 @@ def test_the_examples_of_a_docstring_are_true(path, tmp_path, monkeypatch):
     assert results.failed == 0
 
 
-def test_a_name_from_other_libraries_points_to_ours():
+def test_name_from_another_library_suggests_the_equivalent():
     with pytest.raises(AttributeError, match=r"use run\(journey, grid"):
         _ = journeysim.sweep

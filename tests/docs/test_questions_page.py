@@ -1,4 +1,4 @@
-"""The page of questions: every one of them is answered, and its lines change something."""
+"""Tests that every example option in "What you can ask" runs and affects the results."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_both_languages_have_the_same_questions() -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("language", PAGES)
-def test_every_question_has_an_answer_of_its_own(language: str, tmp_path: Path) -> None:
+def test_every_example_option_differs_from_the_baseline(language: str, tmp_path: Path) -> None:
     folder = tmp_path / "my-branch"
     assert journeysim("new", str(folder), "--market", "--lang", language).returncode == 0
     what_if = folder / "what-if.yaml"

@@ -1,4 +1,4 @@
-"""README.md and README.zh.md: the example is what the program answers, and files that they name are there."""
+"""Tests that the READMEs quote the program's output and refer to files that exist."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.support.docs.quoted_outputs import check_output
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.zh.md"])
-def test_files_that_it_names_are_there(name: str) -> None:
+def test_referenced_files_exist(name: str) -> None:
     text = (ROOT / name).read_text(encoding="utf-8")
     named = re.findall(r"\]\(([^)#:]+)\)|`((?:journeys|scenarios|docs|schemas)/[^`*]*)`", text)
     files = {one or other for one, other in named}
@@ -23,7 +23,7 @@ def test_files_that_it_names_are_there(name: str) -> None:
 
 
 @pytest.mark.claims
-def test_example_is_what_the_main_scenario_answers(tmp_path: Path) -> None:
+def test_main_scenario_answers_as_quoted(tmp_path: Path) -> None:
     (example,) = [block for block in blocks(ROOT / "README.md") if block.text.startswith("Lunch-hour relief")]
     done = subprocess.run(
         [sys.executable, "-m", "journeysim", "run", "scenarios/lunch-hour.yaml", "--out", str(tmp_path)],
@@ -32,5 +32,5 @@ def test_example_is_what_the_main_scenario_answers(tmp_path: Path) -> None:
         text=True,
         check=True,
     )
-    # Where the run is kept is the reader's own.
+    # The output folder differs between users.
     check_output(example, done.stdout.replace(str(tmp_path), "runs").replace(".venv/bin/", ""))

@@ -1,4 +1,4 @@
-"""Limits that pages name are the program's: few runs come near them."""
+"""Tests that the report limits stated in the docs match the code."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ REPORT, COMMANDS = (
 WORDS = {5: "five", 6: "six"}
 
 
-def test_limits_are_those_of_the_program() -> None:
+def test_documented_limits_match_the_code() -> None:
     assert f"{WORDS[MAX_FIGURES]} at most" in REPORT
-    assert f"Of more than {WORDS[MAX_LINES]} options" in REPORT
-    assert f"the {WORDS[MAX_LINES - 1]} whose waits" in REPORT
-    assert f"With {WORDS[MIN_OPTIONS_FOR_OVERVIEW]} options or more beside the baseline" in REPORT
-    assert f"{MIN_REPLICATIONS} at least" in COMMANDS
+    assert f"more than {WORDS[MAX_LINES]} options" in REPORT
+    assert f"the {WORDS[MAX_LINES - 1]} options that change the wait most" in REPORT
+    assert f"{WORDS[MIN_OPTIONS_FOR_OVERVIEW]} or more options besides the baseline" in REPORT
+    assert f"At least {MIN_REPLICATIONS}." in COMMANDS

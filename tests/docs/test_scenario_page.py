@@ -1,4 +1,4 @@
-"""The page on scenarios says what is so."""
+"""Tests that the examples in the scenario reference behave as described."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ def block(name: str) -> Scenario:
     return parse_scenario(BLOCKS[name], f"{name}.yaml", ROOT / "scenarios")
 
 
-def test_every_metric_is_on_its_page() -> None:
+def test_every_metric_is_documented() -> None:
     page = (ROOT / "docs/reference/metrics.md").read_text(encoding="utf-8")
     listed = re.findall(r"^- `(\w+)`: ", page, re.MULTILINE)
     assert sorted(listed) == sorted(list_metric_names(in_market=True))
 
 
-def test_options_are_as_the_page_says() -> None:
+def test_option_examples() -> None:
     assert [option.name for option in block("As it is").options] == ["Today"]
     named = block("One more teller")
     assert [option.name for option in named.options] == ["Today", "Fifth teller at lunch", "No machines"]
@@ -40,7 +40,7 @@ def test_options_are_as_the_page_says() -> None:
     assert block("One more remedy").options[-1].name == "Five machines"
 
 
-def test_markets_are_as_the_page_says() -> None:
+def test_market_examples() -> None:
     worth = [option.market for option in block("What is it worth?").options]
     assert worth[0] is not None
     assert worth[0].people == 30_000
@@ -62,13 +62,13 @@ def test_markets_are_as_the_page_says() -> None:
     assert counts[1][1] == 5
 
 
-def test_the_period_and_the_contrast_of_the_page() -> None:
+def test_period_and_contrast_example() -> None:
     bad = block("A bad month")
     assert [option.passes for option in bad.options] == [False, True, False, True]
     (echo,) = bad.contrasts
     assert (echo.of, echo.less) == (("Bad month", "Today"), ("Bad and silent", "Silent"))
 
 
-def test_files_that_it_names_are_there() -> None:
+def test_linked_files_exist() -> None:
     for name in re.findall(r"\]\(([^)#]+)", PAGE):
         assert (ROOT / "docs/reference" / name).exists(), name

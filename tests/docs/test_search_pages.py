@@ -1,7 +1,7 @@
-"""The pages on golden, select and sensitivity: their options, defaults and answers are the program's.
+"""Tests that the guides to golden, select and sensitivity match the program's flags and output.
 
-The reference of the command line is made from the program, see test_journey_map.py; test_blocks.py runs the
-commands.
+Flags are compared with the generated command reference, which test_journey_map.py checks. test_blocks.py runs
+the commands.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ REFERENCE = (ROOT / "docs/reference/cli.md").read_text(encoding="utf-8")
 
 
 def defaults(command: str) -> dict[str, str]:
-    """What stands for each option of a command that is left out; nothing where there is no default."""
+    """Return the default of each flag of a command, or an empty string if the flag has none."""
     (section,) = re.findall(rf"^## {command}\n(.*?)(?=^## |\Z)", REFERENCE, re.MULTILINE | re.DOTALL)
     rows = re.findall(r"^- (`-.*?`): (.*)$", section, re.MULTILINE)
     rows += [(name, "") for name in re.search(r"^- also (.*)$", section, re.MULTILINE)[1].split(", ")]
@@ -38,13 +38,13 @@ def defaults(command: str) -> dict[str, str]:
 @pytest.mark.parametrize(
     ("command", "page"), [("golden", GOLDEN), ("select", SELECTION), ("sensitivity", SENSITIVITY)]
 )
-def test_options_that_a_page_names_exist(command: str, page: str) -> None:
+def test_documented_flags_exist(command: str, page: str) -> None:
     named = set(re.findall(r"(?<=[` ])--([a-z-]+)", page))
     assert named
     assert named <= defaults(command).keys()
 
 
-def test_defaults_are_those_of_the_program() -> None:
+def test_documented_defaults_match_the_program() -> None:
     select, varied = (defaults(command) for command in ("select", "sensitivity"))
     assert f"`--replications`, {DEFAULT_SCREENING} by default" in GOLDEN
     assert f"`--fresh`, {DEFAULT_FRESH} by default" in GOLDEN
@@ -55,10 +55,10 @@ def test_defaults_are_those_of_the_program() -> None:
 
 
 @pytest.mark.claims
-def test_the_answer_of_sensitivity_and_what_it_varies() -> None:
+def test_answer_of_sensitivity_matches_the_page() -> None:
     (shown,) = [block for block in blocks(ROOT / "docs/how-to/sensitivity.md") if block.is_output]
     found = sensitivity(ROOT / "journeys/city-branch.yaml", "wait_within_target_fraction")
     check_output(shown, textwrap.fill(sensitivity_answer(found), 100))
-    table = SENSITIVITY.split("| what | moved |")[1].split("\n\n")[0]
+    table = SENSITIVITY.split("| parameter | what is varied |")[1].split("\n\n")[0]
     for kind in {str(one.kind) for one in found.swings}:
         assert {"fails": "failures"}.get(kind, kind) in table

@@ -1,4 +1,4 @@
-"""Every map and scenario that ships: it passes `check`, it runs, and it is what its comments say."""
+"""Tests that every bundled map and scenario is valid, runs and behaves as documented."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ MEASURED: dict[str, tuple[dict[str, Any], float, float, float]] = {
     "fifth teller": ({"staff.tellers.count": {"09:00": 4, "11:30": 5, "13:30": 4}}, 2.5, 4.7, 0.014),
     "three tellers": ({"staff.tellers.count": 3}, 7.6, 12.8, 0.105),
 }
-"""What the prototype of the model gave: wait for a counter, the same at lunch (min), share giving up."""
+"""Reference results: mean counter wait (min), mean lunchtime wait (min) and abandonment rate."""
 
 
-def test_the_maps_and_scenarios_that_the_readme_names_are_there() -> None:
+def test_readme_lists_the_bundled_maps_and_scenarios() -> None:
     text = (ROOT / "journeys/README.md").read_text(encoding="utf-8")
     table = re.findall(r"^\| `([\w-]+)\.yaml` \|", text, re.MULTILINE)
     assert sorted(table) == sorted(file.stem for file in MAPS)
@@ -52,7 +52,7 @@ def test_the_maps_and_scenarios_that_the_readme_names_are_there() -> None:
     assert {file.stem for file in SCENARIOS} >= {"lunch-hour", "vip-window", "kiosks", "greeter"}
 
 
-def test_check_accepts_all_in_one_go() -> None:
+def test_check_accepts_all_bundled_files() -> None:
     files = [str(file.relative_to(ROOT)) for file in [*MAPS, *SCENARIOS]]
     done = journeysim("check", *files, folder=ROOT)
     assert done.returncode == 0, done.stderr
@@ -60,14 +60,14 @@ def test_check_accepts_all_in_one_go() -> None:
 
 
 @SHIPPED
-def test_an_editor_finds_the_schema(file: Path) -> None:
+def test_file_names_its_schema(file: Path) -> None:
     kind = "journey" if file in MAPS else "scenario"
     first = file.read_text(encoding="utf-8").splitlines()[0]
     assert first == f"# yaml-language-server: $schema=../schemas/{kind}.json"
 
 
 def small(file: Path) -> Scenario:
-    """What a file holds: forty days at most, and of a market a season with a fifth of its visits."""
+    """Load a file, reduced to at most 40 days or, for a market, to 4 months with 20% of the visits."""
     scenario = load_scenario(file)
     if scenario.baseline_option.market is None:
         options = tuple(replace(option, days=option.days[:40]) for option in scenario.options)
@@ -77,7 +77,7 @@ def small(file: Path) -> Scenario:
 
 
 def runs_of_all() -> list[Any]:
-    """Every file; most markets only among the slow tests."""
+    """Return a test parameter for every bundled file, with most scenarios marked as slow."""
     quick = {"lunch-hour", "rival-opens", "vip-window", "kiosks", "greeter", "yanglaojin"}
     slow = pytest.mark.slow
     return [
@@ -88,13 +88,13 @@ def runs_of_all() -> list[Any]:
 
 @cache
 def short_run(file: Path) -> Run:
-    """One replication of what a file holds."""
+    """Run one replication of the reduced version of a file."""
     return run(small(file), replications=1, jobs=1, steps=False)
 
 
 @pytest.mark.parametrize("file", runs_of_all())
 @pytest.mark.parametrize("language", ["en", "zh"])
-def test_the_first_page_can_be_read_without_a_terminal(file: Path, language: Language) -> None:
+def test_first_report_page_mentions_no_commands(file: Path, language: Language) -> None:
     with use_language(language):
         page = build_first_page(short_run(file))
     sentences = [*page.lead, page.footer, *(text for _, texts in page.notes for text in texts)]
@@ -103,7 +103,7 @@ def test_the_first_page_can_be_read_without_a_terminal(file: Path, language: Lan
 
 
 @pytest.mark.parametrize("file", runs_of_all())
-def test_it_runs_and_every_visit_ends(file: Path) -> None:
+def test_file_runs_and_every_visit_ends(file: Path) -> None:
     done = short_run(file)
     for option in done.options:
         found = {name: estimate.mean for name, estimate in option.metrics.items()}
@@ -114,35 +114,35 @@ def test_it_runs_and_every_visit_ends(file: Path) -> None:
 
 
 @SHIPPED
-def test_nothing_of_the_maker_is_left_in_it(file: Path) -> None:
+def test_file_has_no_local_paths_todos_or_long_lines(file: Path) -> None:
     text = file.read_text(encoding="utf-8")
     assert not re.search(r"(?<![\w.])/(work|home|tmp|Users)/|\bTODO\b|\btbd\b|\t", text)
-    # What `journeysim fit` writes has its numbers and what they rest on in one line.
+    # `journeysim fit` writes each estimate and its basis on one long line.
     assert file.stem == "call-centre" or max(len(line) for line in text.splitlines()) <= 110
 
 
 def wait_min(steps: pl.DataFrame) -> pl.Series:
-    """Minutes from joining until service or giving up."""
+    """Return the minutes from joining the queue until service or abandonment."""
     until = pl.min_horizontal(pl.col("started_min").fill_nan(None), pl.col("ended_min").fill_nan(None))
     return steps.select(until - pl.col("joined_min")).to_series()
 
 
 @pytest.mark.parametrize("name", MEASURED)
-def test_measured_branch_gives_the_measurements_back(name: str) -> None:
+def test_measured_branch_reproduces_the_reference_results(name: str) -> None:
     patch, wait, at_lunch, gave_up = MEASURED[name]
     journey = load_journey(ROOT / "journeys/measured-branch.yaml").patched(patch)
     steps = run(journey, replications=15, jobs=1, seed=11).steps
     counter = steps.filter(pl.col("touchpoint").is_in(["counter", "vip_counter"]))
     lunch = counter.filter(pl.col("joined_min").is_between(*LUNCH_MIN, closed="left"))
     visits = steps.select("replication", "day", "visit_id").n_unique()
-    # About three standard errors of 15 replications, and the rounding of what was measured.
+    # The tolerances cover about 3 standard errors of 15 replications, plus rounding of the references.
     assert wait_min(counter).mean() == pytest.approx(wait, rel=0.08)
     assert wait_min(lunch).mean() == pytest.approx(at_lunch, rel=0.08)
     assert (steps["outcome"] == "reneged").sum() / visits == pytest.approx(gave_up, abs=0.006)
     assert visits / (15 * 20) == pytest.approx(316, rel=0.02)
 
 
-def test_city_branch_has_all_that_a_planner_expects() -> None:
+def test_city_branch_uses_the_main_map_features() -> None:
     journey = load_journey(ROOT / "journeys/city-branch.yaml")
     touchpoints = journey.touchpoints.values()
     assert {touchpoint.stage for touchpoint in touchpoints} == {
@@ -170,7 +170,7 @@ def test_classic_bank_is_the_textbook_bank() -> None:
 
 
 def names_in(journey: Journey) -> list[str]:
-    """Every word of a map that is the planner's own."""
+    """Return all user-defined names in a map."""
     parts: list[Mapping[str, Any]] = [journey.segments, journey.needs, journey.staff, journey.queues]
     names = [journey.name, journey.description, *journey.touchpoints]
     names += [name for part in parts for name in part]
@@ -180,13 +180,13 @@ def names_in(journey: Journey) -> list[str]:
 
 
 def comments_of(file: Path) -> list[str]:
-    """Comments of a shipped file, but for the first line and commands."""
+    """Return a file's comments, except the schema line and example commands."""
     lines = file.read_text(encoding="utf-8").splitlines()[1:]
     comments = [line.split("# ", 1)[1] for line in lines if "# " in line]
     return [text for text in comments if not text.startswith("  journeysim run ")]
 
 
-def test_wangdian_and_its_what_if_are_wholly_in_chinese() -> None:
+def test_chinese_example_contains_no_english() -> None:
     journey = load_journey(ROOT / "journeys/wangdian.yaml")
     asked = load_scenario(ROOT / "scenarios/yanglaojin.yaml")
     assert asked.baseline_option.journey.language == journey.language == "zh"
@@ -202,7 +202,7 @@ def test_wangdian_and_its_what_if_are_wholly_in_chinese() -> None:
     assert not [text for text in comments if not re.search(r"[\u4e00-\u9fff]", text)]
 
 
-def test_on_pension_day_a_helping_hand_is_worth_more_than_a_machine() -> None:
+def test_extra_staff_helps_more_than_a_machine_on_pension_day() -> None:
     done = run(load_scenario(ROOT / "scenarios/yanglaojin.yaml"), replications=8, jobs=1, steps=False)
     in_time = {
         option.name: option.versus_baseline["wait_within_target_fraction"].difference
@@ -214,17 +214,17 @@ def test_on_pension_day_a_helping_hand_is_worth_more_than_a_machine() -> None:
     assert recommend_option(done).option == "贵宾室柜员支援柜台"
 
 
-def test_call_centre_thanks_its_source() -> None:
+def test_call_centre_data_is_credited() -> None:
     text = (ROOT / "journeys/data/README.md").read_text(encoding="utf-8")
     for word in ("Guedj", "Mandelbaum", "Technion", "Anonymous Bank"):
         assert word in text
 
 
-def test_lunch_hour_asks_the_four_questions() -> None:
+def test_lunch_hour_options_have_the_expected_effect_on_waits() -> None:
     scenario = load_scenario(ROOT / "scenarios/lunch-hour.yaml")
     names = ["Today", "Fifth teller at lunch", "VIP window opened to all", "One more machine"]
     assert [option.name for option in scenario.options] == names
-    # Waits do not need the year: a month of the branch is enough.
+    # One month is enough to compare waits.
     month = ("market.months=1", "market.burn_in_months=1", "worlds=none")
     done = run(
         load_scenario(ROOT / "scenarios/lunch-hour.yaml", changes=month), replications=4, jobs=1, steps=False

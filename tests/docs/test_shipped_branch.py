@@ -1,4 +1,4 @@
-"""The city branch: appointments, approvals, complaints, real offices' hours, and what its README says."""
+"""Tests of the city branch's arrivals, appointments, approvals, complaints and documented results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ PATCHES: dict[str, dict[str, Any]] = {
     "three tellers": {"staff.tellers.count": 3},
 }
 SHAPE = (0.1234, 0.1070, 0.1381, 0.1535, 0.1515, 0.1402, 0.1261, 0.0601)
-"""Share of the day in each hour open, as journeys/data/README.md has it."""
+"""Share of daily arrivals in each opening hour, from journeys/data/README.md."""
 
 
 @pytest.fixture(scope="module")
@@ -51,7 +51,7 @@ def mean(steps: pl.DataFrame) -> float:
     return float(steps["wait_min"].to_numpy().mean())
 
 
-def test_arrivals_have_the_shape_of_the_offices(branch: Journey) -> None:
+def test_arrival_profile_matches_the_office_data(branch: Journey) -> None:
     assert isinstance(branch.arrivals.per_hour, dict)
     rates = list(branch.arrivals.per_hour.values())
     assert list(branch.arrivals.per_hour) == [60 * hour for hour in range(9, 17)]
@@ -59,7 +59,7 @@ def test_arrivals_have_the_shape_of_the_offices(branch: Journey) -> None:
     assert [rate / sum(rates) for rate in rates] == pytest.approx(SHAPE, abs=0.0003)
 
 
-def test_as_many_come_as_to_the_measured_branch(branch: Journey, today: pl.DataFrame) -> None:
+def test_daily_visits_match_the_measured_branch(branch: Journey, today: pl.DataFrame) -> None:
     booked = branch.arrivals.booked
     rule = branch.arrivals.appointments
     assert booked is not None
@@ -68,10 +68,10 @@ def test_as_many_come_as_to_the_measured_branch(branch: Journey, today: pl.DataF
     assert visits(today) / (8 * 20) == pytest.approx(316, rel=0.02)
 
 
-def test_most_who_are_booked_come_early_and_few_not_at_all(today: pl.DataFrame) -> None:
+def test_booked_customers_mostly_arrive_early_with_few_no_shows(today: pl.DataFrame) -> None:
     booked = today.filter(pl.col("need") == "booked_advice", pl.col("step") == 1)
     assert booked.height / (8 * 20) == pytest.approx(16 * (1 - 0.045), rel=0.03)
-    # Before the first slot, at 09:30, more than half are there.
+    # More than half of the customers booked for the first slot (09:30) arrive early.
     early = booked.filter(pl.col("joined_min") < 9.5 * 60).height / (8 * 20)
     assert 0.5 < early < 2.5
     assert set(today.filter(pl.col("touchpoint") == "appointment")["need"]) == {"booked_advice"}
@@ -92,9 +92,7 @@ def test_the_teller_is_held_while_the_supervisor_approves(branch: Journey) -> No
     }
 
 
-def test_complaints_have_a_room_of_their_own_and_advisers_who_take_them_first(
-    branch: Journey, today: pl.DataFrame
-) -> None:
+def test_complaints_have_their_own_room_and_priority(branch: Journey, today: pl.DataFrame) -> None:
     assert branch.staff["advisers"].serves[0] == "complaint_line"
     complaints = today.filter(pl.col("need") == "complaint")
     assert set(complaints["touchpoint"]) == {"welcome", "complaint_room"}
@@ -102,7 +100,7 @@ def test_complaints_have_a_room_of_their_own_and_advisers_who_take_them_first(
 
 
 @pytest.mark.parametrize("name", PATCHES)
-def test_it_comes_out_as_its_readme_says(branch: Journey, today: pl.DataFrame, name: str) -> None:
+def test_results_match_the_readme(branch: Journey, today: pl.DataFrame, name: str) -> None:
     text = (ROOT / "journeys/README.md").read_text(encoding="utf-8").split("\n## ")[1]
     row = re.search(rf"^\| {name} \|(.*)\|$", text, re.MULTILINE)
     assert row is not None
@@ -110,18 +108,18 @@ def test_it_comes_out_as_its_readme_says(branch: Journey, today: pl.DataFrame, n
     wait, at_lunch, in_the_morning, gave_up = map(float, found)
     steps = today if not PATCHES[name] else with_waits(branch.patched(PATCHES[name]), replications=8)
     counter = steps.filter(pl.col("touchpoint").is_in(["counter", "vip_counter"]))
-    # About three standard errors of eight replications.
+    # The tolerances are about 3 standard errors of 8 replications.
     assert mean(counter) == pytest.approx(wait, rel=0.12)
     assert mean(joined(counter, LUNCH_MIN)) == pytest.approx(at_lunch, rel=0.2)
     assert mean(joined(counter, MORNING_MIN)) == pytest.approx(in_the_morning, rel=0.25)
     assert (steps["outcome"] == "reneged").sum() / visits(steps) == pytest.approx(gave_up / 100, abs=0.008)
 
 
-def test_wangdian_has_work_for_no_more_than_it_has() -> None:
+def test_wangdian_has_no_warnings() -> None:
     assert load_journey(ROOT / "journeys/wangdian.yaml").warnings == ()
 
 
-def test_classic_bank_says_what_is_not_the_textbooks() -> None:
+def test_classic_bank_marks_its_assumptions() -> None:
     text = (ROOT / "journeys/classic-bank.yaml").read_text(encoding="utf-8")
     assert re.search(r"per_hour: 45 +# assumption", text)
     assert re.search(r"capacity: 15 +# assumption", text)

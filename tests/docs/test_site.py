@@ -1,4 +1,4 @@
-"""The site that `make docs` makes: no warning, every page in a table of contents, nothing from a network."""
+"""Tests that the documentation site builds without warnings, is complete and works offline."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ COMMAND = re.search(r"\$\(BIN\)/sphinx-build (.*)", (ROOT / "Makefile").read_tex
 
 
 def build(source: Path, folder: Path) -> subprocess.CompletedProcess[str]:
-    """Make the site with the options that the Makefile has."""
+    """Build the site with the Sphinx options from the Makefile."""
     assert COMMAND
     options = COMMAND[1].replace("build/doctrees docs build/docs", "").split()
     return subprocess.run(
@@ -39,8 +39,8 @@ def build(source: Path, folder: Path) -> subprocess.CompletedProcess[str]:
     )
 
 
-def test_the_site(tmp_path: Path) -> None:
-    """One test, as the site takes long to make."""
+def test_site_builds_and_is_self_contained(tmp_path: Path) -> None:
+    """All checks share one test because the build is slow."""
     done = build(ROOT / "docs", tmp_path)
     assert done.returncode == 0, done.stderr
     site = tmp_path / "site"
@@ -107,7 +107,7 @@ def formulas_are_mathml(trees: dict[str, ET.Element]) -> None:
     assert left == []
 
 
-def test_a_page_outside_the_contents_and_other_faults_end_the_build(tmp_path: Path) -> None:
+def test_orphan_page_broken_link_and_bad_formula_fail_the_build(tmp_path: Path) -> None:
     source = tmp_path / "source"
     source.mkdir()
     for name in ("conf.py", "_extensions", "_static"):

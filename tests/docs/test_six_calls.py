@@ -1,4 +1,4 @@
-"""Six calls to a mortgage: contacts and days as its README says, and the loan log's rework and delays."""
+"""Tests that the six-calls mortgage matches its README and the loan log's rework and delays."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ README = ROOT / "journeys/README.md"
 
 @pytest.fixture(scope="module")
 def steps(tmp_path_factory: pytest.TempPathFactory) -> pl.DataFrame:
-    """Every step of today's map in one long run."""
+    """All steps from one long run of the baseline map."""
     file = tmp_path_factory.mktemp("long") / "long.yaml"
     map_file = ROOT / "journeys/six-calls.yaml"
     file.write_text(f"scenario: Long\njourney: {map_file}\nfirst_day: 2027-01-04\ndays: 300\nseed: 5\n")
@@ -27,7 +27,7 @@ def steps(tmp_path_factory: pytest.TempPathFactory) -> pl.DataFrame:
 
 
 def share_going_on(steps: pl.DataFrame, origin: str, to: str, *, segment: str | None = None) -> float:
-    """Share of an origin's steps after which the same visit goes on at ``to``."""
+    """Return the share of steps at ``origin`` that are followed by ``to`` in the same visit."""
     if segment is not None:
         steps = steps.filter(pl.col("segment") == segment)
     ordered = steps.sort("day", "visit_id", "step")
@@ -37,7 +37,7 @@ def share_going_on(steps: pl.DataFrame, origin: str, to: str, *, segment: str | 
 
 
 @pytest.mark.claims
-def test_readme_has_todays_contacts_and_what_each_remedy_spares() -> None:
+def test_readme_results_match_the_simulation() -> None:
     remedies = run(load_scenario(ROOT / "scenarios/fewer-calls.yaml"), replications=2, jobs=1, steps=False)
     text = README.read_text(encoding="utf-8").split("## six-calls")[1].split("\n## ")[0]
     rows = re.findall(r"^\| ([a-z ]+) \| ([−\d.]+)(?: ± [\d.]+)? \| ([−\d.]+)(?: ± [\d.]+)? \|$", text, re.M)
@@ -51,17 +51,17 @@ def test_readme_has_todays_contacts_and_what_each_remedy_spares() -> None:
                 for name in ("contacts_per_case", "days_to_resolution_mean")
             ]
         said = [float(number.replace("−", "-")) for number in (contacts, days)]
-        # About four standard errors of two replications, which differ in the cases that trouble hits.
+        # The tolerances are about 4 standard errors of 2 replications.
         assert found[0] == pytest.approx(said[0], abs=0.08)
         assert found[1] == pytest.approx(said[1], abs=0.3)
 
 
-def test_tables_lead_with_contacts_and_days_where_cases_go_on_and_only_there(tmp_path) -> None:
+def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> None:
     few = ("--details", "--replications", "1", "--jobs", "1")
     table = journeysim("run", str(ROOT / "journeys/six-calls.yaml"), *few, folder=tmp_path).stdout
     head = table.split("-----")[0]
     assert re.search(r"contacts +days to +wait", head)
-    assert re.search(r"a case +resolve +min", head)
+    assert re.search(r"per case +resolve +min", head)
     branch = journeysim("run", str(ROOT / "journeys/classic-bank.yaml"), *few, folder=tmp_path).stdout
     assert "served" in branch
     assert "contacts" not in branch
@@ -69,7 +69,7 @@ def test_tables_lead_with_contacts_and_days_where_cases_go_on_and_only_there(tmp
 
 
 @pytest.mark.slow
-def test_more_staff_moves_neither_headline() -> None:
+def test_more_staff_changes_neither_contacts_nor_days() -> None:
     journey = load_journey(ROOT / "journeys/six-calls.yaml")
     options = {"Today": {}, "Third file checker": {"staff.file_checkers.count": 3}}
     scenario = what_if(journey, options, first_day="2027-01-04", days=120)
@@ -79,7 +79,7 @@ def test_more_staff_moves_neither_headline() -> None:
     assert checker.versus_baseline["wait_mean_min"].difference.difference < -1
 
 
-def test_incomplete_files_are_as_many_as_in_the_log(steps: pl.DataFrame) -> None:
+def test_share_of_incomplete_files_matches_the_log(steps: pl.DataFrame) -> None:
     assert share_going_on(steps, "file_check", "missing_call") == pytest.approx(0.646, abs=0.02)
     assert share_going_on(steps, "recheck", "missing_call") == pytest.approx(0.415, abs=0.02)
     own = share_going_on(steps, "file_check", "missing_call", segment="self_employed")
@@ -87,7 +87,7 @@ def test_incomplete_files_are_as_many_as_in_the_log(steps: pl.DataFrame) -> None
 
 
 def contacts_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
-    """First touchpoint of each contact, with the one before in its case and the days between."""
+    """Return each contact's first step, with the case's previous contact and the days since then."""
     first = steps.sort("case_id", "day", "step").group_by("case_id", "day", maintain_order=True).first()
     return first.with_columns(
         before=pl.col("touchpoint").shift(1).over("case_id"),
@@ -95,15 +95,15 @@ def contacts_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
     )
 
 
-def test_papers_come_after_as_many_days_as_in_the_log(steps: pl.DataFrame) -> None:
+def test_document_delay_matches_the_log(steps: pl.DataFrame) -> None:
     contacts = contacts_of_cases(steps).filter(pl.col("date") < pl.col("date").max())
     straight = contacts.filter(pl.col("touchpoint") == "file_check", pl.col("before") == "application")
-    # Whole days with Sundays moved: 9.84 observed, 10.06 fitted.
+    # In whole days, with Sundays moved to an open day: 9.84 observed, 10.06 fitted.
     assert float(straight["days"].to_numpy().mean()) == pytest.approx(10.0, abs=0.4)
     assert set(contacts["date"].dt.weekday()) == {1, 2, 3, 4, 5, 6}
 
 
-def test_a_case_without_trouble_takes_four_contacts() -> None:
+def test_case_without_problems_takes_four_contacts() -> None:
     journey = load_journey(ROOT / "journeys/six-calls.yaml")
     smooth = journey.patched(
         {
@@ -117,7 +117,7 @@ def test_a_case_without_trouble_takes_four_contacts() -> None:
         }
     )
     steps = run(smooth, replications=1, jobs=1).steps
-    # Of cases that began before the run, their first contacts are not among the steps.
+    # Exclude cases from the warm-up, whose first contacts are not in the table of steps.
     cases = (
         steps.filter(pl.col("case_id") >= 0)
         .group_by("case_id")

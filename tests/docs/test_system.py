@@ -1,4 +1,4 @@
-"""What `make system` brings works here: a font with Chinese glyphs, a browser without a screen."""
+"""Tests that the Chinese font and headless browser installed by `make system` work."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def test_chinese_font_draws_every_glyph(chinese_font: Path, tmp_path: Path) -> N
 
 
 @pytest.mark.slow
-def test_browser_runs_a_page_without_a_screen(chromium: Callable[..., str], tmp_path: Path) -> None:
+def test_headless_browser_runs_a_script(chromium: Callable[..., str], tmp_path: Path) -> None:
     page = tmp_path / "page.html"
     page.write_text(
         "<!doctype html><meta charset=utf-8><p id=p></p><script>p.textContent = '网点' + 6 * 7</script>",
