@@ -1,4 +1,4 @@
-"""Tables of people's own: counts of arrivals and rosters from CSV in any dialect, and from Excel."""
+"""Arrival counts and rosters in users' own tables, from any CSV dialect or from Excel."""
 
 # ruff: noqa: E501 (one table and one message a line read best)
 
@@ -55,31 +55,31 @@ GRIDS = {
 
 
 @pytest.mark.parametrize("name", GRIDS)
-def test_counts_are_arrivals_whatever_the_file_looks_like(tmp_path: Path, name: str) -> None:
+def test_counts_give_arrival_rates_in_every_file_format(tmp_path: Path, name: str) -> None:
     journey = counted(tmp_path, GRIDS[name], scale=2)
-    # 10 in half an hour are 20 an hour, times 2.
+    # A count of 10 in 30 min is 20 an hour, which is then scaled by 2.
     assert journey.per_hour_on(MONDAY) == ((510, 40), (540, 56), (570, 0))
     assert journey.per_hour_on(date(2027, 2, 10)) == ((510, 32), (540, 36), (570, 0))
 
 
-def test_a_date_of_the_table_has_its_own_counts_and_others_the_mean_of_their_weekday(tmp_path: Path) -> None:
+def test_listed_dates_use_own_counts_and_others_weekday_mean(tmp_path: Path) -> None:
     table = "t,2027-02-01,2027-02-08,2027-02-02,2027-02-03\n08:30,10,20,1,1\n09:00,4,,1,1\n"
     journey = counted(tmp_path, table)
     assert journey.per_hour_on(MONDAY) == ((510, 20), (540, 8), (570, 0))
     assert journey.per_hour_on(date(2027, 2, 15)) == ((510, 30), (540, 8), (570, 0))
-    assert "empty cells count as unknown, not as 0, found 2027-02-08 09:00" in str(journey.warnings[0])
+    assert "empty cells are treated as unknown, not as 0, found 2027-02-08 09:00" in str(journey.warnings[0])
 
 
-def test_an_empty_cell_matters_while_the_doors_are_open(tmp_path: Path) -> None:
+def test_empty_cell_warns_only_during_opening_hours(tmp_path: Path) -> None:
     table = "time,mon,tue,wed\n08:00,,1,1\n09:00,1,1,1\n10:00,,1,1\n"
     assert str(counted(tmp_path, table).warnings[0]).endswith("found mon 08:00")
 
 
-def test_excel_keeps_times_and_dates(tmp_path: Path) -> None:
+def test_excel_times_and_dates_are_read(tmp_path: Path) -> None:
     shutil.copy(ROOT / "tests" / "data" / "tickets.xlsx", tmp_path)
     journey = read(tmp_path, arrivals={"counts": {"file": "tickets.xlsx"}})
     assert journey.per_hour_on(MONDAY)[:2] == ((510, 20), (540, 22))
-    assert "titles, totals and other sheets were left out, found Summe, Gesamt, sheet Wochentage" in str(
+    assert "titles, totals and other sheets were ignored, found Summe, Gesamt, sheet Wochentage" in str(
         journey.warnings[0]
     )
     with pytest.raises(InputError, match="no such sheet, found March, hint: known: Februar, Wochentage"):
@@ -89,15 +89,16 @@ def test_excel_keeps_times_and_dates(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("table", "words"),
     [
-        ("t,02/03/2027,03/03/2027\n08:30,1,2\n09:00,1,2\n", "a date that can be read in two ways, found 02/03/2027, hint: write 2027-03-02 or 2027-02-03"),
+        ("t,02/03/2027,03/03/2027\n08:30,1,2\n09:00,1,2\n", ("a date is ambiguous (day first or month first), found 02/03/2027, hint: write 2027-03-02 or "
+            "2027-02-03")),
         ("t,mon,tue,wed\n08:30,1,x,2\n09:00,1,2,3\n", "a count is required at tue 08:30, found x"),
-        ("a,b\n1,2\n", "no table of counts was found, hint: write times of day in rows and weekdays"),
+        ("a,b\n1,2\n", "no table of counts was found, hint: put times of day in rows and weekdays"),
         ("ticket,called\n1,2027-02-01 09:12\n2,2027-02-01 09:15\n", "no table of counts was found"),
-        ("t,Mo,Di,Mo,Di\n08:30,1,2,3,4\n09:00,1,2,3,4\n", "two columns of the same day, found Mo, hint: write dates with their year"),
+        ("t,Mo,Di,Mo,Di\n08:30,1,2,3,4\n09:00,1,2,3,4\n", "two columns have the same day, found Mo, hint: write dates with their year"),
         ("t,mon,tue\n08:30,1,2\n09:00,1,2\n", "the table has no counts for some weekdays on which the branch is open, found wed"),
     ],
 )  # fmt: skip
-def test_tables_that_cannot_be_used(tmp_path: Path, table: str, words: str) -> None:
+def test_invalid_count_table_is_rejected(tmp_path: Path, table: str, words: str) -> None:
     with pytest.raises(InputError) as caught:
         counted(tmp_path, table)
     (problem,) = caught.value.problems
@@ -113,7 +114,7 @@ ROSTERS = {
 
 
 @pytest.mark.parametrize("name", ROSTERS)
-def test_rosters_are_read_from_rows_and_from_tables(tmp_path: Path, name: str) -> None:
+def test_rosters_are_read_in_long_and_wide_format(tmp_path: Path, name: str) -> None:
     text, count = ROSTERS[name]
     (tmp_path / "t.csv").write_text(text, encoding="utf-8")
     journey = read(tmp_path, {"count": count})
@@ -121,19 +122,19 @@ def test_rosters_are_read_from_rows_and_from_tables(tmp_path: Path, name: str) -
     assert journey.roster_on("tellers", WEDNESDAY)[0] == (510, 1)
 
 
-def test_a_roster_names_what_it_leaves_out_and_has_whole_people(tmp_path: Path) -> None:
+def test_roster_reports_ignored_cells_and_requires_whole_numbers(tmp_path: Path) -> None:
     text = "from,mon,tue,wed\n08:30,4,1,1\n09:00,2,,1\nall,6,1,2\n"
     (tmp_path / "t.csv").write_text(text, encoding="utf-8")
     warnings = "\n".join(map(str, read(tmp_path, {"count": {"file": "t.csv"}}).warnings))
-    assert "staff.tellers.count: titles, totals and other sheets were left out, found all" in warnings
-    assert "staff.tellers.count: empty cells count as unknown, not as 0, found tue 09:00" in warnings
+    assert "staff.tellers.count: titles, totals and other sheets were ignored, found all" in warnings
+    assert "staff.tellers.count: empty cells are treated as unknown, not as 0, found tue 09:00" in warnings
     (tmp_path / "t.csv").write_text(text.replace("4", "4.5"), encoding="utf-8")
-    with pytest.raises(InputError, match="whole numbers of people is required, found 4"):
+    with pytest.raises(InputError, match="staff counts must be whole numbers, found 4"):
         read(tmp_path, {"count": {"file": "t.csv"}})
 
 
-def test_what_is_unknown_costs_no_day_its_place() -> None:
-    """Saturdays have no counts in the afternoon, and on one Monday an hour is missing."""
+def test_days_with_missing_counts_are_still_used() -> None:
+    """Saturdays have no afternoon counts, and one Monday has a missing count."""
     days = [date(2027, 1, day) for day in (4, 9, 11, 16)]
     cells = [["t", *days], [time(9), 20.0, 8.0, 20.0, 12.0], [time(13), 40.0, None, None, None]]
     journey = parse_journey(to_text(branch(days={}, hours={"mon-sat": "09:00-17:00"})))
@@ -144,7 +145,7 @@ def test_what_is_unknown_costs_no_day_its_place() -> None:
     ]
 
 
-def test_a_name_for_a_weekday_leaves_it_and_the_next_their_rates() -> None:
+def test_named_weekday_gets_no_day_factor() -> None:
     days = [date(2027, 2, number) for number in range(1, 20) if number % 7 not in (6, 0)]
     cells = [
         ["", *days],
@@ -156,14 +157,14 @@ def test_a_name_for_a_weekday_leaves_it_and_the_next_their_rates() -> None:
     assert [line.split()[0] for line in lines[2:]] == ["mon:", "tue:", "wed:", "thu:", "fri:", "day_cv:"]
 
 
-def test_arrivals_are_measured_from_dated_counts() -> None:
-    # Two usual Mondays of 40, one pay day of twice that; usual Tuesdays differ.
+def test_arrival_rates_are_estimated_from_dated_counts() -> None:
+    # Two typical Mondays have 40 arrivals and a pay day has 80. The two Tuesdays differ.
     dates = ["2027-01-04", "2027-01-11", "2027-01-25", "2027-01-05", "2027-01-12"]
     cells = [["t", *map(date.fromisoformat, dates)], [time(9), 10.0, 10.0, 20.0, 5.0, 35.0]]
     grid = find_count_grid({"a": [*cells, [time(9, 30), 30.0, 30.0, 60.0, 15.0, 25.0]]})
     days = {"pay day": ["25th or before"]}
     journey = parse_journey(to_text(branch(days=days, hours={"mon-fri": "09:00-10:00"})))
-    # Totals of Tuesdays are 20 and 60: ratios of .5 and 1.5, so .5 / 2 less the mean of 1 / 40.
+    # Tuesday totals of 20 and 60 give ratios of 0.5 and 1.5, so day_cv² = 0.5 / 2 - 1 / 40.
     assert estimate_arrivals_yaml(grid, journey).splitlines() == [
         "arrivals:",
         "  per_hour:  # from 5 days",

@@ -1,4 +1,4 @@
-"""Data files of a map: recorded arrivals and observed values, where they may lie, and every refusal."""
+"""Data files of a map: recorded arrivals, empirical values, allowed locations and invalid files."""
 
 # ruff: noqa: DTZ001, E501 (logs hold local times; one case a line reads best)
 
@@ -28,7 +28,7 @@ at,who,why,wait,became
 
 
 def recorded_map(log: Data | None = None, **more: Any) -> Data:
-    """A map with recorded arrivals and no shares."""
+    """Return a map with recorded arrivals and no segment or need shares."""
     data: Data = {
         "journey": "recorded",
         "hours": {"open": "09:00", "close": "17:00"},
@@ -61,7 +61,7 @@ def values_map(**empirical: Any) -> Data:
     return recorded_map(arrivals={"per_hour": 5}, touchpoints=points, **shares)
 
 
-def test_recorded_arrivals_of_a_csv_file(tmp_path: Path) -> None:
+def test_recorded_arrivals_from_csv(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     log = {**LOG, "observed": {"wait": "wait", "outcome": "became"}}
     journey = load(tmp_path, recorded_map(log))
@@ -84,13 +84,13 @@ def test_recorded_arrivals_of_a_csv_file(tmp_path: Path) -> None:
 LENGTHS = "at,who,why,long\n2027-01-05 09:30,vip,cash,0.25\n2027-01-05 09:40,vip,cash,\n2027-01-05 09:50,vip,cash,{}\n"
 
 
-def test_recorded_lengths_belong_to_a_touchpoint(tmp_path: Path) -> None:
+def test_recorded_service_times_belong_to_touchpoint(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(LENGTHS.format(0.5), encoding="utf-8")
     journey = load(tmp_path, recorded_map({**LOG, "service": {"counter": "long"}}))
     recorded = journey.arrivals.recorded
     assert recorded is not None
     np.testing.assert_equal(recorded.service["counter"], [0.25, np.nan, 0.5])
-    # Where a touchpoint is taken out, its lengths go too.
+    # Removing a touchpoint also removes its recorded service times.
     desk = {"stage": "Transact", "queue": "line", "service": {"constant": "3 min"}}
     changes = {"touchpoints.desk": desk, "needs.cash.start": "desk", "needs.advice.start": "desk"}
     changed = journey.patched(changes, ["touchpoints.counter"]).arrivals.recorded
@@ -103,7 +103,7 @@ def test_recorded_lengths_belong_to_a_touchpoint(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("cell", ["7.5", "0", "1", "-0.1", "long"])
-def test_a_recorded_length_is_a_share(cell: str, tmp_path: Path) -> None:
+def test_recorded_service_time_must_be_quantile(cell: str, tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(LENGTHS.format(cell), encoding="utf-8")
     (message,) = refusal(tmp_path, recorded_map({**LOG, "service": {"counter": "long"}}))
     assert f"row 3, column long: a share above 0 and below 1 is required, found {cell}" in message
@@ -112,7 +112,7 @@ def test_a_recorded_length_is_a_share(cell: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "form", ["datetime", "datetime with zone", "date and time", "texts", "date and datetime"]
 )
-def test_recorded_arrivals_of_a_parquet_file(tmp_path: Path, form: str) -> None:
+def test_recorded_arrivals_from_parquet(tmp_path: Path, form: str) -> None:
     moments = [datetime(2027, 1, 4, 9, 30, 30), datetime(2027, 1, 6, 23, 59, 59, 500_000)]
     log = {"file": "log.parquet", "time": "at", "segment": "who", "need": "why"}
     frame = pl.DataFrame({"at": moments, "who": ["vip", "regular"], "why": ["cash", "cash"]})
@@ -133,7 +133,7 @@ def test_recorded_arrivals_of_a_parquet_file(tmp_path: Path, form: str) -> None:
     assert recorded.observed_outcome is None
 
 
-def test_what_the_log_does_not_say_needs_shares(tmp_path: Path) -> None:
+def test_shares_are_required_if_log_lacks_segment_and_need(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     messages = refusal(tmp_path, recorded_map({"file": "log.csv", "time": "at"}))
     assert sum("the key share is missing" in message for message in messages) == 4
@@ -148,7 +148,7 @@ def test_what_the_log_does_not_say_needs_shares(tmp_path: Path) -> None:
     assert compute_arrival_mix(journey) == pytest.approx(np.array([[0.375, 0.375], [0.125, 0.125]]))
 
 
-def test_a_patched_map_reads_its_log_again(tmp_path: Path) -> None:
+def test_patched_map_reloads_log(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     journey = load(tmp_path, recorded_map())
     assert journey.patched({"staff.tellers.count": 3}).arrivals.recorded is not None
@@ -170,23 +170,23 @@ def test_a_patched_map_reads_its_log_again(tmp_path: Path) -> None:
         (",vip,cash", "row 2, column at: a date and time is required, found nothing"),
         (
             "2027-01-04 09:00,vipp,cash",
-            "row 2, column who: an unknown segment, found vipp, hint: did you mean vip?",
+            "row 2, column who: unknown segment, found vipp, hint: did you mean vip?",
         ),
-        ("2027-01-04 09:00,,cash", "row 2, column who: an unknown segment, found nothing"),
+        ("2027-01-04 09:00,,cash", "row 2, column who: unknown segment, found nothing"),
         (
             "2027-01-04 09:00,vip,loan",
-            "row 2, column why: an unknown need, found loan, hint: known: cash, advice",
+            "row 2, column why: unknown need, found loan, hint: known: cash, advice",
         ),
     ],
 )
-def test_rows_that_make_no_sense_are_named(tmp_path: Path, row: str, words: str) -> None:
+def test_invalid_rows_are_reported(tmp_path: Path, row: str, words: str) -> None:
     (tmp_path / "log.csv").write_text(f"at,who,why\n2027-01-04 09:00,vip,cash\n{row}\n", encoding="utf-8")
     (message,) = refusal(tmp_path, recorded_map())
     assert message.startswith("maps/log.csv:3:1: ")
     assert words in message
 
 
-def test_rows_that_are_no_arrivals_are_left_out_and_named(tmp_path: Path) -> None:
+def test_non_arrival_rows_are_ignored_with_warning(tmp_path: Path) -> None:
     rows = [f"B{number:02d},2027-01-04 09:{number:02d}:07,vip,cash" for number in range(40)]
     rows[11] = rows[11].replace("2027-", "2012-")
     rows[12] = "B12,,vip,cash"
@@ -204,15 +204,18 @@ def test_rows_that_are_no_arrivals_are_left_out_and_named(tmp_path: Path) -> Non
     assert all(warning.startswith("maps/map.yaml:") for warning in warnings)
     for words in (
         "more cells than the table has headings (1): left out, such as maps/log.csv, row 14: B13, 2027",
-        "a record without a time of arrival, start or end (1): left out, such as maps/log.csv, row 13: B12",
+        "a record with no arrival, start or end time (1): left out, such as maps/log.csv, row 13: B12",
         "no time at all, as in totals, titles and empty rows (1): left out, such as maps/log.csv, row 42",
-        "the same ticket a second time (1): left out",
-        "a date more than 31 days from all others (1): left out, such as maps/log.csv, row 12: B11, 2012-01-04",
+        "a duplicate ticket (1): left out",
+        (
+            "a date more than 31 days away from all other dates (1): left out, such as maps/log.csv, row 12: "
+            "B11, 2012-01-04"
+        ),
     ):
         assert sum(words in warning for warning in warnings) == 1, warnings
 
 
-def test_observed_waits_and_outcomes_are_checked(tmp_path: Path) -> None:
+def test_observed_waits_and_outcomes_are_validated(tmp_path: Path) -> None:
     rows = (
         "at,wait,became\n2027-01-04 09:00,-1,served\n2027-01-04 09:00,soon,gone\n2027-01-04 09:00,3,served\n"
     )
@@ -221,16 +224,16 @@ def test_observed_waits_and_outcomes_are_checked(tmp_path: Path) -> None:
     data = recorded_map(log, segments={"r": {"share": 1}}, needs={"n": {"share": 1, "start": "counter"}})
     messages = refusal(tmp_path, data)
     assert [message.split(":")[1] for message in messages] == ["2", "3", "3"]
-    assert "row 1, column wait: minutes of 0 or more are required, found -1" in messages[0]
-    assert "row 2, column became: an unknown outcome, found gone, hint: known: served" in messages[1]
+    assert "row 1, column wait: a duration of 0 minutes or more is required, found -1" in messages[0]
+    assert "row 2, column became: unknown outcome, found gone, hint: known: served" in messages[1]
     assert "found soon" in messages[2]
 
 
-def test_a_day_that_could_be_a_month_needs_the_order(tmp_path: Path) -> None:
+def test_ambiguous_date_requires_date_order(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text("at,who,why\n04/01/2027 09:12,vip,cash\n", encoding="utf-8")
     (message,) = refusal(tmp_path, recorded_map())
     assert message.endswith(
-        "found 04/01/2027 09:12, hint: say which stands first with date_order: dmy or date_order: mdy"
+        "found 04/01/2027 09:12, hint: specify the order with date_order: dmy or date_order: mdy"
     )
     for order, day in (("dmy", date(2027, 1, 4)), ("mdy", date(2027, 4, 1))):
         recorded = load(tmp_path, recorded_map({**LOG, "date_order": order})).arrivals.recorded
@@ -238,28 +241,28 @@ def test_a_day_that_could_be_a_month_needs_the_order(tmp_path: Path) -> None:
         assert recorded.dates == (day,)
 
 
-def test_one_of_several_branches_is_named(tmp_path: Path) -> None:
+def test_log_with_several_branches_requires_place(tmp_path: Path) -> None:
     rows = ["2027-01-04 09:12,vip,cash,North", "2027-01-04 09:14,vip,cash,South"]
     (tmp_path / "log.csv").write_text("\n".join(["at,who,why,branch", *rows]), encoding="utf-8")
     (message,) = refusal(tmp_path, recorded_map())
     assert message.endswith(
-        "from_log.place: the records have several places, so name one, hint: one of North, South"
+        "from_log.place: the records cover several branches, so choose one, hint: one of North, South"
     )
     recorded = load(tmp_path, recorded_map({**LOG, "place": "South"})).arrivals.recorded
     assert recorded is not None
     assert recorded.minute.tolist() == [9 * 60 + 14]
 
 
-def test_a_row_is_named_by_its_line_below_a_title(tmp_path: Path) -> None:
+def test_line_number_accounts_for_title_rows(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(
         f"Tickets of January\n\n{CSV}2027-01-04 09:00,nobody,cash,1,served\n", encoding="utf-8"
     )
     assert refusal(tmp_path, recorded_map())[0].startswith(
-        "maps/log.csv:7:1: row 4, column who: an unknown segment"
+        "maps/log.csv:7:1: row 4, column who: unknown segment"
     )
 
 
-def test_many_wrong_rows_are_counted(tmp_path: Path) -> None:
+def test_many_invalid_rows_are_summarised(tmp_path: Path) -> None:
     rows = "".join(f"2027-01-04 09:00,x{number},cash\n" for number in range(500))
     (tmp_path / "log.csv").write_text(f"at,who,why\n{rows}", encoding="utf-8")
     messages = refusal(tmp_path, recorded_map())
@@ -267,12 +270,12 @@ def test_many_wrong_rows_are_counted(tmp_path: Path) -> None:
     assert "and 490 more rows like these" in messages[-1]
 
 
-def test_row_of_a_parquet_file_is_named_without_a_line(tmp_path: Path) -> None:
+def test_parquet_row_is_reported_without_line_number(tmp_path: Path) -> None:
     pl.DataFrame({"at": [datetime(2027, 1, 4, 9)], "who": ["x"], "why": ["cash"]}).write_parquet(
         tmp_path / "log.parquet"
     )
     (message,) = refusal(tmp_path, recorded_map({**LOG, "file": "log.parquet"}))
-    assert message.startswith("maps/log.parquet: row 1, column who: an unknown segment, found x")
+    assert message.startswith("maps/log.parquet: row 1, column who: unknown segment, found x")
 
 
 @pytest.mark.parametrize(
@@ -283,12 +286,12 @@ def test_row_of_a_parquet_file_is_named_without_a_line(tmp_path: Path) -> None:
         ({"at": [True], "d": [date(2027, 1, 4)]}, {"day": "d"}, "arrivals.from_log.time: a column of dates with times"),
         ({"at": [time(9)], "d": [5]}, {"day": "d"}, "arrivals.from_log.day: a column of dates is required, found Int64"),
         ({"at": [datetime(2027, 1, 4)], "who": [5]}, {"segment": "who"}, "arrivals.from_log.segment: a column of text is required"),
-        ({"at": [datetime(2027, 1, 4)], "w": ["x"]}, {"observed": {"wait": "w"}}, "column w: minutes of 0 or more are required, found x"),
+        ({"at": [datetime(2027, 1, 4)], "w": ["x"]}, {"observed": {"wait": "w"}}, "column w: a duration of 0 minutes or more is required, found x"),
         ({"at": [datetime(2027, 1, 4)], "w": [True]}, {"observed": {"wait": "w"}}, "arrivals.from_log.observed.wait: a column of numbers"),
     ],
     ids=str,
 )  # fmt: skip
-def test_columns_of_the_wrong_type(tmp_path: Path, columns: Data, log: Data, words: str) -> None:
+def test_column_of_wrong_type_is_rejected(tmp_path: Path, columns: Data, log: Data, words: str) -> None:
     pl.DataFrame(columns).write_parquet(tmp_path / "log.parquet")
     shares = {"segments": {"regular": {"share": 1}}, "needs": {"cash": {"share": 1, "start": "counter"}}}
     (message,) = refusal(tmp_path, recorded_map({"file": "log.parquet", "time": "at", **log}, **shares))
@@ -298,18 +301,18 @@ def test_columns_of_the_wrong_type(tmp_path: Path, columns: Data, log: Data, wor
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("missing.csv", "there is no such data file, found missing.csv"),
-        ("../outside.csv", "a data file must lie in the map's folder or below, found ../outside.csv"),
-        ("/etc/passwd", "a data file must lie in the map's folder or below"),
-        ("below/../../outside.csv", "a data file must lie in the map's folder or below"),
-        ("link.csv", "a data file must lie in the map's folder or below, found link.csv"),
-        ("linked/outside.csv", "a data file must lie in the map's folder or below"),
+        ("missing.csv", "this data file does not exist, found missing.csv"),
+        ("../outside.csv", "data files must be in the map's folder or a subfolder, found ../outside.csv"),
+        ("/etc/passwd", "data files must be in the map's folder or a subfolder"),
+        ("below/../../outside.csv", "data files must be in the map's folder or a subfolder"),
+        ("link.csv", "data files must be in the map's folder or a subfolder, found link.csv"),
+        ("linked/outside.csv", "data files must be in the map's folder or a subfolder"),
         ("loop.csv", "data file"),
-        ("below", "there is no such data file"),
+        ("below", "this data file does not exist"),
         ("map.yaml", "a .csv, .xlsx or .parquet file is required, found map.yaml"),
         ("a\0b.csv", "the data file cannot be found"),
         ("x" * 5000, "the data file cannot be found"),
-        ("", "there is no such data file"),
+        ("", "this data file does not exist"),
         ("empty.csv", "the data file is empty"),
         ("header.csv", "the data file has no rows"),
         ("broken.parquet", "the data file cannot be read"),
@@ -317,7 +320,7 @@ def test_columns_of_the_wrong_type(tmp_path: Path, columns: Data, log: Data, wor
         ("other.csv", "the data file has no such column, found at, hint: did you mean art?"),
     ],
 )
-def test_files_that_cannot_be_used(tmp_path: Path, name: str, words: str) -> None:
+def test_unusable_file_is_rejected(tmp_path: Path, name: str, words: str) -> None:
     folder = tmp_path / "maps"
     (folder / "below").mkdir(parents=True)
     (tmp_path / "outside.csv").write_text(CSV, encoding="utf-8")
@@ -335,7 +338,7 @@ def test_files_that_cannot_be_used(tmp_path: Path, name: str, words: str) -> Non
     assert words in message
 
 
-def test_link_to_a_file_below_is_fine(tmp_path: Path) -> None:
+def test_symlink_into_subfolder_is_accepted(tmp_path: Path) -> None:
     (tmp_path / "data").mkdir()
     (tmp_path / "data" / "real.csv").write_text(CSV, encoding="utf-8")
     (tmp_path / "log.csv").symlink_to(tmp_path / "data" / "real.csv")
@@ -343,18 +346,18 @@ def test_link_to_a_file_below_is_fine(tmp_path: Path) -> None:
     assert load(tmp_path, recorded_map({**LOG, "file": "data/real.csv"})).arrivals.recorded is not None
 
 
-def test_sizes_are_bounded(tmp_path: Path) -> None:
+def test_file_sizes_are_limited(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("secs\n" + "1\n" * 1_000_001, encoding="utf-8")
-    assert "a distribution has at most 1000000 values" in refusal(tmp_path, values_map())[0]
+    assert "a distribution can have at most 1000000 values" in refusal(tmp_path, values_map())[0]
     log = tmp_path / "log.csv"
     log.write_text("at,who,why\n" + ",,\n" * 5_000_001, encoding="utf-8")
-    assert "a data file has at most 5000000 rows" in refusal(tmp_path, recorded_map())[0]
+    assert "a data file must not have more than 5000000 rows" in refusal(tmp_path, recorded_map())[0]
     with log.open("wb") as file:
         file.truncate(500_000_001)
-    assert "a data file has at most 500 MB" in refusal(tmp_path, recorded_map())[0]
+    assert "a data file must not be larger than 500 MB" in refusal(tmp_path, recorded_map())[0]
 
 
-def test_values_of_a_distribution(tmp_path: Path) -> None:
+def test_empirical_values_are_read_from_file(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("x,secs\na,30\nb, 90 \n", encoding="utf-8")
     service = load(tmp_path, values_map()).touchpoints["counter"].service
     assert service.params.values_min == pytest.approx((0.5, 1.5))
@@ -374,7 +377,7 @@ def test_values_of_a_distribution(tmp_path: Path) -> None:
         ("a\t1 250\nb\t30\n", (20.833333, 0.5)),
     ],
 )
-def test_numbers_are_read_as_people_write_them(
+def test_numbers_are_parsed_in_common_formats(
     tmp_path: Path, rows: str, minutes: tuple[float, float]
 ) -> None:
     (tmp_path / "values.csv").write_text(f"x{rows[1]}secs\n{rows}", encoding="utf-8")
@@ -382,7 +385,7 @@ def test_numbers_are_read_as_people_write_them(
     assert service.params.values_min == pytest.approx(minutes, abs=1e-6)
 
 
-def test_names_are_the_same_however_accents_and_spaces_are_stored(tmp_path: Path) -> None:
+def test_names_match_after_unicode_normalisation(tmp_path: Path) -> None:
     need, copied = "Überweisung groß", "U\u0308berweisung\u00a0groß"
     (tmp_path / "log.csv").write_text(
         f"at,warum\u00a0hier\n2027-01-04\u00a009:00,{copied}\n", encoding="utf-8"
@@ -396,39 +399,42 @@ def test_names_are_the_same_however_accents_and_spaces_are_stored(tmp_path: Path
     assert list(parse_journey(text, "map.yaml", tmp_path).needs) == [need]
 
 
-def test_a_number_that_could_be_a_thousand_times_as_large_is_refused(tmp_path: Path) -> None:
+def test_ambiguous_thousands_separator_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("x;secs\na;1.250\nb;30\n", encoding="utf-8")
     (message,) = refusal(tmp_path, values_map())
-    assert "a number that can be read in two ways, found 1.250, hint: write 1250, or 1.2500" in message
+    assert (
+        "a number is ambiguous (decimal mark or thousands separator), found 1.250, hint: write 1250, or "
+        "1.2500"
+    ) in message
 
 
 @pytest.mark.parametrize("cell", ["-5", "", "x", "nan", "inf", "1e300"])
-def test_values_that_are_none(tmp_path: Path, cell: str) -> None:
+def test_invalid_empirical_value_is_rejected(tmp_path: Path, cell: str) -> None:
     (tmp_path / "values.csv").write_text(f"secs,x\n30,a\n{cell},b\n", encoding="utf-8")
     (message,) = refusal(tmp_path, values_map())
-    assert message.startswith("maps/values.csv:3:1: row 2, column secs: a duration of 0 or more, and at most")
+    assert message.startswith("maps/values.csv:3:1: row 2, column secs: a duration between 0 and 10 years")
 
 
-def test_a_wrong_file_and_a_wrong_map_are_told_at_once(tmp_path: Path) -> None:
+def test_file_and_map_errors_are_reported_together(tmp_path: Path) -> None:
     data = values_map(file="missing.csv")
     data["segments"]["regular"]["share"] = 0.5
     data["currncy"] = "CNY"
     messages = refusal(tmp_path, data)
     assert len(messages) == 3
-    assert any("there is no such data file" in message for message in messages)
+    assert any("this data file does not exist" in message for message in messages)
 
 
-def test_arrivals_outside_the_hours_are_doubted_or_refused(tmp_path: Path) -> None:
+def test_arrivals_outside_opening_hours_warn_or_fail(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     journey = load(tmp_path, recorded_map(hours={"open": "09:15", "close": "10:00"}))
     assert ["found 2 of 3" in str(warning) for warning in journey.warnings] == [True]
     (message,) = refusal(tmp_path, recorded_map(hours={"open": "11:00", "close": "12:00"}))
-    assert "arrivals.from_log: no recorded arrival falls into the opening hours" in message
+    assert "arrivals.from_log: no recorded arrival is within the opening hours" in message
     closed = {"hours": {"wed": {"open": "09:00", "close": "17:00"}}}
-    assert "no recorded arrival falls" in refusal(tmp_path, recorded_map(**closed))[0]
+    assert "no recorded arrival is within" in refusal(tmp_path, recorded_map(**closed))[0]
 
 
-def test_levers_on_rates_do_nothing_to_a_log(tmp_path: Path) -> None:
+def test_rate_settings_have_no_effect_on_log(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     arrivals = {"from_log": LOG, "day_cv": 0.5, "day_of_week": {"mon": 2}}
     journey = load(tmp_path, recorded_map(arrivals=arrivals))
@@ -437,17 +443,17 @@ def test_levers_on_rates_do_nothing_to_a_log(tmp_path: Path) -> None:
     assert "either per_hour or from_log is required, found both" in refusal(tmp_path, both)[0]
 
 
-def test_load_of_recorded_arrivals_is_their_mean(tmp_path: Path) -> None:
+def test_load_of_recorded_arrivals_is_mean_over_days(tmp_path: Path) -> None:
     rows = "".join(
         f"2027-01-0{4 + day} 11:{minute:02d},regular,cash\n" for day in range(2) for minute in range(60)
     )
     (tmp_path / "log.csv").write_text(f"at,who,why\n{rows}", encoding="utf-8")
     (warning,) = load(tmp_path, recorded_map()).warnings
-    # 60 an hour at five minutes each, two tellers.
-    assert "found 2.50 times as much from 11:00 to 12:00" in str(warning)
+    # There are 60 arrivals an hour at 5 min each, and two tellers.
+    assert "found 2.50 times capacity from 11:00 to 12:00" in str(warning)
 
 
-def test_reading_a_map_needs_neither_scipy_nor_matplotlib() -> None:
+def test_loading_map_imports_neither_scipy_nor_matplotlib() -> None:
     import subprocess
     import sys
 
@@ -460,7 +466,7 @@ def test_reading_a_map_needs_neither_scipy_nor_matplotlib() -> None:
     assert done.stdout.strip() == "[]"
 
 
-def test_journey_travels_to_another_process_whole(tmp_path: Path) -> None:
+def test_journey_survives_pickling(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     journey = load(tmp_path, recorded_map(hours={"open": "09:15", "close": "10:00"}))
     twin = pickle.loads(pickle.dumps(journey))

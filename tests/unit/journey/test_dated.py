@@ -1,4 +1,4 @@
-"""Appointments and rosters from files: what they say of each date, and what is refused or doubted of them."""
+"""Appointment and roster files: their values for each date, and their errors and warnings."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ LOG: Data = {"file": "log.csv", "time": "at"}
 
 
 def branch(**changes: Any) -> Data:
-    """A desk open from 9 to 17 but on Sundays; ``changes`` replace what stands at paths, __ for dots."""
+    """Return a one-desk map, open 09:00-17:00 except on Sundays.
+
+    ``changes`` sets values by path, with ``__`` in place of dots.
+    """
     data: Data = {
         "journey": "Desk",
         "hours": {"open": "09:00", "close": "17:00"},
@@ -44,7 +47,7 @@ def branch(**changes: Any) -> Data:
 
 
 class Folder:
-    """A folder with a map and the data files it names."""
+    """A temporary folder with a map and its data files."""
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -85,7 +88,7 @@ def folder(tmp_path: Path) -> Folder:
 
 
 def week(*lines: str, days: int = 6) -> list[str]:
-    """Rows of a roster with the same ``lines`` on each date of a week."""
+    """Return roster rows that repeat ``lines`` on each date of a week."""
     dates = [date(2027, 1, 4 + day) for day in range(days)]
     return ["date,from,agents", *(f"{day},{line}" for day in dates for line in lines)]
 
@@ -93,7 +96,7 @@ def week(*lines: str, days: int = 6) -> list[str]:
 # Appointments
 
 
-def test_times_of_day_without_dates_are_booked_every_day(folder: Folder) -> None:
+def test_undated_appointments_apply_every_day(folder: Folder) -> None:
     folder.write("booked.csv", "slot,what,who", "09:15,loan,vip", "10:30:30,cash,regular")
     booked = folder.booked(need="what", segment="who")
     assert (booked.dates, booked.day) == ((), None)
@@ -103,7 +106,7 @@ def test_times_of_day_without_dates_are_booked_every_day(folder: Folder) -> None
     assert (booked.need.tolist(), booked.segment.tolist()) == ([1, 0], [1, 0])
 
 
-def test_a_file_of_bookings_is_read_anew_when_it_has_changed(folder: Folder) -> None:
+def test_changed_appointment_file_is_reloaded(folder: Folder) -> None:
     folder.write("booked.csv", "slot", "09:15")
     first = folder.booked()
     assert folder.booked() is first
@@ -112,7 +115,7 @@ def test_a_file_of_bookings_is_read_anew_when_it_has_changed(folder: Folder) -> 
 
 
 @pytest.mark.parametrize("form", ["column", "moment", "T", "parquet", "parquet times"])
-def test_dates_of_bookings(folder: Folder, form: str) -> None:
+def test_appointment_dates_are_parsed(folder: Folder, form: str) -> None:
     texts = ["2027-01-05 09:15", "2027-01-04 16:00", "2027-01-05 09:00"]
     moments = [datetime.fromisoformat(text) for text in texts]
     also: Data = {}
@@ -136,28 +139,30 @@ def test_dates_of_bookings(folder: Folder, form: str) -> None:
     assert (booked.segment, booked.need) == (None, None)
 
 
-def test_wrong_rows_of_bookings_are_named(folder: Folder) -> None:
+def test_invalid_appointment_rows_are_reported(folder: Folder) -> None:
     folder.write("booked.csv", "slot,what", "09:15,loan", "9-30,cash", "2027-01-04 10:00,cash", "11:00,lone")
     problems = folder.problems(branch(arrivals__appointments={**BOOKED, "need": "what"}))
     required = "column slot: a time of day is required, found"
     assert problems == [
         f"booked.csv:3:1: row 2, {required} 9-30, hint: for example 09:12:30",
         f"booked.csv:4:1: row 3, {required} 2027-01-04 10:00, hint: for example 09:12:30",
-        "booked.csv:5:1: row 4, column what: an unknown need, found lone, hint: did you mean loan?",
+        "booked.csv:5:1: row 4, column what: unknown need, found lone, hint: did you mean loan?",
     ]
 
 
 @pytest.mark.parametrize(
     ("appointments", "path", "words"),
     [
-        ({"file": "../booked.csv"}, "file", "a data file must lie in the map's folder or below"),
-        ({"file": "none.csv"}, "file", "there is no such data file"),
+        ({"file": "../booked.csv"}, "file", "data files must be in the map's folder or a subfolder"),
+        ({"file": "none.csv"}, "file", "this data file does not exist"),
         ({"time": "slots"}, "time", "the data file has no such column"),
         ({"need": "what"}, "need", "the data file has no such column"),
         ({"day": "dates"}, "day", "the data file has no such column"),
     ],
 )
-def test_files_of_bookings_that_do_not_fit(folder: Folder, appointments: Data, path: str, words: str) -> None:
+def test_unusable_appointment_file_is_rejected(
+    folder: Folder, appointments: Data, path: str, words: str
+) -> None:
     folder.write("booked.csv", "slot,date", "09:15,2027-01-04")
     folder.write("../booked.csv", "slot", "09:15")
     problem = folder.problem(branch(arrivals__appointments={**BOOKED, **appointments}))
@@ -166,33 +171,33 @@ def test_files_of_bookings_that_do_not_fit(folder: Folder, appointments: Data, p
     assert words in problem.problem
 
 
-def test_bookings_outside_the_hours_are_doubtful_and_wrong_if_all_are(folder: Folder) -> None:
+def test_appointments_outside_opening_hours_warn_or_fail(folder: Folder) -> None:
     data = branch(arrivals__appointments=BOOKED)
     folder.write("booked.csv", "slot", "08:59", "09:00", "16:59", "17:00")
-    assert folder.warnings(data) == ["appointments outside the opening hours, 2 of 4"]
+    assert folder.warnings(data) == ["some appointments are outside the opening hours, 2 of 4"]
     folder.write("booked.csv", "slot", "08:59", "17:00")
-    assert folder.problem(data).problem == "no appointment falls into the opening hours"
+    assert folder.problem(data).problem == "no appointment is within the opening hours"
 
 
-def test_bookings_on_closed_days_are_outside_the_hours(folder: Folder) -> None:
+def test_appointments_on_closed_days_are_outside_opening_hours(folder: Folder) -> None:
     data = branch(arrivals__appointments={**BOOKED, "day": "date"})
     folder.write("booked.csv", "date,slot", "2027-01-09,10:00", "2027-01-10,10:00")
-    assert folder.warnings(data) == ["appointments outside the opening hours, 1 of 2"]
+    assert folder.warnings(data) == ["some appointments are outside the opening hours, 1 of 2"]
     data["arrivals"]["day_of_week"] = {"sun": 1}
     assert folder.warnings(data) == []
     data["hours"] = {"sun": {"open": "09:00", "close": "17:00"}}
-    assert folder.warnings(data) == ["appointments outside the opening hours, 1 of 2"]
+    assert folder.warnings(data) == ["some appointments are outside the opening hours, 1 of 2"]
 
 
-def test_bookings_on_dates_that_a_log_lacks_never_come(folder: Folder) -> None:
+def test_appointments_on_dates_missing_from_log_are_ignored(folder: Folder) -> None:
     folder.write("log.csv", "at", "2027-01-04 09:30", "2027-01-06 09:30")
     folder.write("booked.csv", "slot", "2027-01-04 10:00", "2027-01-05 10:00")
     data = branch(arrivals={"from_log": LOG, "appointments": BOOKED})
-    problem = "appointments on dates without recorded arrivals are left out, 1 of 2"
+    problem = "appointments on dates without recorded arrivals are ignored, 1 of 2"
     assert folder.warnings(data) == [problem]
 
 
-def test_bookings_may_be_all_that_comes(folder: Folder) -> None:
+def test_appointments_can_be_the_only_arrivals(folder: Folder) -> None:
     folder.write("booked.csv", "slot", "09:15")
     data = branch(arrivals={"appointments": BOOKED, "scale": 2, "day_cv": 0.5, "day_of_week": {"sun": 0}})
     expected = ["scale has no effect on appointments, ", "day_cv has no effect on appointments, "]
@@ -201,7 +206,7 @@ def test_bookings_may_be_all_that_comes(folder: Folder) -> None:
     assert folder.problem(data).found == "neither"
 
 
-def test_shares_are_needed_unless_files_name_everybody(folder: Folder) -> None:
+def test_shares_are_required_unless_files_give_segment_and_need(folder: Folder) -> None:
     folder.write("booked.csv", "slot,who,what", "09:15,vip,loan")
     folder.write("log.csv", "at,who,what", "2027-01-04 09:15,vip,loan")
     named: Data = {"segment": "who", "need": "what"}
@@ -234,48 +239,48 @@ def test_shares_are_needed_unless_files_name_everybody(folder: Folder) -> None:
     assert lacking() == segments + needs
 
 
-def test_what_comes_only_by_appointment_does_come(folder: Folder) -> None:
+def test_touchpoint_is_reachable_through_appointments(folder: Folder) -> None:
     data = branch(arrivals={"per_hour": 1})
     data["needs"] = {"cash": {"share": 1, "start": "desk"}, "loan": {"share": 0, "start": "room"}}
     data["touchpoints"]["room"] = {"stage": "Advise", "service": {"constant": "10 min"}}
-    assert folder.warnings(data) == ["nobody comes to this touchpoint: the probability is 0, "]
+    assert folder.warnings(data) == ["no customers reach this touchpoint, because its probability is 0, "]
     folder.write("booked.csv", "slot,what", "09:15,loan")
     data["arrivals"]["appointments"] = {**BOOKED, "need": "what"}
     assert folder.warnings(data) == []
 
 
-def test_bookings_bring_work(folder: Folder) -> None:
+def test_appointments_count_in_load(folder: Folder) -> None:
     folder.write("booked.csv", "slot", *(f"10:{minute:02d}" for minute in range(0, 60, 5)))
     data = branch(arrivals__appointments=BOOKED)
-    # Twelve of 10 minutes each in an hour, and one adviser.
+    # One adviser has 12 appointments of 10 min in an hour.
     assert folder.warnings(data) == [
-        "more work than the staff can do at desk, 2.00 times as much from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
     ]
     data["arrivals"]["appointments"] = {**BOOKED, "no_show": 0.25}
     assert folder.warnings(data) == [
-        "more work than the staff can do at desk, 1.50 times as much from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 1.50 times capacity from 10:00 to 11:00"
     ]
     data["arrivals"]["per_hour"] = 3
     assert folder.warnings(data) == [
-        "more work than the staff can do at desk, 2.00 times as much from 10:00 to 11:00"
+        "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
     ]
     folder.write("booked.csv", "slot", *(f"2027-01-{day:02d} 10:{2 * day}" for day in range(11, 17)))
     data["arrivals"]["appointments"] = BOOKED
-    # Of bookings with dates, the mean over the dates: one a day.
+    # Dated appointments are averaged over their dates, which gives one a day.
     data["arrivals"]["per_hour"] = 6
     overload = (
-        "more work than the staff can do at desk, 1.02 times as much over the whole day on days with "
+        "the workload exceeds staff capacity at desk, 1.02 times capacity over the whole day on days with "
         "appointments"
     )
     assert folder.warnings(data) == [overload]
 
 
-def test_bookings_with_dates_bring_work_on_these_alone(folder: Folder) -> None:
+def test_dated_appointments_add_load_only_on_their_dates(folder: Folder) -> None:
     days = ("2027-01-12", "2027-02-12")
     folder.write("booked.csv", "slot", *(f"{day} 10:{minute}" for day in days for minute in range(10, 60, 5)))
     data = branch(arrivals={"per_hour": 2, "appointments": BOOKED}, hours={"mon-fri": "09:00-17:00"})
-    # Ten of 10 minutes each in an hour beside the two who come in any.
-    overload = "more work than the staff can do at desk, 2.00 times as much from 10:00 to 11:00"
+    # One hour has 10 appointments and 2 walk-in customers, at 10 min each.
+    overload = "the workload exceeds staff capacity at desk, 2.00 times capacity from 10:00 to 11:00"
     assert folder.warnings(data) == [f"{overload} on days with appointments"]
     data["days"], data["staff"]["advisers"]["absent"] = {"busy day": "12th"}, {"busy day": 0}
     assert folder.warnings(data) == [f"{overload} on busy day"]
@@ -284,16 +289,16 @@ def test_bookings_with_dates_bring_work_on_these_alone(folder: Folder) -> None:
     assert calendar[8] == "  tue 2027-01-12  09:00-17:00    26 customers  advisers 1  (busy day)"
 
 
-def test_a_calendar_counts_who_came_on_a_date_of_a_log(folder: Folder) -> None:
+def test_calendar_counts_recorded_arrivals(folder: Folder) -> None:
     folder.write("log.csv", "at", "2027-01-04 10:00", "2027-01-05 10:00", "2027-01-05 11:00")
     calendar = format_calendar(folder.read(branch(arrivals={"from_log": LOG})), MONDAY).splitlines()
     assert [line.split()[3] for line in calendar[:3]] == ["1", "2", "0"]
 
 
-def test_bookings_have_kinds_of_their_own(folder: Folder) -> None:
+def test_arrival_mix_includes_appointments(folder: Folder) -> None:
     folder.write("booked.csv", "slot,what", *["09:15,loan"] * 8)
     data = branch(arrivals={"per_hour": 1, "appointments": {**BOOKED, "need": "what"}})
-    # Eight a day by shares, and eight that are all loans.
+    # Each day, 8 walk-in customers follow the shares and 8 appointments are all for loans.
     mix = compute_arrival_mix(folder.read(data))
     assert mix.ravel().tolist() == pytest.approx([0.36, 0.54, 0.04, 0.06])
 
@@ -301,21 +306,21 @@ def test_bookings_have_kinds_of_their_own(folder: Folder) -> None:
 # Rosters
 
 
-def test_roster_without_dates_holds_every_day(folder: Folder) -> None:
+def test_undated_roster_applies_every_day(folder: Folder) -> None:
     folder.write("agents.csv", "from,agents", "12:00,3", "09:00,2", "14:30:00,0")
     journey = folder.roster(AGENTS)
     for day in (MONDAY, date(1999, 7, 1)):
         assert journey.roster_on("advisers", day) == ((540, 2), (720, 3), (870, 0))
 
 
-def test_people_beyond_those_of_a_roster_file_can_be_set_by_their_key(folder: Folder) -> None:
+def test_more_key_adjusts_roster_file(folder: Folder) -> None:
     folder.write("agents.csv", "from,agents", "09:00,2")
     for more, people in ((-1, 1), ("+1", 3), (1, 3)):
         changed = folder.roster(AGENTS).patched({"staff.advisers.count.more": more})
         assert changed.roster_on("advisers", MONDAY) == ((540, people),)
 
 
-def test_rosters_in_the_map_hold_every_day(folder: Folder) -> None:
+def test_inline_roster_applies_every_day(folder: Folder) -> None:
     for count, steps in [(2, [(0, 2)]), ({"12:00": 1, "09:00": 3}, [(540, 3), (720, 1)])]:
         journey = folder.read(branch(staff__advisers__count=count))
         assert list(journey.roster_on("advisers", MONDAY)) == steps
@@ -340,7 +345,7 @@ def test_roster_by_date(folder: Folder, form: str) -> None:
         assert journey.roster_on("advisers", date(2027, 1, day)) == ((540, day + 9), (720, day + 12))
 
 
-def test_dates_beyond_the_file_repeat_its_weekdays_week_by_week(folder: Folder) -> None:
+def test_roster_weeks_repeat_beyond_file(folder: Folder) -> None:
     rows = week("09:00,1")
     rows += ["2027-01-11,09:00,2", "2027-01-18,10:00,3", "2027-01-25,11:00,4"]
     folder.write("agents.csv", *rows)
@@ -351,11 +356,11 @@ def test_dates_beyond_the_file_repeat_its_weekdays_week_by_week(folder: Folder) 
         in_turn[number % 4] for number in range(-4, 8)
     ]
     assert journey.roster_on("advisers", date(2030, 1, 1)) == ((540, 1),)
-    # Sundays are closed, so the file need not have any.
+    # The branch is closed on Sundays, so the file needs none.
     assert journey.roster_on("advisers", date(2027, 1, 10)) == ()
 
 
-def test_a_date_of_the_file_is_as_it_says_whatever_the_weeks_between(folder: Folder) -> None:
+def test_listed_date_uses_own_roster_despite_gaps(folder: Folder) -> None:
     folder.write("agents.csv", *week("09:00,1"), "2027-02-01,09:00,5", "2027-03-15,09:00,7")
     journey = folder.roster(BY_DAY)
     assert journey.roster_on("advisers", date(2027, 2, 1)) == ((540, 5),)
@@ -378,33 +383,37 @@ def test_a_date_of_the_file_is_as_it_says_whatever_the_weeks_between(folder: Fol
         (["09:00,two"], 2, "a whole number from 0 to 1000000 is required, found two"),
         (["09:00,"], 2, "a whole number from 0 to 1000000 is required, found nothing"),
         ([",2"], 2, "a time of day is required, found nothing"),
-        (["09:00,2", "10:00,1", "09:00,2"], 4, "a second count for the same time, found 09:00"),
-        (["09:00,2", "10:00,1", "09:00:00,3"], 4, "a second count for the same time, found 09:00:00"),
+        (["09:00,2", "10:00,1", "09:00,2"], 4, "this time already has a count, found 09:00"),
+        (["09:00,2", "10:00,1", "09:00:00,3"], 4, "this time already has a count, found 09:00:00"),
     ],
 )
-def test_wrong_rows_of_a_roster_are_named(folder: Folder, rows: list[str], line: int, words: str) -> None:
+def test_invalid_roster_rows_are_reported(folder: Folder, rows: list[str], line: int, words: str) -> None:
     folder.write("agents.csv", "from,agents", *rows)
     problem = folder.problem(branch(staff__advisers__count=AGENTS))
     assert (problem.file, problem.line) == ("agents.csv", line)
     assert words in str(problem)
 
 
-def test_same_time_on_two_dates_is_no_second_count(folder: Folder) -> None:
+def test_duplicate_time_is_detected_per_date(folder: Folder) -> None:
     folder.write("agents.csv", *week("09:00,2"), "2027-01-05,09:00,2")
     problem = folder.problem(branch(staff__advisers__count=BY_DAY))
-    assert (problem.line, problem.problem) == (8, "a second count for the same time")
+    assert (problem.line, problem.problem) == (8, "this time already has a count")
 
 
 @pytest.mark.parametrize(
     ("count", "path", "words"),
     [
-        ({**BY_DAY, "file": "../agents.csv"}, "file", "a data file must lie in the map's folder or below"),
+        (
+            {**BY_DAY, "file": "../agents.csv"},
+            "file",
+            "data files must be in the map's folder or a subfolder",
+        ),
         ({**BY_DAY, "day": "day"}, "day", "the data file has no such column, found day, hint: known: "),
         ({**BY_DAY, "time": "since"}, "time", "the data file has no such column"),
         ({**BY_DAY, "count": "agent"}, "count", "did you mean agents?"),
     ],
 )
-def test_files_of_rosters_that_do_not_fit(folder: Folder, count: Data, path: str, words: str) -> None:
+def test_unusable_roster_file_is_rejected(folder: Folder, count: Data, path: str, words: str) -> None:
     folder.write("agents.csv", *week("09:00,2"))
     folder.write("../agents.csv", *week("09:00,2"))
     problem = folder.problem(branch(staff__advisers__count=count))
@@ -412,7 +421,7 @@ def test_files_of_rosters_that_do_not_fit(folder: Folder, count: Data, path: str
     assert words in str(problem)
 
 
-def test_every_open_weekday_needs_a_date(folder: Folder) -> None:
+def test_roster_must_cover_every_open_weekday(folder: Folder) -> None:
     data = branch(staff__advisers__count=BY_DAY)
     folder.write("agents.csv", *week("09:00,2", days=4))
     problem = folder.problem(data)
@@ -426,7 +435,7 @@ def test_every_open_weekday_needs_a_date(folder: Folder) -> None:
     folder.read(data)
 
 
-def test_every_date_of_a_log_needs_a_roster(folder: Folder) -> None:
+def test_roster_must_cover_every_logged_date(folder: Folder) -> None:
     data = branch(arrivals={"from_log": LOG}, staff__advisers__count=BY_DAY)
     folder.write("agents.csv", *week("09:00,2"))
     folder.write("log.csv", "at", "2027-01-04 10:00", "2027-01-05 10:00")
@@ -434,15 +443,15 @@ def test_every_date_of_a_log_needs_a_roster(folder: Folder) -> None:
     folder.write("log.csv", "at", "2027-01-04 10:00", "2027-01-12 10:00", "2027-01-11 10:00")
     problem = folder.problem(data)
     assert problem.problem == "the roster has no counts for some dates of the recorded arrivals"
-    assert problem.found == "2 of 3, the first 2027-01-11"
-    # Dates on which the branch is closed need none.
+    assert problem.found == "2 of 3, starting with 2027-01-11"
+    # Closed dates need no roster.
     data["hours"] = {"mon": {"open": "09:00", "close": "17:00"}}
-    assert folder.problem(data).found == "1 of 2, the first 2027-01-11"
+    assert folder.problem(data).found == "1 of 2, starting with 2027-01-11"
 
 
-def test_counts_that_hold_only_outside_the_hours(folder: Folder) -> None:
-    # Who comes brings work, of which nothing shall be said here.
-    data, nobody = branch(staff__advisers__count=BY_DAY), "nobody ever comes, "
+def test_roster_counts_outside_opening_hours_warn_or_fail(folder: Folder) -> None:
+    # The map has no arrivals, which avoids overload warnings.
+    data, nobody = branch(staff__advisers__count=BY_DAY), "no customers ever arrive, "
     folder.write("agents.csv", *week("08:00,2", "12:00,3", "17:00,0", "18:00,0"))
     assert folder.warnings(data) == [nobody]
     folder.write("agents.csv", *week("07:00,1", "08:00,2", "09:00,2", "17:00,1"))
@@ -452,36 +461,36 @@ def test_counts_that_hold_only_outside_the_hours(folder: Folder) -> None:
     assert folder.warnings(data) == [nobody, idle + "1 of 7"]
     folder.write("agents.csv", *week("07:00,2", "08:00,0", "17:00,2"))
     problem = folder.problem(data)
-    assert problem.problem == "nobody in the roster is on duty during the opening hours"
+    assert problem.problem == "the roster has no staff on duty during the opening hours"
     assert problem.path == "staff.advisers.count"
     folder.write("agents.csv", "from,agents", "07:00,2", "08:00,0", "17:00,2")
     data["staff"]["advisers"]["count"] = AGENTS
     assert folder.problem(data).problem == problem.problem
     folder.write("agents.csv", "from,agents", "08:00,0")
-    alone = "nobody serves it on mon-sat from 09:00 to 17:00, "
+    alone = "this queue is unstaffed on mon-sat from 09:00 to 17:00, "
     assert folder.warnings(data) == [nobody, alone]
 
 
-def test_load_is_held_against_the_mean_roster(folder: Folder) -> None:
-    # Mondays are busiest, with 12 hours of work in 8; on two Mondays there are two, then one on duty.
+def test_load_uses_mean_roster(folder: Folder) -> None:
+    # Mondays are busiest, with 12 h of work in 8 h. One Monday has two advisers and the other has one.
     data = branch(
         arrivals={"per_hour": 6, "day_of_week": {"mon": 1.5, "sun": 0}}, staff__advisers__count=BY_DAY
     )
     folder.write("agents.csv", *week("09:00,2"), "2027-01-11,09:00,1")
     assert folder.warnings(data) == []
     folder.write("agents.csv", *week("09:00,2"), "2027-01-11,13:00,1")
-    overload = "more work than the staff can do at desk, "
-    assert folder.warnings(data) == [overload + "1.20 times as much over the whole day on mon"]
-    # Over a log's dates: one with nobody until noon, one with one on duty.
+    overload = "the workload exceeds staff capacity at desk, "
+    assert folder.warnings(data) == [overload + "1.20 times capacity over the whole day on mon"]
+    # The log has two dates: one is unstaffed until noon and the other has one adviser.
     folder.write("agents.csv", *week("12:00,2"), "2027-01-12,09:00,1", "2027-01-12,12:00,2")
     at = [f"2027-01-{day} 10:{minute}" for day in ("04", "12") for minute in range(10, 60, 5)]
     folder.write("log.csv", "at", *at)
     data["arrivals"] = {"from_log": LOG}
-    alone = "nobody serves it on 2027-01-04 from 09:00 to 12:00, "
-    assert folder.warnings(data) == [alone, overload + "3.33 times as much from 10:00 to 11:00"]
+    alone = "this queue is unstaffed on 2027-01-04 from 09:00 to 12:00, "
+    assert folder.warnings(data) == [alone, overload + "3.33 times capacity from 10:00 to 11:00"]
 
 
-def test_a_wrong_file_brings_no_further_problems(folder: Folder) -> None:
+def test_invalid_file_causes_no_follow_on_errors(folder: Folder) -> None:
     folder.write("log.csv", "at,what", "2027-01-04 10:00,lone")
     folder.write("booked.csv", "slot", "34:00")
     folder.write("agents.csv", "date,from,agents", "2027-01-04,09:00,x")
@@ -492,7 +501,7 @@ def test_a_wrong_file_brings_no_further_problems(folder: Folder) -> None:
     assert files == ["agents.csv", "booked.csv", "log.csv"]
 
 
-def test_maps_with_files_can_be_patched_and_sent_to_workers(folder: Folder) -> None:
+def test_map_with_files_can_be_patched_and_pickled(folder: Folder) -> None:
     folder.write("agents.csv", *week("09:00,2"))
     folder.write("booked.csv", "slot", "09:15")
     folder.write("log.csv", "at", "2027-01-04 10:00")
@@ -510,9 +519,9 @@ def test_maps_with_files_can_be_patched_and_sent_to_workers(folder: Folder) -> N
     assert again.arrivals.booked.minute.tolist() == [555]
 
 
-def test_a_roster_that_was_not_read_says_so() -> None:
+def test_unloaded_roster_raises() -> None:
     journey = Journey.model_validate(branch(staff__advisers__count=BY_DAY))
-    with pytest.raises(ValueError, match="the roster's file was not read"):
+    with pytest.raises(ValueError, match="the roster file has not been read"):
         journey.roster_on("advisers", MONDAY)
-    with pytest.raises(TypeError, match="by date"):
+    with pytest.raises(TypeError, match="for a specific date"):
         journey.staff["advisers"].roster_steps()

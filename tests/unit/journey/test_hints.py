@@ -1,7 +1,7 @@
-"""A hint is right: whoever writes a map as it says has mended what was wrong.
+"""Following a hint fixes the problem that it belongs to.
 
-`FOLLOWED` has a mistake for every hint that the package gives, and the same place as the hint says. Hints that
-name the very text to write are followed wherever another test has a map with a mistake.
+`FOLLOWED` has a mistake and its correction for every hint in the package. Hints that give the exact
+replacement text are also applied to the invalid maps of other tests.
 """
 
 # ruff: noqa: E501 (one hint, one mistake and what is written in its place a line read best)
@@ -110,24 +110,24 @@ def outcomes(of_signed: str) -> tuple[str, str]:
 
 FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] = {
     # Text and keys.
-    "leave the key out": (in_map, [("fails: 0.08", "fails: null")], [("    fails: 0.08\n", "")]),
+    "remove the key": (in_map, [("fails: 0.08", "fails: null")], [("    fails: 0.08\n", "")]),
     "remove it": (in_map, [("currency: CNY", "currency: !money CNY")], []),
-    "write the value out": (in_map, [("adviser_line: {patience: none}", "adviser_line: *usual")], []),
-    "write the value out where needed": (in_map, [("currency: CNY", "currency: &money CNY")], []),
-    "write the keys out": (in_map, [("  door: {}", "  door: {<<: {capacity: 50}}")], [("  door: {}", "  door: {capacity: 50}")]),
+    "write out the value in full": (in_map, [("adviser_line: {patience: none}", "adviser_line: *usual")], []),
+    "write out the value in full wherever it is needed": (in_map, [("currency: CNY", "currency: &money CNY")], []),
+    "write out the keys in full": (in_map, [("  door: {}", "  door: {<<: {capacity: 50}}")], [("  door: {}", "  door: {capacity: 50}")]),
     "put it in quotation marks if it is text": (in_map, [("  door: {}", "  [door]: {}"), ("serves: [door]", 'serves: ["[door]"]'), ("queue: door", 'queue: "[door]"')], [("  door: {}", '  "[door]": {}'), ("serves: [door]", 'serves: ["[door]"]'), ("queue: door", 'queue: "[door]"')]),
-    "line {} already has it": (in_map, [("currency: CNY", "currency: CNY\ncurrency: EUR")], [("currency: CNY", "currency: EUR")]),
-    "write its value, or leave the key out; after a name without values, write {}": (in_map, [("  door: {}", "  door:"), ("currency: CNY", "currency:")], [("currency: CNY\n", "")]),
+    "it already appears on line {}": (in_map, [("currency: CNY", "currency: CNY\ncurrency: EUR")], [("currency: CNY", "currency: EUR")]),
+    "add a value or remove the key; for an entry that needs no settings, write {}": (in_map, [("  door: {}", "  door:"), ("currency: CNY", "currency:")], [("currency: CNY\n", "")]),
     "put `{}, {}: …` on a line of its own": (in_map, [(DAILY, "{thu, fri: 1.6}")], [(DAILY, "\n    thu, fri: 1.6")]),
-    "put {} on the next line, with more spaces before it than {} has": (in_map, [("  vip_counter:\n    stage: Transact", "  vip_counter: stage:\n    Transact")], []),
+    "move {} to the next line and indent it more than {}": (in_map, [("  vip_counter:\n    stage: Transact", "  vip_counter: stage:\n    Transact")], []),
     "write {} if it is text, otherwise {}": (in_map, [("journey: City branch", "journey: City: branch")], [("journey: City branch", 'journey: "City: branch"')]),
-    "write a colon and a space after the key; if it continues the text above, put more spaces before it": (in_map, [("counters and advisers.", "counters\nand advisers.")], [("counters and advisers.", "counters\n and advisers.")]),
+    "add a colon and a space after the key, or indent the line further if it continues the text above": (in_map, [("counters and advisers.", "counters\nand advisers.")], [("counters and advisers.", "counters\n and advisers.")]),
     "indent with spaces": (in_map, [("    stage: Advise", "\tstage: Advise")], []),
-    "write {} spaces before it, as in line {}": (in_map, [("    kano: attractive", "   kano: attractive")], []),
-    "write no spaces before it, as in line {}": (in_map, [("currency: CNY", " currency: CNY")], []),
+    "indent it by {} spaces, as in line {}": (in_map, [("    kano: attractive", "   kano: attractive")], []),
+    "remove the indentation, as in line {}": (in_map, [("currency: CNY", " currency: CNY")], []),
     "close it after its last entry": (in_map, [(", 12:00: 55, 14:00: 30}", ",\n      12:00: 55, 14:00: 30")], [(", 12:00: 55, 14:00: 30}", ",\n      12:00: 55, 14:00: 30}")]),
     "delete this line": (in_map, [("journey: City", "```yaml\njourney: City")], []),
-    "to make a map of records, use journeysim fit": (as_bytes, b"PK\x03\x04tickets", EXAMPLE.encode()),
+    "to build a map from records, use journeysim fit": (as_bytes, b"PK\x03\x04tickets", EXAMPLE.encode()),
     "save it as UTF-8": (as_bytes, EXAMPLE.replace("City", "Zürich").encode("cp1252"), EXAMPLE.replace("City", "Zürich").encode()),
     "for example {}: {}": (in_map, [("journey: City branch\n", "")], []),
     "add {}: {{}} under queues": (in_map, [("queue: adviser_line", "queue: desk"), ("[adviser_line]", "[adviser_line, desk]")], [("queue: adviser_line", "queue: desk"), ("[adviser_line]", "[adviser_line, desk]"), ("  door: {}", "  door: {}\n  desk: {}")]),
@@ -135,48 +135,49 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
     "choose another name": (in_map, [("  door: {}", "  door: {}\n  other: {}"), ("[door]", "[door, other]")], [("  door: {}", "  door: {}\n  others: {}"), ("[door]", "[door, others]")]),
     "for example 6 min": (in_map, [("mean: 21 min", "mean: true")], [("mean: 21 min", "mean: 6 min")]),
     "write a number and a unit: 90 s, 6 min, 2 h, 3 days": (in_map, [("mean: 21 min", "mean: long")], [("mean: 21 min", "mean: 90 s")]),
-    "units are s, min, h, days": (in_map, [("mean: 21 min", "mean: 1 week")], [("mean: 21 min", "mean: 7 days")]),
+    "the valid units are s, min, h and days": (in_map, [("mean: 21 min", "mean: 1 week")], [("mean: 21 min", "mean: 7 days")]),
     "for example 09:00": (in_map, [("open: 09:00", "open: early")], []),
     "for example 2027-01-04": (in_scenario, "journey: map.yaml\nfirst_day: monday", "journey: map.yaml\nfirst_day: 2027-01-04"),
     "for example ../journeys/city-branch.yaml": (in_scenario, "journey: 5", "journey: mine/journeys/city-branch.yaml"),
     # Days and hours.
-    "write its two letters, such as CN": (in_map, [("currency: CNY", "currency: CNY\ncountry: XX")], [("currency: CNY", "currency: CNY\ncountry: CN")]),
-    "add country: CN, or write the dates under days, such as {}: 2027-10-01..2027-10-07": (in_map, [(DAILY, "{holiday: 1.2}")], [(DAILY, "{holiday: 1.2}"), ("currency: CNY", "currency: CNY\ncountry: CN")]),
+    "use a two-letter country code, such as CN": (in_map, [("currency: CNY", "currency: CNY\ncountry: XX")], [("currency: CNY", "currency: CNY\ncountry: CN")]),
+    "add country: CN, or list the dates under days, such as {}: 2027-10-01..2027-10-07": (in_map, [(DAILY, "{holiday: 1.2}")], [(DAILY, "{holiday: 1.2}"), ("currency: CNY", "currency: CNY\ncountry: CN")]),
     "in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.scale: 0": (in_map, [(HOURS, "hours: {every day: closed}")], [(HOURS, "hours: {mon-sat: 09:00-17:00, 2027-08-02..2027-08-20: closed}")]),
-    "write it for each week, such as {}; or in an option, change hours.{} for a period": (in_map, [(HOURS, "hours: {mon-sat: 09:00-17:00, 2027-07-05..2027-07-31: 09:00-13:00}")], [(HOURS, "hours: {mon-sat: 09:00-17:00, 2027-07-05..2027-07-10: 09:00-13:00}")]),
+    "list each week separately, such as {}, or use an option that changes hours.{} for a period": (in_map, [(HOURS, "hours: {mon-sat: 09:00-17:00, 2027-07-05..2027-07-31: 09:00-13:00}")], [(HOURS, "hours: {mon-sat: 09:00-17:00, 2027-07-05..2027-07-10: 09:00-13:00}")]),
     "for example 08:30-17:30": (in_map, [(HOURS, "hours: {mon-sat: all day}")], [(HOURS, "hours: {mon-sat: 08:30-17:30}")]),
     "write closed, or 00:00-24:00": (in_map, [(HOURS, "hours: {mon-sat: 09:00-09:00}")], [(HOURS, "hours: {mon-sat: 00:00-24:00}")]),
-    "change them by day here, such as hours.{}: 09:00-16:00": (in_map, [(HOURS, "hours: {open: 09:00, close: 17:00, sat: 09:00-12:00}")], [(HOURS, "hours: {mon-fri: 09:00-17:00, sat: 09:00-16:00}")]),
+    "this map lists its hours by day, so write for example hours.{}: 09:00-16:00": (in_map, [(HOURS, "hours: {open: 09:00, close: 17:00, sat: 09:00-12:00}")], [(HOURS, "hours: {mon-fri: 09:00-17:00, sat: 09:00-16:00}")]),
     "for example {open: 09:00, close: 17:00}": (in_map, [(HOURS, "hours: {open: 09:00}")], [(HOURS, "hours: {open: 09:00, close: 17:00}")]),
-    "a day ends at 24:00 at the latest; for a night write 22:00-06:00": (in_map, [(HOURS, "hours: {open: 22:00, close: 06:00}")], [(HOURS, "hours: {every day: 22:00-06:00}")]),
+    "the latest closing time is 24:00; for overnight hours, write 22:00-06:00": (in_map, [(HOURS, "hours: {open: 22:00, close: 06:00}")], [(HOURS, "hours: {every day: 22:00-06:00}")]),
     "for example mon-fri": (in_map, [("currency:", "days: {busy: {}}\ncurrency:")], [("currency:", "days: {busy: mon-fri}\ncurrency:")]),
-    "write times below a day, such as every day: {09:00: 3}": (in_map, [(COUNT, "count: {mon-sat: 3, 11:30: 4}")], [(COUNT, "count: {mon-sat: {09:00: 3, 11:30: 4}}")]),
-    "write last day or before: the last day of the month, or the working day before if the branch is closed": (in_map, [(DAILY, "{last working day: 2}")], [(DAILY, "{last day or before: 2}")]),
-    "write its dates under days, such as {}: 2027-10-01..2027-10-07": (in_map, [(DAILY, "{Easter: 2}")], [(DAILY, "{Easter: 2}"), ("currency:", "days: {Easter: 2027-10-01..2027-10-07}\ncurrency:")]),
-    "for example mon-fri, 10th, 2027-12-24, or a name under days": (in_map, [(DAILY, "{2027-02-30: 2}")], [(DAILY, "{2027-12-24: 2}")]),
+    "put times under a day, such as every day: {09:00: 3}": (in_map, [(COUNT, "count: {mon-sat: 3, 11:30: 4}")], [(COUNT, "count: {mon-sat: {09:00: 3, 11:30: 4}}")]),
+    "write last day or before, which means the last day of the month, or the previous working day if the "
+        "branch is closed then": (in_map, [(DAILY, "{last working day: 2}")], [(DAILY, "{last day or before: 2}")]),
+    "list its dates under days, such as {}: 2027-10-01..2027-10-07": (in_map, [(DAILY, "{Easter: 2}")], [(DAILY, "{Easter: 2}"), ("currency:", "days: {Easter: 2027-10-01..2027-10-07}\ncurrency:")]),
+    "for example mon-fri, 10th, 2027-12-24, or a name defined under days": (in_map, [(DAILY, "{2027-02-30: 2}")], [(DAILY, "{2027-12-24: 2}")]),
     "for example {09:00: 3}": (in_map, [(RATES, "{}")], [(RATES, "{09:00: 3}")]),
     "add {}: 0": (in_map, [(RATES, "{mon-fri: 30}")], [(RATES, "{mon-fri: 30, sat: 0}")]),
-    "put lines for special days below those for usual days": (in_map, [(COUNT, "count: {sat: 1, mon-sat: 3}")], [(COUNT, "count: {mon-sat: 3, sat: 1}")]),
+    "put entries for special days below the entries for typical days": (in_map, [(COUNT, "count: {sat: 1, mon-sat: 3}")], [(COUNT, "count: {mon-sat: 3, sat: 1}")]),
     "add between: 11:30-14:30": (in_map, [(COUNT, SHIFT % "")], [(COUNT, SHIFT % ", between: 11:30-14:30")]),
-    "within {}": (in_map, [(COUNT, SHIFT % ", between: 16:30-17:30")], [(COUNT, SHIFT % ", between: 16:00-17:00")]),
-    "the hours are {hours}": (in_map, [(COUNT, "count: {08:00: 3}")], [(COUNT, "count: {09:00: 3}")]),
-    "nobody can join it then; if_rejected at its touchpoints can send customers elsewhere": (in_map, [("advisers: {count: 2", "advisers: {count: {09:00: 2, 12:00: 0}")], [("advisers: {count: 2", "advisers: {count: {09:00: 2, 16:30: 0}")]),
-    "customers who come then wait until {end}; with {setting} they leave at once": (in_map, [("advisers: {count: 2", "advisers: {count: {09:00: 2, 12:00: 0, 14:00: 2}")], []),
-    "waits just after midnight are therefore too short": (in_map, [(HOURS, "hours: {every day: 00:00-24:00}"), (LEAVE, "{to: adviser, after: 2 days, probability: 0.5}\n      - {to: leave}"), ("scale: 1.0", "scale: 0.3")], []),
-    "they are two names of one key": (in_map, [("day_of_week:", "day_factor: {tue: 0.9}\n  day_of_week:")], [("day_of_week:", "day_factor:")]),
+    "choose times within {}": (in_map, [(COUNT, SHIFT % ", between: 16:30-17:30")], [(COUNT, SHIFT % ", between: 16:00-17:00")]),
+    "the opening hours are {hours}": (in_map, [(COUNT, "count: {08:00: 3}")], [(COUNT, "count: {09:00: 3}")]),
+    "customers cannot join it during that time; use if_rejected at its touchpoints to send them elsewhere": (in_map, [("advisers: {count: 2", "advisers: {count: {09:00: 2, 12:00: 0}")], [("advisers: {count: 2", "advisers: {count: {09:00: 2, 16:30: 0}")]),
+    "customers who arrive during that time wait until {end}; with {setting} they leave immediately": (in_map, [("advisers: {count: 2", "advisers: {count: {09:00: 2, 12:00: 0, 14:00: 2}")], []),
+    "waits just after midnight are therefore underestimated": (in_map, [(HOURS, "hours: {every day: 00:00-24:00}"), (LEAVE, "{to: adviser, after: 2 days, probability: 0.5}\n      - {to: leave}"), ("scale: 1.0", "scale: 0.3")], []),
+    "they are two names for the same key": (in_map, [("day_of_week:", "day_factor: {tue: 0.9}\n  day_of_week:")], [("day_of_week:", "day_factor:")]),
     "write a number above 0": (in_map, [("scale: 1.0", "scale: 0")], [("scale: 1.0", "scale: 0.1")]),
-    "write a number above 0 for times within the opening hours": (in_map, [(RATES, "{09:00: 0}")], [(RATES, "{09:00: 1}")]),
-    "customers and staff of the hours in between count twice": (in_map, [(HOURS, "hours: {fri: 22:00-10:00, sat: 09:00-12:00}")], [(HOURS, "hours: {fri: 22:00-09:00, sat: 09:00-12:00}")]),
+    "give a rate above 0 for a time within the opening hours": (in_map, [(RATES, "{09:00: 0}")], [(RATES, "{09:00: 1}")]),
+    "customers and staff are counted twice during the overlap": (in_map, [(HOURS, "hours: {fri: 22:00-10:00, sat: 09:00-12:00}")], [(HOURS, "hours: {fri: 22:00-09:00, sat: 09:00-12:00}")]),
     "simulate more days": (in_run, 3, 14),
     # Customers and people.
     "for example {regular: 0.7, vip: 0.4}": (in_map, [("{regular: 0.3, vip: 0.6}", "[0.3, 0.6]")], [("{regular: 0.3, vip: 0.6}", "{regular: 0.3, vip: 0.6}")]),
     "for example {wait: 7 min}": (in_map, [("queues:\n", "measured: {counter: {}}\nqueues:\n")], [("queues:\n", "measured: {counter: {wait: 7 min}}\nqueues:\n")]),
-    "leave out the - before each name": (in_map, [("queues:\n", "measured:\n  - counter: {wait: 7 min}\nqueues:\n")], [("queues:\n", "measured:\n  counter: {wait: 7 min}\nqueues:\n")]),
-    "people wait at {}": (in_map, [("if_failed: counter", SIGN % ""), ("queues:\n", "measured: {sign: {wait: 7 min}}\nqueues:\n")], [("queues:\n", "measured: {counter: {wait: 7 min}}\nqueues:\n")]),
+    "remove the - before each name": (in_map, [("queues:\n", "measured:\n  - counter: {wait: 7 min}\nqueues:\n")], [("queues:\n", "measured:\n  counter: {wait: 7 min}\nqueues:\n")]),
+    "touchpoints with a queue: {}": (in_map, [("if_failed: counter", SIGN % ""), ("queues:\n", "measured: {sign: {wait: 7 min}}\nqueues:\n")], [("queues:\n", "measured: {counter: {wait: 7 min}}\nqueues:\n")]),
     "for example share: 0.9": (in_map, [("    share: 0.9\n", "")], []),
     "for example share: 0.7": (in_map, [("{share: {regular: 0.3, vip: 0.6}, start", "{start")], []),
-    "{} is missing: change another share, too": (in_map, [("share: 0.9", "share: 0.8")], [("share: 0.9", "share: 0.8"), ("vip: {share: 0.1", "vip: {share: 0.2")]),
-    "{} is too much: change another share, too": (in_map, [("share: 0.9", "share: 0.95")], [("share: 0.9", "share: 0.95"), ("vip: {share: 0.1", "vip: {share: 0.05")]),
+    "the total is {} too low, so adjust another share as well": (in_map, [("share: 0.9", "share: 0.8")], [("share: 0.9", "share: 0.8"), ("vip: {share: 0.1", "vip: {share: 0.2")]),
+    "the total is {} too high, so adjust another share as well": (in_map, [("share: 0.9", "share: 0.95")], [("share: 0.9", "share: 0.95"), ("vip: {share: 0.1", "vip: {share: 0.05")]),
     "for example {09:00: 3, 11:30: 4}": (in_map, [(COUNT, "count: [3, 4]")], [(COUNT, "count: {09:00: 3, 11:30: 4}")]),
     "for example {09:00: 24, 12:00: 55}": (in_map, [(RATES, "[24, 55]")], [(RATES, "{09:00: 24, 12:00: 55}")]),
     "for example {counter_line: {from_length: 6}}": (in_map, [("[vip_line, counter_line]", "[vip_line, 6, counter_line]")], [("[vip_line, counter_line]", "[vip_line, {counter_line: {from_length: 6}}]")]),
@@ -186,80 +187,82 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
     "for example 09:00-13:00, until 15:00, from 10:00, all day or off": (in_map, [(COUNT, "people: {Eva: {hours: 20, on: {mon: early}}}")], [(COUNT, "people: {Eva: {hours: 20, on: {mon: 09:00-13:00, tue: until 15:00, wed: from 10:00, thu: all day, fri: off}}}")]),
     "for example [Anna, Ben]": (in_map, [(COUNT, "shifts: {a: {people: {Anna: 1}, on: mon-sat}}")], [(COUNT, "shifts: {a: {people: [Anna, Ben], on: mon-sat}}")]),
     "add {} under people": (in_map, [(COUNT, f"{COUNT}\n    absent: {{mon: Xu}}")], [(COUNT, f"{COUNT}\n    people: {{Xu: 40}}\n    absent: {{mon: Xu}}")]),
-    "write {} B., for example": (in_map, [(COUNT, "people: {Anna: 40}"), ("advisers: {count: 2", "advisers: {people: {Anna: 40}")], [(COUNT, "people: {Anna: 40}"), ("advisers: {count: 2", "advisers: {people: {Anna B.: 40}")]),
+    "use a different name, such as {} B.": (in_map, [(COUNT, "people: {Anna: 40}"), ("advisers: {count: 2", "advisers: {people: {Anna: 40}")], [(COUNT, "people: {Anna: 40}"), ("advisers: {count: 2", "advisers: {people: {Anna B.: 40}")]),
     "for example {mon: 1}": (in_map, [(COUNT, f"{COUNT}\n    more: [1]")], [(COUNT, f"{COUNT}\n    more: {{mon: 1}}")]),
     "add kind: machine": (in_map, [("serves: [door]}", f"serves: [door], {BREAKDOWN}}}")], [("serves: [door]}", f"serves: [door], kind: machine, {BREAKDOWN}}}")]),
     "use breakdown": (in_map, [("kind: machine", "kind: machine, sick: 0.05")], [("kind: machine", f"kind: machine, {BREAKDOWN}")]),
     # Queues.
-    "add {} to the serves of a staff group": (in_map, [("serves: [adviser_line]", "serves: [door]")], []),
-    "name its queues: {}": (in_map, [TILLS, ("serves: [door]", "serves: [door, tills]")], [TILLS, ("serves: [door]", "serves: [door, vip_line, till_2]")]),
-    "let another staff group serve it, too": (in_map, [("serves: [adviser_line]", "serves: [{adviser_line: {from_length: 3}}]")], [("serves: [adviser_line]", "serves: [{adviser_line: {from_length: 3}}]"), ("serves: [door]", "serves: [door, adviser_line]")]),
-    "write the same as for {}, the first line of the group": (in_map, [("vip_line: {}", "vip_line: {line_group: tills}\n  till_2: {line_group: tills, patience: none}"), TILL_2], [TILLS, TILL_2]),
+    "list {} under serves in a staff group": (in_map, [("serves: [adviser_line]", "serves: [door]")], []),
+    "list the group's queues instead: {}": (in_map, [TILLS, ("serves: [door]", "serves: [door, tills]")], [TILLS, ("serves: [door]", "serves: [door, vip_line, till_2]")]),
+    "add another staff group that serves this queue": (in_map, [("serves: [adviser_line]", "serves: [{adviser_line: {from_length: 3}}]")], [("serves: [adviser_line]", "serves: [{adviser_line: {from_length: 3}}]"), ("serves: [door]", "serves: [door, adviser_line]")]),
+    "use the same value as in {}, the first queue of the group": (in_map, [("vip_line: {}", "vip_line: {line_group: tills}\n  till_2: {line_group: tills, patience: none}"), TILL_2], [TILLS, TILL_2]),
     "for example {at_length: 6}": (in_map, [(BALK, "balk: {}")], [(BALK, "balk: {at_length: 6}")]),
-    "give segments an acceptable_wait": (in_map, [(BALK, "balk: {expected_wait: true}"), ("    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}\n", ""), ("acceptable_wait: {constant: 5 min}, ", "")], [(BALK, "balk: {expected_wait: true}")]),
+    "add acceptable_wait to the segments": (in_map, [(BALK, "balk: {expected_wait: true}"), ("    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}\n", ""), ("acceptable_wait: {constant: 5 min}, ", "")], [(BALK, "balk: {expected_wait: true}")]),
     "touchpoints that use this queue: {}": (in_map, [("door: {}", "door: {start_with: {touchpoint: kiosk, count: 3}}")], [("door: {}", "door: {start_with: {touchpoint: welcome, count: 3}}")]),
-    "give it a queue": (in_map, [("if_failed: counter", SIGN % ", wrap_up: {constant: 1 min}")], [("if_failed: counter", SIGN % ", queue: door, wrap_up: {constant: 1 min}")]),
-    # Ways on.
-    "remove after or keep_server": (in_map, [(LEAVE, "{to: adviser, after: 2 days, keep_server: true}")], [(LEAVE, "{to: adviser, keep_server: true}")]),
-    "let another staff group serve there, or write lane: back if colleagues do it meanwhile": (in_map, [(LEAVE, "{to: vip_counter, keep_server: true}")], [(LEAVE, "{to: vip_counter, keep_server: true}"), ("serves: [adviser_line]", "serves: [adviser_line, vip_line]")]),
-    "write a rule with a probability and a touchpoint above the one that leads to leave": (in_map, [(LEAVE, "{to: {adviser: 0.5, leave: 0.5}, after: 2 days}")], [(LEAVE, "{to: adviser, after: 2 days, probability: 0.5}\n      - {to: leave}")]),
-    "let a rule, an if_… or the start of a need lead to it": (in_map, [("if_failed: counter", "if_failed: counter\n  loans: {stage: Advise, service: {constant: 5 min}}")], [("if_failed: counter", "if_failed: loans\n  loans: {stage: Advise, service: {constant: 5 min}}")]),
+    "add a queue to this touchpoint": (in_map, [("if_failed: counter", SIGN % ", wrap_up: {constant: 1 min}")], [("if_failed: counter", SIGN % ", queue: door, wrap_up: {constant: 1 min}")]),
+    # Routing.
+    "remove either after or keep_server": (in_map, [(LEAVE, "{to: adviser, after: 2 days, keep_server: true}")], [(LEAVE, "{to: adviser, keep_server: true}")]),
+    "have another staff group serve the next touchpoint, or write lane: back if colleagues do this work in "
+        "the meantime": (in_map, [(LEAVE, "{to: vip_counter, keep_server: true}")], [(LEAVE, "{to: vip_counter, keep_server: true}"), ("serves: [adviser_line]", "serves: [adviser_line, vip_line]")]),
+    "use two rules: first one with a probability and a touchpoint, then one that leads to leave": (in_map, [(LEAVE, "{to: {adviser: 0.5, leave: 0.5}, after: 2 days}")], [(LEAVE, "{to: adviser, after: 2 days, probability: 0.5}\n      - {to: leave}")]),
+    "refer to it in a next rule, an if_… key or the start of a need": (in_map, [("if_failed: counter", "if_failed: counter\n  loans: {stage: Advise, service: {constant: 5 min}}")], [("if_failed: counter", "if_failed: loans\n  loans: {stage: Advise, service: {constant: 5 min}}")]),
     "for example {kiosk: 0.6, counter: 0.4}": (in_map, [("{kiosk: 0.6, counter: 0.4}", "[kiosk, counter]")], []),
     "for example 2 days": (in_map, [(LEAVE, "{to: adviser, after: []}")], [(LEAVE, "{to: adviser, after: 2 days}")]),
     "add - {to: leave}": (in_map, [(LAST_RULE, "")], []),
     "if these are shares, write {to: {a: 0.3, b: 0.7}}": (in_map, [(ADVISE, "{to: adviser, probability: 0.3}"), (LEAVE, "{to: leave, probability: 0.7}")], [(ADVISE, "{to: {adviser: 0.3, leave: 0.7}}"), (LAST_RULE, "")]),
     "for shares, write {to: {a: 0.3, b: 0.7}}": (in_map, [(ADVISE, "{to: adviser, probability: 0.3}\n      - {to: vip_counter, probability: 0.7}")], [(ADVISE, "{to: {adviser: 0.3, vip_counter: 0.7}}"), (LAST_RULE, "")]),
-    "let one of these touchpoints lead to leave, or to another that does; for a fixed number of customers who come again and again, use arrivals.population": (in_map, [(LEAVE, "{to: counter}")], []),
+    "route one of these touchpoints to leave, or to a touchpoint that leads there; for a fixed group of "
+        "customers who keep returning, use arrivals.population": (in_map, [(LEAVE, "{to: counter}")], []),
     "lower the probability of returning": (in_map, [(LEAVE, "{to: counter, probability: 0.999}\n      - {to: leave}")], [(LEAVE, "{to: counter, probability: 0.5}\n      - {to: leave}")]),
-    "let one of these touchpoints lead to leave with a probability above 0": (in_map, [(LEAVE, "{to: counter, after: 2 days}")], [(LEAVE, "{to: leave, probability: 0.1}\n      - {to: counter, after: 2 days}")]),
-    "customers will queue up": (in_map, [], [("scale: 1.0", "scale: 0.6")]),
-    "remove after or arrivals.population": (in_map, [(LEAVE, "{to: adviser, after: 2 days}"), ("scale: 1.0", BACK % "constant: 5 h")], [("scale: 1.0", BACK % "constant: 5 h")]),
-    "let the staff take the break: count: {12:00: 0, 13:00: 2}": (in_map, [("scale: 1.0", BACK % "constant: 5 h"), (HOURS, 'hours: {every day: "09:00-12:00, 13:00-17:00"}')], [("scale: 1.0", BACK % "constant: 5 h"), (COUNT, "count: {09:00: 2, 12:00: 0, 13:00: 2}")]),
+    "route one of these touchpoints to leave with a probability above 0": (in_map, [(LEAVE, "{to: counter, after: 2 days}")], [(LEAVE, "{to: leave, probability: 0.1}\n      - {to: counter, after: 2 days}")]),
+    "queues will build up": (in_map, [], [("scale: 1.0", "scale: 0.6")]),
+    "remove either after or arrivals.population": (in_map, [(LEAVE, "{to: adviser, after: 2 days}"), ("scale: 1.0", BACK % "constant: 5 h")], [("scale: 1.0", BACK % "constant: 5 h")]),
+    "model the closure as a staff break instead: count: {12:00: 0, 13:00: 2}": (in_map, [("scale: 1.0", BACK % "constant: 5 h"), (HOURS, 'hours: {every day: "09:00-12:00, 13:00-17:00"}')], [("scale: 1.0", BACK % "constant: 5 h"), (COUNT, "count: {09:00: 2, 12:00: 0, 13:00: 2}")]),
     "use by_segment": (in_map, [("scale: 1.0", BACK % "by_need: {other: {constant: 5 h}}")], [("scale: 1.0", BACK % "by_segment: {other: {constant: 5 h}}")]),
     # Distributions.
     "for example {exponential: {mean: 21 min}}": (in_map, [("{patience: none}", "{patience: never}")], [("{patience: none}", "{patience: {exponential: {mean: 21 min}}}")]),
     "for example {exponential: {mean: 6 min}}": (in_map, [(ERLANG, "{}")], [(ERLANG, "{exponential: {mean: 6 min}}")]),
-    "cv is at most {:.3f}": (in_map, [(ERLANG, "{uniform: {mean: 3 min, cv: 0.6}}")], [(ERLANG, "{uniform: {mean: 3 min, cv: 0.577}}")]),
-    "add it, or add other for all that are not named": (in_map, [(", other: {gamma: {mean: 9 min, cv: 0.7}}", "")], []),
+    "cv can be at most {:.3f}": (in_map, [(ERLANG, "{uniform: {mean: 3 min, cv: 0.6}}")], [(ERLANG, "{uniform: {mean: 3 min, cv: 0.577}}")]),
+    "add a distribution for it, or use the key other for all that are not listed": (in_map, [(", other: {gamma: {mean: 9 min, cv: 0.7}}", "")], []),
     # Files.
-    "put long lists into a data file": (with_files, ({}, [(ERLANG, f"{{empirical: {{values: [{'3, ' * 100_000} 4], unit: min}}}}")]), ({"data/long.csv": "minutes\n3\n4\n"}, [(ERLANG, "{empirical: {file: data/long.csv, column: minutes, unit: min}}")])),
+    "move long lists to a data file": (with_files, ({}, [(ERLANG, f"{{empirical: {{values: [{'3, ' * 100_000} 4], unit: min}}}}")]), ({"data/long.csv": "minutes\n3\n4\n"}, [(ERLANG, "{empirical: {file: data/long.csv, column: minutes, unit: min}}")])),
     "for example every: 1 h": (in_map, [("scale: 1.0", "appointments: {need: advice}")], [("scale: 1.0", "appointments: {every: 1 h, need: advice}")]),
-    "time: the name of the column with the times": (with_files, (BOOKED, [("scale: 1.0", "appointments: {file: booked.csv}")]), (BOOKED, [("scale: 1.0", "appointments: {file: booked.csv, time: slot}")])),
-    "write both if the file has one row for each time, and neither if dates or weekdays stand across": (with_files, (ROSTER, [(COUNT, "count: {file: roster.csv, time: from}")]), (ROSTER, [BY_ROSTER])),
-    "name the column of the team under count": (with_files, (ROSTER, [(COUNT, "count: {file: roster.csv, time: from, count: people, team: Red}")]), (ROSTER, [BY_ROSTER])),
+    "set time to the name of the column with the appointment times": (with_files, (BOOKED, [("scale: 1.0", "appointments: {file: booked.csv}")]), (BOOKED, [("scale: 1.0", "appointments: {file: booked.csv, time: slot}")])),
+    "use both if the file has one row per time, and neither if it has one column per date or weekday": (with_files, (ROSTER, [(COUNT, "count: {file: roster.csv, time: from}")]), (ROSTER, [BY_ROSTER])),
+    "set count to the name of the team's column": (with_files, (ROSTER, [(COUNT, "count: {file: roster.csv, time: from, count: people, team: Red}")]), (ROSTER, [BY_ROSTER])),
     "add a column headed Team to the roster": (with_files, ({"roster.csv": "Name,Mon,Tue\nAnn,9-17,9-17\n"}, [(COUNT, "count: {file: roster.csv, team: Red}"), UNTIL_TUESDAY]), ({"roster.csv": "Team,Name,Mon,Tue\nRed,Ann,9-17,9-17\n"}, [(COUNT, "count: {file: roster.csv, team: Red}"), UNTIL_TUESDAY])),
     "for example 09:30": (with_files, ({"roster.csv": "from,people\n09:30:20,3\n"}, [BY_ROSTER]), ({"roster.csv": "from,people\n09:30,3\n"}, [BY_ROSTER])),
-    "move it into the map's folder or below": (with_files, ({"../roster.csv": "from,people\n09:00,3\n"}, [(COUNT, "count: {file: ../roster.csv, time: from, count: people}")]), (ROSTER, [BY_ROSTER])),
-    "add a column, or close these days": (with_files, (COUNTS, [BY_COUNTS]), (COUNTS, [BY_COUNTS, UNTIL_TUESDAY])),
-    "write a count of 0 if nobody is on duty": (with_files, (LOG | MONDAY, [BY_LOG, BY_ROSTER]), (LOG | TWO_DAYS, [BY_LOG, BY_ROSTER])),
-    "if nobody is on duty then, add such a date with a count of 0": (with_files, (MONDAY, [BY_ROSTER, UNTIL_TUESDAY]), (TWO_DAYS, [BY_ROSTER, UNTIL_TUESDAY])),
+    "move the file to the map's folder or a subfolder": (with_files, ({"../roster.csv": "from,people\n09:00,3\n"}, [(COUNT, "count: {file: ../roster.csv, time: from, count: people}")]), (ROSTER, [BY_ROSTER])),
+    "add a column for these days, or mark them as closed": (with_files, (COUNTS, [BY_COUNTS]), (COUNTS, [BY_COUNTS, UNTIL_TUESDAY])),
+    "enter a count of 0 if no staff are on duty": (with_files, (LOG | MONDAY, [BY_LOG, BY_ROSTER]), (LOG | TWO_DAYS, [BY_LOG, BY_ROSTER])),
+    "if no staff are on duty on that weekday, add one such date with a count of 0": (with_files, (MONDAY, [BY_ROSTER, UNTIL_TUESDAY]), (TWO_DAYS, [BY_ROSTER, UNTIL_TUESDAY])),
     # Outcomes and delays.
     "add outcomes: {signed: {kind: success}}, and end the last step with next: [{to: leave, outcome: signed}]": (in_map, [(LEAVE, WAITS % "after: 2 days, patience: {constant: 9 days}")], [(LEAVE, WAITS.replace(LEAVE, SIGNS) % "after: 2 days, patience: {constant: 9 days}"), outcomes("kind: success")]),
-    "add after, or move them to the segment for waits in a queue": (in_map, [(LEAVE, WAITS % "acceptable_wait: {constant: 9 days}")], [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 9 days}")]),
-    "move outcome to the rule of the last step that has to: leave": (in_map, [(LEAVE, WAITS % "outcome: signed"), outcomes("kind: success")], [(LEAVE, SIGNS), outcomes("kind: success")]),
-    "name it as the outcome of a rule that leads to leave": (in_map, [outcomes("kind: success")], [(LEAVE, SIGNS), outcomes("kind: success")]),
+    "add after, or move these keys to the segment if they are meant for waits in a queue": (in_map, [(LEAVE, WAITS % "acceptable_wait: {constant: 9 days}")], [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 9 days}")]),
+    "move outcome to the last step's rule that has to: leave": (in_map, [(LEAVE, WAITS % "outcome: signed"), outcomes("kind: success")], [(LEAVE, SIGNS), outcomes("kind: success")]),
+    "use it as the outcome of a rule that leads to leave": (in_map, [outcomes("kind: success")], [(LEAVE, SIGNS), outcomes("kind: success")]),
     "add kind: success or kind: loss": (in_map, [(LEAVE, SIGNS), outcomes("")], [(LEAVE, SIGNS), outcomes("kind: success")]),
-    "name the ending of a completed case too, with kind: success": (in_map, [(LEAVE, SIGNS), outcomes("kind: loss")], [(LEAVE, SIGNS), outcomes("kind: success")]),
-    "write calendar days: 5 working days are 7 days": (in_map, [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 5 working days}")], [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 7 days}")]),
+    "add an outcome with kind: success for completed cases": (in_map, [(LEAVE, SIGNS), outcomes("kind: loss")], [(LEAVE, SIGNS), outcomes("kind: success")]),
+    "use calendar days, for example 7 days for 5 working days": (in_map, [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 5 working days}")], [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 7 days}")]),
     "write all of its durations in working days": (in_map, [(LEAVE, WAITS % "after: {uniform: {low: 1 day, high: 3 working days}}")], [(LEAVE, WAITS % "after: {uniform: {low: 1 working day, high: 3 working days}}")]),
-    "write the delay in days": (in_map, [SATURDAYS, (LEAVE, WAITS % "after: 2 working days")], [SATURDAYS, (LEAVE, WAITS % "after: 2 days")]),
+    "give the delay in calendar days instead": (in_map, [SATURDAYS, (LEAVE, WAITS % "after: 2 working days")], [SATURDAYS, (LEAVE, WAITS % "after: 2 days")]),
     # Changes by path.
     "for example staff.tellers.count=5": (as_setting, "staff.tellers.count", "staff.tellers.count=5"),
-    "write a value, or {} for none": (as_setting, "queues.door=", "queues.door={}"),
-    "set it as a whole": (as_setting, "journey.name=Town", "journey=Town"),
+    "add a value, or {} for an empty one": (as_setting, "queues.door=", "queues.door={}"),
+    "set the whole value instead": (as_setting, "journey.name=Town", "journey=Town"),
     "give the path of a number": (as_setting, "journey=-10%", "arrivals.scale=-10%"),
-    "set count as a whole, or write +1 for one more": (as_setting, "staff.tellers.count.12:00=1", "staff.tellers.count=+1"),
-    "set the list as a whole": (as_setting, "staff.tellers.serves.door=1", "staff.tellers.serves=[vip_line, counter_line, door]"),
-    "give the rule a name, and write that name here": (with_setting, ([(LEAVE, TO_ADVISER % "")], "touchpoints.counter.next.adviser.probability=0.2"), ([(LEAVE, TO_ADVISER % "name: again, ")], "touchpoints.counter.next.again.probability=0.2")),
-    "write the name of the rule, or its `to`, instead of a number": (as_setting, "touchpoints.welcome.next.1.probability=0.5", "touchpoints.welcome.next.vip_counter.probability=0.5"),
-    "put changes of the map under set": (in_scenario, "journey: map.yaml\noptions: {Today: {}, More: {staff.advisers.count: 5}}", "journey: map.yaml\noptions: {Today: {}, More: {set: {staff.advisers.count: 5}}}"),
+    "set the whole count, or write +1 to add one employee": (as_setting, "staff.tellers.count.12:00=1", "staff.tellers.count=+1"),
+    "set the whole list instead": (as_setting, "staff.tellers.serves.door=1", "staff.tellers.serves=[vip_line, counter_line, door]"),
+    "give the rule a name and use that name in the path": (with_setting, ([(LEAVE, TO_ADVISER % "")], "touchpoints.counter.next.adviser.probability=0.2"), ([(LEAVE, TO_ADVISER % "name: again, ")], "touchpoints.counter.next.again.probability=0.2")),
+    "use the rule's name or its `to` instead of a number": (as_setting, "touchpoints.welcome.next.1.probability=0.5", "touchpoints.welcome.next.vip_counter.probability=0.5"),
+    "put changes to the map under set": (in_scenario, "journey: map.yaml\noptions: {Today: {}, More: {staff.advisers.count: 5}}", "journey: map.yaml\noptions: {Today: {}, More: {set: {staff.advisers.count: 5}}}"),
     "to use the example, write {}": (in_scenario, "journey: city-branch.yaml", "journey: city-branch"),
 }  # fmt: skip
-"""By the sentence of a hint: where it is given, what is written wrongly there, and what as the hint says."""
+"""For each hint template: the loader, an input with the mistake, and the input corrected as hinted."""
 
 
 def sentences_of(problem: Problem) -> Iterator[str]:
-    """The sentence of a problem's hint, and those that are part of it."""
+    """Yield the template of a problem's hint and the templates nested in it."""
     parts: list[object] = [problem.hint]
     while parts:
         part = parts.pop()
@@ -272,7 +275,7 @@ def sentences_of(problem: Problem) -> Iterator[str]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("hint", FOLLOWED)
-def test_what_is_written_as_a_hint_says_is_accepted(hint: str, tmp_path: Path) -> None:
+def test_following_hint_fixes_problem(hint: str, tmp_path: Path) -> None:
     read, wrong, right = FOLLOWED[hint]
     folder = tmp_path / "maps"
     folder.mkdir()
@@ -281,7 +284,7 @@ def test_what_is_written_as_a_hint_says_is_accepted(hint: str, tmp_path: Path) -
     except InputError as error:
         problems = error.problems
     assert hint in {sentence for problem in problems for sentence in sentences_of(problem)}
-    folder = tmp_path / "mended"
+    folder = tmp_path / "fixed"
     folder.mkdir()
     assert hint not in {sentence for problem in read(folder, right) for sentence in sentences_of(problem)}
 
@@ -291,11 +294,11 @@ NAMED = {
     "write {} for the day of the month": "{}", "did you mean {}?": "{}", "did you mean {}{}?": "{}{}",
     "did you mean {}? If not, {}": "{}", "for example {}": "{}",
 }  # fmt: skip
-"""Hints that name what is to be written in place of what was found, and that text."""
+"""Hint templates that give a replacement for the value found, and the format of that replacement."""
 
 
 def wrong_maps() -> Iterator[str]:
-    """Maps with a mistake of other tests."""
+    """Yield the invalid maps of other test modules."""
     for name, (old, wrong, _) in test_check.REFUSED.items():
         yield changed((old, wrong), *test_check.MORE.get(name, ()))
     for sections, _ in test_days.REFUSED.values():
@@ -313,7 +316,7 @@ def problems_of(text: str) -> list[Problem]:
 
 
 def mended(text: str, problem: Problem, written: str) -> str:
-    """The map with a text in place of what is wrong: a line, a value or a key."""
+    """Return the map with the faulty line, value or key replaced by ``written``."""
     lines = text.splitlines()
     line = lines[problem.line - 1]
     start = problem.column - 1
@@ -329,7 +332,7 @@ def mended(text: str, problem: Problem, written: str) -> str:
     return "\n".join(lines)
 
 
-def test_the_text_that_a_hint_names_is_right_in_its_place() -> None:
+def test_replacement_text_in_hint_fixes_problem() -> None:
     seen = set()
     for text in wrong_maps():
         for problem in problems_of(text):
@@ -346,7 +349,7 @@ def test_the_text_that_a_hint_names_is_right_in_its_place() -> None:
 
 
 def places_of_hints(trees: Iterable[ast.Module]) -> dict[str, int]:
-    """Functions and classes that take a hint, and which of their arguments it is."""
+    """Return the position of the ``hint`` argument of each function and class that has one."""
     places = {}
     for node in (node for tree in trees for node in ast.walk(tree)):
         if isinstance(node, ast.ClassDef):
@@ -369,7 +372,7 @@ def places_of_hints(trees: Iterable[ast.Module]) -> dict[str, int]:
 
 
 def hints_in(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
-    """Sentences that are given as a hint, kept in a variable called so, or returned by a function called so."""
+    """Yield the strings passed as a hint, assigned to a hint variable or returned by a hint function."""
     for node in ast.walk(tree):
         parts: list[Any] = []
         if isinstance(node, ast.Call):
@@ -400,7 +403,7 @@ def hints_in(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
                     parts.append(sentence)
 
 
-def test_every_hint_of_the_package_is_followed_here() -> None:
+def test_every_hint_in_package_is_tested() -> None:
     source = Path(journeysim.journey.__file__).parents[1]
     trees = {path: ast.parse(path.read_text(encoding="utf-8")) for path in source.glob("**/*.py")}
     places = places_of_hints(trees.values())
@@ -411,6 +414,6 @@ def test_every_hint_of_the_package_is_followed_here() -> None:
         for hint in hints_in(tree, places)
     }
     assert given - set(FOLLOWED) - set(NAMED) == set(), (
-        "to be added to FOLLOWED, with a mistake and what the hint says"
+        "add these hints to FOLLOWED, each with a mistake and its correction"
     )
-    assert set(FOLLOWED) - given == set(), "no longer given"
+    assert set(FOLLOWED) - given == set(), "these hints no longer exist"

@@ -1,4 +1,4 @@
-"""People whose duties stand in a workbook: whoever a row names works what it says."""
+"""Roster workbooks with one row of shifts per named employee."""
 
 from __future__ import annotations
 
@@ -55,48 +55,48 @@ def at_work(journey: Journey, group: str, day: date) -> dict[int | str, tuple[in
     }
 
 
-def test_a_row_is_the_duty_of_whom_it_names_and_each_group_has_its_own_people(tmp_path: Path) -> None:
+def test_rows_are_matched_to_employees_and_staff_groups(tmp_path: Path) -> None:
     journey = read(tmp_path, BOTH_TEAMS)
     assert at_work(journey, "tellers", MONDAY) == {"Anna Berger": (540, 1020), "林凯": (540, 1020)}
     assert at_work(journey, "advisers", MONDAY) == {"Farah Aziz": (540, 1020), "Georg": (600, 840)}
     assert at_work(journey, "advisers", TUESDAY) == {"Georg": (540, 1020)}
-    # Anna's lunch is her own.
+    # Only Anna has a lunch break.
     assert (720, 1) in journey.roster_on("tellers", MONDAY)
     assert not any(".count" in warning.path for warning in journey.warnings)
 
 
-def test_who_is_ill_is_missing_in_the_workbook_too(tmp_path: Path) -> None:
+def test_absence_in_map_overrides_workbook(tmp_path: Path) -> None:
     journey = read(tmp_path, BOTH_TEAMS).patched({"staff.tellers.absent": {"2027-02-01": "Anna Berger"}})
     assert [*at_work(journey, "tellers", MONDAY)] == ["林凯"]
 
 
-def test_leave_in_the_workbook_is_leave_on_the_map_and_a_day_off_is_none(tmp_path: Path) -> None:
+def test_workbook_leave_counts_as_absence_but_day_off_does_not(tmp_path: Path) -> None:
     journey = read(tmp_path, BOTH_TEAMS.replace("Farah  AZIZ,F,U", "Farah  AZIZ,–,U"))
     advisers = journey.staff["advisers"]
     days = [day for day in (MONDAY, TUESDAY) if advisers.is_away("Farah Aziz", journey.calendar, day)]
     assert days == [TUESDAY]
-    # Who writes a roster into the map takes the leave along.
+    # The leave is preserved when a roster is written into the map.
     assert merge_roster_leave(advisers) == {"2027-02-02": ["Farah Aziz"]}
 
 
-def test_hours_that_follow_without_a_break_have_none_on_the_map_either(tmp_path: Path) -> None:
+def test_adjacent_time_ranges_merge_without_break(tmp_path: Path) -> None:
     journey = read(tmp_path, BOTH_TEAMS.replace("10-14", '"9-13, 13-17"'))
     shifts = journey.staff["advisers"].shifts_on(journey.calendar, MONDAY, None)
     (georg,) = (shift.written for shift in shifts.values() if shift.names == ("Georg",))
     assert georg == {"people": ["Georg"], "on": "2027-02-01", "hours": "09:00-17:00"}
 
 
-def test_another_week_has_the_same_people_on_the_same_weekdays(tmp_path: Path) -> None:
+def test_other_weeks_repeat_workbook_roster(tmp_path: Path) -> None:
     journey = read(tmp_path, BOTH_TEAMS)
     later = date(2027, 3, 1)
     assert at_work(journey, "tellers", later) == at_work(journey, "tellers", MONDAY)
-    # But nobody has planned that week.
+    # The later week does not count as planned.
     planned = [journey.staff["tellers"].is_planned(journey.calendar, day) for day in (MONDAY, later)]
     assert planned == [True, False]
 
 
-def test_a_week_without_its_holiday_does_not_plan_the_next_one(tmp_path: Path) -> None:
-    """The Friday of another week is as the last day of the file, and still nobody has planned it."""
+def test_weekday_missing_for_holiday_is_unplanned_in_other_weeks(tmp_path: Path) -> None:
+    """A later Friday uses the roster of the file's last day, but does not count as planned."""
     text = MAP.replace("09:00-17:00}", "09:00-17:00, 2027-02-05: closed}")
     days, duties = ",".join(f"2027-02-0{day}" for day in range(1, 5)), ",9-17" * 4
     rows = f"Name,{days}\nBen{duties}\nFarah Aziz{duties}\n"
@@ -109,17 +109,17 @@ def test_a_week_without_its_holiday_does_not_plan_the_next_one(tmp_path: Path) -
 
 
 @pytest.mark.parametrize(("more", "people"), [("+1", 3), (-1, 1)])
-def test_one_more_or_fewer_than_in_the_workbook(tmp_path: Path, more: str | int, people: int) -> None:
+def test_relative_count_change_applies_to_workbook(tmp_path: Path, more: str | int, people: int) -> None:
     journey = read(tmp_path, BOTH_TEAMS).patched({"staff.tellers.count": more})
     assert len(at_work(journey, "tellers", MONDAY)) == people
 
 
-def test_a_stranger_is_named_and_two_with_the_same_name_are_nobody_on_the_map(tmp_path: Path) -> None:
+def test_unknown_and_ambiguous_names_count_as_unnamed_staff(tmp_path: Path) -> None:
     own = MAP.replace("count: {file: week.csv}\n    serves: desk line", "serves: desk line")
     journey = read(tmp_path, "Tellers,Ben,9-17,9-17,9-17,9-17,9-17\n,Anna Vogt,9-13,off,off,off,off\n", own)
     assert at_work(journey, "tellers", MONDAY) == {"Ben": (540, 1020), 1: (540, 780)}
     assert [(w.problem, w.found) for w in journey.warnings if w.path == "staff.tellers.count"] == [
-        ("nobody on the map has these names, so they count without one", "Anna Vogt")
+        ("these names are not in the map, so they are counted as unnamed staff", "Anna Vogt")
     ]
     people = own.replace("{Anna Berger: 38", "{Anna: 38")
     rows = (
@@ -128,8 +128,8 @@ def test_a_stranger_is_named_and_two_with_the_same_name_are_nobody_on_the_map(tm
     assert {*at_work(read(tmp_path, rows, people), "tellers", MONDAY)} == {1, 2}
 
 
-def test_a_letter_that_nothing_explains_is_asked_about_once(tmp_path: Path) -> None:
+def test_undefined_shift_codes_give_one_error(tmp_path: Path) -> None:
     with pytest.raises(InputError) as error:
         read(tmp_path, BOTH_TEAMS.replace("F = 9-17", "") + ",Ben,M,M,F,M,F\n")
     assert len(error.value.problems) == 1
-    assert "nothing says from when to when this shift is, found F, M, hint" in str(error.value)
+    assert "the hours of a shift are not defined, found F, M, hint" in str(error.value)

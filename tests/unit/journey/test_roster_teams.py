@@ -60,12 +60,12 @@ def warnings(journey):
         ("1am-5am", "09:00-17:00", 1, 5),
     ],
 )
-def test_hours_are_in_the_afternoon_when_only_that_fits(load, cell, hours, start, end):
+def test_hours_are_read_as_pm_when_only_pm_fits(load, cell, hours, start, end):
     journey = load(f"Name,Mon,Tue\nAnn,{cell},{cell}\nBen,off,9-17\nLate = 2-5,,\n", hours=hours)
     assert steps(journey) == ((60 * start, 1), (60 * end, 0))
 
 
-def test_a_roster_may_have_serial_dates(load):
+def test_roster_accepts_serial_dates(load):
     assert steps(load("Name,46447,46448\nAnn,9-12,9-17\n")) == ((540, 1), (720, 0))
 
 
@@ -81,7 +81,7 @@ def test_a_roster_may_have_serial_dates(load):
         "day,time,advisers,tellers\nMon,9:00,1,2\nMon,13:00,1,1\nTue,9:00,1,2\nTue,13:00,1,2",
     ],
 )
-def test_teams_assign_rows_to_the_staff_groups(load, roster):
+def test_teams_assign_rows_to_staff_groups(load, roster):
     journey = load(roster, advisers=FILE)
     assert (most(journey, "tellers"), most(journey, "advisers")) == (2, 1)
 
@@ -89,20 +89,20 @@ def test_teams_assign_rows_to_the_staff_groups(load, roster):
 COLOURS = "Team,Name,Mon,Tue\nRed,Ann,9-17,9-17\nRed,Ben,9-17,9-17\nBlue,Cem,9-17,9-17"
 
 
-def test_teams_that_match_no_group_all_count_with_a_warning(load):
+def test_unmatched_teams_are_all_counted_with_warning(load):
     journey = load(COLOURS)
     assert most(journey, "tellers") == 3
     assert "list them under team, found Red, Blue" in warnings(journey)
 
 
-def test_the_key_team_chooses_rows(load):
+def test_team_key_selects_rows(load):
     journey = load(COLOURS, "{file: roster.csv, team: red}", FILE)
     assert (most(journey, "tellers"), most(journey, "advisers")) == (2, 1)
     with pytest.raises(InputError, match=r"count\.team: the roster has no such team.*did you mean Blue"):
         load(COLOURS, "{file: roster.csv, team: [Red, Blu]}")
 
 
-def test_rows_of_a_group_that_does_not_read_the_file_are_reported(load):
+def test_rows_of_group_not_using_file_are_reported(load):
     journey = load(COLOURS.replace("Blue", "Advice"))
     assert most(journey, "tellers") == 2
-    assert "the rows of the team Advice belong to advisers" in warnings(journey)
+    assert "the rows of team Advice belong to advisers" in warnings(journey)

@@ -29,7 +29,7 @@ def make_scenario(changes, journey=SMALL_MAP, **settings):
 
 
 def list_keys(annotation, path=()):
-    """Yield the path of every key of a format, down to where a line of the table covers it."""
+    """Yield the path of every key of a model, down to the depth at which `KEY_USES` classifies it."""
     if isinstance(annotation, type) and issubclass(annotation, BaseModel):
         for name, field in annotation.model_fields.items():
             key = (*path, field.alias or name)
@@ -114,7 +114,7 @@ SHARES = {
 
 
 def change_every_market_key():
-    """Return another value for each number that only a market reads."""
+    """Return a changed value for each parameter that is used only with a market."""
     sections = ("satisfaction", "telling", "hearing", "complaints", "leaving", "choosing", "money")
     changes = {
         f"behaviour.{each.path}": each.value + 1 if isinstance(each.value, int) else each.value / 2 + 0.0123
@@ -138,7 +138,7 @@ def assert_inert(changes, **settings):
     assert effect.effective == ()
     warned = {warning.path for warning in scenario.warnings if "cannot affect" in warning.problem}
     assert len(warned) == len(changes)
-    # `ladder` defines the loyalty tiers, and customers who would tell are counted even if nobody listens.
+    # `ladder` defines the loyalty tiers, and senders are counted even when there are no recipients.
     is_label = (pl.col("scope") == "rung") | pl.col("metric").str.contains("teller|first_told|told_per")
     metrics = run_quietly(scenario).metrics.filter(~is_label).fill_nan(None)
     today, other = (metrics.filter(option=name).drop("option") for name in ("Today", "Other"))
@@ -148,24 +148,24 @@ def assert_inert(changes, **settings):
     assert both.filter(~both["value"].eq_missing(both["value_right"]))["metric"].unique().to_list() == []
 
 
-def test_inert_keys_change_no_number_without_a_market():
+def test_inert_keys_change_no_metric_without_market():
     assert_inert(ALWAYS_INERT | change_every_market_key(), days=3)
 
 
-def test_inert_keys_change_no_number_with_a_market():
+def test_inert_keys_change_no_metric_with_market():
     assert_inert(ALWAYS_INERT, market=MARKET)
 
 
-def test_keys_that_need_something_else_change_no_number_without_it():
+def test_keys_with_unmet_requirements_change_no_metric():
     assert_inert(INERT_WITH_MARKET, market=MARKET | {"word_of_mouth": {"model": "none"}})
 
 
-def test_relay_changes_no_number_under_the_threshold_model():
+def test_relay_changes_no_metric_under_threshold_model():
     assert_inert({"behaviour.telling.relay": 0.7}, market=MARKET | {"word_of_mouth": {"model": "threshold"}})
 
 
 @pytest.mark.parametrize("weak", [{"weak_share": 0.3}, {"weak": "rewired"}])
-def test_the_weight_of_strong_ties_is_not_inert_in_a_network_with_weak_ties(weak):
+def test_strong_tie_weight_is_effective_with_weak_ties(weak):
     network = {"small_world": {"ties": 6, "rewire": 0.2, **weak}}
     scenario = make_scenario({"behaviour.leaving.contagion_strong": 3}, market=MARKET | {"network": network})
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).inert
@@ -186,7 +186,7 @@ def test_the_weight_of_strong_ties_is_not_inert_in_a_network_with_weak_ties(weak
         {"market.programmes.Retention": {"churn": 0.8}},
     ],
 )
-def test_a_key_is_not_inert_where_its_requirement_is_met(changes):
+def test_key_is_effective_when_requirement_is_met(changes):
     scenario = make_scenario(changes, market=MARKET)
     effect = find_option_effect(scenario.options[1], scenario.baseline_option)
     assert (effect.is_inert, effect.inert) == (False, ())
@@ -194,12 +194,12 @@ def test_a_key_is_not_inert_where_its_requirement_is_met(changes):
 
 
 @pytest.mark.parametrize("key", [key for key in SHARED_MARKET_KEYS if key.endswith(("months", "customers"))])
-def test_keys_of_the_shared_warm_up_are_refused(key):
-    with pytest.raises(journeysim.InputError, match="is the same in every option"):
+def test_changing_shared_warm_up_keys_is_rejected(key):
+    with pytest.raises(journeysim.InputError, match="must be the same in every option"):
         make_scenario({f"market.{key}": 500}, market=MARKET)
 
 
-def test_a_change_of_unit_alone_is_a_change():
+def test_change_of_unit_alone_is_effective():
     def wait(delay):
         return {"touchpoints.counter.next.desk.after": {"constant": delay}}
 
@@ -207,21 +207,21 @@ def test_a_change_of_unit_alone_is_a_change():
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
 
 
-def test_one_inert_key_among_effective_ones_is_named():
+def test_inert_key_among_effective_keys_is_reported():
     scenario = make_scenario({"staff.tellers.count": 3, "behaviour.survey.satisfied": 0.9}, market=MARKET)
     (warning,) = scenario.warnings
     assert warning.problem.startswith("no effect: behaviour.survey.satisfied calibrates the baseline")
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
 
 
-def test_an_inert_key_does_not_make_a_temporary_change_last_in_the_npv(tmp_path):
+def test_inert_key_does_not_extend_temporary_change_in_npv(tmp_path):
     brief = "period: {from: 2027-01-04, until: 2027-02-20}, set: {staff.tellers.count: 1"
     text = f"{SCENARIO}  Plain: {{{brief}}}}}\n  Inert: {{{brief}, behaviour.leaving.per_year: 0.5}}}}\n"
     run = run_quietly(load_scenario(write_market(tmp_path, text)))
     assert run["Inert"]["worth_3_years"] == run["Plain"]["worth_3_years"]
 
 
-def test_labels_inside_a_replaced_section_get_no_warning():
+def test_labels_in_replaced_section_do_not_warn():
     counter = {
         "stage": "Quick",
         "queue": "line",
@@ -231,20 +231,24 @@ def test_labels_inside_a_replaced_section_get_no_warning():
     assert make_scenario({"touchpoints.counter": counter}).warnings == ()
 
 
-def test_python_warns_of_an_option_that_restates_the_baseline():
+def test_python_api_warns_of_option_equal_to_baseline():
     scenario = make_scenario({"staff.greeters.count": 1}, days=1)
-    with pytest.warns(InputWarning, match="Other cannot affect the simulation: it simulates the same"):
+    with pytest.warns(
+        InputWarning, match="Other cannot affect the simulation: it is identical to the baseline"
+    ):
         journeysim.run(scenario, replications=1, jobs=1, progress=None)
 
 
 @pytest.mark.parametrize(("extra", "count"), [("", 1), (", compare_only: true", 0)])
-def test_a_mere_cost_gets_a_warning_unless_it_is_only_compared(tmp_path, extra, count):
+def test_cost_only_option_warns_unless_compare_only(tmp_path, extra, count):
     scenario = load_scenario(write_market(tmp_path, f"{SCENARIO}  Rent: {{cost_per_year: 900{extra}}}\n"))
     assert [each.path for each in scenario.warnings].count("options.Rent") == count
 
 
-@pytest.mark.parametrize(("start", "count", "words"), [(2040, 3, "lies outside"), (2027, 1, "cannot affect")])
-def test_an_option_with_a_period_and_no_effect_gets_one_warning(tmp_path, start, count, words):
+@pytest.mark.parametrize(
+    ("start", "count", "words"), [(2040, 3, "is outside the simulated months"), (2027, 1, "cannot affect")]
+)
+def test_ineffective_option_with_period_warns_once(tmp_path, start, count, words):
     option = f"  Later: {{period: {{from: {start}-02-01}}, set: {{staff.greeters.count: {count}}}}}\n"
     scenario = load_scenario(write_market(tmp_path, SCENARIO + option))
     (warning,) = (each for each in scenario.warnings if each.path.startswith("options"))
@@ -252,7 +256,7 @@ def test_an_option_with_a_period_and_no_effect_gets_one_warning(tmp_path, start,
     assert find_option_effect(scenario.options[2], scenario.baseline_option).is_inert
 
 
-def test_a_grid_gets_one_warning_for_an_inert_key_and_none_for_the_present_value():
+def test_grid_warns_once_for_inert_key_and_not_for_current_value():
     grid = {"staff.greeters.count": [1, 2], "behaviour.leaving.per_year": [0.05, 0.08]}
     (warning,) = what_if(SMALL_MAP, {"Today": {}}, grid=grid, market=MARKET).warnings
     assert warning.path == 'grid."behaviour.leaving.per_year"'
@@ -260,7 +264,7 @@ def test_a_grid_gets_one_warning_for_an_inert_key_and_none_for_the_present_value
     assert plain.warnings == reload_scenario(plain.resolved, plain.files).warnings == ()
 
 
-def test_calibrating_the_baseline_in_its_own_option_gets_no_warning():
+def test_calibration_key_in_baseline_option_does_not_warn():
     options = {"Today": {"behaviour.leaving.per_year": 0.1}, "Other": {"staff.tellers.count": 3}}
     assert what_if(SMALL_MAP, options, market=MARKET).warnings == ()
 
@@ -278,7 +282,7 @@ options:
 
 
 @pytest.mark.slow
-def test_check_warns_of_a_churn_rate_and_its_hint_gives_that_rate(tmp_path):
+def test_check_warns_of_churn_rate_and_hint_achieves_it(tmp_path):
     write_market(tmp_path, CHURN.replace("CHANGE", "behaviour.leaving.per_year: 0.15"))
     checked = command("check", "scenario.yaml", folder=tmp_path, columns=500)
     assert checked.returncode == 0
@@ -291,7 +295,7 @@ def test_check_warns_of_a_churn_rate_and_its_hint_gives_that_rate(tmp_path):
     assert retained == pytest.approx(0.85, abs=0.03)
 
 
-def test_changes_for_all_banks_get_one_note_and_no_warning():
+def test_changes_for_all_banks_give_one_note_and_no_warning():
     options = {
         "Today": {},
         "More stories": {"behaviour.telling.told_good": 9, "behaviour.hearing.fading": 0.5},
@@ -308,7 +312,7 @@ def test_changes_for_all_banks_get_one_note_and_no_warning():
     assert not list(describe_changes_for_all_banks(make_scenario(options["Recovery"], market=MARKET)))
 
 
-def test_a_market_without_a_network_is_pointed_to_the_model_none():
+def test_market_without_network_suggests_model_none():
     market = MARKET | {"network": "none"}
     (warning,) = what_if(SMALL_MAP, {"Today": {}}, market=market).warnings
     assert "word_of_mouth: {model: none}" in warning.hint

@@ -43,22 +43,22 @@ def counts(scenario):
     ],
     ids=lambda values: type(values).__name__,
 )
-def test_a_grid_takes_any_iterable(values):
+def test_grid_accepts_any_iterable(values):
     assert counts(what_if(BRANCH, grid={COUNT: values}, days=1)) == [1, 2, 3, 4]
 
 
 @pytest.mark.parametrize("values", [range(0), 3, "23", (2, None), (2, object()), itertools.count(), {"a": 2}])
-def test_a_grid_that_cannot_be_used_is_refused(values):
+def test_invalid_grid_is_rejected(values):
     with pytest.raises(InputError):
         what_if(BRANCH, grid={COUNT: values}, days=1)
 
 
-def test_other_lists_take_iterables_too():
+def test_other_lists_accept_iterables():
     scenario = what_if(BRANCH, remove=iter(["segments.old.margin_per_year"]), days=1)
     assert scenario.resolved["remove"] == ["segments.old.margin_per_year"]
 
 
-def test_the_class_builds_the_same_map_as_the_loader():
+def test_constructor_and_loader_build_same_map():
     journey = Journey(**BRANCH)
     assert journey.to_dict() == load_journey(BRANCH).to_dict() == BRANCH
     assert journey.patched({COUNT: 3}).staff["tellers"].count == 3
@@ -67,7 +67,7 @@ def test_the_class_builds_the_same_map_as_the_loader():
         Journey(**BRANCH | {"staff": {"tellers": {"count": 1, "serves": ["lien"]}}})
 
 
-def test_assigning_to_a_map_points_to_patched():
+def test_assignment_error_suggests_patched():
     journey = load_journey(BRANCH)
     with pytest.raises(ValidationError, match="patched"):
         journey.staff["tellers"].count = 5
@@ -76,12 +76,12 @@ def test_assigning_to_a_map_points_to_patched():
 
 
 @pytest.mark.parametrize("index", [["09:00", "11:00"], [time(9), time(11)]])
-def test_a_series_by_time_of_day_is_a_mapping(index):
+def test_series_indexed_by_time_becomes_mapping(index):
     journey = load_journey(BRANCH).patched({"arrivals.per_hour": pd.Series([2, 4], index)})
     assert journey.to_dict()["arrivals"]["per_hour"] == {"09:00": 2, "11:00": 4}
 
 
-def test_a_timedelta_is_a_duration_and_a_scipy_distribution_gets_a_hint():
+def test_timedelta_is_accepted_and_scipy_distribution_gets_hint():
     journey, path = load_journey(BRANCH), "touchpoints.counter.service"
     changed = journey.patched({path: {"constant": pd.Timedelta(seconds=390)}})
     assert changed.to_dict()["touchpoints"]["counter"]["service"] == {"constant": "6.5 min"}
@@ -89,7 +89,7 @@ def test_a_timedelta_is_a_duration_and_a_scipy_distribution_gets_a_hint():
         journey.patched({path: stats.gamma(2)})
 
 
-def test_changes_as_a_dict_give_the_same_scenario_as_texts(tmp_path):
+def test_dict_and_string_changes_give_same_scenario(tmp_path):
     file = tmp_path / "small.yaml"
     file.write_text(to_yaml(SCENARIO))
     expected = load_scenario(file, changes=[f"{COUNT}=3"])
@@ -104,13 +104,13 @@ def test_changes_as_a_dict_give_the_same_scenario_as_texts(tmp_path):
         assert scenario.resolved == expected.resolved
 
 
-def test_a_patched_scenario_keeps_its_seed_and_replications_and_leaves_the_original():
+def test_patched_scenario_keeps_settings_and_leaves_original_unchanged():
     original = load_scenario(SCENARIO, replications=7, seed=9)
     changed = original.patched({COUNT: 3})
     assert (changed.replications, changed.seed, counts(changed), counts(original)) == (7, 9, [3, 3], [1, 1])
 
 
-def test_changes_reach_the_market_its_network_and_the_sampling():
+def test_changes_apply_to_market_network_and_sampling():
     changes = {"market.months": 2, "market.network": nx.cycle_graph(400), "worlds": "random"}
     scenario = town().patched(changes)
     market = scenario.baseline_option.market
@@ -126,18 +126,18 @@ def test_changes_reach_the_market_its_network_and_the_sampling():
         ([(COUNT, 3)], "^changes: a mapping"),
     ],
 )
-def test_wrong_changes_are_refused(changes, message):
+def test_invalid_changes_are_rejected(changes, message):
     with pytest.raises(InputError, match=message):
         load_scenario(SCENARIO, changes=changes)
 
 
-def test_run_takes_a_grid_for_a_map_and_for_a_scenario():
+def test_run_accepts_grid_for_map_and_scenario():
     grid = {COUNT: range(2, 4)}
     assert list(simulate(BRANCH, grid=grid, days=1, replications=1)) == ["Today", "2 tellers", "3 tellers"]
     assert list(simulate(SCENARIO, grid=grid)) == ["Today", "More", "2 tellers", "3 tellers"]
 
 
-def test_days_override_those_of_a_scenario(tmp_path):
+def test_days_argument_overrides_scenario(tmp_path):
     file = tmp_path / "small.yaml"
     file.write_text(to_yaml(SCENARIO))
     expected = simulate(SCENARIO | {"days": 3})
@@ -155,7 +155,7 @@ def test_days_override_those_of_a_scenario(tmp_path):
         (lambda: what_if("lunch-hour", {}), "not a scenario"),
     ],
 )
-def test_an_argument_that_does_not_fit_a_scenario_gets_one_line(call, message):
+def test_incompatible_argument_gives_one_error(call, message):
     with pytest.raises(InputError, match=message) as error:
         call()
     assert len(error.value.problems) == 1

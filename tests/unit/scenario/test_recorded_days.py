@@ -1,4 +1,4 @@
-"""A map with recorded days: a run takes them where they hold what is asked, else the usual day."""
+"""Maps with recorded days: a run uses them if they cover the question, and otherwise the typical day."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def on_duty(journey):
     return [[count for _, count in journey.roster_on("tellers", day)] for day in (MONDAY, TUESDAY)]
 
 
-def test_a_run_takes_the_recorded_days_with_who_was_on_duty(path):
+def test_run_uses_recorded_days_and_rosters(path):
     (today,) = load_scenario(path).options
     assert [day.date for day in today.days] == [MONDAY, TUESDAY]
     assert on_duty(today.journey) == [[1, 2], [4]]
@@ -66,7 +66,7 @@ def test_a_run_takes_the_recorded_days_with_who_was_on_duty(path):
     ("roster", "people"),
     [("count: 5", [[5], [5]]), ("shifts: {early: {people: 2, on: mon, hours: 09:00-12:00}}", [[2, 0], []])],
 )
-def test_a_roster_that_is_changed_in_the_map_itself_holds_on_the_recorded_days(path, roster, people):
+def test_roster_edited_in_map_applies_to_recorded_days(path, roster, people):
     text = MAP.replace("count: {09:00: 3, 10:00: 4}, serves", f"{roster}, serves")
     path.write_text(text)
     (today,) = load_scenario(path).options
@@ -76,7 +76,7 @@ def test_a_roster_that_is_changed_in_the_map_itself_holds_on_the_recorded_days(p
     assert on_duty(today.journey) == people
 
 
-def test_recorded_rosters_hold_where_the_map_does_not_say_what_was_made_of_them(path):
+def test_recorded_rosters_apply_if_usual_key_is_missing(path):
     text = MAP.replace("      usual: {09:00: 3, 10:00: 4}\n", "")
     path.write_text(text.replace("count: {09:00: 3, 10:00: 4}", "count: 5"))
     (today,) = load_scenario(path).options
@@ -93,7 +93,7 @@ def test_recorded_rosters_hold_where_the_map_does_not_say_what_was_made_of_them(
         ({"09:00": 2}, [[2], [2]]),
     ],
 )
-def test_more_and_fewer_people_are_counted_from_those_who_were_there(path, count, people):
+def test_relative_staff_changes_start_from_recorded_roster(path, count, people):
     changed = load_journey(path).patched({"staff.tellers.count": count})
     (today,) = scenario_from_journey(changed).options
     assert on_duty(today.journey) == people
@@ -108,14 +108,14 @@ BY_SHIFTS = "shifts: {full: {people: 3, on: every day, break: 30 min, between: 1
     ("change", "monday"),
     [
         ("staff.tellers.cost_per_hour=1", [(540, 1), (660, 2)]),
-        # One more, with a break.
+        # The extra teller has a break.
         ("staff.tellers.count=+1", [(540, 2), (600, 1), (630, 2), (660, 3)]),
         ("staff.tellers.shifts.full.people=4", [(540, 2), (600, 1), (630, 2), (660, 3)]),
         ("staff.tellers.count.tue=+1", [(540, 1), (660, 2)]),
         ("staff.tellers.count=5", [(0, 5)]),
     ],
 )
-def test_options_change_the_usual_shifts_and_with_them_who_was_there(path, change, monday):
+def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
     text = MAP.replace("count: {09:00: 3, 10:00: 4}, serves", f"{BY_SHIFTS}, serves")
     path.write_text(text.replace("usual: {09:00: 3, 10:00: 4}", BY_SHIFTS))
     (today,) = load_scenario(path, changes=[change]).options
@@ -146,7 +146,7 @@ def test_options_change_the_usual_shifts_and_with_them_who_was_there(path, chang
         ("needs.cash.share=1", True),
     ],
 )
-def test_what_recorded_days_cannot_hold_is_asked_of_a_usual_day(path, change, held):
+def test_changes_beyond_recorded_days_use_typical_day(path, change, held):
     (today,) = load_scenario(path, changes=[change]).options
     assert (today.journey.arrivals.recorded is not None) == held
 
@@ -160,7 +160,7 @@ COINS = (
 
 @pytest.fixture
 def of_two_needs(path):
-    """Six in ten of those who came on record came for cash, the others for advice."""
+    """Return the map path with recorded needs of 60% cash and 40% advice."""
     rows = (path.parent / "came.csv").read_text().splitlines()
     needs = ["cash" if number % 5 < 3 else "advice" for number in range(len(rows) - 1)]
     rows = [rows[0], *(row.replace("cash", need) for row, need in zip(rows[1:], needs, strict=True))]
@@ -177,8 +177,8 @@ def needs_of(journey):
 
 
 @pytest.mark.parametrize(("cash", "coins"), [(0.4, 0.2), (0.38, 0.19), (0.42, 0.21)])
-def test_recorded_customers_come_for_what_an_option_says(of_two_needs, cash, coins):
-    """Also where it was written for a month in which as many more or fewer came for cash."""
+def test_option_reassigns_needs_of_recorded_customers(of_two_needs, cash, coins):
+    """This also works if the option was written for a month with a slightly different share of cash."""
     text = (of_two_needs.parent / "s.yaml").read_text()
     text = text.replace("share: 0.3", f"share: {cash}").replace("share: 0.2", f"share: {coins}")
     (of_two_needs.parent / "s.yaml").write_text(text)
@@ -193,21 +193,21 @@ def test_recorded_customers_come_for_what_an_option_says(of_two_needs, cash, coi
     assert needs_of(same.journey) == needs_of(machine.journey)
 
 
-def test_a_share_that_was_forgotten_is_missed(of_two_needs):
-    with pytest.raises(InputError, match=r"found 0\.9, hint: 0\.1 is missing"):
+def test_shares_not_summing_to_one_are_rejected(of_two_needs):
+    with pytest.raises(InputError, match=r"found 0\.9, hint: the total is 0\.1 too low"):
         load_scenario(of_two_needs.parent / "s.yaml")
     with pytest.raises(InputError, match=r"found 0\.97"):
         load_scenario(of_two_needs, changes=["needs.cash.share=0.57"])
 
 
-def test_needs_in_place_of_others_are_needs_of_the_map(of_two_needs):
+def test_instead_requires_known_needs(of_two_needs):
     changed = of_two_needs.read_text().replace("need: need}", "need: need, instead: {cash: {advise: 0.3}}}")
     of_two_needs.write_text(changed)
     with pytest.raises(InputError, match=r"instead: unknown need, found advise, hint: did you mean advice\?"):
         load_scenario(of_two_needs)
 
 
-def test_shifts_written_into_the_map_hold_on_its_recorded_days(path):
+def test_shifts_written_to_map_apply_to_recorded_days(path):
     assert write_shifts(path, {"staff.tellers": {"count": 6}}) == (path, True)
     (today,) = load_scenario(path).options
     assert on_duty(today.journey) == [[6], [6]]
@@ -224,7 +224,7 @@ PLANNED, NEW = "2027-03-08..2027-03-12", {"2027-03-08 1": {"people": 1, "on": "2
             "shifts: {all day: {people: 3, on: mon-fri}}",
             {"shifts": {"all day": {"people": 3, "on": "mon-fri", "except": [PLANNED]}, **NEW}},
         ),
-        # As earlier versions wrote it.
+        # These cases use the format of earlier versions.
         ("count: 3", "usual: 3", {"count": {"every day": 3, PLANNED: 0}, "shifts": NEW}),
         (
             "count: {mon: 3, tue: 4}",
@@ -233,7 +233,7 @@ PLANNED, NEW = "2027-03-08..2027-03-12", {"2027-03-08 1": {"people": 1, "on": "2
         ),
     ],
 )
-def test_a_week_that_is_planned_leaves_who_was_on_duty_on_other_dates(path, roster, usual, with_week):
+def test_planned_week_preserves_recorded_roster_on_other_dates(path, roster, usual, with_week):
     hours = MAP.replace("{open: 09:00, close: 12:00}", "{mon-tue: 09:00-12:00}")
     text = hours.replace("count: {09:00: 3, 10:00: 4}", roster).replace("usual: {09:00: 3, 10:00: 4}", usual)
     path.write_text(text)
@@ -242,8 +242,8 @@ def test_a_week_that_is_planned_leaves_who_was_on_duty_on_other_dates(path, rost
     assert on_duty(today.journey) == [[1, 2], [4]]
 
 
-def test_who_was_absent_is_missing_once(path):
-    """The measured roster lacks them; a usual roster with the same date does so by `absent`."""
+def test_absence_is_not_subtracted_twice(path):
+    """The recorded roster already excludes absentees, so `absent` applies only to the typical roster."""
     text = MAP.replace("count: {09:00: 3, 10:00: 4}, serves", f"{BY_SHIFTS}, absent: {{{MONDAY}: 1}}, serves")
     path.write_text(text.replace("usual: {09:00: 3, 10:00: 4}", BY_SHIFTS))
     (today,) = load_scenario(path).options
@@ -251,16 +251,16 @@ def test_who_was_absent_is_missing_once(path):
     assert [max(day) for day in on_duty(load_journey(path))] == [2, 3]
 
 
-def test_all_options_have_the_same_days_and_the_answer_says_which(path):
+def test_options_share_days_and_answer_states_which(path):
     longer = "scenario: S\njourney: map.yaml\nreplications: 2\noptions: {Today: {}, B: {set: {CHANGE}}}\n"
-    for change, said in (
-        ("arrivals.per_hour: 9", "a usual day"),
-        ("arrivals.scale: 2", "of the recorded days"),
+    for change, expected in (
+        ("arrivals.per_hour: 9", "a typical day"),
+        ("arrivals.scale: 2", "staffing recorded from"),
     ):
         (path.parent / "s.yaml").write_text(longer.replace("CHANGE", change))
         scenario = load_scenario(path.parent / "s.yaml")
         assert len({option.journey.arrivals.recorded is None for option in scenario.options}) == 1
-        assert any(said in line for line in describe_basis(run(scenario, jobs=1, progress=None), None))
+        assert any(expected in line for line in describe_basis(run(scenario, jobs=1, progress=None), None))
     (path.parent / "s.yaml").write_text("scenario: S\njourney: map.yaml\ndays: 3\n")
     assert len(load_scenario(path.parent / "s.yaml").options[0].days) == 3
     (path.parent / "s.yaml").write_text("scenario: S\njourney: map.yaml\ndays: 1\n")
@@ -268,7 +268,7 @@ def test_all_options_have_the_same_days_and_the_answer_says_which(path):
 
 
 def who_came(path, scale, replication=0, **hours):
-    """Customers of both days: the arrivals of each, by number."""
+    """Return the arrival time of each visit on both days, by visit id."""
     changes = [f"arrivals.scale={scale}", *(f"hours={{{day}: '{text}'}}" for day, text in hours.items())]
     (today,) = load_scenario(path, changes=changes).options
     result = simulate_replication(
@@ -277,7 +277,7 @@ def who_came(path, scale, replication=0, **hours):
     return dict(result.steps.select("visit_id", "joined_min").iter_rows())
 
 
-def test_more_customers_are_those_who_came_and_others_beside_them(path):
+def test_scaling_up_keeps_recorded_customers_and_adds_others(path):
     came, more, most = (who_came(path, scale) for scale in (1, 1.1, 2.5))
     assert (len(came), len(more), len(most)) == (300, 330, 750)
     assert came.items() < more.items() < most.items()
@@ -289,21 +289,21 @@ def test_more_customers_are_those_who_came_and_others_beside_them(path):
 
 
 @pytest.mark.parametrize("scale", [1, 2])
-def test_who_came_in_what_is_now_a_break_does_not_enter(path, scale):
+def test_recorded_arrivals_during_new_break_are_dropped(path, scale):
     minutes = who_came(path, scale, mon="09:00-10:00, 11:00-12:00").values()
     assert len(minutes) == 90 * scale
     assert not any(600 <= minute < 660 for minute in minutes)
 
 
-def test_a_search_tries_one_more_and_one_fewer_of_those_who_were_there(path):
+def test_sensitivity_varies_recorded_roster_by_one(path):
     scenario = load_scenario(path)
     ranges = select_ranges(scenario, "wait_mean_min", ["staff.tellers.count=-1..+1"])
     ends = plan_sensitivity(scenario, [scenario.baseline_option], ranges).scenario.options[1:]
     assert [on_duty(end.journey) for end in ends] == [[[0, 1], [3]], [[2, 3], [5]]]
 
 
-def test_in_a_market_recorded_weeks_repeat(path):
-    """Fridays are busy in the first recorded week, Mondays in the second; both options see the same weeks."""
+def test_recorded_weeks_repeat_in_market(path):
+    """Friday is busy in the first recorded week and Monday in the second. Both options get the same weeks."""
     rows = ["at,need"]
     for week, busy in ((0, 4), (1, 0)):
         for day in range(5):
@@ -339,7 +339,7 @@ def test_in_a_market_recorded_weeks_repeat(path):
         "remove: [recorded]\noptions: {Today: {}, Usual: {remove: [recorded]}}",
     ],
 )
-def test_removing_the_recorded_days_gives_every_option_the_usual_day(path, rest):
+def test_removing_recorded_days_gives_all_options_typical_day(path, rest):
     file = path.with_name("usual.yaml")
     file.write_text(f"scenario: Usual\njourney: map.yaml\n{rest}\n")
     scenario = load_scenario(file)
@@ -349,7 +349,7 @@ def test_removing_the_recorded_days_gives_every_option_the_usual_day(path, rest)
             assert option.journey.arrivals.per_hour == 30
 
 
-def test_a_map_without_recorded_days_has_none_to_remove(path):
+def test_removing_missing_recorded_days_is_rejected(path):
     path.write_text(MAP.partition("recorded:")[0])
     file = path.with_name("usual.yaml")
     file.write_text("scenario: Usual\njourney: map.yaml\nremove: [recorded]\n")

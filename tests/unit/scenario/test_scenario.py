@@ -1,4 +1,4 @@
-"""Reading scenarios: what the format says, what is refused and where, and what resolves to what."""
+"""Loading scenarios: the file format, errors and their positions, and the resolved scenario."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def test_defaults(folder):
     assert option.days[0].date.weekday() == 0
 
 
-def test_everything_a_scenario_says(folder):
+def test_all_scenario_keys_are_read(folder):
     scenario = parse_scenario(
         "scenario: S\n"
         "description: Why\n"
@@ -87,7 +87,7 @@ def test_everything_a_scenario_says(folder):
         "More of them", 100, [(0, 5)],
     )  # fmt: skip
     assert a.journey.arrivals.scale == 2
-    # An option's own change is made after the one for all.
+    # An option's changes apply after the scenario-wide changes.
     assert b.journey.arrivals.scale == 1
     assert scenario.baseline_option is b
 
@@ -102,7 +102,7 @@ def test_remove(folder):
     assert scenario.options[0].journey.segments["regular"].priority == 1
 
 
-def test_removing_what_the_same_option_replaces_is_no_fault(folder):
+def test_removing_key_replaced_by_same_option_is_allowed(folder):
     shifts = "shifts: {day: {people: 2, on: every day}}"
     (folder / "map.yaml").write_text(MAP.replace("tellers: {count: 3", f"tellers: {{{shifts}"))
     scenario = parse_scenario(
@@ -113,13 +113,13 @@ def test_removing_what_the_same_option_replaces_is_no_fault(folder):
     assert scenario.options[0].journey.staff["tellers"].count == 4
 
 
-def test_a_map_is_a_scenario_of_one_option(folder):
+def test_map_loads_as_single_option_scenario(folder):
     scenario = load_scenario(folder / "map.yaml", replications=3, seed=5)
     assert (scenario.name, scenario.replications, scenario.seed) == ("Small branch", 3, 5)
     assert [option.name for option in scenario.options] == ["Today"]
 
 
-def test_the_map_may_stand_in_the_scenario(folder):
+def test_map_can_be_inline(folder):
     inside = "".join(f"  {line}\n" for line in MAP.splitlines())
     scenario = parse_scenario(f"scenario: S\njourney:\n{inside}", "s.yaml", folder)
     assert scenario.options[0].journey.name == "Small branch"
@@ -127,7 +127,7 @@ def test_the_map_may_stand_in_the_scenario(folder):
     assert broken[0].startswith("s.yaml:10:28: staff.tellers.count: ")
 
 
-def test_an_inherited_file_is_named_relative_to_the_scenario(folder):
+def test_map_path_is_relative_to_scenario(folder):
     (folder / "scenarios").mkdir()
     (folder / "map.yaml").write_text(MAP.replace("count: 3", "count: many"))
     path = folder / "scenarios" / "s.yaml"
@@ -137,7 +137,7 @@ def test_an_inherited_file_is_named_relative_to_the_scenario(folder):
     assert str(caught.value).startswith(f"{folder}/map.yaml:8:26: staff.tellers.count: ")
 
 
-def test_all_mistakes_of_scenario_map_and_options_at_once(folder):
+def test_scenario_map_and_option_errors_are_reported_together(folder):
     (folder / "map.yaml").write_text(MAP.replace("cv: 0.7", "cv: -1"))
     problems = problems_of(
         "scenario: S\n"
@@ -156,7 +156,10 @@ def test_all_mistakes_of_scenario_map_and_options_at_once(folder):
     starts = [line.split(", ")[0] for line in problems]
     assert any(line.startswith("map.yaml:11:") and ".cv: " in line for line in starts)
     assert any(line.startswith("s.yaml:3:7: seed: ") for line in starts)
-    assert any(line.startswith("s.yaml:4:12: first_day: a date YYYY-MM-DD is required") for line in starts)
+    assert any(
+        line.startswith("s.yaml:4:12: first_day: a date in the form YYYY-MM-DD is required")
+        for line in starts
+    )
     assert "s.yaml:5:1: colour: unknown key" in starts
     assert any(line.startswith("s.yaml:9:39: ") and "staff.tellers.count" in line for line in starts)
     assert "s.yaml:10:13: staff.teller.count: unknown path" in starts
@@ -164,7 +167,7 @@ def test_all_mistakes_of_scenario_map_and_options_at_once(folder):
     assert len(problems) == len(set(problems)) == 7
 
 
-def test_a_mistake_that_an_option_makes_in_the_map_names_the_option(folder):
+def test_map_error_caused_by_option_names_option(folder):
     problems = problems_of(
         "scenario: S\njourney: map.yaml\noptions:\n  A: {}\n  B: {remove: [queues.line]}\n", folder
     )
@@ -175,8 +178,8 @@ def test_a_mistake_that_an_option_makes_in_the_map_names_the_option(folder):
 @pytest.mark.parametrize(
     ("options", "hint"),
     [
-        ("[{A: {}}, {B: {}}]", "leave out the - before each name"),
-        ("{A: {}, B: {staff.tellers.count: 4}}", "put changes of the map under set"),
+        ("[{A: {}}, {B: {}}]", "remove the - before each name"),
+        ("{A: {}, B: {staff.tellers.count: 4}}", "put changes to the map under set"),
         ("{A: {}, B: {cost: 4}}", "did you mean cost_per_year?"),
         (
             "{A: {}, B: {period: {from: 2027-08-01, until: 2027-08-31}}}",
@@ -185,12 +188,12 @@ def test_a_mistake_that_an_option_makes_in_the_map_names_the_option(folder):
         ("{A: {}, B: {set: {queues.line.conditions: seated}}}", "write [seated]"),
     ],
 )
-def test_how_to_write_an_option_is_hinted_at(folder, options, hint):
+def test_malformed_option_gets_hint(folder, options, hint):
     (problem,) = problems_of(f"scenario: S\njourney: map.yaml\noptions: {options}\n", folder)
     assert f"hint: {hint}" in problem
 
 
-def test_a_doubt_about_the_map_is_told_of_the_first_option_that_has_it(folder):
+def test_map_warning_is_reported_for_first_affected_option(folder):
     scenario = parse_scenario(
         "scenario: S\njourney: map.yaml\nset: {arrivals.scale: 9}\noptions:\n"
         "  A: {}\n  B: {set: {arrivals.scale: 8}}\n  C: {set: {staff.tellers.count: 0}}\n",
@@ -198,18 +201,18 @@ def test_a_doubt_about_the_map_is_told_of_the_first_option_that_has_it(folder):
         folder,
     )
     warnings = [str(warning) for warning in scenario.warnings]
-    assert sum("more work than the staff can do" in line for line in warnings) == 1
-    assert any("nobody serves it" in line and "(in option C)" in line for line in warnings)
+    assert sum("the workload exceeds staff capacity" in line for line in warnings) == 1
+    assert any("this queue is unstaffed" in line and "(in option C)" in line for line in warnings)
 
 
 @pytest.mark.parametrize(
-    ("line", "said"),
+    ("line", "expected"),
     [
-        ("market: 100", "s.yaml:3:9: market: lines such as key: value are required"),
+        ("market: 100", "s.yaml:3:9: market: entries of the form key: value are required"),
         ("market: {months: 3}", "s.yaml:3:1: market: the key customers is missing"),
         (
             "market: {customers: 9, rivals: {B: {share: 1}}}",
-            "s.yaml:3:24: market.rivals: the shares of the rivals must sum to less than 1",
+            "s.yaml:3:24: market.rivals: the rivals' shares must sum to less than 1",
         ),
         ("market: {customer: 9}", "s.yaml:3:10: market.customer: unknown key"),
         ("replications: {until: {}}", "s.yaml:3:16: replications.until: at least one metric is required"),
@@ -218,22 +221,22 @@ def test_a_doubt_about_the_map_is_told_of_the_first_option_that_has_it(folder):
         ("target_wait: 10", "s.yaml:3:14: target_wait: the unit is missing"),
         ("baseline: Tomorrow", "s.yaml:3:11: baseline: no option has this name, found Tomorrow"),
         ("days: 1.5", "s.yaml:3:7: days: a whole number is required"),
-        ("options: {'': {}}", 's.yaml:3:11: options."": a key without a name'),
+        ("options: {'': {}}", 's.yaml:3:11: options."": this key is empty'),
         ("options: {none: {}}", "s.yaml:3:11: options.none: none is a reserved name"),
         ("first_day: 9999-12-31", "s.yaml:3:12: first_day: a date from 1900 to 2199 is required"),
         ("days: 20000", "s.yaml:3:7: days: a number of 10000 or less is required"),
-        ("closed: [2027-02-30]", "s.yaml:3:10: closed[1]: a date YYYY-MM-DD is required"),
+        ("closed: [2027-02-30]", "s.yaml:3:10: closed[1]: a date in the form YYYY-MM-DD is required"),
         ("grid: {staff.tellers.count: []}", "s.yaml:3:8: grid."),
         ("set: {staff.tellers.count: null}", "s.yaml:3:28: set."),
     ],
 )
-def test_refused(folder, line, said):
+def test_invalid_scenario_is_rejected(folder, line, expected):
     problems = problems_of(f"scenario: S\njourney: map.yaml\n{line}\n", folder)
-    assert any(problem.startswith(said) for problem in problems), problems
+    assert any(problem.startswith(expected) for problem in problems), problems
 
 
 @pytest.mark.parametrize(
-    ("line", "said"),
+    ("line", "expected"),
     [
         (
             "",
@@ -241,16 +244,19 @@ def test_refused(folder, line, said):
         ),
         ("journey: nowhere.yaml", "s.yaml:2:10: journey: there is no such file, found nowhere.yaml"),
         ("journey: s2.yaml", "s.yaml:2:10: journey: a journey map is required, found a scenario"),
-        ("journey: 7", "s.yaml:2:10: journey: a map's file, or the map itself, is required, found 7"),
+        (
+            "journey: 7",
+            "s.yaml:2:10: journey: either the file name of a map or the map itself is required, found 7",
+        ),
     ],
 )
-def test_no_map(folder, line, said):
+def test_missing_or_invalid_map_is_rejected(folder, line, expected):
     (folder / "s2.yaml").write_text("scenario: T\njourney: map.yaml\n")
     problems = problems_of(f"scenario: S\n{line}\n", folder)
-    assert [problem for problem in problems if problem.startswith(said)], problems
+    assert [problem for problem in problems if problem.startswith(expected)], problems
 
 
-def test_days_on_which_nobody_comes(folder):
+def test_days_without_arrivals_are_skipped(folder):
     (folder / "map.yaml").write_text(MAP.replace("per_hour: 30", "per_hour: 30, day_of_week: {mon: 0}"))
     text = "scenario: S\njourney: map.yaml\nfirst_day: 2027-01-04\ndays: 2\n"
     days = parse_scenario(text, "s.yaml", folder).options[0].days
@@ -258,7 +264,7 @@ def test_days_on_which_nobody_comes(folder):
 
 
 @pytest.mark.parametrize(("days", "saturdays"), [("", 4), ("days: 5\n", 1), ("days: 3\n", 0)])
-def test_an_option_that_opens_on_saturdays_has_one_each_week(folder, days, saturdays):
+def test_saturday_option_adds_one_day_per_week(folder, days, saturdays):
     (folder / "map.yaml").write_text(MAP.replace("{open: 09:00, close: 10:00}", "{mon-fri: 09:00-10:00}"))
     options = "options:\n  Today: {}\n  Saturdays: {set: {hours.sat: 09:00-10:00}}\n"
     scenario = parse_scenario(f"scenario: S\njourney: map.yaml\n{days}{options}", "s.yaml", folder)
@@ -282,7 +288,7 @@ def test_an_option_that_opens_on_saturdays_has_one_each_week(folder, days, satur
         ),
     ],
 )
-def test_values_of_a_grid_that_look_alike_have_names_of_their_own(folder, values, names):
+def test_similar_grid_values_get_distinct_names(folder, values, names):
     grid = f"{{segments.regular.patience: [{values}]}}"
     scenario = parse_scenario(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", "s.yaml", folder)
     assert [option.name for option in scenario.options][-len(names) :] == [
@@ -290,7 +296,7 @@ def test_values_of_a_grid_that_look_alike_have_names_of_their_own(folder, values
     ]
 
 
-def test_a_grid_with_a_value_twice_is_refused(folder):
+def test_duplicate_grid_value_is_rejected(folder):
     value = "{exponential: {mean: 15 min}}"
     grid = f"{{segments.regular.patience: [{value}, {value}]}}"
     (problem,) = problems_of(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
@@ -323,17 +329,17 @@ def test_grid_adds_every_combination(folder):
     many = list(range(40))
     grid = f"{{staff.tellers.count: {many}, arrivals.per_hour: {many}}}"
     big = problems_of(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
-    assert big == ["s.yaml:3:1: grid: at most 1000 combinations, found 1600"]
+    assert big == ["s.yaml:3:1: grid: at most 1000 combinations are allowed, found 1600"]
 
 
-def test_a_grid_calls_computed_values_as_people_write_them(folder):
+def test_grid_names_round_computed_values(folder):
     scenario = parse_scenario(
         f"scenario: S\njourney: map.yaml\ngrid: {{arrivals.scale: [{0.1 + 0.2}, 1.25]}}\n", "s.yaml", folder
     )
     assert [option.name for option in scenario.options][1:] == ["scale=0.3", "scale=1.25"]
 
 
-def test_extends_takes_another_scenario_as_the_start(folder):
+def test_extends_inherits_from_base_scenario(folder):
     (folder / "base").mkdir()
     (folder / "base" / "base.yaml").write_text(
         "scenario: Base\njourney: ../map.yaml\nseed: 4\ndays: 2\nset: {arrivals.per_hour: 31}\n"
@@ -355,8 +361,8 @@ def test_extends_takes_another_scenario_as_the_start(folder):
     assert line.startswith("base/base.yaml:5:7: arrivals.perhour: unknown path")
 
 
-def test_a_market_can_be_added_to_a_question_about_days(folder):
-    """Its months say how long: days taken over are left out, days written beside it are warned of."""
+def test_market_can_be_added_to_scenario_with_days(folder):
+    """With a market, inherited days are dropped and days in the same file cause a warning."""
     (folder / "days.yaml").write_text("scenario: Days\njourney: map.yaml\ndays: 3\n")
     market = "market: {customers: 900, months: 2}\n"
     months_only = parse_scenario("scenario: S\njourney: map.yaml\n" + market, "s.yaml", folder)
@@ -366,18 +372,24 @@ def test_a_market_can_be_added_to_a_question_about_days(folder):
     assert extended.warnings == months_only.warnings
     about_days = [str(warning) for warning in beside.warnings if "days" in str(warning)]
     assert about_days == [
-        "s.yaml:3:1: days: not used: with a market its months say how long, hint: see market.months"
+        (
+            "s.yaml:3:1: days: ignored, because a scenario with a market is simulated in months, hint: see "
+            "market.months"
+        )
     ]
 
 
-def test_extends_in_a_circle(folder):
+def test_circular_extends_is_rejected(folder):
     (folder / "s.yaml").write_text("scenario: S\njourney: map.yaml\nextends: t.yaml\n")
     (folder / "t.yaml").write_text("scenario: T\njourney: map.yaml\nextends: s.yaml\n")
-    with pytest.raises(InputError, match=r"t\.yaml:3:10: extends: a scenario that extends itself"):
+    with pytest.raises(InputError, match=r"t\.yaml:3:10: extends: a scenario cannot extend itself"):
         load_scenario(folder / "s.yaml")
     problems = problems_of("scenario: S\njourney: map.yaml\nextends: map.yaml\n", folder)
     assert problems == [
-        "s.yaml:3:10: extends: a scenario is required, found map.yaml, hint: name a map under `journey`"
+        (
+            "s.yaml:3:10: extends: a scenario is required, found map.yaml, "
+            "hint: to use a journey map, name it under `journey`"
+        )
     ]
 
 
@@ -406,7 +418,7 @@ def log_folder(folder):
     return folder
 
 
-def test_a_log_gives_its_days_and_what_was_observed(log_folder):
+def test_log_provides_days_and_observed_metrics(log_folder):
     finished = run(load_scenario(log_folder / "log.yaml"), replications=2, jobs=1)
     assert len(finished.scenario.options[0].days) == 2
     assert finished.observed is not None
@@ -420,7 +432,7 @@ def test_a_log_gives_its_days_and_what_was_observed(log_folder):
     assert finished.options[0].metrics["visits_per_day"].mean == 5.0
 
 
-def test_data_files_go_with_the_run(log_folder, tmp_path_factory):
+def test_data_files_are_saved_with_run(log_folder, tmp_path_factory):
     scenario = load_scenario(log_folder / "log.yaml", replications=2)
     assert list(scenario.files) == ["files/log.csv"]
     finished = run(scenario, jobs=1, out=log_folder / "runs")
@@ -433,7 +445,7 @@ def test_data_files_go_with_the_run(log_folder, tmp_path_factory):
     assert run(again, jobs=1).document["options"] == finished.document["options"]
 
 
-def test_the_content_of_a_data_file_is_part_of_the_identity(log_folder):
+def test_run_id_depends_on_data_file_content(log_folder):
     before = load_scenario(log_folder / "log.yaml")
     path = log_folder / "data" / "log.csv"
     path.write_text(path.read_text().replace("09:05", "09:04"))
@@ -442,7 +454,7 @@ def test_the_content_of_a_data_file_is_part_of_the_identity(log_folder):
     assert compute_run_id(after.resolved, after.files) != compute_run_id(before.resolved, before.files)
 
 
-def test_identity_is_of_what_the_numbers_follow_from(folder):
+def test_run_id_depends_only_on_inputs_that_affect_results(folder):
     plain = "scenario: S\njourney: map.yaml\ndays: 2\n"
 
     def identity(text):
@@ -457,7 +469,7 @@ def test_identity_is_of_what_the_numbers_follow_from(folder):
     assert len({identity(plain), *(identity(plain + other) for other in others)}) == 5
 
 
-def test_worlds_are_a_key_of_the_scenario_on_the_command_line(folder):
+def test_worlds_can_be_set_on_command_line(folder):
     path = folder / "s.yaml"
     path.write_text("scenario: S\njourney: map.yaml\nmarket: {customers: 500, months: 1}\n")
     scenario = load_scenario(path, changes=["worlds=none", "arrivals.per_hour=40"])
@@ -469,14 +481,14 @@ def test_worlds_are_a_key_of_the_scenario_on_the_command_line(folder):
         load_scenario(path, changes=["worlds=nome"])
 
 
-def test_worlds_drawn_in_another_way_are_part_of_the_identity(folder):
+def test_run_id_depends_on_sampling_method(folder):
     text = "scenario: S\njourney: map.yaml\nmarket: {customers: 500, months: 1}\nworlds: "
     spread, random = (parse_scenario(text + word, "s.yaml", folder) for word in ("spread", "random"))
     assert list(spread.with_worlds("random").resolved.items()) == list(random.resolved.items())
     assert compute_run_id(spread.resolved, {}) != compute_run_id(random.resolved, {})
 
 
-def test_a_change_on_the_command_line_comes_last(folder):
+def test_command_line_change_applies_last(folder):
     path = folder / "s.yaml"
     path.write_text(
         "scenario: S\njourney: map.yaml\nset: {arrivals.per_hour: 20, arrivals: {per_hour: 10}}\n"
@@ -497,7 +509,7 @@ def test_a_change_on_the_command_line_comes_last(folder):
         ("柜" * 80, "柜"),
     ],
 )
-def test_a_folder_is_named_after_the_scenario(tmp_path, name, folder):
+def test_run_folder_is_named_after_scenario(tmp_path, name, folder):
     text = small_scenario("days: 1\nreplications: 1\n").replace("Small", json.dumps(name), 1)
     finished = run(parse_scenario(text), jobs=1, steps=False, out=tmp_path)
     assert finished.folder.parent == tmp_path
@@ -505,7 +517,7 @@ def test_a_folder_is_named_after_the_scenario(tmp_path, name, folder):
     assert len(finished.folder.name.encode()) < 200
 
 
-def test_the_schema_accepts_what_is_accepted_and_describes_every_key(folder):
+def test_schema_accepts_valid_scenario_and_describes_every_key(folder):
     schema = build_scenario_schema()
     jsonschema.Draft202012Validator.check_schema(schema)
     validator = jsonschema.Draft202012Validator(schema)
@@ -565,7 +577,7 @@ scenario: "\\0"
 @pytest.mark.slow
 @settings(deadline=None, max_examples=300)
 @given(st.lists(st.sampled_from(LINES), max_size=9), st.integers(0, 200), st.text(max_size=3))
-def test_no_input_ends_in_a_traceback(tmp_path_factory, lines, position, inserted):
+def test_malformed_input_raises_only_input_error(tmp_path_factory, lines, position, inserted):
     folder = tmp_path_factory.getbasetemp() / "mangled"
     folder.mkdir(exist_ok=True)
     (folder / "map.yaml").write_text(MAP)
@@ -576,7 +588,7 @@ def test_no_input_ends_in_a_traceback(tmp_path_factory, lines, position, inserte
             assert parse_scenario(mangled, "s.yaml", folder).options[0].days
 
 
-def test_names_of_options_are_looked_up_beside_other_faults(folder):
+def test_option_names_are_checked_despite_other_errors(folder):
     text = (
         "scenario: S\njourney: map.yaml\ndayz: 2\nbaseline: Nobody\noptions: {Today: {}, A: {}}\n"
         "contrasts: {c: {of: [A, Z], less: [Today, A]}, d: {of: [A], less: 3}}\n"
@@ -587,7 +599,7 @@ def test_names_of_options_are_looked_up_beside_other_faults(folder):
     assert paths == ["dayz", "baseline", "contrasts.c.of[2]", "contrasts.d.of", "contrasts.d.less"]
 
 
-def test_in_a_map_written_into_the_scenario_all_changes_of_an_option_are_judged(folder):
+def test_all_option_changes_are_checked_with_inline_map(folder):
     written = "".join(f"  {line}\n" for line in MAP.splitlines())
     wrong = "{staff.teller.count: 4, staff.tellers.count: two, segments.vip.share: 0.3}"
     text = f"scenario: S\njourney:\n{written}options: {{Today: {{}}, A: {{set: {wrong}}}}}\n"
@@ -595,15 +607,15 @@ def test_in_a_map_written_into_the_scenario_all_changes_of_an_option_are_judged(
         parse_scenario(text, "s.yaml", folder)
     paths = [problem.path for problem in caught.value.problems]
     assert sorted(paths) == ["segments", "staff.teller.count", "staff.tellers.count"]
-    # What may follow from a change that is missing is not said.
+    # Errors that could result from a failed change are not reported.
     text = text.replace("segments.vip.share: 0.3", "touchpoints.counter.queue: window, queus.window: {}")
     with pytest.raises(InputError) as caught:
         parse_scenario(text, "s.yaml", folder)
     assert "segments" not in {problem.path for problem in caught.value.problems}
 
 
-def test_a_roster_for_one_week_draws_no_customers_from_others() -> None:
-    """On other dates it says nothing of who works; a roster that closes a day says that nobody does."""
+def test_one_week_roster_moves_no_customers_from_other_weeks() -> None:
+    """A one-week roster does not define other dates, whereas a count of 0 on one day closes that day."""
     one_week = {"mon-sun": 0, "2027-01-04..2027-01-10": 3}
     options = {
         "Today": {},

@@ -1,4 +1,4 @@
-"""Variants: loading them, comparing them, and the sentence on whether the best option differs."""
+"""Loading and comparing variants, and the conclusion on whether the best option depends on them."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ QUIET = {"replications": 2, "jobs": 1, "progress": None}
 THRESHOLD = "market.word_of_mouth={model: threshold}"
 
 
-def test_each_variant_equals_a_run_of_its_own_with_the_same_seed(tmp_path):
+def test_variant_equals_separate_run_with_same_seed(tmp_path):
     file = write_market(tmp_path)
     variants = {"cascade": [], "threshold": [THRESHOLD], "small": {"market.customers": 80}}
     comparison = journeysim.compare(file, variants, **QUIET)
@@ -41,7 +41,7 @@ def test_each_variant_equals_a_run_of_its_own_with_the_same_seed(tmp_path):
 
 
 @pytest.mark.slow
-def test_the_best_option_depends_on_the_variant_where_the_npvs_clearly_reverse(tmp_path):
+def test_best_option_depends_on_variant_when_npvs_reverse(tmp_path):
     file = write_market(tmp_path, SCENARIO.replace("count: 3}}", "count: 3}, cost_per_year: -30000}"))
     variants = {"cheap": {"staff.tellers.cost_per_hour": 1}, "dear": {"staff.tellers.cost_per_hour": 900}}
     comparison = journeysim.compare(file, variants, **QUIET | {"replications": 6})
@@ -66,10 +66,10 @@ def choose(option, beaten="", tied="", *, is_decided=True):
         (choose("A", "B"), choose("B", tied="A"), "unclear", "may depend on the variant"),
         (choose("A", "B"), choose("A", is_decided=False), "unclear", "A under x; possibly A under y"),
         (choose("A", "B"), choose("B", "A", is_decided=False), "unclear", "cannot tell"),
-        (choose("A", "B"), choose(None, is_decided=False), "unclear", "At least 4 replications"),
+        (choose("A", "B"), choose(None, is_decided=False), "unclear", "At least 4 simulations"),
     ],
 )
-def test_the_sentence_is_no_more_certain_than_its_basis(first, second, verdict, words):
+def test_conclusion_is_no_more_certain_than_evidence(first, second, verdict, words):
     judged, sentence = judge_choices({"x": first, "y": second}, has_market=True)
     assert judged == verdict
     assert words in sentence
@@ -80,7 +80,7 @@ def test_the_sentence_is_no_more_certain_than_its_basis(first, second, verdict, 
         )
 
 
-def test_a_variant_replaces_the_scenarios_value_and_an_option_replaces_the_variants(tmp_path):
+def test_variant_overrides_scenario_and_option_overrides_variant(tmp_path):
     text = SCENARIO + "set: {arrivals.scale: +50%}\nremove: [touchpoints.counter.wrap_up]\n"
     text += """\
 variants:
@@ -99,7 +99,7 @@ variants:
 
 
 @pytest.mark.slow
-def test_a_saved_scenario_gives_every_variant_its_identity_and_files_again(tmp_path):
+def test_saved_scenario_restores_variant_run_ids_and_files(tmp_path):
     for place, step in (("village", 1), ("city", 7)):
         (tmp_path / place).mkdir()
         ties = pl.DataFrame({"from": range(343), "to": [(person + step) % 343 for person in range(343)]})
@@ -121,7 +121,7 @@ def test_a_saved_scenario_gives_every_variant_its_identity_and_files_again(tmp_p
     assert journeysim.open_run(saved.folder).document == saved.document
 
 
-def test_a_scenario_made_in_python_takes_an_edge_list_as_a_variant():
+def test_python_scenario_accepts_edge_list_as_variant():
     ties = pl.DataFrame({"from": range(343), "to": [(person + 1) % 343 for person in range(343)]})
     scenario = journeysim.what_if("city-branch", {"Today": {}}, market={"customers": 120}, seed=5)
     ring, usual = add_variants(
@@ -138,29 +138,29 @@ def test_a_scenario_made_in_python_takes_an_edge_list_as_a_variant():
         ("{Only: {}}", r":9:\d+: variants: from 2 to 20 variants"),
         ("{A: {}, B: threshold}", r":9:\d+: variants.B: a variant is required"),
         ("{A: {}, B: {set: {market.word_of_mouth.model: treshold}}}", r":9:\d+: .*\(in variant B\)"),
-        ("{A: {}, B: [market.months]}", r":9:\d+: PATH=VALUE is required"),
+        ("{A: {}, B: [market.months]}", r":9:\d+: a setting must have the form PATH=VALUE"),
         ("{A: {}, B: [staff.teller.count=2]}", r":9:\d+: staff.teller.count: .*tellers"),
     ],
 )
-def test_a_wrong_variant_is_refused_with_its_place(tmp_path, variants, message):
+def test_invalid_variant_is_rejected_with_position(tmp_path, variants, message):
     with pytest.raises(InputError, match=message):
         load_scenario(write_market(tmp_path, f"{SCENARIO}variants: {variants}\n"))
 
 
 @pytest.mark.parametrize("variants", [None, {"A": []}, {"A": [], "B": THRESHOLD}, [THRESHOLD]])
-def test_compare_refuses_anything_but_two_or_more_variants(tmp_path, variants):
+def test_compare_requires_two_or_more_variants(tmp_path, variants):
     with pytest.raises(InputError, match="variants"):
         journeysim.compare(write_market(tmp_path), variants)
 
 
-def test_an_option_that_changes_the_model_is_pointed_to_variants(tmp_path):
+def test_option_changing_model_suggests_variants(tmp_path):
     text = f"{SCENARIO}  Other: {{set: {{market.word_of_mouth.model: threshold}}}}\n"
-    with pytest.raises(InputError, match="compare its values under variants"):
+    with pytest.raises(InputError, match="use variants to compare different values"):
         load_scenario(write_market(tmp_path, text))
 
 
 @pytest.mark.slow
-def test_a_warning_names_its_variant_unless_all_have_it(tmp_path):
+def test_warning_names_variant_unless_common_to_all(tmp_path):
     file = write_market(tmp_path, journey=MAP)
     with pytest.warns(InputWarning) as caught:
         journeysim.compare(

@@ -1,4 +1,4 @@
-"""The same customers come less or more often, as opposed to fewer customers having a branch."""
+"""Visit frequency, which changes how often customers come rather than how many have a branch."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from journeysim.scenario import scenario_from_document, what_if
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
-# Nobody waits and visits do no harm, so the number of visits cannot change who leaves.
+# There are no waits or harmful visits, so the number of visits cannot affect churn.
 MAP = {
     "journey": "Quiet",
     "hours": {"mon-fri": "09:00-17:00"},
@@ -57,7 +57,7 @@ def in_market():
 @pytest.mark.parametrize(
     ("option", "factor"), [("Less often", 0.7), ("More often", 1.3), ("Less often from April", 0.85)]
 )
-def test_visits_change_but_customers_and_their_margin_do_not(in_market, option, factor):
+def test_frequency_changes_visits_but_not_customers_or_margin(in_market, option, factor):
     today, changed = in_market[1]["Today"], in_market[1][option]
     assert changed["visits_per_day"] / today["visits_per_day"] == pytest.approx(factor, abs=0.02)
     assert changed["customers_end"] == pytest.approx(today["customers_end"], abs=2)
@@ -65,7 +65,7 @@ def test_visits_change_but_customers_and_their_margin_do_not(in_market, option, 
     assert changed["worth_3_years"] == pytest.approx(today["worth_3_years"], rel=0.015)
 
 
-def test_a_lower_scale_still_takes_the_branch_away_and_points_to_the_frequency(in_market):
+def test_lower_scale_loses_customers_and_suggests_frequency(in_market):
     scenario, means = in_market
     assert means["Fewer have a branch"]["customers_end"] < means["Today"]["customers_end"] - 5
     (warning,) = (each for each in scenario.warnings if each.path.startswith("options"))
@@ -85,12 +85,12 @@ def assert_same_visits(run):
 HALF = {"Today": {}, "Frequency": {"arrivals.visit_frequency": 0.5}, "Scale": {"arrivals.scale": 0.5}}
 
 
-def test_without_a_market_it_is_a_scale():
+def test_frequency_equals_scale_without_market():
     assert_same_visits(simulate(what_if(journeysim.load_journey(MAP), HALF, days=3)))
 
 
 @pytest.mark.slow
-def test_it_applies_to_recorded_days(path):  # noqa: F811
+def test_frequency_applies_to_recorded_days(path):  # noqa: F811
     scenario = what_if(path, HALF)
     assert scenario.options[1].journey.arrivals.recorded is not None
     assert_same_visits(simulate(scenario))

@@ -1,4 +1,4 @@
-"""What is written as YAML is read back as the same data."""
+"""Data written as YAML is read back unchanged."""
 
 import pytest
 from hypothesis import given, strategies as st
@@ -33,12 +33,12 @@ def test_round_trip(data):
 
 
 @pytest.mark.parametrize("value", [1, 1.0, "1", True])
-def test_kinds_are_kept(value):
+def test_scalar_types_are_preserved(value):
     again = parse_document(to_yaml({"a": value}), "x.yaml").data["a"]
     assert (again, type(again)) == (value, type(value))
 
 
-def test_a_map_reads_like_one():
+def test_output_is_plain_block_yaml():
     data = {"staff": {"柜员": {"count": {"09:00": 3, "11:30": 4}}}, "service": {"gamma": {"mean": "6 min"}}}
     text = to_yaml(data)
     assert "  柜员:\n    count:\n      09:00: 3\n" in text

@@ -1,4 +1,4 @@
-"""Days: which line of the map holds on which date, and what hours, rates and rosters follow."""
+"""Day keys: which entry applies on a date, and the resulting hours, arrival rates and rosters."""
 
 # ruff: noqa: E501 (one mistake and one message a line read best)
 
@@ -20,7 +20,7 @@ MONDAY, SATURDAY = date(2027, 1, 4), date(2027, 1, 9)
 
 
 def branch(tellers: Data | None = None, **sections: Any) -> Data:
-    """A map of one counter, with what is given in place of its own."""
+    """Return a one-counter map, with the given tellers and sections replacing the defaults."""
     return {
         "journey": "Days",
         "days": NAMES,
@@ -52,7 +52,7 @@ def read(tellers: Data | None = None, **sections: Any) -> Journey:
         ("last day", "01-31 02-28"),
         ("2027-01-30..2027-02-02", "01-30 01-31 02-01 02-02"),
         ("2027-01-05, 1st sat", "01-02 01-05 02-06"),
-        # 10 January is a Sunday; 10 February lies in a week of holidays.
+        # 10 January is a Sunday, and 10 February falls in a holiday week.
         ("10th or before", "01-08 02-05"),
         ("10th or after", "01-11 02-15"),
         ("last day or before", "01-29 02-26"),
@@ -74,7 +74,7 @@ def read(tellers: Data | None = None, **sections: Any) -> Journey:
         ("2027/1/5", "01-05"),
     ],
 )
-def test_dates_that_a_key_names(key: str, dates: str) -> None:
+def test_day_key_matches_expected_dates(key: str, dates: str) -> None:
     calendar = read().calendar
     days = [date(2027, 1, 1) + timedelta(number) for number in range(59)]
     assert " ".join(f"{day:%m-%d}" for day in days if calendar.holds(key, day)) == dates
@@ -94,13 +94,13 @@ def test_dates_that_a_key_names(key: str, dates: str) -> None:
         ("礼拜天~礼拜二, 10th", "sun-tue, 10th"),
     ],
 )
-def test_weekdays_are_read_as_people_write_them(written: str, key: str) -> None:
+def test_weekdays_are_parsed_in_common_notations(written: str, key: str) -> None:
     hours = {written: "09:00-17:00", "周四": "不营业"}
     english = read(hours={key: "09:00-17:00", "thu": "closed"})
     assert read(hours=hours).open_dates == english.open_dates
 
 
-def test_names_of_days_may_be_what_chinese_calls_a_weekday_or_hold_its_commas() -> None:
+def test_day_names_can_be_chinese_weekdays_or_contain_chinese_commas() -> None:
     names = {"周末": "周六、周日", "春节、元宵": "2027-02-06..2027-02-12", "周一": "mon"}
     journey = read(days=names, hours={"周一至周六": "09:00-17:00", "周末": "休息", "春节、元宵": "closed"})
     assert [journey.hours_on(date(2027, 2, day)) is None for day in (5, 6, 8, 13, 15)] == [
@@ -108,13 +108,13 @@ def test_names_of_days_may_be_what_chinese_calls_a_weekday_or_hold_its_commas() 
     ]  # fmt: skip
 
 
-def test_a_name_that_a_map_gives_means_what_the_map_says() -> None:
+def test_day_name_defined_in_map_overrides_built_in_meaning() -> None:
     journey = read(days={"周三": "15th"}, hours={"周一至周六": "09:00-17:00", "周三": "休息"})
     assert journey.hours_on(date(2027, 2, 15)) is None
     assert journey.hours_on(date(2027, 2, 17)) is not None
 
 
-def test_lowest_line_that_names_a_day_holds() -> None:
+def test_last_matching_entry_wins() -> None:
     journey = read(hours={**HOURS, "after holiday": "10:00-17:00", "2027-02-20": "10:00-11:00"})
     opening = {day: journey.hours_on(date(2027, 2, day)) for day in (1, 6, 7, 8, 15, 16, 20)}
     spans = {day: None if hours is None else hours.spans for day, hours in opening.items()}
@@ -124,7 +124,7 @@ def test_lowest_line_that_names_a_day_holds() -> None:
     }  # fmt: skip
 
 
-def test_factors_that_fit_a_day_multiply() -> None:
+def test_matching_day_factors_multiply() -> None:
     factors = {"mon": 1.5, "pay day": 2, "sat": 0}
     per_hour = {"mon-fri": {"09:00": 10, "12:00": 20}, "sat": 4}
     journey = read(arrivals={"per_hour": per_hour, "scale": 2, "day_factor": factors})
@@ -134,14 +134,14 @@ def test_factors_that_fit_a_day_multiply() -> None:
     assert journey.hours_on(SATURDAY) is None
 
 
-def test_nobody_comes_between_two_parts_of_a_day() -> None:
+def test_no_arrivals_during_midday_closure() -> None:
     journey = read(
         hours={"mon-fri": "09:00-12:30, 14:00-16:30"}, arrivals={"per_hour": {"09:00": 6, "13:00": 12}}
     )
     assert journey.per_hour_on(MONDAY) == ((540, 6), (750, 0), (840, 12))
 
 
-def test_hours_alone_hold_every_day_and_a_line_may_be_added() -> None:
+def test_single_hours_value_applies_daily_and_accepts_exceptions() -> None:
     journey = read(hours="09:00-12:30, 14:00-16:30")
     assert journey.hours_on(SATURDAY) == journey.hours_on(MONDAY)
     assert journey.hours_on(MONDAY).spans == ((540, 750), (840, 990))
@@ -150,12 +150,12 @@ def test_hours_alone_hold_every_day_and_a_line_may_be_added() -> None:
     assert closed.hours_on(MONDAY) is not None
 
 
-def test_a_branch_that_never_opens_is_refused_with_the_way_to_close_it_for_some_time() -> None:
+def test_always_closed_branch_is_rejected_with_hint() -> None:
     with pytest.raises(InputError, match=r"map.yaml:.*: hours: the branch is closed.*hint: in an option"):
         read(hours="closed")
 
 
-def test_nobody_is_on_duty_between_two_parts_of_a_day_unless_a_shifts_hours_say_so() -> None:
+def test_no_staff_during_midday_closure_unless_shift_covers_it() -> None:
     hours = {"mon-fri": "09:00-12:30, 14:00-16:30"}
     shifts = {
         "usual": {"people": 2, "on": "mon-fri"},
@@ -168,10 +168,10 @@ def test_nobody_is_on_duty_between_two_parts_of_a_day_unless_a_shifts_hours_say_
     assert by_shifts.roster_on("tellers", tuesday) == ((540, 2), (750, 0), (840, 2), (990, 0))
 
 
-def test_a_shift_is_not_worked_on_days_that_it_excepts() -> None:
+def test_shift_is_not_worked_on_excepted_days() -> None:
     tuesday = MONDAY + timedelta(days=1)
     shift = {"people": 2, "on": "mon-fri", "except": f"{MONDAY}..{MONDAY}, fri"}
-    # On Tuesday nobody is counted, so whoever is absent is missing in the shift.
+    # Tuesday's count is 0, so the absence is taken from the shift.
     group = {
         "shifts": {"usual": shift},
         "count": {"every day": 1, str(tuesday): 0},
@@ -182,12 +182,12 @@ def test_a_shift_is_not_worked_on_days_that_it_excepts() -> None:
     on_duty = [get_step_value(journey.roster_on("tellers", day), 600) for day in week]
     assert on_duty == [1, 1, 3, 3, 1]
     with pytest.raises(
-        InputError, match="except: this is neither a day nor a name under days, found someday"
+        InputError, match="except: this is not a recognised day or a name defined under days, found someday"
     ):
         read({"shifts": {"usual": {**shift, "except": ["someday"]}}})
 
 
-def test_a_night_belongs_to_the_day_on_which_it_begins() -> None:
+def test_overnight_hours_belong_to_their_start_day() -> None:
     night = {
         "people": 2,
         "on": "every day",
@@ -213,17 +213,17 @@ def test_a_night_belongs_to_the_day_on_which_it_begins() -> None:
     [
         (4, "1 h", "12:00-14:00", ((540, 4), (720, 2), (840, 4), (1020, 0))),
         (4, "1 h", "11:30-14:30", ((540, 4), (690, 2), (750, 3), (870, 4), (1020, 0))),
-        # Two are away together for a quarter of an hour.
+        # Two breaks overlap for 15 minutes.
         (3, "45 min", "12:00-14:00", ((540, 3), (720, 2), (795, 1), (810, 2), (840, 3), (1020, 0))),
     ],
 )
-def test_breaks_overlap_as_little_as_they_can(people: int, length: str, between: str, steps: Any) -> None:
+def test_breaks_overlap_minimally(people: int, length: str, between: str, steps: Any) -> None:
     shift = {"people": people, "on": "mon-fri", "hours": "09:00-17:00", "break": length, "between": between}
     journey = read({"shifts": {"full day": shift}}, hours={"mon-fri": "09:00-17:00"})
     assert journey.roster_on("tellers", MONDAY) == steps
 
 
-def test_who_has_a_break_takes_it_while_the_branch_is_shut() -> None:
+def test_breaks_are_taken_during_midday_closure() -> None:
     shift = {"people": 3, "on": "mon-fri", "break": "1 h", "between": "12:00-14:00"}
     hours = {"mon-fri": "09:00-12:30, 13:30-17:00"}
     for hours_of_shift in ({}, {"hours": "09:00-17:00"}):
@@ -231,7 +231,7 @@ def test_who_has_a_break_takes_it_while_the_branch_is_shut() -> None:
         assert journey.roster_on("tellers", MONDAY) == ((540, 3), (750, 0), (810, 3), (1020, 0))
 
 
-def test_shifts_beside_a_count_add_to_it() -> None:
+def test_shifts_add_to_count() -> None:
     group = {"count": {"09:00": 2, "15:00": 1}, "absent": {"2027-01-05": 1}}
     lunch = {"people": 1, "on": "mon-fri", "hours": "12:00-14:00"}
     journey = read(group, hours={"mon-fri": "09:00-17:00"}).patched({"staff.tellers.shifts.lunch": lunch})
@@ -241,8 +241,8 @@ def test_shifts_beside_a_count_add_to_it() -> None:
     assert one_more.roster_on("tellers", MONDAY) == ((540, 3), (720, 4), (840, 3), (900, 2))
 
 
-def test_whoever_is_missing_leaves_no_break_behind() -> None:
-    """Of two who eat one after the other one is away: nobody is there for one hour, not for two."""
+def test_absence_also_removes_the_break() -> None:
+    """If one of two tellers with consecutive breaks is absent, the counter is unstaffed for only 1 h."""
     eats = {"break": "1 h", "between": "12:00-14:00"}
     all_day = {"people": 2, "on": "mon-fri", "hours": "09:00-17:00", **eats}
     journey = read({"shifts": {"all day": all_day}, "absent": {"2027-01-05": 1}, "more": {"wed": -1}})
@@ -257,7 +257,7 @@ def test_whoever_is_missing_leaves_no_break_behind() -> None:
     assert ill == alone
 
 
-def test_absent_are_missing_from_a_count() -> None:
+def test_absences_reduce_count() -> None:
     journey = read({"count": {"mon-fri": {"09:00": 3, "12:00": 1}, "sat": 1}, "absent": {"mon": 2}})
     assert journey.roster_on("tellers", MONDAY) == ((540, 1), (720, 0))
     assert journey.roster_on("tellers", date(2027, 1, 5)) == ((540, 3), (720, 1))
@@ -267,36 +267,49 @@ def test_absent_are_missing_from_a_count() -> None:
 SHIFT = {"people": 1, "on": "fri", "hours": "09:00-15:00"}
 
 REFUSED: dict[str, tuple[Data, str]] = {
-    "taken name": ({"days": {"mon": ["2027-01-04"]}, "hours": {"mon-fri": "09:00-17:00"}}, "days.mon: this name already has another meaning, found mon, hint: choose another name"),
-    "number": ({"days": {**NAMES, "rent": [10]}}, "days.rent[1]: this is neither a day nor a name under days, found 10, hint: write 10th for the day of the month"),
-    "name of itself": ({"days": {**NAMES, "rent": ["rent"]}}, "days.rent: this is neither a day nor a name under days, found rent"),
-    "last working day": ({"days": {**NAMES, "rent": "last working day"}}, "days.rent: this is neither a day nor a name under days, found last working day, hint: write last day or before: the last day of the month, or the working day before if the branch is closed"),
-    "month": ({"days": {**NAMES, "rent": "august"}}, "days.rent: this is neither a day nor a name under days, found august, hint: write 2027-08-01..2027-08-31"),
-    "date with dots": ({"hours": {**HOURS, "24.12.2027": "closed"}}, 'hours."24.12.2027": this is neither a day nor a name under days, found 24.12.2027, hint: write 2027-12-24'),
-    "a holiday in Chinese": ({"hours": {**HOURS, "春节": "closed"}}, "hint: write its dates under days, such as 春节: 2027-10-01..2027-10-07"),
-    "no such date": ({"hours": {**HOURS, "2027-02-30": "closed"}}, "hours.2027-02-30: this is neither a day nor a name under days"),
-    "hours without minutes": ({"hours": {**HOURS, "sun": "9-12"}}, "hours.sun: a start and an end are required, as HH:MM-HH:MM, found 9-12, hint: write 09:00-12:00"),
+    "reserved name": ({"days": {"mon": ["2027-01-04"]}, "hours": {"mon-fri": "09:00-17:00"}}, "days.mon: this name is reserved or already in use, found mon, hint: choose another name"),
+    "number": ({"days": {**NAMES, "rent": [10]}}, ("days.rent[1]: this is not a recognised day or a name defined under days, found 10, hint: write "
+        "10th for the day of the month")),
+    "self-reference": ({"days": {**NAMES, "rent": ["rent"]}}, "days.rent: this is not a recognised day or a name defined under days, found rent"),
+    "last working day": ({"days": {**NAMES, "rent": "last working day"}}, ("days.rent: this is not a recognised day or a name defined under days, found last working day, "
+        "hint: write last day or before, which means the last day of the month, or the previous working day "
+        "if the branch is closed then")),
+    "month": ({"days": {**NAMES, "rent": "august"}}, ("days.rent: this is not a recognised day or a name defined under days, found august, hint: write "
+        "2027-08-01..2027-08-31")),
+    "date with dots": ({"hours": {**HOURS, "24.12.2027": "closed"}}, ('hours."24.12.2027": this is not a recognised day or a name defined under days, found 24.12.2027, '
+        "hint: write 2027-12-24")),
+    "a holiday in Chinese": ({"hours": {**HOURS, "春节": "closed"}}, "hint: list its dates under days, such as 春节: 2027-10-01..2027-10-07"),
+    "no such date": ({"hours": {**HOURS, "2027-02-30": "closed"}}, "hours.2027-02-30: this is not a recognised day or a name defined under days"),
+    "hours without minutes": ({"hours": {**HOURS, "sun": "9-12"}}, ("hours.sun: a start and end time are required, in the form HH:MM-HH:MM, found 9-12, hint: write "
+        "09:00-12:00")),
     "hours of an afternoon": ({"hours": {**HOURS, "sun": "9-5"}}, "found 9-5, hint: write 09:00-17:00"),
     "hours with dots": ({"hours": {**HOURS, "sun": "8.30-12.00"}}, "found 8.30-12.00, hint: write 08:30-12:00"),
-    "hours that overlap": ({"hours": {"mon-fri": "09:00-14:00, 12:00-17:00"}}, "hours.mon-fri: hours that overlap, found 09:00-14:00, 12:00-17:00"),
-    "hours that overlap at night": ({"hours": {"fri": "22:00-02:00, 01:00-06:00"}}, "hours.fri: hours that overlap"),
-    "hours that last until the next day": ({"hours": {"fri": "08:00-12:00, 22:00-03:00, 05:00-09:00"}}, "hours.fri: hours that overlap"),
-    "afternoon first": ({"hours": {"fri": "14:00-16:30, 09:00-12:30"}}, "hours.fri: these hours are not in order, found 14:00-16:30, 09:00-12:30, hint: write 09:00-12:30, 14:00-16:30"),
-    "hours from midnight": ({"hours": {"fri": "22:00-23:00, 24:00-03:00"}}, "hours.fri: a start and an end are required, found 22:00-23:00, 24:00-03:00, hint: write 00:00-03:00"),
-    "unknown name": ({"arrivals": {"per_hour": 6, "day_factor": {"payday": 2}}}, "arrivals.day_factor.payday: this is neither a day nor a name under days, found payday, hint: did you mean pay day?"),
+    "these time ranges overlap": ({"hours": {"mon-fri": "09:00-14:00, 12:00-17:00"}}, "hours.mon-fri: these time ranges overlap, found 09:00-14:00, 12:00-17:00"),
+    "these time ranges overlap at night": ({"hours": {"fri": "22:00-02:00, 01:00-06:00"}}, "hours.fri: these time ranges overlap"),
+    "hours that last until the next day": ({"hours": {"fri": "08:00-12:00, 22:00-03:00, 05:00-09:00"}}, "hours.fri: these time ranges overlap"),
+    "afternoon first": ({"hours": {"fri": "14:00-16:30, 09:00-12:30"}}, ("hours.fri: these time ranges are out of order, found 14:00-16:30, 09:00-12:30, hint: write "
+        "09:00-12:30, 14:00-16:30")),
+    "hours from midnight": ({"hours": {"fri": "22:00-23:00, 24:00-03:00"}}, ("hours.fri: a start and end time are required, found 22:00-23:00, 24:00-03:00, hint: write "
+        "00:00-03:00")),
+    "unknown name": ({"arrivals": {"per_hour": 6, "day_factor": {"payday": 2}}}, ("arrivals.day_factor.payday: this is not a recognised day or a name defined under days, found "
+        "payday, hint: did you mean pay day?")),
     "unknown name after": ({"arrivals": {"per_hour": 6, "day_factor": {"after holidays": 2}}}, "found after holidays, hint: did you mean after holiday?"),
-    "no line for a day": ({"arrivals": {"per_hour": {"mon-fri": 6}}}, "arrivals.per_hour: no line for sat 2027-01-02, although the branch is open, hint: add sat: 0"),
-    "time among days": ({"arrivals": {"per_hour": {"mon-sat": 6, "09:00": 7}}}, "arrivals.per_hour.09:00: this is neither a day nor a name under days, found 09:00, hint: write times below a day, such as every day: {09:00: 3}"),
-    "two names of one key": ({"arrivals": {"per_hour": 6, "day_factor": {"mon": 2}, "day_of_week": {"mon": 2}}}, "arrivals.day_of_week: write day_factor or day_of_week, not both"),
-    "break outside": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "1 h", "between": "14:30-15:30"}}}}, "staff.tellers.shifts.a.between: the break is outside the shift, found 14:30-15:30, hint: within 09:00-15:00"),
-    "break too long": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "1 h", "between": "12:00-12:30"}}}}, "staff.tellers.shifts.a.between: the break does not fit between these hours, found 12:00-12:30"),
+    "no entry for a day": ({"arrivals": {"per_hour": {"mon-fri": 6}}}, ("arrivals.per_hour: there is no entry for sat 2027-01-02, although the branch is open, hint: add "
+        "sat: 0")),
+    "time among days": ({"arrivals": {"per_hour": {"mon-sat": 6, "09:00": 7}}}, ("arrivals.per_hour.09:00: this is not a recognised day or a name defined under days, found 09:00, "
+        "hint: put times under a day, such as every day: {09:00: 3}")),
+    "key and its alias": ({"arrivals": {"per_hour": 6, "day_factor": {"mon": 2}, "day_of_week": {"mon": 2}}}, "arrivals.day_of_week: use either day_factor or day_of_week, not both"),
+    "break outside": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "1 h", "between": "14:30-15:30"}}}}, ("staff.tellers.shifts.a.between: the break is outside the shift, found 14:30-15:30, hint: choose "
+        "times within 09:00-15:00")),
+    "break too long": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "1 h", "between": "12:00-12:30"}}}}, ("staff.tellers.shifts.a.between: the break is too long for this time window, or shorter than 1 min, "
+        "found 12:00-12:30")),
     "break without unit": ({"tellers": {"shifts": {"a": {**SHIFT, "break": 30, "between": "12:00-13:00"}}}}, "staff.tellers.shifts.a.break: the unit is missing, found 30, hint: write 30 min"),
-    "break without hours": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "30 min"}}}}, "staff.tellers.shifts.a.break: the times between which the break is taken are missing, hint: add between: 11:30-14:30"),
+    "break without hours": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "30 min"}}}}, "staff.tellers.shifts.a.break: this break has no time window, hint: add between: 11:30-14:30"),
 }  # fmt: skip
 
 
 @pytest.mark.parametrize("name", REFUSED)
-def test_mistakes_with_days_are_named(name: str) -> None:
+def test_invalid_day_settings_are_reported(name: str) -> None:
     sections, words = REFUSED[name]
     with pytest.raises(InputError) as caught:
         read(**sections)
@@ -308,21 +321,24 @@ def warnings(**sections: Any) -> list[str]:
     return [str(warning).partition(": ")[2] for warning in read(**sections).warnings]
 
 
-def test_a_line_that_never_holds_is_doubtful() -> None:
+def test_shadowed_entry_warns() -> None:
     assert warnings(hours={"fri": "09:00-12:00", "mon-fri": "09:00-17:00"}) == [
-        "hours.fri: this line is never used: mon-fri below it covers the same days, hint: put lines for special days below those for usual days"
+        (
+            "hours.fri: this entry is never used, because mon-fri below it covers the same days, hint: put "
+            "entries for special days below the entries for typical days"
+        )
     ]
 
 
-def test_a_shift_may_lie_outside_the_hours_as_an_option_may_change_them() -> None:
+def test_shift_outside_opening_hours_only_warns() -> None:
     late = {"shifts": {"a": {**SHIFT, "hours": "18:00-20:00"}}}
     assert (
-        "staff.tellers.shifts.a.hours: a shift outside the opening hours of fri, found 18:00-20:00, hint: "
-        "the hours are 09:00-17:00"
+        "staff.tellers.shifts.a.hours: this shift is outside the opening hours on fri, found 18:00-20:00, "
+        "hint: the opening hours are 09:00-17:00"
     ) in warnings(tellers=late)
 
 
-def test_a_queue_that_nobody_serves_for_a_while_is_doubtful_but_for_the_break_of_whoever_is_alone() -> None:
+def test_unstaffed_queue_warns_except_during_sole_server_break() -> None:
     shift = {"people": 1, "on": "mon-fri", "hours": "09:00-17:00"}
     alone = {"a": {**shift, "break": "30 min", "between": "12:00-12:30"}}
     halves = {"a": {**shift, "hours": "09:00-12:00"}, "b": {**shift, "hours": "12:30-17:00"}}
@@ -330,25 +346,25 @@ def test_a_queue_that_nobody_serves_for_a_while_is_doubtful_but_for_the_break_of
         warnings(tellers={"shifts": shifts}, hours={"mon-fri": "09:00-17:00"}, arrivals={"per_hour": 0.1})
         for shifts in (alone, halves)
     ]
-    assert doubts == [[], ["queues.line: nobody serves it on mon-fri from 12:00 to 12:30"]]
+    assert doubts == [[], ["queues.line: this queue is unstaffed on mon-fri from 12:00 to 12:30"]]
 
 
 @pytest.mark.parametrize("pension_day", ["10th", "10th or before"])
-def test_too_much_work_is_said_of_the_days_that_have_it(pension_day: str) -> None:
-    # Of 2027 the 10th of January is a Sunday; the Friday before it is shut at noon, when most come.
+def test_overload_warning_names_affected_days(pension_day: str) -> None:
+    # 10 January 2027 is a Sunday, and on the Friday before it the branch is closed for the noon peak.
     usual = {"09:00": 10, "12:00": 36, "13:00": 10}
     hours = {"mon-thu": "09:00-17:00", "fri": "09:00-12:00, 13:00-17:00"}
     arrivals = {"per_hour": usual, "day_factor": {"pension day": 1.5}}
-    overload = "touchpoints.counter: more work than the staff can do at counter, found"
-    queue_up = "hint: customers will queue up"
+    overload = "touchpoints.counter: the workload exceeds staff capacity at counter, found"
+    queue_up = "hint: queues will build up"
 
     def found(**change: Any) -> list[str]:
         days = {"pension day": pension_day}
         return warnings(days=days, hours=hours, arrivals={**arrivals, **change})
 
-    assert found() == [f"{overload} 1.35 times as much from 12:00 to 13:00 on pension day, {queue_up}"]
+    assert found() == [f"{overload} 1.35 times capacity from 12:00 to 13:00 on pension day, {queue_up}"]
     assert found(scale=1.2) == [
-        f"{overload} up to 1.62 times as much from 12:00 to 13:00 on mon-thu, {queue_up}"
+        f"{overload} up to 1.62 times capacity from 12:00 to 13:00 on mon-thu, {queue_up}"
     ]
 
 
@@ -364,7 +380,7 @@ COUNTS = {
 
 
 @pytest.mark.parametrize("form", COUNTS)
-def test_one_more_can_be_asked_of_any_roster(form: str) -> None:
+def test_count_can_be_incremented_for_every_roster_form(form: str) -> None:
     tellers, steps = COUNTS[form]
     journey = read(tellers)
     assert journey.patched({"staff.tellers.count": "+1"}).roster_on("tellers", MONDAY) == steps
@@ -372,13 +388,13 @@ def test_one_more_can_be_asked_of_any_roster(form: str) -> None:
 
 
 @pytest.mark.parametrize("form", COUNTS)
-def test_one_fewer_can_be_asked_of_any_roster(form: str) -> None:
+def test_count_can_be_decremented_for_every_roster_form(form: str) -> None:
     tellers, one_more = COUNTS[form]
     fewer = tuple((minute, max(count - 2, 0)) for minute, count in one_more)
     assert read(tellers).patched({"staff.tellers.count": -1}).roster_on("tellers", MONDAY) == fewer
 
 
-def test_one_fewer_in_shifts_is_one_on_every_day() -> None:
+def test_decrementing_shifts_removes_one_employee_per_day() -> None:
     shifts = {
         "full day": {"people": 2, "on": ["mon", "tue", "thu-sat"]},
         "wednesday": {"people": 2, "on": "wed"},
@@ -393,7 +409,7 @@ def test_one_fewer_in_shifts_is_one_on_every_day() -> None:
     assert [nobody.roster_on("tellers", day) for day in week] == [()] * 6
 
 
-def test_a_value_for_every_day_can_be_changed_on_some() -> None:
+def test_daily_value_can_be_overridden_for_specific_days() -> None:
     journey = read(hours={"open": "09:00", "close": "17:00", "at_close": "leave"})
     changes = {"hours.2027-01-05": "closed", "staff.tellers.count.sat": 1, "arrivals.per_hour.mon, wed": 12}
     after = journey.patched({**changes, "arrivals.per_hour.every day": "+1"})
@@ -407,7 +423,7 @@ def test_a_value_for_every_day_can_be_changed_on_some() -> None:
     assert after.per_hour_on(SATURDAY) == ((0, 7),)
 
 
-def test_slots_of_appointments_are_for_the_servers_on_duty() -> None:
+def test_appointment_slots_follow_servers_on_duty() -> None:
     shift = {"people": 3, "on": "mon-fri", "hours": "09:00-17:00", "break": "1 h", "between": "12:00-14:00"}
     rule = {"every": "1 h", "taken": 0.8, "no_show": 0.05}
     journey = read(
@@ -425,7 +441,7 @@ def test_slots_of_appointments_are_for_the_servers_on_duty() -> None:
     assert booked.minute.tolist() == [510, 570, 630, 840, 900]
 
 
-def test_slots_of_appointments_are_not_for_who_greets() -> None:
+def test_appointment_slots_exclude_greeters() -> None:
     data = branch({"count": 3}, arrivals={"appointments": {"every": "1 h"}}, hours={"mon-fri": "09:00-10:00"})
     greeting = {"stage": "Pay", "kano": "attractive", "queue": "door", "service": {"constant": "9 s"}}
     data["touchpoints"]["welcome"] = greeting | {"next": [{"to": "counter"}]}
@@ -437,7 +453,7 @@ def test_slots_of_appointments_are_not_for_who_greets() -> None:
     assert booked.minute.tolist() == [540] * 3
 
 
-def test_a_part_of_a_roster_can_be_set_where_shifts_say_it() -> None:
+def test_shift_roster_can_be_partly_overridden() -> None:
     lunch = {"people": 2, "on": "mon-sat", "break": "30 min", "between": "11:30-12:00"}
     hours = {"mon-fri": "09:00-17:00"}
     journey = read({"shifts": {"a": lunch}}, hours=hours)
@@ -447,11 +463,13 @@ def test_a_part_of_a_roster_can_be_set_where_shifts_say_it() -> None:
     assert on_monday.roster_on("tellers", MONDAY) == ((0, 5),)
     assert on_monday.roster_on("tellers", date(2027, 1, 5)) == ((540, 2), (690, 0), (720, 2))
     by_day = read({"shifts": {"a": lunch, "sat": {"people": 1, "on": "sat"}}})
-    with pytest.raises(InputError, match=r"this group has shifts, not a count, hint: set count as a whole"):
+    with pytest.raises(
+        InputError, match=r"this group has shifts instead of a count, hint: set the whole count"
+    ):
         by_day.patched({"staff.tellers.count.12:00": 5})
 
 
-def test_headings_translate_days_of_the_month_but_not_names_of_the_maps_own():
+def test_headings_translate_days_of_month_but_not_custom_names():
     assert format_day_key("15th or before") == format_days_heading("15th or before") == "15th or before"
     assert format_days_heading("周末") == "周末"
     with use_language("zh"):
@@ -460,9 +478,13 @@ def test_headings_translate_days_of_the_month_but_not_names_of_the_maps_own():
         assert format_day_key("15th or before, mon-fri") == "每月 15 日、周一至周五"
 
 
-def test_who_helps_where_a_line_is_long_serves_it_while_the_others_are_away() -> None:
+def test_overflow_helper_covers_queue_during_absence() -> None:
+    def find_unserved(staff: Data) -> list[str]:
+        problems = [warning.problem for warning in read(staff=staff).warnings]
+        return [problem for problem in problems if "is unstaffed" in problem or "is not served" in problem]
+
     helper = {"count": 1, "serves": [{"line": {"from_length": 3}}]}
     staff = {"tellers": {"count": 1, "serves": ["line"], "absent": {"mon": 1}}, "helper": helper}
-    assert not [doubt for doubt in read(staff=staff).warnings if "nobody serves" in doubt.problem]
+    assert not find_unserved(staff)
     without = {"tellers": staff["tellers"]}
-    assert [doubt for doubt in read(staff=without).warnings if "nobody serves" in doubt.problem]
+    assert find_unserved(without)

@@ -1,4 +1,4 @@
-"""Files of a place that is open past midnight: a night counts under the day on which it began."""
+"""Data files for overnight opening: a night belongs to the day on which it starts."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ COUNTS = {
 
 
 @pytest.mark.parametrize("form", COUNTS)
-def test_counts_after_midnight_are_of_the_night_before(tmp_path: Path, form: str) -> None:
+def test_counts_after_midnight_belong_to_previous_day(tmp_path: Path, form: str) -> None:
     journey = read(tmp_path, COUNTS[form], counts={"file": "t.csv"})
     assert journey.per_hour_on(THURSDAY)[-5:] == ((1320, 1), (1380, 2), (1440, 3), (1500, 4), (1560, 0))
     assert journey.per_hour_on(FRIDAY)[-5:] == ((1320, 5), (1380, 6), (1440, 7), (1500, 8), (1560, 0))
@@ -66,17 +66,17 @@ ROSTERS = {
 
 
 @pytest.mark.parametrize("form", ROSTERS)
-def test_rosters_go_on_past_midnight(tmp_path: Path, form: str) -> None:
+def test_rosters_continue_past_midnight(tmp_path: Path, form: str) -> None:
     text, columns = ROSTERS[form]
     journey = read(tmp_path, text, {"count": {"file": "t.csv", **columns}})
     lines = format_calendar(journey, THURSDAY).splitlines()
-    # A week later, and ever after, as in the file.
+    # Later weeks repeat the roster in the file.
     for line in (*lines[:2], *lines[7:9]):
         assert line.endswith(("tellers 1, 3 from 00:30", "tellers 2, 4 from 00:30")[" fri " in line])
     assert journey.warnings == ()
 
 
-def test_midnight_in_excel_is_a_moment(tmp_path: Path) -> None:
+def test_excel_midnight_is_read_as_timestamp(tmp_path: Path) -> None:
     rows = [(datetime(2027, 2, 4, 22) + timedelta(hours=hour), hour + 1) for hour in range(4)]  # noqa: DTZ001
     with Workbook(tmp_path / "t.xlsx") as book:
         sheet, moment = book.add_worksheet(), book.add_format({"num_format": "dd.mm.yyyy hh:mm"})
@@ -93,7 +93,7 @@ def test_midnight_in_excel_is_a_moment(tmp_path: Path) -> None:
     assert journey.warnings == ()
 
 
-def test_an_end_at_midnight_is_no_roster_of_the_next_day(tmp_path: Path) -> None:
+def test_roster_end_at_midnight_does_not_start_next_day(tmp_path: Path) -> None:
     rows = "at,n\n2027-02-04 18:00,1\n2027-02-05 00:00,0\n2027-02-05 18:00,2\n2027-02-12 00:00,0\n"
     (tmp_path / "t.csv").write_text(rows)
     tellers = {"count": {"file": "t.csv", "time": "at", "count": "n"}}
@@ -104,7 +104,7 @@ def test_an_end_at_midnight_is_no_roster_of_the_next_day(tmp_path: Path) -> None
     }
 
 
-def test_a_roster_without_dates_and_one_with_a_count_a_date_hold_all_night(tmp_path: Path) -> None:
+def test_undated_and_daily_rosters_apply_overnight(tmp_path: Path) -> None:
     every_night = read(
         tmp_path, "at,n\n22:00,1\n00:30,3\n", {"count": {"file": "t.csv", "time": "at", "count": "n"}}
     )
@@ -114,7 +114,7 @@ def test_a_roster_without_dates_and_one_with_a_count_a_date_hold_all_night(tmp_p
     assert by_date.roster_on("tellers", FRIDAY) == ((1320, 2), (1440, 3))
 
 
-def test_who_works_through_the_night_is_there_in_the_morning() -> None:
+def test_night_shift_carries_over_to_next_morning() -> None:
     night = {"people": 2, "on": "mon-tue", "hours": "22:00-06:00", "break": "1 h", "between": "00:00-02:00"}
     shifts = {"day": {"people": 3, "on": "mon-tue", "hours": "06:00-22:00"}, "night": night}
     data = branch({"shifts": shifts}, hours={"mon-tue": "00:00-24:00"})
@@ -125,8 +125,8 @@ def test_who_works_through_the_night_is_there_in_the_morning() -> None:
     assert (hours[1], rosters[1].counts) == ([0, 2, 6, 22], (1, 2, 3, 2))
 
 
-def test_who_came_or_booked_after_midnight_is_of_the_night_before(tmp_path: Path) -> None:
-    # The last one came after the doors had shut.
+def test_arrivals_and_appointments_after_midnight_belong_to_previous_day(tmp_path: Path) -> None:
+    # The last customer arrives after closing.
     log = "at\n2027-02-04 23:30\n2027-02-05 00:15\n2027-02-05 22:10\n2027-02-06 01:45\n2027-02-06 02:05\n"
     recorded = read(tmp_path, log, from_log={"file": "t.csv", "time": "at"}).arrivals.recorded
     assert recorded is not None
@@ -152,9 +152,7 @@ def test_who_came_or_booked_after_midnight_is_of_the_night_before(tmp_path: Path
         ("00:00-03:00, 22:00-24:00", [(0, 3), (22, 24)]),
     ],
 )
-def test_a_night_may_have_a_break_before_at_or_after_midnight(
-    hours: str, spans: list[tuple[int, int]]
-) -> None:
+def test_overnight_hours_allow_closure_around_midnight(hours: str, spans: list[tuple[int, int]]) -> None:
     rates = {f"{hour:02d}:00": hour + 1 for hour in range(24)}
     data = branch({"count": {"00:00": 1, "12:00": 2}}, hours={"fri": hours}, arrivals={"per_hour": rates})
     journey = parse_journey(to_text(data), "map.yaml")
@@ -173,22 +171,21 @@ def test_a_night_may_have_a_break_before_at_or_after_midnight(
     [
         ({"every day": "00:00-06:00"}, ((0, 40), (180, 20), (1320, 40))),
         ({"open": "01:00", "close": "06:00"}, ((60, 40), (180, 20), (1320, 40))),
-        # Who opens later has the morning's own; a day that is open in the evening begins anew at midnight.
+        # Opening at 03:00 uses the 03:00 rate. If the map is open around the clock, rates restart at
+        # midnight.
         ({"every day": "03:00-06:00"}, ((180, 20), (1320, 40))),
         ({"sat": "00:00-06:00", "mon-fri": "00:00-24:00"}, ((180, 20), (1320, 40))),
         ({"sat": "00:00-06:00", "mon-fri": "22:00-06:00"}, ((0, 40), (180, 20), (1320, 40))),
         ({"every day": "20:00-06:00"}, ((1320, 40), (1620, 20))),
     ],
 )
-def test_a_night_that_opens_after_midnight_begins_as_the_evening_ended(
-    hours: dict[str, str], rates: Any
-) -> None:
+def test_opening_after_midnight_continues_evening_rate(hours: dict[str, str], rates: Any) -> None:
     data = branch(hours=hours, arrivals={"per_hour": {"22:00": 40, "03:00": 20}})
     assert parse_journey(to_text(data), "map.yaml").per_hour_on(SATURDAY) == rates
 
 
-def test_a_place_that_closes_at_night_opens_with_what_it_had_at_that_time() -> None:
-    """Times from the morning on are those of the clock, from the evening on those of a night."""
+def test_rate_at_opening_depends_on_order_of_times() -> None:
+    """Times listed from the morning are clock times, and times listed from the evening describe a night."""
     rates = {"00:00": 5, "08:00": 30}
     data = branch(hours={"every day": "06:00-02:00"}, arrivals={"per_hour": rates})
     journey = parse_journey(to_text(data), "map.yaml")
@@ -197,22 +194,25 @@ def test_a_place_that_closes_at_night_opens_with_what_it_had_at_that_time() -> N
     assert written_as_a_night.per_hour_on(FRIDAY) == ((480, 30), (1440, 5))
 
 
-def test_a_day_that_begins_in_the_night_before_is_doubtful() -> None:
+def test_opening_before_previous_night_ends_warns() -> None:
     data = branch(hours={"fri": "22:00-06:00", "sat": "04:00-12:00"})
     (warning,) = parse_journey(to_text(data), "map.yaml").warnings
-    assert "hours: sat opens at 04:00, but the night before lasts until 06:00, hint:" in str(warning)
+    assert (
+        "hours: the branch opens at 04:00 on sat, but the previous night's hours last until 06:00, hint:"
+        in str(warning)
+    )
     data = branch(hours={"fri": "22:00-06:00", "sat": "06:00-12:00"})
     assert parse_journey(to_text(data), "map.yaml").warnings == ()
 
 
-def test_a_night_shift_is_needed_where_the_doors_open_after_midnight() -> None:
+def test_night_shift_covers_opening_after_midnight() -> None:
     night = {"shifts": {"night": {"people": 2, "on": "mon-thu", "hours": "22:00-06:00"}}}
     journey = parse_journey(to_text(branch(night, hours={"tue-fri": "00:00-06:00"})), "map.yaml")
     assert journey.roster_on("tellers", FRIDAY)[:2] == ((0, 2), (360, 0))
     assert journey.warnings == ()
 
 
-def test_who_booked_for_after_a_night_finds_it_closed_and_waits_for_no_other(tmp_path: Path) -> None:
+def test_appointment_after_overnight_closing_stays_in_same_night(tmp_path: Path) -> None:
     journey = read(tmp_path, "at\n21:50\n01:30\n02:30\n", appointments={"file": "t.csv", "time": "at"})
     booked = journey.booked_on(FRIDAY)
     assert booked is not None

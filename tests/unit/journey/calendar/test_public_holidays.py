@@ -1,4 +1,4 @@
-"""Public holidays of a country as a map names them, with the weekends that are worked for them."""
+"""A country's public holidays and make-up working weekends in a map."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def in_country(country: str, **sections: object) -> Journey:
     return parse_journey(to_text(branch(days={}, hours=HOURS, country=country, **sections)), "map.yaml")
 
 
-def test_china_works_on_weekends_around_the_national_day():
+def test_china_has_working_weekends_around_national_day():
     journey = in_country("CN")
     dates = [date(2026, 9, 18) + timedelta(days=number) for number in range(24)]
     assert [f"{day:%m%d}" for day in dates if journey.hours_on(day) is not None] == [
@@ -41,7 +41,7 @@ def test_china_works_on_weekends_around_the_national_day():
     ]  # fmt: skip
 
 
-def test_a_map_of_its_own_days_keeps_their_meaning():
+def test_custom_holiday_dates_override_country():
     text = to_text(branch(country="CN", days={"holiday": ["2027-01-04"]}))
     journey = parse_journey(text, "map.yaml")
     assert journey.calendar.holds("holiday", date(2027, 1, 4))
@@ -49,30 +49,30 @@ def test_a_map_of_its_own_days_keeps_their_meaning():
 
 
 @pytest.mark.parametrize("country", ["XX", "china", "CN-ZZ"])
-def test_an_unknown_country_is_refused(country):
-    with pytest.raises(InputError, match="a country whose public holidays are known is required, found"):
+def test_unknown_country_is_rejected(country):
+    with pytest.raises(InputError, match="no public holiday data is available for this country, found"):
         in_country(country)
 
 
-def test_without_a_country_the_hint_says_what_to_add():
-    with pytest.raises(InputError, match="add country: CN, or write the dates under days"):
+def test_holiday_without_country_gets_hint():
+    with pytest.raises(InputError, match="add country: CN, or list the dates under days"):
         in_country("")
 
 
-def test_holidays_are_named_in_the_language_that_is_spoken():
+def test_holiday_names_follow_active_language():
     assert get_holiday_name("CN", date(2026, 10, 1)) == "National Day"
     with use_language("zh"):
         assert get_holiday_name("CN", date(2026, 10, 1)) == "国庆节"
     assert get_holiday_name("CN", date(2026, 10, 9)) == ""
 
 
-def test_a_time_zone_tells_the_country():
+def test_country_is_inferred_from_time_zone():
     assert find_time_zone_country("Europe/Warsaw") in ("PL", "")
     assert find_time_zone_country("Mars/Base") == ""
 
 
-def test_banks_are_shut_on_their_own_holidays_but_not_on_half_days():
-    """As the package knows: Luxembourg's banks shut on Good Friday, and in the afternoon of 24 December."""
+def test_banks_close_on_bank_holidays_but_not_half_days():
+    """In the holidays package, Luxembourg's banks close on Good Friday and for half of 24 December."""
     journey = in_country("LU")
     assert journey.hours_on(date(2027, 3, 26)) is None
     assert journey.hours_on(date(2027, 12, 24)) is not None
@@ -83,17 +83,22 @@ def test_banks_are_shut_on_their_own_holidays_but_not_on_half_days():
 @pytest.mark.parametrize(
     ("country", "first", "note"),
     [
-        ("GB", date(2027, 3, 22), "2027-03-29 is a holiday in GB-ENG, GB-NIR, GB-WLS alone"),
-        ("IE", date(2027, 12, 13), "IE: public holidays; days on which only banks are shut are not known"),
-        ("CN", date(2028, 1, 3), "CN has not said yet which weekends it works in 2028"),
+        ("GB", date(2027, 3, 22), "2027-03-29 is a holiday only in GB-ENG, GB-NIR, GB-WLS."),
+        (
+            "IE",
+            date(2027, 12, 13),
+            "IE: only public holidays are included; there is no data on additional bank holidays",
+        ),
+        ("CN", date(2028, 1, 3), "CN has not yet announced its make-up working weekends for 2028"),
     ],
 )
-def test_the_calendar_says_what_is_not_known_of_holidays(country, first, note):
+def test_calendar_notes_missing_holiday_data(country, first, note):
     assert note in format_calendar(in_country(country), first)
-    assert "not" not in format_calendar(in_country("LU"), first)
+    without_notes = format_calendar(in_country("LU"), first)
+    assert not [word for word in ("not", "only", "no data") if word in without_notes]
 
 
-def test_an_open_holiday_is_asked_about():
+def test_opening_on_holiday_gets_note():
     journey = parse_journey(
         to_text(branch(days={}, hours={"mon-fri": "09:00-17:00"}, country="CN")), "map.yaml"
     )
@@ -102,14 +107,14 @@ def test_an_open_holiday_is_asked_about():
     assert question.startswith("2027-01-01 是元旦")
 
 
-def test_windows_has_zones_in_a_package(monkeypatch):
+def test_time_zones_fall_back_to_tzdata_package(monkeypatch):
     monkeypatch.setattr("journeysim.journey.calendar.public_holidays.TZPATH", ())
     assert find_time_zone_country("Europe/Warsaw") == "PL"
 
 
 @pytest.mark.parametrize("holiday", ["", "off"])
-def test_a_roster_of_a_week_with_a_holiday_holds_in_other_weeks(tmp_path, holiday):
-    """On later Fridays as many are there as on the Thursday before Good Friday, left out or off."""
+def test_roster_of_holiday_week_applies_to_other_weeks(tmp_path, holiday):
+    """Later Fridays use Thursday's roster, whether Good Friday is omitted or marked as off."""
     days = [f"2027-03-{day}" for day in range(22, 27 if holiday else 26)]
     duties = ",9-17" * 4 + (f",{holiday}" if holiday else "")
     (tmp_path / "week.csv").write_text(f"Name,{','.join(days)}\nZoe{duties}\n")

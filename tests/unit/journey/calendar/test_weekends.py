@@ -25,19 +25,19 @@ def load(country, hours, days=None):
 
 
 @pytest.mark.parametrize("country", ["HK", "IL", "EG", "SA", "IN", "DE", "US"])
-def test_ordinary_working_days_are_not_worked_weekends(country):
+def test_ordinary_working_days_are_not_working_weekends(country):
     assert [day for day in YEAR if is_working_weekend(country, day)] == []
 
 
 @pytest.mark.parametrize(
     ("country", "weekdays"), [("IL", [6, 0, 1, 2, 3]), ("HK", [0, 1, 2, 3, 4, 5]), ("DE", [0, 1, 2, 3, 4])]
 )
-def test_bank_days_follow_the_weekend_of_the_country(country, weekdays):
+def test_bank_days_follow_national_weekend(country, weekdays):
     calendar = load(country, "09:00-17:00").calendar
     assert [day.weekday() for day in YEAR[9:16] if calendar.is_bank_day(day)] == weekdays
 
 
-def test_a_pay_day_on_an_egyptian_friday_moves_to_thursday_or_sunday():
+def test_egyptian_friday_pay_day_moves_to_thursday_or_sunday():
     calendar = load("EG", "09:00-17:00").calendar
     moved = {
         key: [day.day for day in YEAR[:31] if calendar.holds(f"15th or {key}", day)]
@@ -55,7 +55,7 @@ def test_a_pay_day_on_an_egyptian_friday_moves_to_thursday_or_sunday():
         ("DE", "weekend", "sat-sun"),
     ],
 )
-def test_the_hint_for_weekend_names_the_days_of_the_country(country, word, key):
+def test_weekend_hint_lists_national_weekend_days(country, word, key):
     with pytest.raises(InputError, match=f"write {key}"):
         load(country, {word: "09:00-17:00"})
 

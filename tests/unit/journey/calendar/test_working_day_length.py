@@ -5,5 +5,5 @@ from __future__ import annotations
 from journeysim.journey.calendar.public_holidays import compute_days_per_workday
 
 
-def test_a_working_day_lasts_as_long_as_the_weekend_implies():
+def test_days_per_workday_follow_national_weekend():
     assert [*map(compute_days_per_workday, ("", "DE", "IL", "nowhere", "HK"))] == [*[7 / 5] * 4, 7 / 6]

@@ -1,4 +1,4 @@
-"""Later contacts, kept servers, line groups and people at opening: what follows from them for a whole map."""
+"""Map checks for follow-up contacts, held servers, line groups and customers waiting at opening."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from journeysim.journey.checks.workload import compute_work_by_touchpoint
 
 
 def point(queue: str | None = "line", *rules: Data, minutes: float = 10, **also: Any) -> Data:
-    """A touchpoint that takes always the same time, with its ``next``."""
+    """Return a touchpoint with a constant service time and the given ``next`` rules."""
     touchpoint: Data = {
         "stage": "Any",
         "service": {"constant": f"{minutes} min"},
@@ -40,7 +40,7 @@ LEAVE = to("leave")
 def branch(
     points: dict[str, Data], queues: Data | None = None, staff: Data | None = None, per_hour: float = 6
 ) -> Data:
-    """A map of one kind of customer, open for an hour; by default one server for one queue."""
+    """Return a map with one segment, open for 1 h, and by default one server and one queue."""
     return {
         "journey": "Small",
         "hours": {"open": "09:00", "close": "10:00"},
@@ -67,18 +67,18 @@ def problems(data: Data) -> list[str]:
     return [f"{problem.path}: {problem.problem}, {problem.found}" for problem in caught.value.problems]
 
 
-def load(of: str, number: str) -> str:
+def overload_warning(of: str, number: str) -> str:
     first = of.partition(",")[0]
     return (
-        f"touchpoints.{first}: more work than the staff can do at {of}, {number} times as much over "
+        f"touchpoints.{first}: the workload exceeds staff capacity at {of}, {number} times capacity over "
         f"the whole day"
     )
 
 
-# Later contacts
+# Follow-up contacts
 
 
-def test_a_later_contact_is_no_step_of_the_visit_but_of_the_case() -> None:
+def test_follow_up_contact_counts_in_case_but_not_visit() -> None:
     points = {"first": point("line", to("second", 0.5, after="2 days"), to("second", 0.5), LEAVE)}
     points["second"] = point("line")
     journey = read(branch(points))
@@ -86,7 +86,7 @@ def test_a_later_contact_is_no_step_of_the_visit_but_of_the_case() -> None:
     assert compute_case_steps(journey)[:, 0].tolist() == [1, 0.75]
 
 
-def test_failures_of_an_earlier_visit_are_forgotten() -> None:
+def test_failed_before_resets_between_visits() -> None:
     again = to("end", when={"failed_before": True})
     points = {
         "first": point("line", again, to("first", 0.5, after="1 day"), LEAVE, fails=0.5, if_failed="middle")
@@ -94,8 +94,8 @@ def test_failures_of_an_earlier_visit_are_forgotten() -> None:
     points["middle"] = point("line", to("first", 0.4, after="1 day"), to("first"))
     points["end"] = point("line")
     visits = compute_case_steps(read(branch(points)))[:, 0]
-    # F: visits to first without a failure so far; those in failed visits are 0.6 of the middles and go in
-    # circles until they succeed: M = 0.5 F + 0.5 × 0.6 M, and F = 1 + 0.25 F + 0.4 M.
+    # F is the number of steps at first with no earlier failure, and M the number at middle. A share 0.6 of M
+    # returns to first within the same visit: M = 0.5 F + 0.5 × 0.6 M, and F = 1 + 0.25 F + 0.4 M.
     middle = 0.5 / (1 - 0.3)
     fresh = 1 / (1 - 0.25 - 0.4 * middle)
     assert visits.tolist() == pytest.approx(
@@ -103,23 +103,23 @@ def test_failures_of_an_earlier_visit_are_forgotten() -> None:
     )
 
 
-def test_what_only_a_later_contact_reaches_is_reached() -> None:
+def test_touchpoint_is_reachable_through_follow_up_contact() -> None:
     points = {"first": point("line", to("papers", 0.5, after="2 days"), LEAVE), "papers": point("line")}
     assert warnings(branch(points, per_hour=1)) == []
     points["first"]["next"][0]["probability"] = 0
-    warning = "touchpoints.papers: nobody comes to this touchpoint: the probability is 0, "
+    warning = "touchpoints.papers: no customers reach this touchpoint, because its probability is 0, "
     assert warnings(branch(points, per_hour=1)) == [warning]
 
 
-def test_contacts_count_in_the_load() -> None:
+def test_follow_up_contacts_count_in_load() -> None:
     points = {"first": point("line", LEAVE)}
     assert warnings(branch(points)) == []
     points["first"]["next"].insert(0, to("first", 0.5, after="2 days"))
-    assert warnings(branch(points)) == [load("first", "2.00")]
+    assert warnings(branch(points)) == [overload_warning("first", "2.00")]
 
 
 @pytest.mark.parametrize("when", [None, {"failed_before": False}, {"waited_over": "15 min"}])
-def test_a_case_may_go_on_as_long_as_some_end(when: Data | None) -> None:
+def test_repeating_case_is_accepted_if_it_can_end(when: Data | None) -> None:
     rule = to("first", 1 if when and "waited_over" in when else 0.99, after="1 day")
     points = {"first": point("line", rule | ({"when": when} if when else {}), LEAVE)}
     read(branch(points))
@@ -137,41 +137,43 @@ def test_a_case_may_go_on_as_long_as_some_end(when: Data | None) -> None:
         [to("second", 0.5), to("first", after="1 day")],
     ],
 )
-def test_a_case_that_never_ends_while_nobody_waits_is_refused(rules: list[Data]) -> None:
+def test_case_that_never_ends_without_waits_is_rejected(rules: list[Data]) -> None:
     points = {"first": point("line", *rules)}
     points["second"] = point("line", to("first", after={"exponential": {"mean": "3 days"}}))
     if "second" not in to_text({"rules": rules}):
         del points["second"]
     (problem,) = problems(branch(points))
     assert problem.startswith(
-        "touchpoints.first: a case that never ends: each contact leads to another, first"
+        "touchpoints.first: this case never ends, because every contact leads to another, first"
     )
 
 
-def test_a_case_that_never_ends_after_a_failure_is_refused() -> None:
+def test_case_that_never_ends_after_failure_is_rejected() -> None:
     points = {"first": point("line", fails=0.1, if_failed="second")}
     points["second"] = point("line", to("second", after="1 day"))
     (problem,) = problems(branch(points))
-    assert problem == "touchpoints.second: a case that never ends: each contact leads to another, second"
+    assert (
+        problem == "touchpoints.second: this case never ends, because every contact leads to another, second"
+    )
 
 
-def test_a_later_contact_ends_the_visit() -> None:
+def test_follow_up_contact_ends_visit() -> None:
     points = {"first": point("line", to("second", 0.5, after="1 day"), to("first"))}
     points["second"] = point("line")
     journey = read(branch(points))
     assert compute_visit_steps(journey)[:, 0].tolist() == [2, 0]
     points["first"]["next"][0]["probability"] = 0.01
     (problem,) = problems(branch(points))
-    assert "customers return too often on this route" in problem
+    assert "customers repeat this route too often" in problem
 
 
-def test_a_return_on_a_later_day_is_no_loop() -> None:
+def test_return_on_later_day_is_not_a_loop() -> None:
     points = {"first": point("line", to("second", 0.5), LEAVE)}
     points["second"] = point("line", to("first", after="1 day"))
     read(branch(points))
 
 
-def test_after_is_minutes_or_a_distribution() -> None:
+def test_after_accepts_duration_or_distribution() -> None:
     points = {"first": point("line", to("first", 0.1, after="36 h"), LEAVE)}
     points["first"]["next"].insert(0, to("first", 0.1, after={"by_need": {"other": {"constant": "1 day"}}}))
     first, second, last = read(branch(points)).touchpoints["first"].next
@@ -180,10 +182,10 @@ def test_after_is_minutes_or_a_distribution() -> None:
     assert (second.after, last.after) == (2160, None)
 
 
-# Servers who are busy without a customer
+# Wrap-up, held servers and breakdowns
 
 
-def test_wrap_up_and_the_service_a_server_is_kept_for_count_as_work() -> None:
+def test_wrap_up_and_held_time_count_as_work() -> None:
     points = {
         "desk": point("line", to("approval", 0.5, keep_server=True), LEAVE, minutes=2, fails=0.2),
         "approval": point("back", minutes=5, lane="back"),
@@ -196,33 +198,33 @@ def test_wrap_up_and_the_service_a_server_is_kept_for_count_as_work() -> None:
     journey = read(data)
     work = compute_work_by_touchpoint(journey, compute_arrival_mix(journey))
     assert work == pytest.approx({"desk": 2 + 0.8 * 0.5 * 5, "approval": 0.4 * 5})
-    assert warnings(data) == [load("desk", "1.33")]
+    assert warnings(data) == [overload_warning("desk", "1.33")]
     points["desk"]["wrap_up"] = {"constant": "1 min"}
     points["approval"]["wrap_up"] = {"constant": "1 min"}
-    # The supervisor wraps up; the teller does not wait for it.
+    # The teller is not held during the supervisor's wrap-up.
     journey = read(data)
     assert compute_work_by_touchpoint(journey, compute_arrival_mix(journey)) == pytest.approx(
         {"desk": 5, "approval": 0.4 * 6}
     )
 
 
-def test_machines_count_for_the_time_that_they_are_up() -> None:
+def test_machine_capacity_accounts_for_downtime() -> None:
     data = branch({"kiosk": point("line")}, per_hour=9)
     group = {"count": 2, "serves": ["line"], "kind": "machine"}
     data["staff"] = {"machines": group}
     assert warnings(data) == []
     group["breakdown"] = {"uptime": {"exponential": {"mean": "3 h"}}, "repair": {"constant": "2 h"}}
-    assert warnings(data) == [load("kiosk", "1.25")]
+    assert warnings(data) == [overload_warning("kiosk", "1.25")]
 
 
 KEPT = (
-    "staff wait here for customers whom only the same staff can serve: once all of them wait, nobody "
-    "is left to serve"
+    "possible deadlock: staff are held here for customers whom only the same staff can serve, so service "
+    "stops once all of them are held"
 )
 
 
 def kept_map(staff: dict[str, list[str]]) -> Data:
-    """Desk keeps its server for an approval in ``back``, which keeps its own for one in ``far``."""
+    """Return a map in which desk holds its server for an approval, which holds its own server for head."""
     points = {
         "desk": point("line", to("approval", keep_server=True), minutes=0.01),
         "approval": point("back", to("head", keep_server=True), minutes=0.01),
@@ -248,12 +250,14 @@ def kept_map(staff: dict[str, list[str]]) -> Data:
         ({"a": ["line", "back", "far"], "b": ["far"]}, ["desk"], "a"),
     ],
 )
-def test_servers_who_may_all_be_kept(staff: dict[str, list[str]], rules: list[str], names: str) -> None:
+def test_possible_deadlock_of_held_servers_warns(
+    staff: dict[str, list[str]], rules: list[str], names: str
+) -> None:
     expected = [f"touchpoints.{name}.next[1].keep_server: {KEPT}, {names}" for name in rules]
     assert warnings(kept_map(staff)) == expected
 
 
-def test_a_server_kept_for_what_starts_at_once_blocks_nobody() -> None:
+def test_holding_server_for_unqueued_step_cannot_deadlock() -> None:
     points = {"desk": point("line", to("form", keep_server=True), minutes=1), "form": point(None, minutes=1)}
     assert warnings(branch(points)) == []
 
@@ -262,7 +266,7 @@ def test_a_server_kept_for_what_starts_at_once_blocks_nobody() -> None:
 
 
 def grouped(per_hour: float, **second: Any) -> Data:
-    """Two lines of a group with a server each."""
+    """Return a map with a line group of two queues, each with one server."""
     queues = {"till_1": {"line_group": "tills"}, "till_2": {"line_group": "tills", **second}}
     staff = {f"teller_{i}": {"count": 1, "serves": [f"till_{i}"]} for i in (1, 2)}
     return branch(
@@ -270,7 +274,7 @@ def grouped(per_hour: float, **second: Any) -> Data:
     )
 
 
-def test_a_touchpoint_may_wait_in_a_line_group() -> None:
+def test_touchpoint_can_use_line_group() -> None:
     journey = read(grouped(9))
     assert journey.line_groups() == {"tills": ("till_1", "till_2")}
     assert journey.lines_of(journey.touchpoints["till"]) == ("till_1", "till_2")
@@ -280,40 +284,40 @@ def test_a_touchpoint_may_wait_in_a_line_group() -> None:
     assert [warning.path for warning in only.warnings] == ["queues.till_1", "touchpoints.till"]
 
 
-def test_lines_of_a_group_may_differ_in_room_and_order() -> None:
+def test_grouped_queues_can_differ_in_capacity_and_discipline() -> None:
     read(grouped(9, capacity=3, discipline="priority", conditions=["seated"]))
     data = grouped(9, balk={"at_length": 2, "probability": 0.5})
     data["queues"]["till_1"]["balk"] = {"at_length": 9, "probability": 0.5}
     read(data)
 
 
-def test_room_in_one_line_is_enough_to_be_turned_away() -> None:
+def test_capacity_on_one_grouped_queue_makes_rejection_possible() -> None:
     assert warnings(grouped(9)) == [
-        "touchpoints.till_b: nobody comes to this touchpoint: the probability is 0, "
+        "touchpoints.till_b: no customers reach this touchpoint, because its probability is 0, "
     ]
     assert warnings(grouped(9, capacity=3)) == []
 
 
-def test_lines_of_a_group_share_its_work() -> None:
+def test_grouped_queues_share_workload() -> None:
     data = grouped(15, capacity=3)
-    assert warnings(data) == [load("till", "1.25")]
+    assert warnings(data) == [overload_warning("till", "1.25")]
     data["touchpoints"]["till_b"] = point("till_1")
     data["needs"] = {"any": {"share": 0.5, "start": "till"}, "more": {"share": 0.5, "start": "till_b"}}
-    # One line has 75 minutes of its own to do in 60; both together have the same 150 in 120.
-    assert warnings(data) == [load("till, till_b", "1.25"), load("till_b", "1.25")]
+    # One queue has 75 min of its own work in 60 min. Together they have 150 in 120, the same load.
+    assert warnings(data) == [overload_warning("till, till_b", "1.25"), overload_warning("till_b", "1.25")]
 
 
-# People at opening
+# Customers waiting at opening
 
 
-def test_people_at_opening_come_to_their_touchpoint_in_their_line() -> None:
+def test_start_with_accepts_touchpoint_of_line_group() -> None:
     data = grouped(1, capacity=3, start_with={"touchpoint": "till", "count": 2})
     start = read(data).queues["till_2"].start_with
     assert start is not None
     assert (start.touchpoint, start.count) == ("till", 2)
 
 
-def test_what_only_people_at_opening_come_to_is_reached() -> None:
+def test_touchpoint_is_reachable_through_start_with() -> None:
     points = {
         "first": point(None),
         "till": point("line", to("later", after="2 days", probability=0.5), LEAVE),
@@ -321,10 +325,10 @@ def test_what_only_people_at_opening_come_to_is_reached() -> None:
     points["later"] = point(None)
     unreached = problems(branch(points))
     assert unreached == [
-        f"touchpoints.{name}: nobody comes to this touchpoint, " for name in ("till", "later")
+        f"touchpoints.{name}: no route leads to this touchpoint, " for name in ("till", "later")
     ]
     data = branch(points, {"line": {"start_with": {"touchpoint": "till", "count": 3}}})
     assert warnings(data) == []
-    # Three people with 20 minutes each in an hour are enough, and nobody else comes to the till.
+    # The till has no other arrivals, so 3 customers at 20 min each exactly fill the hour.
     points["till"]["service"] = {"constant": "21 min"}
-    assert warnings(data) == [load("till", "1.05")]
+    assert warnings(data) == [overload_warning("till", "1.05")]

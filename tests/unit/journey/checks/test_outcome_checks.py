@@ -1,4 +1,4 @@
-"""What is refused, doubted and noted about outcomes and delays."""
+"""Errors, warnings and notes about outcomes and delays."""
 
 import pytest
 from tests.support.mortgage import ACCEPTABLE, AFTER, PATIENCE, mortgage
@@ -13,17 +13,20 @@ REFUSED = {
     "unknown kind": ({"outcomes.signed.kind": "won"}, "success"),
     "negative cost": ({"touchpoints.talk.cost": -1}, "touchpoints.talk.cost"),
     "outcome on the way": ({f"{DROPS}.to": "sign"}, "its rule must lead to leave"),
-    "patience without a delay": ({f"{DROPS}.patience": {"constant": "1 day"}}, "this rule has none"),
+    "patience without a delay": ({f"{DROPS}.patience": {"constant": "1 day"}}, "this rule has no delay"),
     "no acceptable wait": ({ACCEPTABLE: {"constant": "0 days"}}, "an acceptable wait above 0"),
-    "working days of patience": ({PATIENCE: {"constant": "9 working days"}}, "only after can count working"),
+    "working days of patience": (
+        {PATIENCE: {"constant": "9 working days"}},
+        "working days can be used only with the key after",
+    ),
     "mixed units": ({AFTER: {"uniform": {"low": "2 h", "high": "3 working days"}}}, "mixes working days"),
     "no working days": ({AFTER: "0 working days"}, "a duration above 0"),
-    "open at weekends only": ({"hours": {"sat": "09:00-17:00"}}, "open on no working day"),
+    "open at weekends only": ({"hours": {"sat": "09:00-17:00"}}, "never open on a working day"),
 }
 
 
 @pytest.mark.parametrize(("changes", "message"), REFUSED.values(), ids=REFUSED)
-def test_mistakes_are_refused(changes, message):
+def test_invalid_outcomes_and_delays_are_rejected(changes, message):
     with pytest.raises(InputError, match=message):
         mortgage(changes)
 
@@ -36,20 +39,20 @@ def test_mistakes_are_refused(changes, message):
         ({"outcomes.signed.kind": "loss"}, [], "no outcome is a success"),
     ],
 )
-def test_outcomes_that_cannot_be_counted_get_a_warning(changes, remove, warning):
+def test_uncountable_outcomes_warn(changes, remove, warning):
     assert not mortgage().warnings
     (found,) = mortgage(changes, remove).warnings
     assert warning in found.problem
 
 
-def test_only_a_delay_without_patience_and_acceptable_wait_is_noted():
+def test_delay_is_noted_only_without_patience_and_acceptable_wait():
     assert not note_cost_free_delays(mortgage())
     assert not note_cost_free_delays(mortgage({ACCEPTABLE: {"constant": "9 days"}}, [PATIENCE]))
     (note,) = note_cost_free_delays(mortgage(remove=[PATIENCE]))
     assert note.path == "touchpoints.talk.next[2].after"
 
 
-def test_a_need_that_always_leaves_before_an_outcome_is_not_tracked():
+def test_need_that_never_reaches_outcome_is_not_tracked():
     rules = mortgage().to_dict()["touchpoints"]["talk"]["next"]
     journey = mortgage(
         {

@@ -1,4 +1,4 @@
-"""Routes: who is sure to leave, how often each touchpoint is visited, and how much work that is."""
+"""Route analysis: endless loops, expected steps at each touchpoint, and workload."""
 
 # ruff: noqa: E501 (one small map a line reads best)
 
@@ -24,7 +24,7 @@ from journeysim.journey.checks.workload import compute_work_by_touchpoint
 
 
 def small_map(touchpoints: Data, queues: Data | None = None, **more: Any) -> Data:
-    """A map of one segment and two needs that start at the first touchpoint."""
+    """Return a map with one segment and two needs that start at the first touchpoint."""
     queues = queues or {}
     for point in touchpoints.values():
         point.setdefault("stage", "Transact")
@@ -80,14 +80,14 @@ ENDLESS: dict[str, tuple[Data, Data, str]] = {
         {"line": {}},
         "a (served) → a",
     ),
-    "no room": (
+    "queue full": (
         {"a": {"queue": "line", "if_rejected": "b"}, "b": {"queue": "other line", "if_rejected": "a"}},
         FULL,
         "a (rejected) → b (rejected) → a",
     ),
-    "no room in the same line": ({"a": {"queue": "line", "if_rejected": "a"}}, {"line": {"capacity": 3}}, "a (rejected) → a"),
+    "same queue full": ({"a": {"queue": "line", "if_rejected": "a"}}, {"line": {"capacity": 3}}, "a (rejected) → a"),
     "balked": ({"a": {"queue": "line", "if_balked": "a"}}, BALKED, "a (balked) → a"),
-    "balked, then no room": (
+    "balked, then rejected": (
         {
             "a": {"queue": "line", "if_balked": "b"},
             "b": {"queue": "other line", "if_rejected": "c"},
@@ -96,7 +96,7 @@ ENDLESS: dict[str, tuple[Data, Data, str]] = {
         {"line": {"balk": {"at_length": 1}}, "other line": {"capacity": 2}},
         "a (balked) → b (rejected) → c (served) → a",
     ),
-    "given up": (
+    "reneged": (
         {"a": {"queue": "line", "if_reneged": "b"}, "b": {"queue": "line", "if_reneged": "a"}},
         {"line": {}},
         "a (reneged) → b (reneged) → a",
@@ -105,7 +105,7 @@ ENDLESS: dict[str, tuple[Data, Data, str]] = {
 
 
 @pytest.mark.parametrize("name", ENDLESS)
-def test_route_that_never_leaves_is_named(name: str) -> None:
+def test_endless_loop_is_reported(name: str) -> None:
     touchpoints, queues, way = ENDLESS[name]
     (problem,) = loops(small_map(touchpoints, queues))
     assert problem == f"touchpoints.a: customers on this route never leave: {way}"
@@ -114,7 +114,7 @@ def test_route_that_never_leaves_is_named(name: str) -> None:
 LEAVING: dict[str, tuple[Data, Data]] = {
     "returns half of the time": ({"a": {"next": [{"to": {"a": 0.5, "leave": 0.5}}]}}, {}),
     "fails now and then": ({"a": {"fails": 0.3, "if_failed": "a"}}, {}),
-    "asks for a failure that cannot be": (
+    "condition on impossible failure": (
         {"a": {"next": [{"to": "a", "when": {"failed_before": True}}, {"to": "leave"}]}},
         {},
     ),
@@ -122,20 +122,20 @@ LEAVING: dict[str, tuple[Data, Data]] = {
         {"a": {"fails": 1, "if_failed": "b"}, "b": {"next": [{"to": "a", "when": {"failed_before": False}}, {"to": "leave"}]}},
         {},
     ),
-    "given up, but nobody gives up here": (
+    "reneging without patience limit": (
         {"a": {"queue": "line", "if_reneged": "a"}},
         {"line": {"patience": "none"}},
     ),
-    "given up, and some come again": (
+    "reneging with partial retry": (
         {"a": {"queue": "line", "if_reneged": {"a": 0.5, "leave": 0.5}}},
         {"line": {}},
     ),
-    "no room, but there is always room": ({"a": {"queue": "line", "if_rejected": "a"}}, {"line": {}}),
+    "rejection without capacity limit": ({"a": {"queue": "line", "if_rejected": "a"}}, {"line": {}}),
     "balked half of the time": (
         {"a": {"queue": "line", "if_balked": "a"}},
         {"line": {"balk": {"at_length": 3, "probability": 0.5}}},
     ),
-    "balked never": (
+    "never balked": (
         {"a": {"queue": "line", "if_balked": "a"}},
         {"line": {"balk": {"at_length": 3, "probability": 0}}},
     ),
@@ -143,29 +143,32 @@ LEAVING: dict[str, tuple[Data, Data]] = {
 
 
 @pytest.mark.parametrize("name", LEAVING)
-def test_route_that_leaves_is_accepted(name: str) -> None:
+def test_route_with_exit_is_accepted(name: str) -> None:
     touchpoints, queues = LEAVING[name]
     read(small_map(touchpoints, queues))
 
 
-def test_segment_without_patience_does_not_give_up() -> None:
-    touchpoints, queues, _ = ENDLESS["given up"]
+def test_segment_without_patience_never_reneges() -> None:
+    touchpoints, queues, _ = ENDLESS["reneged"]
     read(small_map(touchpoints, queues, segments={"regular": {"share": 1}}))
 
 
 @pytest.mark.parametrize(("back", "accepted"), [(0.9, True), (0.97, True), (0.975, False), (0.9999, False)])
-def test_route_that_returns_too_often_is_refused(back: float, accepted: bool) -> None:
+def test_route_that_repeats_too_often_is_rejected(back: float, accepted: bool) -> None:
     data = small_map({"a": {"next": [{"to": {"a": back, "leave": 1 - back}}]}})
     assert (back**1000 < 1e-12) == accepted
     if accepted:
         read(data)
     else:
         (problem,) = loops(data)
-        assert "customers return too often on this route: 1000 steps in one visit have a chance of" in problem
+        assert (
+            "customers repeat this route too often: a visit reaches 1000 steps with a probability of"
+            in problem
+        )
         assert f"{back**1000:.1g}" in problem
 
 
-def test_long_chain_of_touchpoints_is_no_loop() -> None:
+def test_long_chain_is_not_a_loop() -> None:
     names = [f"p{number}" for number in range(300)]
     points: Data = {
         name: {"next": [{"to": onward}]} for name, onward in zip(names, [*names[1:], "leave"], strict=True)
@@ -173,7 +176,7 @@ def test_long_chain_of_touchpoints_is_no_loop() -> None:
     assert compute_visit_steps(read(small_map(points))).sum() == pytest.approx(600)
 
 
-def test_two_separate_loops_are_both_told() -> None:
+def test_separate_loops_are_both_reported() -> None:
     points = {
         "a": {"next": [{"to": "b", "when": {"need": "cash"}}, {"to": "c"}]},
         "b": {"next": [{"to": "b"}]},
@@ -182,7 +185,7 @@ def test_two_separate_loops_are_both_told() -> None:
     assert len(loops(small_map(points))) == 2
 
 
-def test_expected_visits_of_the_example() -> None:
+def test_expected_steps_of_example_map() -> None:
     visits = compute_visit_steps(parse_journey(EXAMPLE, "x"))
     # Columns: regular cash, regular advice, vip cash, vip advice.
     expected = [
@@ -195,14 +198,14 @@ def test_expected_visits_of_the_example() -> None:
     assert visits == pytest.approx(np.array(expected))
 
 
-def test_expected_visits_with_feedback() -> None:
+def test_expected_steps_with_feedback() -> None:
     back = {"a": {"next": [{"to": "b"}]}, "b": {"next": [{"to": "a", "probability": 0.25}, {"to": "leave"}]}}
     assert compute_visit_steps(read(small_map(back))) == pytest.approx(np.full((2, 2), 1 / 0.75))
     failing = {"a": {"fails": 0.2, "if_failed": "a"}}
     assert compute_visit_steps(read(small_map(failing))) == pytest.approx(np.full((1, 2), 1.25))
 
 
-def test_loops_that_nobody_of_a_need_reaches_do_not_count() -> None:
+def test_loop_unreachable_for_a_need_is_ignored() -> None:
     points: Data = {
         "door": {"next": [{"to": "desk", "when": {"need": "cash"}}, {"to": "leave"}]},
         "desk": {"next": [{"to": "leave", "when": {"need": "cash"}}, {"to": "desk"}]},
@@ -210,7 +213,7 @@ def test_loops_that_nobody_of_a_need_reaches_do_not_count() -> None:
     assert compute_visit_steps(read(small_map(points))).tolist() == [[1, 1], [1, 0]]
 
 
-def test_expected_visits_follow_failed_before() -> None:
+def test_expected_steps_follow_failed_before() -> None:
     points = {
         "a": {"fails": 0.25, "if_failed": "b", "next": [{"to": "b"}]},
         "b": {"next": [{"to": "c", "when": {"failed_before": True}, "probability": 0.5}, {"to": "leave"}]},
@@ -219,7 +222,7 @@ def test_expected_visits_follow_failed_before() -> None:
     assert compute_visit_steps(read(small_map(points)))[:, 0] == pytest.approx([1, 1, 0.125])
 
 
-def test_expected_visits_leave_waits_out() -> None:
+def test_expected_steps_assume_no_waiting() -> None:
     points = {
         "a": {"queue": "line", "next": [{"to": "b", "when": {"waited_over": "0 s"}}, {"to": "leave"}]},
         "b": {},
@@ -227,7 +230,7 @@ def test_expected_visits_leave_waits_out() -> None:
     assert compute_visit_steps(read(small_map(points, {"line": {}})))[:, 0] == pytest.approx([1, 0])
 
 
-def test_sequential_probabilities_are_of_those_left() -> None:
+def test_sequential_probabilities_apply_to_remaining_customers() -> None:
     rules = [
         {"to": "b", "probability": 0.5},
         {"to": "c", "probability": 0.5},
@@ -237,7 +240,7 @@ def test_sequential_probabilities_are_of_those_left() -> None:
     assert visits[:, 0] == pytest.approx([1, 0.5 + 0.25 * 0.25, 0.25])
 
 
-def test_work_counts_visits_shares_and_service() -> None:
+def test_workload_combines_steps_shares_and_service_times() -> None:
     journey = parse_journey(EXAMPLE, "x")
     work = compute_work_by_touchpoint(journey, compute_arrival_mix(journey))
     assert work["counter"] == pytest.approx(0.9 * (0.7 * 0.448 * 5 + 0.3 * 9))
@@ -245,7 +248,7 @@ def test_work_counts_visits_shares_and_service() -> None:
     assert compute_arrival_mix(journey) == pytest.approx(np.array([[0.63, 0.27], [0.04, 0.06]]))
 
 
-def test_overload_is_work_over_capacity() -> None:
+def test_load_is_work_divided_by_capacity() -> None:
     journey = parse_journey(EXAMPLE, "x")
     by_touchpoints = {overload.touchpoints: overload for overload in find_overloads(journey)}
     # 66 customers an hour from 12:00 on a Monday, four tellers.
@@ -258,7 +261,7 @@ def test_overload_is_work_over_capacity() -> None:
     assert adviser.load == pytest.approx(arrivals * 0.9 * 0.3 * 0.5 * 20 / (2 * 8 * 60))
 
 
-def test_groups_that_share_queues_are_held_together() -> None:
+def test_groups_sharing_queues_are_checked_jointly() -> None:
     points: Data = {
         "a": {"queue": "x", "next": [{"to": "b"}]},
         "b": {"queue": "y", "service": {"constant": "3 min"}},
@@ -269,7 +272,7 @@ def test_groups_that_share_queues_are_held_together() -> None:
     assert find_overloads(read(data)) == []
     data["arrivals"] = {"per_hour": 11}
     (over,) = find_overloads(read(data))
-    # 1.1 servers of work at x alone, with one server.
+    # Queue x alone has a workload of 1.1 servers, but only one server.
     assert over.touchpoints == ("a",)
     assert over.load == pytest.approx(1.1)
     data["arrivals"] = {"per_hour": 9.9}
@@ -279,18 +282,18 @@ def test_groups_that_share_queues_are_held_together() -> None:
     assert over.load == pytest.approx(9.9 * 15 / 60 / 2)
 
 
-def test_nobody_on_duty_is_an_infinite_load() -> None:
+def test_load_is_infinite_without_staff() -> None:
     data = small_map({"a": {"queue": "line"}}, {"line": {}})
     data["staff"]["tellers"]["count"] = {"12:00": 9}
     (over,) = find_overloads(read(data))
     assert over.load == math.inf
-    assert over.description == "nobody on duty from 09:00 to 12:00"
-    # Nobody joins after the last have gone.
+    assert over.description == "no staff on duty from 09:00 to 12:00"
+    # Customers cannot join after the last server has left.
     data["staff"]["tellers"]["count"] = {"09:00": 9, "12:00": 0}
     assert find_overloads(read(data)) == []
 
 
-def test_long_loop_is_named_in_short() -> None:
+def test_long_loop_is_abbreviated() -> None:
     names = [f"p{number}" for number in range(50)]
     points: Data = {
         name: {"next": [{"to": onward}]} for name, onward in zip(names, [*names[1:], "p0"], strict=True)
@@ -299,9 +302,9 @@ def test_long_loop_is_named_in_short() -> None:
     assert problem.endswith("p6 (served) → p7 (served) → 42 more → p0")
 
 
-def test_map_beyond_all_measure_is_refused() -> None:
+def test_oversized_map_is_rejected() -> None:
     points: Data = {f"p{number}": {} for number in range(300)}
     segments = {f"s{number}": {"share": 0.05} for number in range(20)}
     needs = {f"n{number}": {"share": 0.1, "start": "p0"} for number in range(10)}
     (problem,) = loops(small_map(points, segments=segments, needs=needs))
-    assert "at most 50000 combinations of segment, need and touchpoint are possible: 60000" in problem
+    assert "at most 50000 combinations of segment, need and touchpoint are allowed: 60000" in problem

@@ -1,4 +1,4 @@
-"""Options that change the share of an unnamed exit, and the lines that name it."""
+"""Options that change the share of an exit without an outcome, and the YAML suggested to name it."""
 
 import copy
 
@@ -45,7 +45,7 @@ CHANGED = {
     "no outcomes": ({}, MORE_DROP, "talk"),
     "a small change": ({}, {f"{NEXT}.drops.probability": 0.302}, "talk"),
     "other outcomes are named": (SIGNED, MORE_DROP, "talk"),
-    "beside a named exit": (BOTH | {NEXT: [DECLINES, DROPS, DECISION]}, MORE_DROP, "talk"),
+    "together with a named exit": (BOTH | {NEXT: [DECLINES, DROPS, DECISION]}, MORE_DROP, "talk"),
     "an outcome without a kind": (
         {"outcomes": {"declined": {}}, f"{NEXT}.drops.outcome": "declined"},
         MORE_DROP,
@@ -110,7 +110,7 @@ UNCHANGED = {
 
 
 @pytest.mark.parametrize(("in_map", "in_option", "touchpoint"), CHANGED.values(), ids=CHANGED)
-def test_a_changed_exit_is_found_and_the_suggested_lines_name_it(in_map, in_option, touchpoint):
+def test_changed_exit_is_found_and_suggested_yaml_names_it(in_map, in_option, touchpoint):
     baseline = parse_journey(MORTGAGE).patched(in_map)
     option = baseline.patched(in_option)
     assert find_changed_unnamed_exits(baseline, option) == (touchpoint,)
@@ -126,12 +126,12 @@ def test_a_changed_exit_is_found_and_the_suggested_lines_name_it(in_map, in_opti
 
 
 @pytest.mark.parametrize(("in_map", "in_option"), UNCHANGED.values(), ids=UNCHANGED)
-def test_other_options_can_be_ranked(in_map, in_option):
+def test_other_options_have_no_changed_exits(in_map, in_option):
     baseline = parse_journey(MORTGAGE).patched(in_map)
     assert find_changed_unnamed_exits(baseline, baseline.patched(in_option)) == ()
 
 
-def test_the_lines_guess_a_loss_for_the_early_exit_and_a_success_for_the_last():
+def test_suggestion_marks_early_exit_as_loss_and_last_as_success():
     baseline = parse_journey(MORTGAGE)
     assert suggest_outcome_yaml(baseline, {"More drop out": baseline.patched(MORE_DROP)}) == [
         "outcomes:",

@@ -1,4 +1,4 @@
-"""Rules of work: what a roster breaks is named, however it came about."""
+"""Reporting of rosters that violate the working rules."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ WEEK = [MONDAY + timedelta(days=number) for number in range(5)]
 
 
 def read(shifts: dict[str, str], people: dict[str, Any], **more: Any) -> Journey:
-    """A branch open from 7 to 22, of which ``shifts`` says who works when: ``Anna mon`` to hours."""
+    """Return a map open 07:00-22:00, where ``shifts`` maps keys such as ``Anna mon`` to working hours."""
     written = {
         key: {"people": [key.split()[0]], "on": key.split()[1], "hours": hours}
         for key, hours in shifts.items()
@@ -34,7 +34,7 @@ def all_day(*people: str) -> dict[str, str]:
     return {f"{name} mon-fri": "07:00-22:00" for name in people}
 
 
-def test_nine_hours_between_two_duties_are_named() -> None:
+def test_short_rest_between_shifts_is_reported() -> None:
     people = {"Anna": 40, "Ben": 40, "Cleo": 40}
     duties = {"Anna tue": "14:00-22:00", "Anna wed": "07:00-15:00"}
     both = {f"{name} {day}": "07:00-22:00" for name, day in (("Ben", "mon"), ("Cleo", "tue"))}
@@ -43,7 +43,7 @@ def test_nine_hours_between_two_duties_are_named() -> None:
     assert not [text for text in said(journey.patched({"rules.rest": "9 h"})) if "rest" in text]
 
 
-def test_the_weeks_beside_count() -> None:
+def test_rest_check_includes_adjacent_days() -> None:
     duties = {
         "Anna 2027-02-01": "07:00-15:00",
         "Anna 2027-01-31": "14:00-22:00",
@@ -59,12 +59,12 @@ def test_the_weeks_beside_count() -> None:
     ("keys", "rules", "text"),
     [
         ("AB", {}, None),
-        ("A", {}, "Thu at 21:30-22:00: nobody is there who may open the safe."),
+        ("A", {}, "Thu at 21:30-22:00: no keyholder for the safe is on duty."),
         ("", {}, None),
-        ("AB", {"keys": 2}, "Thu at 21:30-22:00: too few are there who may open the safe."),
+        ("AB", {"keys": 2}, "Thu at 21:30-22:00: too few keyholders for the safe are on duty."),
     ],
 )
-def test_somebody_with_keys_closes(keys: str, rules: dict[str, int], text: str | None) -> None:
+def test_closing_requires_keyholder(keys: str, rules: dict[str, int], text: str | None) -> None:
     duties = all_day("Ben", "Cleo") | {
         "Anna mon-wed": "07:00-22:00",
         "Anna thu": "07:00-15:00",
@@ -75,32 +75,36 @@ def test_somebody_with_keys_closes(keys: str, rules: dict[str, int], text: str |
     assert of_keys == ([text] if text else [])
 
 
-def test_who_comes_at_a_time_at_which_they_cannot_is_named() -> None:
+def test_shift_outside_availability_is_reported() -> None:
     ben = {"hours": 40, "on": {"mon-thu": "until 15:00"}}
     journey = read(
         all_day("Anna", "Cleo") | {"Ben mon": "07:00-15:00", "Ben tue": "08:00-16:00"},
         {"Anna": 75, "Cleo": 75, "Ben": ben},
     )
     journey = journey.patched({"rules.rest": "9 h"})
-    assert said(journey) == ["Ben: planned on Tue at a time at which they cannot come."]
+    assert said(journey) == ["Ben: rostered on Tue outside their available hours."]
 
 
-def test_one_alone_may_neither_open_nor_close() -> None:
+def test_opening_and_closing_require_two_employees() -> None:
     journey = read(all_day("Anna"), {"Anna": 75, "Ben": 40}, rules={"rest": "9 h"})
     assert said(journey, WEEK[:1]) == [
-        "Mon at 07:00-07:30, 21:30-22:00: two people have to open and close, and one of them is missing."
+        "Mon at 07:00-07:30, 21:30-22:00: opening and closing need 2 employees, and too few are on duty."
     ]
 
 
-def test_hours_of_a_contract_are_counted_over_the_month() -> None:
-    """Who worked more in the weeks before may work less now; leave and closed days count as worked."""
+def test_contract_hours_are_balanced_over_month() -> None:
+    """Earlier overtime offsets a shortfall, and leave and closed days count as hours worked."""
     people = {"Anna": 40, "Ben": 40}
     before = {f"{name} 2027-01-2{day}": "08:00-16:00" for name in people for day in range(5, 10)}
     before["Ben 2027-01-29"] = "08:00-20:00"
     week = {f"{name} 2027-02-0{day}": "08:00-16:00" for name in people for day in range(1, 5)}
-    lacking = [text for text in said(read(before | week, people), week_from=MONDAY) if "hours" in text]
-    assert lacking == ["Fewer hours than agreed: Ben 4, Anna 8."]
+    lacking = [
+        text for text in said(read(before | week, people), week_from=MONDAY) if "hours" in text.lower()
+    ]
+    assert lacking == ["Hours short of contract: Ben 4, Anna 8."]
     absent = {"staff": {"absent": {"2027-02-05": ["Anna", "Ben"]}}}
     assert not [
-        text for text in said(read(before | week, people, **absent), week_from=MONDAY) if "hours" in text
+        text
+        for text in said(read(before | week, people, **absent), week_from=MONDAY)
+        if "hours" in text.lower()
     ]

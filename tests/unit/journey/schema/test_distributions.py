@@ -1,4 +1,4 @@
-"""Distributions: every family by every set of parameters, against scipy; and every refusal."""
+"""Every distribution family and parameterisation, tested against SciPy, and invalid input."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def faults(data: Any) -> str:
 
 
 def frozen(dist: Distribution) -> Any:
-    """The same distribution in scipy."""
+    """Return the equivalent frozen SciPy distribution."""
     p = dist.params
     if dist.family == "exponential":
         return stats.expon(scale=p.mean_min)
@@ -68,7 +68,7 @@ def frozen(dist: Distribution) -> Any:
     ],
     ids=str,
 )
-def test_family_has_the_mean_and_cv_asked_for(data: Any, mean: float | None, cv: float | None) -> None:
+def test_family_has_requested_mean_and_cv(data: Any, mean: float | None, cv: float | None) -> None:
     dist = make(data)
     twin = frozen(dist)
     assert dist.family == next(iter(data))
@@ -87,13 +87,13 @@ def test_constant_and_empirical() -> None:
     assert make({"empirical": {"values": [2, 3, 7.5], "unit": "h"}}).mean_min() == pytest.approx(250)
 
 
-def test_values_from_a_file_need_the_file() -> None:
+def test_empirical_values_require_loaded_file() -> None:
     dist = make({"empirical": {"file": "x.csv", "column": "c", "unit": "s"}})
-    with pytest.raises(ValueError, match="not read"):
+    with pytest.raises(ValueError, match="has not been read"):
         dist.mean_min()
 
 
-def test_nested_choices_resolve_to_a_plain_family() -> None:
+def test_nested_choices_resolve_to_plain_family() -> None:
     by_segment = {"vip": {"constant": "4 min"}, "other": {"constant": "8 min"}}
     dist = make(
         {
@@ -119,12 +119,12 @@ def test_nested_choices_resolve_to_a_plain_family() -> None:
     assert "by_need.other.mixture.0.of.by_segment.vip" in places
 
 
-def test_choice_that_says_nothing_is_an_error() -> None:
+def test_choice_without_matching_entry_raises() -> None:
     with pytest.raises(LookupError, match="cash"):
         make({"by_need": {"loan": {"constant": "1 min"}}}).resolve("vip", "cash")
 
 
-def test_a_mixture_within_a_mixture() -> None:
+def test_nested_mixture() -> None:
     inner = {
         "mixture": [
             {"share": 1, "of": {"by_need": {"a": {"constant": "3 min"}, "other": {"constant": "5 min"}}}}
@@ -135,7 +135,7 @@ def test_a_mixture_within_a_mixture() -> None:
     assert dist.resolve("s", "b").mean_min() == 3
 
 
-def test_lateness_may_be_early() -> None:
+def test_lateness_can_be_negative() -> None:
     late = Appointments.model_validate(
         {"file": "booked.csv", "time": "slot", "lateness": {"normal": {"mean": "-2 min", "sd": "5 min"}}}
     ).lateness
@@ -155,7 +155,7 @@ def test_lateness_may_be_early() -> None:
         ({"exponential": {"mean": "1 min", "cv": 1}}, "Extra inputs"),
         ({"uniform": {"low": "3 min", "high": "1 min"}}, "low must be below high"),
         ({"uniform": {"low": "1 min", "high": "1 min"}}, "low must be below high"),
-        ({"uniform": {"mean": "3 min", "cv": 0.6}}, "starts below 0"),
+        ({"uniform": {"mean": "3 min", "cv": 0.6}}, "includes negative durations"),
         ({"uniform": {"low": "1 min"}}, "exactly these parameters are required: {low, high} or {mean, cv}"),
         ({"uniform": {"low": "1 min", "high": "2 min", "mean": "1 min"}}, "exactly these parameters"),
         ({"triangular": {"low": "1 min", "mode": "5 min", "high": "3 min"}}, "low ≤ mode ≤ high"),
@@ -178,13 +178,14 @@ def test_lateness_may_be_early() -> None:
         ({"weibull": {"mean": "3 min"}}, "{mean, shape} or {scale, shape} or {mean, cv}"),
         ({"weibull": {"scale": "3 min", "shape": 0.01}}, "greater than"),
         ({"empirical": {"values": [], "unit": "s"}}, "at least 1"),
-        ({"empirical": {"values": [-1], "unit": "s"}}, "0 or more"),
+        ({"empirical": {"values": [-1], "unit": "s"}}, "cannot be negative"),
         ({"empirical": {"values": [1]}}, "Field required"),
         ({"empirical": {"values": ["1 min"], "unit": "s"}}, "a number is required"),
         ({"empirical": {"values": [1], "unit": "days"}}, "'s', 'min' or 'h'"),
-        ({"empirical": {"unit": "s"}}, "either values or a file"),
-        ({"empirical": {"values": [1], "file": "x.csv", "column": "c", "unit": "s"}}, "either values"),
-        ({"empirical": {"file": "x.csv", "unit": "s"}}, "file and column are only used together"),
+        ({"empirical": {"unit": "s"}}, "exactly one of the keys values and file"),
+        ({"empirical": {"values": [1], "file": "x.csv", "column": "c", "unit": "s"}},
+         "exactly one of the keys values and file"),
+        ({"empirical": {"file": "x.csv", "unit": "s"}}, "the keys file and column must be used together"),
         ({"mixture": []}, "at least 1"),
         ({"mixture": [{"share": 0.5, "of": {"constant": "1 min"}}]}, "sum to 0.5, not 1"),
         ({"mixture": [{"share": 1, "of": {}}]}, "a distribution is required"),
@@ -196,7 +197,7 @@ def test_lateness_may_be_early() -> None:
     ],
     ids=str,
 )  # fmt: skip
-def test_what_is_no_distribution_is_refused(data: Any, words: str) -> None:
+def test_invalid_distribution_is_rejected(data: Any, words: str) -> None:
     assert words in faults(data)
 
 
@@ -216,7 +217,7 @@ MEANT: list[tuple[Any, str]] = [
 
 
 @pytest.mark.parametrize(("data", "hint"), MEANT, ids=str)
-def test_what_has_no_family_is_told_the_one_that_is_meant(data: Any, hint: str) -> None:
+def test_missing_family_is_suggested(data: Any, hint: str) -> None:
     for form in (data, {"by_need": {"other": data}}):
         with pytest.raises(ValidationError) as caught:
             make(form)
@@ -226,7 +227,7 @@ def test_what_has_no_family_is_told_the_one_that_is_meant(data: Any, hint: str) 
     make(parse_document(f"it: {written}", "hint").data["it"])
 
 
-def test_lateness_without_its_family_is_told_it() -> None:
+def test_missing_lateness_family_is_suggested() -> None:
     for lateness, hint in (
         ({"mean": "0 min", "sd": "15 min"}, "write {normal: {mean: 0 min, sd: 15 min}}"),
         ("5 min", "for example {normal: {mean: -2 min, sd: 5 min}}"),

@@ -1,4 +1,4 @@
-"""The JSON Schema: what editors need of it, that it accepts what is right and refuses what is not."""
+"""The JSON Schema for maps: editor support, and acceptance of valid maps only."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
 
 
 def nodes(node: Any, path: str = "#") -> Iterator[tuple[str, dict[str, Any]]]:
-    """Every schema in a schema, keys of the format and examples left out."""
+    """Yield the path and content of every subschema, skipping examples and other literal values."""
     if isinstance(node, list):
         for number, inner in enumerate(node):
             yield from nodes(inner, f"{path}/{number}")
@@ -41,22 +41,22 @@ def nodes(node: Any, path: str = "#") -> Iterator[tuple[str, dict[str, Any]]]:
                 yield from nodes(inner, f"{path}/{key}")
 
 
-def test_schema_is_one() -> None:
+def test_schema_is_valid() -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA)
     assert SCHEMA["$schema"] == "https://json-schema.org/draft/2020-12/schema"
 
 
-def test_no_null_anywhere() -> None:
+def test_schema_has_no_nulls() -> None:
     for path, node in nodes(SCHEMA):
         assert node.get("type") != "null", path
         assert "default" not in node or node["default"] is not None, path
 
 
-def test_no_titles_but_the_files_own() -> None:
+def test_only_root_has_title() -> None:
     assert [path for path, node in nodes(SCHEMA) if "title" in node] == ["#"]
 
 
-def test_nothing_beside_patterns_and_no_limit_that_silences_completion() -> None:
+def test_pattern_objects_are_closed_and_no_keyword_blocks_completion() -> None:
     patterned = 0
     for path, node in nodes(SCHEMA):
         if "patternProperties" in node:
@@ -68,7 +68,7 @@ def test_nothing_beside_patterns_and_no_limit_that_silences_completion() -> None
     assert patterned >= 6
 
 
-def test_every_key_is_described_with_an_example_that_fits() -> None:
+def test_every_key_has_description_and_valid_example() -> None:
     keys = 0
     for path, node in nodes(SCHEMA):
         for name, inner in node.get("properties", {}).items():
@@ -82,31 +82,31 @@ def test_every_key_is_described_with_an_example_that_fits() -> None:
     assert keys > 90
 
 
-def test_unknown_keys_are_refused_everywhere() -> None:
+def test_unknown_keys_are_rejected_everywhere() -> None:
     for path, node in nodes(SCHEMA):
         if node.get("type") == "object" and "properties" in node:
-            # Beside the keys of opening hours stand days, whose values have a form of their own.
+            # Opening hours also accept day keys, whose values have their own schema.
             assert node["additionalProperties"] is False or path == "#/$defs/Hours", path
 
 
-def test_all_keys_of_the_models_are_there() -> None:
+def test_schema_has_all_model_keys() -> None:
     assert list(SCHEMA["properties"]) == [field.alias or name for name, field in Journey.model_fields.items()]
     distribution = SCHEMA["$defs"]["Distribution"]["properties"]
     assert [*DISTRIBUTION_FAMILIES, "by_need", "by_segment"] == list(distribution)
 
 
 @pytest.mark.parametrize("file", sorted((ROOT / "journeys").glob("*.yaml")), ids=lambda file: file.name)
-def test_shipped_maps_fit(file: Path) -> None:
+def test_shipped_maps_validate(file: Path) -> None:
     errors = [error.message for error in VALIDATOR.iter_errors(read_document(file).data)]
     assert errors == []
 
 
-def test_example_fits() -> None:
+def test_example_map_validates() -> None:
     VALIDATOR.validate(parse_document(EXAMPLE, "x").data)
 
 
 @given(journey_maps())
-def test_random_maps_fit(data: Data) -> None:
+def test_random_maps_validate(data: Data) -> None:
     VALIDATOR.validate(data)
 
 
@@ -166,7 +166,7 @@ touchpoints:
 """
 
 
-def test_forms_that_are_not_built_yet_complete_all_the_same() -> None:
+def test_less_common_forms_validate() -> None:
     data = parse_document(FURTHER_FORMS, "x").data
     VALIDATOR.validate(data)
     Journey.model_validate(data)
@@ -197,7 +197,7 @@ def test_forms_that_are_not_built_yet_complete_all_the_same() -> None:
         ("priority: 2", "priority: high"),
     ],
 )
-def test_what_the_check_refuses_by_form_the_editor_marks(old: str, new: str) -> None:
+def test_schema_and_parser_both_reject_malformed_maps(old: str, new: str) -> None:
     from journeysim.errors import InputError
 
     assert EXAMPLE.count(old) == 1

@@ -1,4 +1,4 @@
-"""People with names: who is there on which date, by contract, by shift and on leave."""
+"""Named employees: rosters that follow from contracts, shifts and leave."""
 
 # ruff: noqa: E501 (one mistake and one message a line read best)
 
@@ -29,17 +29,17 @@ def read(tellers: Data, advisers: Data | None = None) -> Journey:
     return parse_journey(to_text(data), "map.yaml")
 
 
-def test_people_work_by_their_contracts_where_a_map_says_no_more() -> None:
+def test_employees_follow_contracts_by_default() -> None:
     people = {"Anna": 37.5, "Eva": {"hours": 20, "on": "mon-thu", "keys": "yes"}}
     journey = read({"people": people, "absent": {"2027-01-05": "Anna"}})
     assert journey.people["Eva"].keys
-    # Anna has half an hour of break in eight hours; Eva comes for five, until closing.
+    # Anna works 8 h including a 30 min break. Eva works the last 5 h before closing.
     assert journey.roster_on("tellers", MONDAY) == ((540, 1), (690, 0), (720, 2), (1020, 0))
     assert journey.roster_on("tellers", TUESDAY) == ((720, 1), (1020, 0))
     assert journey.roster_on("tellers", FRIDAY) == ((540, 1), (690, 0), (720, 1), (1020, 0))
 
 
-def test_who_works_half_a_day_has_no_break() -> None:
+def test_half_day_has_no_break() -> None:
     data: dict[str, Any] = branch(
         {"people": {"Anna": 40}}, hours={"mon-fri": "09:00-17:30", "sat": "09:00-12:00"}
     )
@@ -49,7 +49,7 @@ def test_who_works_half_a_day_has_no_break() -> None:
     )
 
 
-def test_the_break_is_longer_after_nine_hours_of_work() -> None:
+def test_break_is_longer_after_nine_hours() -> None:
     people = {"Anna": {"hours": 40, "on": "mon-thu"}}
     data: dict[str, Any] = branch({"people": people}, hours={"mon-thu": "08:00-19:00"})
     roster = parse_journey(to_text(data), "map.yaml").roster_on("tellers", MONDAY)
@@ -59,7 +59,7 @@ def test_the_break_is_longer_after_nine_hours_of_work() -> None:
 HOURS_OF_DAY = {"mon-thu": "until 15:00", "tue": "from 12:00", "wed": "10:00-13:00", "thu": "all day"}
 
 
-def test_people_come_at_their_hours_and_on_no_other_day() -> None:
+def test_employees_work_only_when_available() -> None:
     journey = read({"people": {"Ben": {"hours": 40, "on": HOURS_OF_DAY}}})
     spans = [
         (work.spans[0][0], work.spans[-1][1])
@@ -70,18 +70,18 @@ def test_people_come_at_their_hours_and_on_no_other_day() -> None:
     assert list_daily_work(journey, "tellers", FRIDAY) == ()
 
 
-def test_a_roster_for_one_week_leaves_the_others_to_contracts() -> None:
+def test_contracts_apply_outside_rostered_week() -> None:
     week = {"people": "Anna", "on": "2027-01-11..2027-01-14", "hours": "09:00-13:00"}
     journey = read({"people": {"Anna": 40}, "shifts": {"next": week}})
     by_contract = read({"people": {"Anna": 40}})
     assert journey.roster_on("tellers", MONDAY) == by_contract.roster_on("tellers", MONDAY)
     assert journey.roster_on("tellers", date(2027, 1, 11)) == ((540, 1), (780, 0))
-    # Within the week, who is not on the roster is off.
+    # In the rostered week, employees without a shift are off.
     assert journey.roster_on("tellers", date(2027, 1, 15)) == ()
     assert journey.kind_of(date(2027, 1, 15)) != journey.kind_of(FRIDAY)
 
 
-def test_names_in_shifts_are_as_many_people_and_leave_takes_away_whom_it_names() -> None:
+def test_named_shifts_equal_counts_and_leave_removes_named_employees() -> None:
     anna, ben = (
         {"people": "Anna", **FULL},
         {"people": ["Ben", "Chiara"], "on": "mon-fri", "hours": "13:00-17:00"},
@@ -89,11 +89,11 @@ def test_names_in_shifts_are_as_many_people_and_leave_takes_away_whom_it_names()
     by_name = read({"shifts": {"full": anna, "late": ben}, "absent": {"tue": "Anna", "2027-01-05": ["Ben"]}})
     by_number = read({"shifts": {"full": anna | {"people": 1}, "late": ben | {"people": 2}}})
     assert by_name.roster_on("tellers", MONDAY) == by_number.roster_on("tellers", MONDAY)
-    # Two lines name the Tuesday, and both hold.
+    # Two entries match this Tuesday, and both apply.
     assert by_name.roster_on("tellers", TUESDAY) == ((780, 1), (1020, 0))
 
 
-def test_who_helps_elsewhere_is_on_leave_there_too() -> None:
+def test_leave_applies_in_every_staff_group() -> None:
     tellers = {"people": {"Ben": 40, "David": {"hours": 40, "also": "advisers"}}, "count": 1}
     journey = read(tellers | {"absent": {"tue": "David"}}, {"shifts": {"help": {"people": "David", **FULL}}})
     assert journey.roster_on("advisers", MONDAY) == ((540, 1), (690, 0), (720, 1), (1020, 0))
@@ -103,25 +103,30 @@ def test_who_helps_elsewhere_is_on_leave_there_too() -> None:
 @pytest.mark.parametrize(
     ("tellers", "message"),
     [
-        ({"people": {"Anna": 40}, "absent": {"mon": "Ana"}}, "absent.mon: nobody has this name, found Ana, hint: did you mean Anna?"),
-        ({"people": {"Anna": 40}, "shifts": {"a": {"people": ["Ben"], "on": "mon"}}}, "shifts.a.people: nobody has this name"),
+        ({"people": {"Anna": 40}, "absent": {"mon": "Ana"}}, "absent.mon: no employee has this name, found Ana, hint: did you mean Anna?"),
+        ({"people": {"Anna": 40}, "shifts": {"a": {"people": ["Ben"], "on": "mon"}}}, "shifts.a.people: no employee has this name"),
         ({"people": {"Anna": {"hours": 40, "also": "adviser"}}}, "people.Anna.also: unknown staff group, found adviser, hint: did you mean advisers?"),
-        ({"people": {"Anna": {"hours": 40, "on": "moday"}}}, "people.Anna.on: this is neither a day"),
-        ({"people": {"Anna": {"hours": 40, "on": {"mon": "till noon"}}}}, "people.Anna.on.mon: from when to when is required, found till noon, hint: for example 09:00-13:00, until 15:00, from 10:00, all day or off"),
-        ({"people": {"Anna": {"hours": 40, "on": {"mon": "until 3pm"}}}}, "people.Anna.on.mon: a time of day HH:MM is required, found until 3pm, hint: write 15:00"),
-        ({"people": {"Anna": {"hours": 40, "on": {"mon": "9-13"}}}}, "people.Anna.on.mon: a start and an end are required, as HH:MM-HH:MM, found 9-13, hint: write 09:00-13:00"),
-        ({"people": {"Anna": 40}, "kind": "machine"}, "people: only people have names"),
+        ({"people": {"Anna": {"hours": 40, "on": "moday"}}}, "people.Anna.on: this is not a recognised day"),
+        ({"people": {"Anna": {"hours": 40, "on": {"mon": "till noon"}}}}, ("people.Anna.on.mon: a time range is required, found till noon, hint: for example 09:00-13:00, "
+            "until 15:00, from 10:00, all day or off")),
+        ({"people": {"Anna": {"hours": 40, "on": {"mon": "until 3pm"}}}}, ("people.Anna.on.mon: a time of day in the form HH:MM is required, found until 3pm, hint: write "
+            "15:00")),
+        ({"people": {"Anna": {"hours": 40, "on": {"mon": "9-13"}}}}, ("people.Anna.on.mon: a start and end time are required, in the form HH:MM-HH:MM, found 9-13, "
+            "hint: write 09:00-13:00")),
+        ({"people": {"Anna": 40}, "kind": "machine"}, "people: only staff can have names, not machines"),
     ],
 )  # fmt: skip
-def test_wrong_names_are_refused(tellers: Data, message: str) -> None:
+def test_invalid_employee_settings_are_rejected(tellers: Data, message: str) -> None:
     with pytest.raises(InputError) as error:
         read(tellers)
     assert f"staff.tellers.{message}" in str(error.value)
 
 
-def test_nobody_shares_a_name() -> None:
+def test_duplicate_employee_name_is_rejected() -> None:
     with pytest.raises(
-        InputError, match="somebody of tellers has the same name, found Anna, hint: write Anna B"
+        InputError,
+        match="another employee in tellers has the same name, found Anna, hint: use a different name, such as "
+        "Anna B",
     ):
         read({"people": {"Anna": 40}}, {"people": {"Anna": 20}})
 
@@ -130,7 +135,7 @@ LUNCH = {"full": {"people": 2, **FULL}, "half": {"people": 1, "on": "thu-fri", "
 
 
 @pytest.mark.parametrize("change", ["+1", 1])
-def test_one_more_person_has_the_hours_and_the_break_of_most_others(change: Any) -> None:
+def test_extra_employee_gets_most_common_shift(change: Any) -> None:
     today = read({"shifts": LUNCH})
     one_more = today.patched({"staff.tellers.count": "+1"} if change == "+1" else {"staff.tellers.more": 1})
     three = today.patched({"staff.tellers.shifts.full.people": 3})
@@ -143,14 +148,14 @@ def test_one_more_person_has_the_hours_and_the_break_of_most_others(change: Any)
 
 @pytest.mark.parametrize("tellers", [{"shifts": LUNCH}, {"count": 2}, {"count": {"09:00": 2, "12:00": 1}}])
 @pytest.mark.parametrize("form", [{"staff.tellers.count.mon": "+1"}, {"staff.tellers.count": {"mon": "+1"}}])
-def test_one_more_on_mondays_is_there_on_mondays(tellers: Data, form: dict[str, Any]) -> None:
+def test_extra_employee_on_mondays_affects_only_mondays(tellers: Data, form: dict[str, Any]) -> None:
     today = read(tellers)
     changed, always = today.patched(form), today.patched({"staff.tellers.count": "+1"})
     assert changed.roster_on("tellers", MONDAY) == always.roster_on("tellers", MONDAY)
     assert changed.roster_on("tellers", TUESDAY) == today.roster_on("tellers", TUESDAY)
 
 
-def test_one_more_or_fewer_at_some_times_of_some_days() -> None:
+def test_count_can_change_for_part_of_a_day() -> None:
     today = read({"count": {"mon-thu": {"09:00": 2, "12:00": 3}, "fri": 4}})
     at_noon = today.patched({"staff.tellers.count.mon-thu.12:00": -1, "staff.tellers.count.fri": -1})
     assert at_noon.roster_on("tellers", MONDAY) == ((540, 2), (720, 2))
@@ -159,18 +164,18 @@ def test_one_more_or_fewer_at_some_times_of_some_days() -> None:
         today.patched({"staff.tellers.count.tue.12:00": "+1"})
 
 
-def test_a_part_of_a_roster_can_be_set_where_contracts_say_it() -> None:
+def test_contract_roster_can_be_partly_overridden() -> None:
     journey = read({"people": {"Anna": 37.5}})
     at_noon = journey.patched({"staff.tellers.count.15:00": 3})
     assert at_noon.roster_on("tellers", MONDAY) == ((540, 1), (690, 0), (720, 1), (900, 3))
 
 
-def test_who_is_absent_of_a_count_does_no_work() -> None:
+def test_absence_from_count_reduces_daily_work() -> None:
     journey = read({"count": 2, "absent": {"mon": 1}})
     assert [len(list_daily_work(journey, "tellers", day)) for day in (MONDAY, TUESDAY)] == [1, 2]
 
 
-def test_most_others_may_stand_in_shifts_of_their_own() -> None:
+def test_most_common_shift_includes_individual_shifts() -> None:
     short = {"people": "Eva", "on": "mon", "hours": "09:00-13:00"}
     long = {
         name: {"people": name, **FULL, "between": between}
@@ -182,7 +187,7 @@ def test_most_others_may_stand_in_shifts_of_their_own() -> None:
     assert [count for _, count in more.roster_on("tellers", MONDAY)][-2:] == [3, 0]
 
 
-def test_one_more_beside_people_with_names() -> None:
+def test_relative_count_change_with_named_employees() -> None:
     journey = read({"people": {"Anna": 37.5}}).patched({"staff.tellers.count": "+1"})
     assert journey.roster_on("tellers", MONDAY) == ((540, 2), (690, 1), (750, 2), (1020, 0))
     nobody = read({"people": {"Anna": 37.5}}).patched({"staff.tellers.count": -1})

@@ -1,4 +1,4 @@
-"""Durations multiplied: of every family the mean follows, and its shape stays."""
+"""Scaling of duration distributions, which multiplies the mean and preserves the shape."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ HALVED: dict[str, list[tuple[Any, Any]]] = {
         )
     ],
 }
-"""Parameters of every family, and those of the same durations halved."""
+"""Parameters of each family, paired with the parameters for half the duration."""
 
 
 def test_every_family_has_an_example():
@@ -69,13 +69,13 @@ def test_every_family_has_an_example():
 @pytest.mark.parametrize(
     ("family", "whole", "half"), [(family, *pair) for family, pairs in HALVED.items() for pair in pairs]
 )
-def test_durations_are_multiplied_and_nothing_else(family, whole, half):
+def test_only_durations_are_scaled(family, whole, half):
     before = Distribution.model_validate({family: whole})
     assert scale_distribution(before, {family: whole}, 0.5) == {family: half}
     assert Distribution.model_validate({family: half}).mean_min() == pytest.approx(before.mean_min() / 2)
 
 
-def test_distributions_by_need_and_segment_are_multiplied_inside():
+def test_distributions_by_need_and_segment_are_scaled_recursively():
     data = {
         "by_segment": {
             "vip": {"constant": "5 min"},
@@ -89,7 +89,7 @@ def test_distributions_by_need_and_segment_are_multiplied_inside():
             assert after.mean_min(segment, need) == before.mean_min(segment, need) / 2
 
 
-def test_what_was_read_from_a_file_stands_in_the_data(tmp_path):
+def test_values_from_file_are_inlined_when_scaled(tmp_path):
     (tmp_path / "s.csv").write_text("secs\n60\n120\n")
     text = MAP.replace("{constant: 20 s}", "{empirical: {file: s.csv, column: secs, unit: s}}")
     journey = parse_journey(text, folder=tmp_path)
@@ -107,5 +107,5 @@ def test_what_was_read_from_a_file_stands_in_the_data(tmp_path):
         ("0.00001 s", 0.1, "0.000001 s"),
     ],
 )
-def test_a_duration_keeps_its_unit(text, factor, written):
+def test_scaled_duration_keeps_unit(text, factor, written):
     assert scale_duration(text, factor) == written

@@ -1,4 +1,4 @@
-"""Strict YAML: scalars that another reader would turn into a surprise, and every refusal with its place."""
+"""Strict YAML: scalars that YAML 1.1 would misread, and every error with its position."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from journeysim.journey import Document, Loc, format_loc, parse_document, parse_
 
 
 def place(document: Document, loc: Loc) -> tuple[int, int]:
-    """Line and column of a value."""
+    """Return the line and column of a value."""
     where = document.where(loc)
     return where.line, where.column
 
@@ -70,24 +70,24 @@ def test_keys_are_always_text(key: str) -> None:
 
 
 REFUSED = [
-    ("a: 1\nb: 2\na: 3", 3, 1, "a: the same key twice"),
-    ("a: {x: 1, 'x': 2}", 1, 11, "a.x: the same key twice"),
-    ('a: 1\n"a": 2', 2, 1, "the same key twice"),
+    ("a: 1\nb: 2\na: 3", 3, 1, "a: duplicate key"),
+    ("a: {x: 1, 'x': 2}", 1, 11, "a.x: duplicate key"),
+    ('a: 1\n"a": 2', 2, 1, "duplicate key"),
     (
         "a:\n  b:\nc: 1",
         2,
         3,
         (
-            "a.b: nothing follows this key, hint: write its value, or leave the key out; after a "
-            "name without values, write {}"
+            "a.b: this key has no value, hint: add a value or remove the key; for an entry that needs no "
+            "settings, write {}"
         ),
     ),
-    ("a: {b: , c: 1}", 1, 5, "nothing follows this key"),
-    ("a: {b}", 1, 5, "a.b: nothing follows this key"),
+    ("a: {b: , c: 1}", 1, 5, "this key has no value"),
+    ("a: {b}", 1, 5, "a.b: this key has no value"),
     ("a: ~", 1, 4, "a: null is not allowed, found ~"),
     ("a: null", 1, 4, "null is not allowed"),
     ("a: [1, Null]", 1, 8, "null is not allowed"),
-    ("a:\n-\n- 1", 2, 2, "a[1]: an empty list entry"),
+    ("a:\n-\n- 1", 2, 2, "a[1]: this list entry is empty"),
     ("a: &x 1", 1, 4, "anchors (&) are not allowed, found &x"),
     ("a: &x {b: 1}", 1, 4, "anchors"),
     ("a: 1\nb: *x", 2, 4, "aliases (*) are not allowed, found *x"),
@@ -96,26 +96,26 @@ REFUSED = [
     ("a:\n  <<: {b: 1}", 2, 3, "merge keys (<<) are not allowed"),
     ("? [a, b]\n: 1", 1, 3, "a key must be text"),
     ("? {a: b}\n: 1", 1, 3, "a key must be text"),
-    ('"": 1', 1, 1, "a key without a name"),
-    ("a: 1\n---\nb: 1", 2, 1, "a file can hold only one document"),
+    ('"": 1', 1, 1, "this key is empty"),
+    ("a: 1\n---\nb: 1", 2, 1, "a file can contain only one YAML document"),
     ("%YAML 1.1\n---\na: 1", 1, 1, "directives (%) are not allowed"),
     ("a: .inf", 1, 4, "a finite number is required, found .inf"),
     ("a: -.INF", 1, 4, "a finite number is required"),
     ("a: .nan", 1, 4, "a finite number is required"),
-    ("a: 1e999", 1, 4, "a number this large cannot be used"),
-    ("a: 99999999999999999999", 1, 4, "a number this large cannot be used"),
-    ("a: " + "9" * 5000, 1, 4, "a number has at most"),
+    ("a: 1e999", 1, 4, "this number is too large"),
+    ("a: 99999999999999999999", 1, 4, "this number is too large"),
+    ("a: " + "9" * 5000, 1, 4, "a number can have at most"),
     ("", 1, 1, "the file is empty"),
     ("# only a comment\n", 1, 1, "the file is empty"),
     (
         "a: 1\n b: 2",
         2,
         2,
-        "found 1 space, hint: write no spaces before it, as in line 1",
+        "found 1 space, hint: remove the indentation, as in line 1",
     ),
-    ("a:\n\tb: 1", 2, 1, "a tab in the indentation"),
-    ("a: 'x", 1, 4, "a quotation mark that is not closed, hint: write a: 'x'"),
-    ("a: b\x00c", 1, 5, "a character that text cannot hold, found U+0000"),
+    ("a:\n\tb: 1", 2, 1, "the indentation contains a tab"),
+    ("a: 'x", 1, 4, "this quotation mark is not closed, hint: write a: 'x'"),
+    ("a: b\x00c", 1, 5, "the file contains a non-printable character, found U+0000"),
     ("x: 1\na: \x07", 2, 4, "found U+0007"),
     ("a: \ud800", 1, 4, "found U+D800"),
 ]
@@ -124,7 +124,7 @@ REFUSED = [
 @pytest.mark.parametrize(
     ("text", "line", "column", "words"), REFUSED, ids=[repr(row[0][:20]) for row in REFUSED]
 )
-def test_refusals_name_their_place(text: str, line: int, column: int, words: str) -> None:
+def test_errors_give_position(text: str, line: int, column: int, words: str) -> None:
     with pytest.raises(InputError) as caught:
         parse_document(text, "map.yaml")
     (problem,) = caught.value.problems
@@ -132,18 +132,18 @@ def test_refusals_name_their_place(text: str, line: int, column: int, words: str
     assert words in str(problem)
 
 
-def test_all_problems_are_told_at_once() -> None:
+def test_all_errors_are_reported_together() -> None:
     with pytest.raises(InputError) as caught:
         parse_document("a: ~\nb: &x 1\nc: {d: 1, d: 2}\ne:\n", "x")
     assert [problem.line for problem in caught.value.problems] == [1, 2, 3, 4]
 
 
-def test_a_comma_below_a_refused_key_is_told() -> None:
-    with pytest.raises(InputError, match=r"(?s)merge keys.*nothing follows this key"):
+def test_comma_under_rejected_key_is_reported() -> None:
+    with pytest.raises(InputError, match=r"(?s)merge keys.*this key has no value"):
         parse_document("a: {<<: 5,5 min}", "x")
 
 
-def test_problems_before_a_syntax_error_are_told_with_it() -> None:
+def test_errors_before_syntax_error_are_also_reported() -> None:
     with pytest.raises(InputError) as caught:
         parse_document("a: ~\nb: [1", "x")
     assert len(caught.value.problems) == 2
@@ -152,54 +152,54 @@ def test_problems_before_a_syntax_error_are_told_with_it() -> None:
 def test_depth_is_limited() -> None:
     deep = "[" * 40 + "]" * 40
     parse_document(deep, "x")
-    with pytest.raises(InputError, match="nested deeper"):
+    with pytest.raises(InputError, match="nested more than"):
         parse_document(f"[{deep}]", "x")
 
 
-def test_places_of_values_and_keys() -> None:
+def test_positions_of_values_and_keys() -> None:
     document = parse_document("a:\n  b: [10, {c: 3}]\n  d:\n    e: 5\n", "x")
     assert place(document, ("a", "b", 0)) == (2, 7)
     assert place(document, ("a", "b", 1, "c")) == (2, 15)
     assert place(document, ("a", "d", "e")) == (4, 8)
-    # A block stands at its key; an unknown place at the nearest outer one.
+    # A block has the position of its key, and an unknown location that of its nearest ancestor.
     assert place(document, ("a", "d")) == (3, 3)
     assert place(document, ("a", "d", "nothing")) == (3, 3)
     assert document.where_key(("a", "d", "e")).column == 5
     assert place(document, ()) == (1, 1)
 
 
-def test_first_of_equal_keys_is_kept_for_further_checks() -> None:
+def test_first_duplicate_key_is_kept_for_further_checks() -> None:
     document, problems = parse_leniently("a: 1\na: {b: ~}", "x")
     assert document.data == {"a": 1}
     assert len(problems) == 2
 
 
-def test_byte_that_is_no_utf_8_is_placed(tmp_path: Any) -> None:
+def test_invalid_utf_8_byte_is_located(tmp_path: Any) -> None:
     file = tmp_path / "map.yaml"
     file.write_bytes("é: 1\nb: ".encode() + b"\xff")
     with pytest.raises(InputError, match=r"map\.yaml:2:4: the file is not UTF-8 text, found byte 0xff"):
         read_document(file)
 
 
-def test_maps_may_be_saved_as_windows_saves_them(tmp_path: Any) -> None:
+def test_utf_16_file_is_accepted(tmp_path: Any) -> None:
     (tmp_path / "map.yaml").write_text("é: 1\n", encoding="utf-16")
     assert read_document(tmp_path / "map.yaml").data == {"é": 1}
 
 
-def test_windows_line_ends_do_not_matter() -> None:
+def test_windows_line_endings_are_accepted() -> None:
     document = parse_document("a: 1\r\nb: 2\r\n", "x")
     assert document.data == {"a": 1, "b": 2}
     assert place(document, ("b",)) == (2, 4)
 
 
-def test_dotted_paths_quote_what_needs_it() -> None:
+def test_dotted_paths_are_quoted_where_needed() -> None:
     assert format_loc(("staff", "No. 3", "count")) == 'staff."No. 3".count'
     assert format_loc(("touchpoints", "柜台", "next", 0, "to")) == "touchpoints.柜台.next[1].to"
     assert format_loc(()) == ""
 
 
 @pytest.mark.parametrize("loader", ["pure", "C"])
-def test_both_loaders_of_the_library_read_alike(loader: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_python_and_c_loaders_agree(loader: str, monkeypatch: pytest.MonkeyPatch) -> None:
     import yaml
 
     from journeysim.journey.yaml import reader
@@ -208,18 +208,18 @@ def test_both_loaders_of_the_library_read_alike(loader: str, monkeypatch: pytest
     document = parse_document("a: {09:00: 3, 12:30: [x, '5']}\nb:\n  - no\n  - {c: 1e2}\n", "x")
     assert document.data == {"a": {"09:00": 3, "12:30": ["x", "5"]}, "b": ["no", {"c": 100.0}]}
     assert place(document, ("b", 1, "c")) == (4, 9)
-    with pytest.raises(InputError, match="nested deeper"):
+    with pytest.raises(InputError, match="nested more than"):
         parse_document("[" * 100_000, "x")
-    with pytest.raises(InputError, match=r"incomplete|escape"):
+    with pytest.raises(InputError, match=r"invalid Unicode character|escape"):
         parse_document('a: "\\ud800"', "x")
 
 
-def test_breaks_that_word_processors_put_into_a_line_end_none() -> None:
+def test_unicode_line_separators_do_not_end_lines() -> None:
     document = parse_document("a: one\u2028two\nb: 3\u0085\n", "map.yaml")
     assert document.data == {"a": "one two", "b": 3}
 
 
-def test_a_spreadsheet_is_known_as_one(tmp_path):
+def test_spreadsheet_is_recognised(tmp_path):
     (tmp_path / "queue.et").write_bytes(b"\xd0\xcf\x11\xe0 and more")
-    with pytest.raises(InputError, match=r"this is a spreadsheet.*use journeysim fit"):
+    with pytest.raises(InputError, match=r"this file is a spreadsheet.*use journeysim fit"):
         read_document(tmp_path / "queue.et")

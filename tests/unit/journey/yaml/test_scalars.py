@@ -1,4 +1,4 @@
-"""Durations, times of day and names: what they mean in a map, and how they are refused."""
+"""Parsing and validation of durations, times of day and names in a map."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def name(text: str) -> dict[str, Any]:
 
 
 def refused(patches: dict[str, Any]) -> str:
-    """The one problem with a change."""
+    """Return the only error that the patches cause."""
     with pytest.raises(InputError) as caught:
         BRANCH.patched(patches)
     (problem,) = caught.value.problems
@@ -56,7 +56,7 @@ def refused(patches: dict[str, Any]) -> str:
         ("3 天", 4320),
     ],
 )
-def test_durations_are_minutes(text: str, minutes: float) -> None:
+def test_durations_are_converted_to_minutes(text: str, minutes: float) -> None:
     wrap_up = BRANCH.patched(duration(text)).touchpoints["counter"].wrap_up
     assert wrap_up is not None
     assert wrap_up.mean_min() == minutes
@@ -69,7 +69,7 @@ def test_durations_are_minutes(text: str, minutes: float) -> None:
         (0, "the unit is missing"),
         (2.5, "the unit is missing, found 2.5, hint: write 2.5 min"),
         ("5", 'the unit is missing, found "5", hint: write 5 min'),
-        ("5 weeks", "unknown unit weeks, found 5 weeks, hint: units are s, min, h, days"),
+        ("5 weeks", "unknown unit weeks, found 5 weeks, hint: the valid units are s, min, h and days"),
         ("5 {x}", "unknown unit {x}"),
         ("min 5", "a duration is required"),
         ("", "a duration is required"),
@@ -78,10 +78,10 @@ def test_durations_are_minutes(text: str, minutes: float) -> None:
         (True, "a duration is required"),
         ([], "a duration is required"),
         ("-1 min", "a duration of 0 or more is required"),
-        ("99999 days", "at most ten years"),
+        ("99999 days", "cannot exceed 10 years"),
     ],
 )
-def test_what_is_no_duration_is_refused(value: Any, words: str) -> None:
+def test_invalid_duration_is_rejected(value: Any, words: str) -> None:
     assert words in refused(duration(value))
 
 
@@ -117,12 +117,12 @@ def test_times_are_minutes_after_midnight(hours: str, minutes: tuple[int, int]) 
         ("０９:００", "HH:MM"),
     ],
 )
-def test_what_is_no_time_is_refused(value: Any, words: str) -> None:
+def test_invalid_time_is_rejected(value: Any, words: str) -> None:
     assert words in refused(time(value))
 
 
 @pytest.mark.parametrize("text", ["counter", "No. 3", "柜台", "Käse/2", "a=b", "[key]", "x" * 80])
-def test_names_in_any_script(text: str) -> None:
+def test_names_in_any_script_are_accepted(text: str) -> None:
     assert list(BRANCH.patched(name(text)).segments) == [text]
 
 
@@ -135,12 +135,12 @@ def test_names_in_any_script(text: str) -> None:
         (" x", "space"),
         ("x ", "space"),
         ("a\nb", "line breaks"),
-        ('a"b', "quotes"),
+        ('a"b', "quotation marks"),
         ("a\u200eb", "control characters"),
         ("x" * 81, "at most 80"),
     ],
 )
-def test_names_that_cannot_be(text: str, words: str) -> None:
+def test_invalid_name_is_rejected(text: str, words: str) -> None:
     assert words in refused(name(text))
 
 
@@ -161,15 +161,15 @@ def test_names_that_cannot_be(text: str, words: str) -> None:
         ("staff.tellers.serves", [], "at least 1 entry"),
     ],
 )
-def test_what_is_of_another_kind_is_refused(path: str, value: Any, words: str) -> None:
+def test_value_of_wrong_type_or_range_is_rejected(path: str, value: Any, words: str) -> None:
     assert words in refused({path: value})
 
 
-def test_one_name_or_several() -> None:
+def test_single_name_equals_list_of_one() -> None:
     for names in ("line", ["line"]):
         assert BRANCH.patched({"staff.tellers.serves": names}).staff["tellers"].serves == ("line",)
 
 
-def test_a_number_of_people_is_not_mended_to_a_part_of_one() -> None:
+def test_hint_never_suggests_fractional_staff_count() -> None:
     assert refused({"staff.tellers.count": "60%"}).endswith("a whole number is required, found 60%")
     assert refused({"staff.tellers.count": "3 EUR"}).endswith("hint: write 3")
