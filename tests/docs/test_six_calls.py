@@ -60,7 +60,7 @@ def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> Non
     few = ("--details", "--replications", "1", "--jobs", "1")
     table = journeysim("run", str(ROOT / "journeys/six-calls.yaml"), *few, folder=tmp_path).stdout
     head = table.split("-----")[0]
-    assert re.search(r"contacts +days to +wait", head)
+    assert re.search(r"contacts +days to +mean wait", head)
     assert re.search(r"per case +resolve +min", head)
     branch = journeysim("run", str(ROOT / "journeys/classic-bank.yaml"), *few, folder=tmp_path).stdout
     assert "served" in branch
