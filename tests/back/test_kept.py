@@ -211,7 +211,9 @@ def test_custom_value_of_a_removed_parameter_names_its_replacement(tmp_path):
     ):
         journeysim.load_scenario(tmp_path / "scenario.yaml")
     with pytest.raises(
-        InputError, match=r"leaving\.reasons\.rival: this parameter no longer exists, hint: now leaving"
+        InputError,
+        match=r"leaving\.reasons\.rival: this parameter no longer exists, hint: "
+        r"it was replaced by leaving",
     ):
         load_behaviour({"set": {"leaving.reasons.rival": 0.1}})
 

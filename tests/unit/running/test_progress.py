@@ -76,12 +76,12 @@ def test_bar_shows_title_progress_and_remaining_time(clock):
     steps = [(5, "replications", 0, 10), (20, "replications", 2, 10)]
     text = shown("[/red] Name", None, clock, steps)
     assert "[/red] Name" in text
-    assert "2/10 replications, about 80 s left" in text
+    assert "2/10 simulations, about 80 s left" in text
 
 
 def test_remaining_time_is_capped_by_the_time_limit(clock):
     steps = [(5, "replications", 0, 10), (20, "replications", 2, 10)]
-    assert "2/10 replications, about 35 s left" in shown("Name", 60, clock, steps)
+    assert "2/10 simulations, about 35 s left" in shown("Name", 60, clock, steps)
 
 
 def test_interim_answer_is_above_the_bar_and_survives_an_interrupt(capsys):
