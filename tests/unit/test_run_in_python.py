@@ -128,7 +128,7 @@ def test_text_and_figures_show_nps_from_minus_100_to_100_and_tables_keep_the_fra
     nps = market["Two"]["net_promoter_score"]
     assert 0 < abs(nps) <= 1
     (axes,) = report.retention_against_staffing(market, metric="net_promoter_score").axes
-    assert axes.get_ylabel() == "net promoter score, −100…100"
+    assert axes.get_ylabel() == "NPS, −100…100"
     assert axes.lines[-1].get_ydata()[0] == pytest.approx(100 * nps)
     for metric in ("net_promoter_score", "visit_promoter_score"):
         shown = build_column(metric)

@@ -30,10 +30,9 @@ def between(low, high):
             0,
             {"wait_within_target_fraction": between(-0.02, 0.06)},
             (
-                "Other: the share of customers served within 10 min rises from 86% to 88%, which may be "(
-                    "random variation. The 95% confidence interval of the difference is −2.0 to +6.0 "
-                    "percentage points."
-                )
+                "Other: the share of customers served within 10 min rises from 86% to 88%, which may be "
+                "random variation. The 95% confidence interval of the difference is −2.0 to +6.0 "
+                "percentage points."
             ),
         ),
         (

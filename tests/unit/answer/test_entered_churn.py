@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from tests.support.commands import journeysim
 from tests.support.small_branch import small_scenario
@@ -13,4 +15,5 @@ def test_churn_entered_for_every_segment_is_not_called_assumed(tmp_path, churn, 
     (tmp_path / "town.yaml").write_text(small_scenario(f"{market}worlds: none\nreplications: 2\n"))
     done = journeysim("run", "town.yaml", "--details", "--jobs", "1", folder=tmp_path)
     assert done.returncode == 0, done.stderr
-    assert ("not on this bank's records" in " ".join(done.stdout.split())) == is_assumed
+    caveat = r"[Aa]nnual churn of [^;]{1,20} is based on rules of thumb, not on this bank's records"
+    assert bool(re.search(caveat, " ".join(done.stdout.split()))) == is_assumed

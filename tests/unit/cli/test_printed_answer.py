@@ -62,14 +62,14 @@ def test_basis_is_short_unless_details_are_requested(months):
     short, full = (_basis_lines(run, below_tables=in_full) for in_full in (False, True))
     assert len(short) == 2
     assert '"same" means no clear difference' in short[0]
-    assert "assumed" in short[1]
+    assert "Assumed" in short[1]
     assert "the same customers in every option" in " ".join(map(str.strip, full))
 
 
 def test_caveat_takes_priority_over_assumptions():
     few = _basis_lines(made_run("  Today: {}\n  Fifth teller: {}\n", {}, replications=3))
     assert [line.strip() for line in few[1:]] == [
-        "so few simulations can be misleading: run more with --replications"
+        "So few simulations can be misleading: run more with --replications."
     ]
 
 

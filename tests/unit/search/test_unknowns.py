@@ -80,7 +80,7 @@ def test_parameter_samples_are_simulated_unless_a_finished_run_has_them(scenario
 
     finished = run(today, replications=4, jobs=1, steps=False)
     result = asked(finished)
-    assert stages == ["2 trials with 1 number, 2 replications each"]
+    assert stages == ["testing 2 values of 1 assumption, 2 simulations each"]
     assert result.unknowns == analyse_uncertain_parameters(finished, "customers_end", "")
     assert result.run.worlds.is_empty()
     assert asked(None).unknowns == result.unknowns

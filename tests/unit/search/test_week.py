@@ -320,7 +320,7 @@ def test_printable_roster_highlights_changes_after_sickness(tmp_path: Path) -> N
     assert page is not None
     text = (tmp_path / page[1]).read_text(encoding="utf-8")
     assert "Week of 1 February 2027" in text
-    assert text.count(">ill<") == 1
+    assert text.count(">off sick<") == 1
     assert text.count(' new">') == len(re.findall(r"(?:works an extra shift:|moves from) \w+", done.stdout))
     # The absence is saved in the map for later commands.
     assert "absent: {2027-02-02: [Farah]}" in (tmp_path / "map.yaml").read_text(encoding="utf-8")
@@ -338,7 +338,7 @@ def test_staff_with_appointments_are_not_replanned(tmp_path: Path) -> None:
     ("asked", "message"),
     [
         ({"ill": Illness("Fara", MONDAY)}, "--ill: .*did you mean Farah"),
-        ({"ill": Illness("Farah", date(2027, 2, 5))}, "--ill: days on which the branch is open"),
+        ({"ill": Illness("Farah", date(2027, 2, 5))}, "--ill: at least one day on which the branch is open"),
     ],
 )
 def test_invalid_sickness_is_rejected(path: Path, asked: dict[str, Illness], message: str) -> None:
