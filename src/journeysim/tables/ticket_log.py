@@ -110,7 +110,7 @@ def _drop_non_customers(cleaner: LogCleaner) -> None:
 def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
     """Drop or flag the rows that are not valid arrivals, such as duplicates and rows without times."""
     present = [key for key in TIME_COLUMNS if key in cleaner.rows.columns]
-    cleaner.drop_rows("more cells than the table has headings", pl.col("ragged"))
+    cleaner.drop_rows("more cells than the table has columns", pl.col("ragged"))
     _clear_placeholder_midnights(cleaner, [key for key in present if key in times])
     nothing = pl.all_horizontal(pl.col(present).is_null())
     _drop_rows_without_times(cleaner, nothing)
@@ -155,7 +155,7 @@ def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
         records |= (pl.col("file") == file) & pl.col("row").is_in(full.implode())
     # Totals and titles fill few cells, so these are real records, such as calls that ended in a menu.
     cleaner.drop_rows("a record with no arrival, start or end time", timeless & records)
-    cleaner.drop_rows("no time at all, as in totals, titles and empty rows", timeless)
+    cleaner.drop_rows("no timestamp, as in totals, titles and empty rows", timeless)
 
 
 def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> None:

@@ -552,11 +552,11 @@ def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, cap
 
 MIN_UPTIME_MIN = 1.0
 """Minimum mean time between machine breakdowns, in minutes. Below this, a day consists only of breakdowns."""
-_KIND_SPECIFIC_KEYS = {
+_KIND_ERRORS_AND_HINTS = {
     "people": ("person", gettext_noop("only staff can have names, not machines"), ""),
     "sick": (
         "person",
-        gettext_noop("only staff can be off sick, not machines"),
+        gettext_noop("only staff can be off sick"),
         gettext_noop("use breakdown"),
     ),
     "breakdown": ("machine", gettext_noop("only machines can break down"), gettext_noop("add kind: machine")),
@@ -571,7 +571,7 @@ def _check_servers(checker: MapChecker) -> None:
         has_nobody = group.count is None and group.shifts is None and group.people is None
         if has_nobody and checker.is_valid(*loc, "count"):
             checker.error(loc, "the key count is missing", hint="for example count: 3, or shifts", key=True)
-        for key, (kind, problem, hint) in _KIND_SPECIFIC_KEYS.items():
+        for key, (kind, problem, hint) in _KIND_ERRORS_AND_HINTS.items():
             if getattr(group, key) is not None and group.kind != kind and checker.is_valid(*loc, "kind"):
                 checker.error((*loc, key), problem, group.kind, hint, key=True)
         if group.breakdown is not None:

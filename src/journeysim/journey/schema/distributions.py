@@ -62,7 +62,7 @@ _CV_FIELD = Field(None, ge=0.001, le=10, description=_CV_DESCRIPTION, examples=[
 
 
 class Exponential(StrictModel):
-    """Exponential distribution: memoryless, with many short durations and a few very long ones."""
+    """Exponential distribution, defined by its mean."""
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean duration.", examples=["21 min"])
 
