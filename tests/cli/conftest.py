@@ -47,7 +47,8 @@ options:
 """
 NO_EFFECT_WARNING = (
     'warning: scenario.yaml:9:3: options."Nothing changed": option Nothing changed cannot affect the '
-    "simulation: it simulates the same as the baseline, hint: list the option's changes under set\n"
+    "simulation: it is identical to the baseline in the simulation, hint: list the option's changes under "
+    "set\n"
 )
 
 

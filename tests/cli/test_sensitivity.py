@@ -24,7 +24,7 @@ def test_answer_comes_before_the_influential_parameters(answered):
     assert lines[3].startswith("Answer          One more teller ")
     assert "With only 3 simulations, a different random seed" in answered.stdout
     assert max(map(len, lines)) <= 100
-    assert "4 trials with 2 numbers, 3 replications each" in answered.stderr
+    assert "testing 4 values of 2 assumptions, 3 simulations each" in answered.stderr
 
 
 def test_details_show_the_full_ranking(shared_cli, answered):

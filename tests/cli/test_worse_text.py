@@ -40,7 +40,7 @@ def cost(kind: CauseKind, a_day: float = 60, **cause) -> CauseImpact:
     return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, IN_TIME)
 
 
-GONE = cost(CauseKind.PEOPLE, size=-1, who=("u1153",))
+GONE = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
 
 
 def branch(name: str, *costs: CauseImpact, came=CAME) -> BranchMonth:
@@ -70,7 +70,7 @@ def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
 
 
 def test_staff_are_named_only_if_enabled(tmp_path):
-    slow = cost(CauseKind.PACE, size=0.71, who=("VIG30",), is_new=True)
+    slow = cost(CauseKind.PACE, size=0.71, servers=("VIG30",), is_new=True)
     both = branch("Elche", GONE), branch("Vigo", slow)
     text = lines(tmp_path, *both)
     assert "Vigo: a new employee taking 71% longer per customer since 12 April." in text
