@@ -70,11 +70,7 @@ class OptionEffect:
     @property
     def reason(self) -> str:
         """A clause that explains why the option has no effect, to be passed to `translate_lazy`."""
-        return (
-            self.inert[0].reason
-            if self.inert
-            else lazy_format("it is identical to the baseline in the simulation")
-        )
+        return self.inert[0].reason if self.inert else lazy_format("it is identical to the baseline")
 
     @property
     def hint(self) -> str:

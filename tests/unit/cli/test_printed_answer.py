@@ -35,7 +35,8 @@ def test_answer_fits_on_a_screen_with_many_options(of_29_options, language, widt
         lines = format_answer(of_29_options, width).splitlines()
     assert len(lines) <= MAX_LINES
     assert max(map(cell_len, lines)) <= width
-    assert all(any(line.startswith(name) for line in lines) for name in ("Option 29 ", "Today "))
+    # A name that does not fit next to its numbers gets a line of its own.
+    assert all(any(f"{line} ".startswith(name) for line in lines) for name in ("Option 29 ", "Today "))
 
 
 @pytest.mark.parametrize(("satisfied", "explanations"), [(0.05, 0), (0, 1)])
@@ -50,7 +51,7 @@ def test_unclear_difference_is_explained_only_if_the_table_has_one(satisfied, ex
 
 
 def _basis_lines(run, **more):
-    printed = format_answer(run, 100, **more)
+    printed = format_answer(run, 130, **more)  # wide enough for one line per statement
     return printed[printed.index("Based on") :].partition("\nNext steps ")[0].splitlines()
 
 
