@@ -82,7 +82,10 @@ class TotalsArgs(Struct):
 
 
 class ReplayArgs(Struct):
-    """Recorded customers, shifts and output arrays for `replay_queue`, as in queue_replay.c."""
+    """Arguments of the C function `replay_queue`, which replays recorded customers in a queue.
+
+    The struct holds the customers, shifts and output arrays, as declared in queue_replay.c.
+    """
 
 
 class ScoringArgs(Struct):
@@ -257,7 +260,9 @@ def find_bookers(
     replication: int,
     keys: StructArray,
 ) -> IntArray:
-    """Assign each booking to the first customer among randomly drawn people, or to -1 if none.
+    """Assign each appointment to a randomly drawn person who is a customer.
+
+    The first customer among the people drawn is chosen, or -1 if there is none.
 
     Parameters
     ----------
@@ -276,7 +281,10 @@ def find_bookers(
 
 
 def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) -> IntArray:
-    """Return the indices in ``place`` at which ``person`` is a customer."""
+    """Return the indices of the potential visits that are made by customers of the branch.
+
+    These are the indices in ``place`` at which ``person`` is a customer.
+    """
     customers = np.empty(place.size, dtype=np.int64)
     return customers[: call("find_customers", customers, place, person, is_customer, place.size)]
 
@@ -300,7 +308,10 @@ def score_waits(perceived_min: FloatArray, acceptable_min: FloatArray, rules: Fl
 
 
 def score_encounters(quality: FloatArray, kano: int, rules: FloatArray) -> FloatArray:
-    """Return the scores of encounters in one Kano category, given flattened `EncounterRules`."""
+    """Return the customer's score for each service encounter.
+
+    The encounters share one Kano category, and the parameters are flattened `EncounterRules`.
+    """
     score = np.empty(quality.size)
     call("score_encounters", score, quality, kano, rules, score.size)
     return score

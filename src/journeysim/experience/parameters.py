@@ -19,7 +19,7 @@ Score = Annotated[Number, Field(ge=-1, le=1)]
 
 
 class Conditions(StrictModel):
-    """Factors on the perceived wait, one for each waiting condition that a queue can have."""
+    """Multipliers for how long a wait feels under each waiting condition that a queue can have."""
 
     occupied: Positive = Field(description="Customers have something to do, read or watch while they wait.")
     seated: Positive = Field(description="Customers can sit down.")
@@ -74,7 +74,7 @@ class Quality(StrictModel):
 
 
 class KanoScores(StrictModel):
-    """Scores of the best and the worst quality in one Kano category."""
+    """Scores for the best and worst service quality in one category of the Kano satisfaction model."""
 
     best: Score = Field(description="Score of an encounter with the best quality (1).")
     worst: Score = Field(description="Score of an encounter with the worst quality (0).")

@@ -89,7 +89,10 @@ def draw_delays(
 
 
 class _DelayTables(NamedTuple):
-    """Distributions of all follow-ups, with index arrays of shape (follow-ups, classes)."""
+    """Lookup tables of the distributions used to draw follow-up delays.
+
+    The index arrays have shape (follow-ups, classes).
+    """
 
     durations: DurationTable
     delay: IntArray
@@ -121,7 +124,10 @@ def _to_calendar_days(journey: Journey, today: date, working_days: IntArray) -> 
 
 @lru_cache(maxsize=4096)
 def _list_working_day_offsets(key: IdentityKey, today: date, count: int) -> IntArray:
-    """Return the calendar days until each of the next working days, followed by `MAX_WARM_UP_DAYS`."""
+    """Return the number of calendar days from today to each upcoming working day.
+
+    The last entry is `MAX_WARM_UP_DAYS`.
+    """
     (calendar,) = key.objects
     later = (n for n in range(1, MAX_WARM_UP_DAYS) if calendar.is_bank_day(today + timedelta(n)))
     return np.array([*islice(later, count), MAX_WARM_UP_DAYS])

@@ -100,7 +100,10 @@ class CaseTracker:
     def _find_outcomes(
         self, plan: BranchPlan, steps: StepArrays, last: IntArray
     ) -> tuple[IntArray, IntArray]:
-        """Return the outcome of each visit's case if it ends now, and the row of the deciding step."""
+        """Return the outcome that each customer's case would have if it ended with this visit.
+
+        The row of the step that decides the outcome is also returned.
+        """
         is_served = steps.outcome == StepOutcome.SERVED
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, is_served)
         outcome = np.where(is_served[deciding], OTHER, UNSERVED)
@@ -121,7 +124,10 @@ class CaseTracker:
         last: IntArray,
         continues: BoolArray,
     ) -> BoolArray:
-        """Return the touchpoints that each visit's case has reached, and store the paths of open cases."""
+        """Add each visit's touchpoints to the list of those that its case has reached.
+
+        The touchpoints reached are returned, and are stored for cases that remain open.
+        """
         paths = self.contacts.paths
         reached = np.zeros((arrivals.tick.size, len(plan.touchpoints)), dtype=np.bool_)
         reached[steps.visit, steps.touchpoint] = True

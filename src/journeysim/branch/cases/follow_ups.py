@@ -46,7 +46,10 @@ class PendingContacts:
         self.paths: dict[int, CasePath] = {}  # paths of the open cases in the funnel, by case id
 
     def _compute_due_days(self, day: IntArray, days: IntArray) -> tuple[IntArray, IntArray]:
-        """Return the day numbers ``days`` after ``day``, and the size of any numbering gap crossed."""
+        """Return the day numbers on which follow-ups are due, ``days`` after ``day``.
+
+        The size of any gap crossed in the numbering of days is also returned.
+        """
         skipped = len(self._skipped) * ((day < self._skipped.start) & (day + days >= self._skipped.start))
         return day + days + skipped, skipped
 
@@ -150,7 +153,9 @@ class PendingContacts:
         ]
 
     def drop_people(self, is_gone: BoolArray) -> None:
-        """Drop the contacts of people who have left the market, so that nobody inherits their cases.
+        """Cancel the scheduled follow-ups of people who have left the market.
+
+        Otherwise, the people who replace them would inherit their cases.
 
         Parameters
         ----------
@@ -169,7 +174,10 @@ class PendingContacts:
             self._pending[day] = [(origin, filter_contacts(origin, part)) for origin, part in parts]
 
     def carry_over(self, days: Sequence[OpenDay]) -> PendingContacts:
-        """Return a copy of the schedule for other open days, with each contact on the next open day."""
+        """Return a copy of the follow-up schedule adapted to a different list of open days.
+
+        Each contact moves to the next open day.
+        """
         other = PendingContacts(days)
         other.paths = dict(self.paths)
         for day, parts in self._pending.items():
@@ -197,7 +205,10 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Convert the need and touchpoint indices of contacts from plan ``origin`` to ``plan``."""
+    """Renumber the request types and touchpoints of follow-ups to match another plan.
+
+    The indices are converted from plan ``origin`` to ``plan``.
+    """
     if (origin.touchpoints, origin.needs) == (plan.touchpoints, plan.needs):
         return contacts
     begins = {plan.touchpoints[follow_up.touchpoint] for follow_up in plan.follow_ups}

@@ -64,7 +64,7 @@ class CaseTotals:
 
     @property
     def value_days(self) -> float:
-        """Sum of each case's value times its days open.
+        """Sum over all cases of the outcome value multiplied by the days the case was open.
 
         Divided by the calendar days, this is the mean value of the open cases (Little's law).
         """
@@ -117,7 +117,10 @@ class CaseTotals:
 
 
 def _add_field(one: Any, other: Any) -> Any:
-    """Add two values of a `CaseTotals` field, using ``or`` for flags and union for names."""
+    """Combine the values of one field from two `CaseTotals` objects.
+
+    Flags are combined with ``or``, and names by their union.
+    """
     if isinstance(one, bool):
         return one or other
     if isinstance(one, tuple):

@@ -63,7 +63,10 @@ def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
 
 
 def count_warm_up_days(journey: Journey) -> int:
-    """Return the warm-up length, in calendar days, for the slowest need (0 without delays)."""
+    """Return the calendar days of warm-up that the slowest type of customer request requires.
+
+    The result is 0 if the map has no delays.
+    """
     return _count_warm_up_days(IdentityKey(journey))
 
 
@@ -82,7 +85,10 @@ def _count_warm_up_days(key: IdentityKey) -> int:
 
 
 class ShortLog(NamedTuple):
-    """Length of an arrival log that is too short, and the time that its slowest cases need."""
+    """A record that an arrival log covers too few days for its slowest cases to finish.
+
+    It holds the length of the log and the time that those cases take.
+    """
 
     log_days: int  # calendar days from the first simulated day to the last, inclusive
     warm_up_days: int  # calendar days that the slowest cases take
@@ -100,7 +106,7 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Return the range of recorded days whose new cases represent all cases of the log.
+    """Select the days of an arrival log whose new cases form a representative sample.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
     None
@@ -141,7 +147,10 @@ def _estimate_geometric_warm_up(journey: Journey) -> int:
 
 
 def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int) -> int:
-    """Return the case age, in days, by which all but ``shortfall`` of the follow-ups have occurred."""
+    """Return the days from the start of a case until nearly all follow-ups have occurred.
+
+    ``shortfall`` is the share of the follow-ups that can occur later.
+    """
     follow_ups, arriving_classes = compile_map(journey).follow_ups, find_arriving_kinds(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
     cached: dict[tuple[bytes, ...], int] = {}
@@ -160,7 +169,10 @@ def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int)
 def _compute_transitions(
     journey: Journey, follow_ups: Sequence[FollowUp], segment: str, need: str
 ) -> tuple[FloatArray, FloatArray]:
-    """Return the transition probabilities from the first contact to each follow-up, and between them."""
+    """Return the probabilities that one contact in a case leads to each type of follow-up.
+
+    They cover transitions from the first contact and transitions between follow-ups.
+    """
     names = list(journey.touchpoints)
 
     def iter_probabilities(follow_up: FollowUp) -> Iterator[float]:
@@ -200,7 +212,9 @@ def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: i
 def _solve_renewal_quantile(
     first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
 ) -> int:
-    """Return the first day by which each follow-up has had all but ``shortfall`` of its contacts.
+    """Return the first day by which nearly all contacts of each follow-up type have occurred.
+
+    ``shortfall`` is the share of the contacts that can occur later.
 
     The renewal equation is solved day by day.
     """

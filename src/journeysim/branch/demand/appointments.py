@@ -133,7 +133,7 @@ def _compile_plan_with_bookings(maps: IdentityKey, days: tuple[date, ...]) -> Br
 
 @dataclass(frozen=True)
 class BookingComparison:
-    """Expected visits by appointment in the baseline and in an option, each of shape (segments,)."""
+    """Expected numbers of booked visits in the baseline and in an option, by customer segment."""
 
     baseline: FloatArray  # attended appointments in the baseline
     option: FloatArray  # attended appointments in the option

@@ -81,7 +81,10 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compute the expected visits as `between` does, averaged per week."""
+        """Compute the mean weekly visits expected in an option and in the baseline.
+
+        See `between` for the method.
+        """
         whole = cls.between(baseline, option, days, another_time, passes=passes)
         weeks = max(round(((max(days) - min(days)).days + 1) / 7), 1)
         return cls(*(getattr(whole, each.name) / weeks for each in fields(cls)))
@@ -136,7 +139,7 @@ class ExpectedVisits:
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Return the factor on the map's walk-in rate that gives the expected number of visits.
+        """Return the multiplier that scales the map's walk-in rate to the expected number of visits.
 
         With this factor, the customers who still come do so as often as expected, rescheduled visits
         included.
@@ -152,7 +155,10 @@ class ExpectedVisits:
 def _iter_closed_days(
     dates: Iterable[date], get_visits: DailyVisitsLookup
 ) -> Iterator[tuple[date, float, list[date]]]:
-    """Yield each date that an option closes, its missed visits, and the nearby open dates."""
+    """Yield each date on which an option closes the branch.
+
+    Each date comes with its missed visits and the nearby open dates.
+    """
     cached = {day: get_visits(day) for day in dates}
     for day, (visits, is_open) in cached.items():
         if visits and not is_open:
@@ -299,7 +305,10 @@ def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
 def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
-    """Group the dates that are equivalent in both maps, and return one date and a count per group."""
+    """Group the dates that have the same schedule in both the baseline and the option.
+
+    One date and the number of dates are returned for each group.
+    """
     cached = get_calendar_cache(IdentityKey(baseline.calendar, option.calendar))
     if days not in cached:
         equivalent = Counter[date]()

@@ -86,7 +86,9 @@ def draw_population_arrivals(
 def iter_realised_visits(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], steps: Iterable[StepArrays]
 ) -> Iterator[tuple[Draws, StepArrays]]:
-    """Yield each batch's draws and steps, limited to the visits that actually took place.
+    """Yield the simulation results of each batch of days, keeping only visits that took place.
+
+    The results are the random draws and the steps.
 
     The visits of a finite population are moved to their actual day and time.
 

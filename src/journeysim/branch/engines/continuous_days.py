@@ -20,7 +20,10 @@ from journeysim.branch.sampling.draws import Draws
 
 
 class _BatchDay(NamedTuple):
-    """A day's number, the draws of its batch and its position in that batch."""
+    """A reference to one simulated day within a batch of days.
+
+    It holds the day's number, the batch's random draws and the day's position in the batch.
+    """
 
     number: int
     draws: Draws

@@ -90,7 +90,7 @@ class RuleAdapter:
 
     @cached_property
     def needs(self) -> list[str]:
-        """Need name of each visit."""
+        """Name of the type of request (the need) of each visit."""
         return [self.draws.plan.needs[number] for number in self.draws.arrivals.need.tolist()]
 
     def get_arrival_tick(self, inputs: Sequence[int]) -> int:
@@ -108,7 +108,10 @@ class RuleAdapter:
         return self.get_arrival_tick(inputs) // TICKS_PER_DAY * TICKS_PER_DAY
 
     def _is_population_member(self, visit: int) -> bool:
-        """Return whether a visit belongs to a finite population, whose arrival times are not fixed."""
+        """Return whether a visitor belongs to a fixed population of returning customers.
+
+        The arrival times of such visitors are not fixed in advance.
+        """
         return self.draws.plan.population is not None and self.draws.arrivals.person[visit] != ANONYMOUS
 
     def get_completed_steps(self, inputs: Sequence[int]) -> tuple[CompletedStep, ...]:

@@ -83,7 +83,9 @@ class _RuleBridge:
         self.call_rule = compiled.RuleCallback(calls.send)
 
     def _serve_calls(self, adapter: RuleAdapter) -> Generator[int, int, None]:
-        """Receive the number of inputs from C and yield the custom rule's result, repeatedly.
+        """Answer the C engine's calls to custom rules, as a generator.
+
+        For each call, the generator receives the number of inputs and yields the rule's result.
 
         A pending interrupt is raised as soon as C calls Python. A generator resumes inside the ``try`` block
         and
@@ -106,7 +108,10 @@ class _RuleBridge:
         yield _RULE_ERROR
 
     def prepare_retry(self, done: int) -> None:
-        """Re-raise any error from a rule, or prepare to replay the results after the first ``done``."""
+        """Prepare to resume the C engine, or re-raise an error from a custom rule.
+
+        The rule results after the first ``done`` are replayed.
+        """
         if self._error is not None:
             raise self._error
         del self._results[:done]
@@ -180,7 +185,10 @@ def _make_stream_keys(seed: int, key: IdentityKey, occurrences: int) -> StructAr
 
 
 class _CapacityChanges:
-    """Time-ordered capacity changes of a batch, shared among days with equal schedules."""
+    """Changes in the number of servers on duty during a batch of days, in time order.
+
+    Days with equal schedules share their entries.
+    """
 
     def __init__(self, capacity: Sequence[tuple[ServerSchedule | MultiDaySchedule, ...]]) -> None:
         bounds: dict[tuple[ServerSchedule | MultiDaySchedule, ...], tuple[int, int]] = {}
@@ -200,7 +208,10 @@ class _CapacityChanges:
 
 @lru_cache(maxsize=64)
 def _build_capacity_changes(key: IdentityKey) -> _CapacityChanges:
-    """Return the capacity changes of a batch, cached across replications without breakdowns."""
+    """Return the changes in the number of servers on duty during a batch of days.
+
+    The result is cached across replications if there are no breakdowns.
+    """
     return _CapacityChanges(*key.objects)
 
 

@@ -169,7 +169,10 @@ class GroupState:
     stays_late: bool = False
 
     def is_serving(self, queue: QueueState) -> bool:
-        """Return whether the group serves a queue now, given the queue's length threshold."""
+        """Return whether the staff group currently takes customers from a given queue.
+
+        The answer can depend on a threshold for the queue's length.
+        """
         return self.from_length[queue.number] <= queue.peak_length
 
 
@@ -234,7 +237,10 @@ class ScheduledCall(Event):
 
 
 class BranchDay:
-    """Simulation of one day in a branch, with methods grouped by the numbered rules."""
+    """Simulation of one day in a branch.
+
+    The methods are grouped by the numbered rules of the simulation.
+    """
 
     def __init__(self, plan: BranchPlan, draws: Draws, day: int) -> None:
         self.plan = plan
@@ -294,7 +300,10 @@ class BranchDay:
             return
 
     def schedule_return(self, visit: VisitState) -> None:
-        """Schedule the next visit of a departing member of a finite population, if before closing."""
+        """Schedule the next visit of a returning customer who is leaving the branch.
+
+        This applies to members of a finite population, if the visit falls before closing.
+        """
         later = self.next_visit.get(visit)
         if later is not None:
             tick = self.now + later.arrival_tick - visit.arrival_tick
@@ -322,7 +331,10 @@ class BranchDay:
     # -- 2. steps ------------------------------------------------------------------------------------------
 
     def begin_step(self, visit: VisitState, touchpoint: int) -> StepState:
-        """Start a new step at a touchpoint, using the draws for this repetition of the touchpoint."""
+        """Start a customer's next step at a touchpoint.
+
+        Each repetition of the touchpoint uses its own random draws.
+        """
         if len(visit.steps) == MAX_STEPS:
             raise make_endless_route_error(
                 self.plan, [step.touchpoint for step in visit.steps[-REPORTED_STEPS:]]
@@ -392,7 +404,10 @@ class BranchDay:
         return heads[0] if heads else None
 
     def dispatch(self, group: GroupState) -> None:
-        """Assign waiting customers to a group's free servers, and then to its held servers."""
+        """Assign waiting customers to the available servers of a staff group.
+
+        Free servers are used first, and then servers that are held for a customer.
+        """
         while group.free > 0:
             visit = self.select_next_customer(group) or self.jockey_to_idle_server(group)
             if visit is None:
@@ -411,7 +426,7 @@ class BranchDay:
     # -- 4. rosters and 9. machines ------------------------------------------------------------------------
 
     def skip_unstaffed_courtesies(self) -> None:
-        """Move on the customers who are waiting for an optional touchpoint that is now unstaffed."""
+        """Let waiting customers skip an optional touchpoint that no longer has staff."""
 
         def waits_for_courtesy(visit: VisitState) -> bool:
             return self.plan.touchpoint_plans[visit.steps[-1].touchpoint].is_courtesy
@@ -455,7 +470,7 @@ class BranchDay:
         self.skip_unstaffed_courtesies()
 
     def cover_absences(self) -> None:
-        """Assign overflow staff to any queue whose regular staff are all absent today."""
+        """Assign backup staff to any queue whose regular staff are all absent today."""
         for queue in self.queues:
             thresholds = [
                 group.from_length[queue.number] for group in queue.groups if not group.is_off_roster
@@ -474,7 +489,10 @@ class BranchDay:
     # -- 5. joining ----------------------------------------------------------------------------------------
 
     def get_rank(self, visit: VisitState, queue: QueueState) -> Rank:
-        """Return a customer's priority level and head start in a queue."""
+        """Return the priority values that determine a customer's position in a queue.
+
+        The values are the priority level and the head start.
+        """
         return queue.plan.ranks[visit.steps[-1].touchpoint][self.draws.customer_class.item(visit.number)]
 
     def is_expected_wait_too_long(self, visit: VisitState, queue: QueueState) -> bool:
@@ -604,7 +622,10 @@ class BranchDay:
                 self.jockey(visit, other)
 
     def jockey_to_idle_server(self, group: GroupState) -> VisitState | None:
-        """Move the first customer of the longest adjacent line to an idle group, and return them."""
+        """Move a waiting customer from the longest adjacent line to an idle server.
+
+        The first customer in that line is moved and returned.
+        """
         adjacent = [line for line in group.adjacent if self.is_still_serving(group, line)]
         lines = [line for line in adjacent if any(map(self.can_jockey, line.waiting))]
         if not lines:
@@ -629,7 +650,10 @@ class BranchDay:
     def start_service(
         self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
     ) -> None:
-        """Start an uninterruptible service with a free server or the one held by ``lending_step``."""
+        """Start serving a customer, without any later interruption.
+
+        The server is either a free one or the one held by ``lending_step``.
+        """
         step = visit.steps[-1]
         if lending_step is None:
             group.free -= 1
@@ -652,13 +676,16 @@ class BranchDay:
         self.schedule(step.ended, END_OF_SERVICE + visit.order, self.end_service, visit)
 
     def next_touchpoint(self, visit: VisitState) -> int:
-        """Return a served customer's routing target, given their class, failures and total wait."""
+        """Return where a customer goes after being served.
+
+        The target depends on the customer's class, earlier failures and total wait.
+        """
         step = visit.steps[-1]
         route = self.plan.touchpoint_plans[step.touchpoint].route
         return step.draws.destination.item(route.find_situation(visit.has_failed, visit.waited), visit.number)
 
     def skip_courtesy(self, visit: VisitState) -> int:
-        """Skip an unstaffed optional touchpoint and return the customer's next target.
+        """Skip an optional touchpoint that has no staff, and return where the customer goes next.
 
         The customer is routed as if served, but no step is recorded.
         """
@@ -702,7 +729,10 @@ class BranchDay:
             self.release_server(visit, held)
 
     def free_server(self, step: StepState, wrap_up: int = 0) -> None:
-        """Free a step's server for the next customer, or return a lent server to being held."""
+        """Make a server available again after a step.
+
+        A server borrowed from another customer goes back to being held for that customer.
+        """
         lending_step = step.lending_step
         if lending_step is None:
             step.released = self.now + wrap_up
@@ -733,12 +763,17 @@ class BranchDay:
             self.free_server(step, wrap_up)
 
     def hold_server(self, step: StepState) -> None:
-        """Hold a step's server for the customer, leaving the server available for back-office work."""
+        """Keep a server reserved for the same customer after a step ends.
+
+        The server remains available for back-office work.
+        """
         step.group.held.append(step)
         self.dispatch_held_servers(step.group)
 
     def find_held_server(self, visit: VisitState, group: GroupState) -> StepState | None:
-        """Return the step of a held server who can do a customer's back-office work, or None.
+        """Find a reserved server who can do a customer's back-office work.
+
+        Return the step that holds the server, or None.
 
         The customer's own server is eligible only if no other server is on duty.
         """
@@ -749,7 +784,7 @@ class BranchDay:
         return next((held for held in group.held if is_alone or held is not visit.held), None)
 
     def dispatch_held_servers(self, group: GroupState) -> None:
-        """Assign waiting back-office work to a group's held servers."""
+        """Assign waiting back-office work to servers who are idle but reserved for a customer."""
         if not group.held:
             return
 

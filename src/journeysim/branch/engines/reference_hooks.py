@@ -82,6 +82,6 @@ class _CustomRulesDay(BranchDay):
         return super().get_service_ticks(visit, group) if custom is None else custom
 
     def next_touchpoint(self, visit: VisitState) -> int:
-        """Return a served customer's routing target, applying the custom ``goes_to`` rule."""
+        """Return where a customer goes after service, applying the custom ``goes_to`` rule."""
         custom = self.call_rule("goes_to", visit, visit.steps[-1].touchpoint)
         return super().next_touchpoint(visit) if custom is None else custom

@@ -61,7 +61,7 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Append tags to each date's day type, naming the other sets of days that contain the date."""
+    """Add tags to each date's day type for the other categories that the date belongs to."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 

@@ -61,7 +61,7 @@ class ServerSchedule:
 
     @property
     def is_off_roster(self) -> tuple[bool, ...]:
-        """Flag for each tick that is true once the group has no more shifts that day."""
+        """For each time in the schedule, whether the staff group has finished its last shift."""
         last = max((index for index, servers in enumerate(self.rostered) if servers), default=-1)
         return tuple(index > last for index in range(len(self.counts)))
 
@@ -277,7 +277,7 @@ away.
 
 
 def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int) -> StepFunction:
-    """Extend a roster through daytime closures and through a short gap before closing."""
+    """Extend staff shifts to cover daytime closures and any short gap before closing time."""
     inside = [step for step in steps if step[0] < closes]
     if inside and inside[-1][1] == 0 and inside[-1][0] >= closes - _CLOSING_GRACE_MIN:
         steps = tuple(inside[:-1])

@@ -14,7 +14,10 @@ def format_unserved_cause(step_outcome: str) -> str:
 
 
 def format_exit_name(touchpoint: str, cause: str) -> str:
-    """Return the name of the metrics of scope ``exit`` for one touchpoint and cause."""
+    """Return the metric label for cases that end at a given touchpoint for a given cause.
+
+    These metrics have the scope ``exit``.
+    """
     return f"{touchpoint}: {cause}"
 
 

@@ -57,7 +57,10 @@ _MAX_EXPECTED_STEPS = 1000.0
 
 
 class Rank(NamedTuple):
-    """A customer's priority level and head start in a queue."""
+    """The priority values that determine a customer's position in a queue.
+
+    The values are the priority level and the head start.
+    """
 
     level: int  # lower is served first, regardless of joining time
     # ticks subtracted from the joining time when customers of the same level are ordered
@@ -181,7 +184,7 @@ class BranchPlan:
 
     @cached_property
     def candidates_key(self) -> Hashable:
-        """Cache key that is equal for plans with identical candidate arrivals."""
+        """Cache key shared by all plans that generate the same potential arrivals."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
@@ -189,7 +192,10 @@ class BranchPlan:
 
     @cached_property
     def arrivals_key(self) -> Hashable:
-        """Cache key that is equal for plans with identical walk-ins, appointments and opening queues."""
+        """Cache key shared by all plans that generate the same arrivals.
+
+        The arrivals include walk-ins, appointments and the queues at opening time.
+        """
         booked = None if self.booked is None else self.booked.content
         at_opening = [(self.queues[line.queue], line) for line in self.starting_lines]
         needs = self.need_shares.tobytes(), self.start.tobytes()
@@ -284,7 +290,10 @@ def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need:
 
 
 def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
-    """Compile all queues, given the ``expected`` visits by touchpoint and class."""
+    """Compile the settings of every queue in a journey map.
+
+    ``expected`` holds the expected visits by touchpoint and customer class.
+    """
     plans: list[QueuePlan] = []
     groups = list(journey.staff.values())
     line_groups = list(dict.fromkeys(queue.line_group for queue in journey.queues.values()))

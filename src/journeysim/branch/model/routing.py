@@ -65,16 +65,19 @@ class RouteTable:
 
     @property
     def situations(self) -> int:
-        """Number of situations that the routing rules distinguish."""
+        """Number of distinct visit states (earlier failure, total wait) that affect routing."""
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Return a visit's situation index, given any earlier failure and its total wait in ticks."""
+        """Return the index of the visit state that determines which routing rules apply.
+
+        The state depends on any earlier failure and on the total wait in ticks.
+        """
         passed = bisect_left(self.waited_limits, waited)
         return (len(self.waited_limits) + 1) * (self.checks_failure and has_failed) + passed
 
     def choose(self, u: FloatArray, classes: IntArray, situation: int) -> IntArray:
-        """Return each customer's routing target in the given situation.
+        """Return where each customer goes next, given the state of their visit.
 
         Parameters
         ----------
@@ -91,7 +94,10 @@ class RouteTable:
 
 
 def find_follow_ups(journey: Journey) -> tuple[FollowUp, ...]:
-    """Return one `FollowUp` for each target of each rule that has an ``after`` delay, in map order."""
+    """List the follow-up contacts that a journey map's routing rules can schedule.
+
+    There is one `FollowUp` for each target of each rule with an ``after`` delay, in map order.
+    """
     number = {name: i for i, name in enumerate(journey.touchpoints)}
     classes = list(product(journey.segments, journey.needs))
 
@@ -122,7 +128,10 @@ def _to_distribution(after: float | Distribution) -> Distribution:
 def compile_route(
     name: str, touchpoint: Touchpoint, journey: Journey, follow_ups: tuple[FollowUp, ...]
 ) -> RouteTable:
-    """Compile a touchpoint's routing rules for every customer class and situation."""
+    """Compile a touchpoint's routing rules into a lookup table.
+
+    The table covers every customer class and situation.
+    """
     number = {target: i for i, target in enumerate(journey.touchpoints)}
     follow_up_targets = {
         (f.origin, f.rule, f.touchpoint): FollowUp.encode_target(i) for i, f in enumerate(follow_ups)

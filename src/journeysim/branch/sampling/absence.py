@@ -58,7 +58,10 @@ def rosters_after_absence(
 def _draw_absentees(
     journey: Journey, groups: Sequence[str], day: date, number: int, streams: RandomStreams
 ) -> dict[str, set[StaffMemberId]]:
-    """Draw each group's absentees on a date: staff off sick, and staff covering for another group."""
+    """Draw which employees are missing from each staff group on a date.
+
+    They are either off sick or covering for another group.
+    """
     hours = journey.hours_on(day)
     people = {name: journey.staff[name].people_on(journey.calendar, day, hours) for name in groups}
     all_staff = [(name, person) for name in groups for person in people[name]]

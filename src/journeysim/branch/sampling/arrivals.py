@@ -65,7 +65,10 @@ class ArrivalArrays(ColumnArrays):
         draw_id: DrawId,
         person: IntArray | None = None,
     ) -> ArrivalArrays:
-        """Build visits that each open a new case at the first touchpoint of their need."""
+        """Build the arrivals of customers who are starting a new case.
+
+        Each visit begins at the first touchpoint for its type of request (its need).
+        """
         number = draw_id.day_number
         return cls(
             day=day,
@@ -139,7 +142,7 @@ class CandidateArrivals(ColumnArrays):
         return cls(blank, blank, blank, blank, blank, DrawId.of(blank, 0, blank), blank)
 
     def to_arrivals(self, plan: BranchPlan, streams: RandomStreams) -> ArrivalArrays:
-        """Convert all candidates to visits, drawing their needs if necessary."""
+        """Convert all candidate arrivals to visits, drawing any missing request types."""
         need = self.need
         if (need == _ANY_NEED).any():
             need = draw_needs(plan, self.segment, self.draw_id, streams)
@@ -245,7 +248,9 @@ def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStr
 def _list_strips(
     key: IdentityKey, shares: tuple[float, ...], factors: tuple[float, ...]
 ) -> tuple[IntArray, IntArray, IntArray]:
-    """Return the segment, hour and layer of every sampling strip needed to cover a day's rates.
+    """Split a day's arrival rates into the blocks from which arrivals are sampled.
+
+    Each block (strip) is identified by its segment, hour and layer.
 
     Parameters
     ----------
@@ -423,7 +428,10 @@ def _draw_opening_queue(
     line: StartingLine,
     branch: str,
 ) -> ArrivalArrays:
-    """Draw the customers who are already in a queue at opening, with random segments and needs."""
+    """Draw the customers who are already waiting when the branch opens.
+
+    Their segments and needs are random.
+    """
     day = np.repeat(np.arange(len(days)), line.count)
     index: IntArray = np.tile(np.arange(line.count), len(days))
     day_number = np.array([d.number for d in days], dtype=np.int64)[day]
@@ -452,5 +460,5 @@ def draw_segments(plan: BranchPlan, draw_id: DrawId, streams: RandomStreams) -> 
 
 
 def draw_needs(plan: BranchPlan, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-    """Draw each visit's need according to the need shares of its segment."""
+    """Draw each visit's type of request, using the probabilities for the customer's segment."""
     return compiled.sample_categories(streams.uniforms("arrivals/need", draw_id), plan.need_shares, segment)

@@ -49,7 +49,7 @@ class DrawCache:
 
 @dataclass(frozen=True)
 class PotentialVisits:
-    """Potential visits of everybody in a catchment area, of which only customers' visits take place."""
+    """The visits that each local resident would make if they were a customer of the branch."""
 
     arrivals: ArrivalArrays  # the visits, unsorted
     sort_order: IntArray  # shape (visits,), indices that sort the visits by day and time
@@ -72,7 +72,7 @@ class Catchment:
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
-        """Return a copy that records which members were customers on the days of the arrival log.
+        """Return a copy of the catchment that marks who was a customer when arrivals were logged.
 
         ``is_customer`` has shape (people in the market,).
         """
@@ -85,7 +85,10 @@ class Catchment:
     def draw_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> CandidateArrivals:
-        """Draw candidate arrivals for a batch of days, assigning each to a random segment member."""
+        """Draw possible arrivals for a batch of days, and assign each to a random local resident.
+
+        The resident is a member of the arrival's segment.
+        """
 
         def draw() -> CandidateArrivals:
             if plan.recorded is not None:
@@ -103,7 +106,9 @@ class Catchment:
     def _replay_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, log: RecordedArrivals
     ) -> CandidateArrivals:
-        """Replay an arrival log for the bank's customers, and add proportional arrivals for other people.
+        """Build possible arrivals from a recorded arrival log.
+
+        The log is replayed for the bank's customers, and proportional arrivals are added for other people.
 
         The market therefore starts with exactly the recorded days. Sampling all visits from the whole
         catchment
@@ -142,7 +147,9 @@ class Catchment:
 
 
 def assign_log_day(day: OpenDay, log: RecordedArrivals | None, streams: RandomStreams) -> OpenDay:
-    """Assign a day a random recorded date with the same weekday, whose arrivals it replays.
+    """Choose at random which date of the arrival log a simulated day replays.
+
+    The recorded date has the same weekday as the simulated day.
 
     All days of a week use the same random number, as do all options. If the log has no such date, the day is
     returned unchanged and has no arrivals.
@@ -208,6 +215,9 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Return the stream keys that decide whether a slot is booked and who is offered it."""
+    """Return the random stream keys used to assign appointment slots to customers.
+
+    The streams decide whether a slot is booked and who is offered it.
+    """
     stream_names = [f"arrivals/person\0{nth}" for nth in range(1, _MAX_BOOKING_ATTEMPTS + 1)]
     return RandomStreams(seed, 0).keys(["arrivals/booking", *stream_names])

@@ -102,7 +102,7 @@ class Draws:
 
     @cached_property
     def next_visit(self) -> IntArray:
-        """Index of the same population member's next visit on the same day, or -1.
+        """For each visit, the index of the same person's next visit that day, or -1 if none.
 
         The array is empty if the map has no finite `Population`.
         """
@@ -119,7 +119,9 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """Recorded duration of each visit's first service as a quantile level, by touchpoint.
+        """Percentile rank (0 to 1) of each visit's recorded service time, by touchpoint.
+
+        Only the visit's first service has a recorded time.
 
         The level is the share of recorded services that are shorter, or NaN if the log has no duration. A
         service
@@ -137,7 +139,10 @@ class Draws:
         }
 
     def get_step_draws(self, touchpoint: int, occurrence: int) -> StepDraws:
-        """Return all visits' draws for their first (0), second (1) or a later step at a touchpoint."""
+        """Return the random draws that each visit uses for one step at a touchpoint.
+
+        A visit's steps at the touchpoint are numbered from 0.
+        """
         if (touchpoint, occurrence) not in self._step_cache:
             self._step_cache[touchpoint, occurrence] = self._draw_step(touchpoint, occurrence)
         return self._step_cache[touchpoint, occurrence]
@@ -154,7 +159,10 @@ class Draws:
 
     @cached_property
     def _key_cache(self) -> dict[int, StructArray]:
-        """Cache of the stream keys for all touchpoints' durations, by occurrence."""
+        """Cache of the random stream keys used to draw durations at touchpoints.
+
+        There is one entry per occurrence of a touchpoint in a visit.
+        """
         return {}
 
     @cached_property

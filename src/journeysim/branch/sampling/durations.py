@@ -46,7 +46,10 @@ class DurationTable:
         return len(self.stream_names) - 1
 
     def add(self, distribution: Distribution, stream: int) -> int:
-        """Add a distribution that is already resolved for a segment and need, and return its index."""
+        """Add a duration distribution to the table and return its index.
+
+        The distribution must already be resolved for a segment and need.
+        """
         number = len(self._rows)
         self._rows.append(())
         self._fill_row(number, distribution, stream)
@@ -70,7 +73,7 @@ class DurationTable:
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Return the keys of all random streams for each of ``occurrences``."""
+        """Return the keys of all random streams for each given repetition of a step."""
         return streams.keys(
             [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
         )

@@ -63,13 +63,16 @@ class DrawId(ColumnArrays):
 
     @classmethod
     def of(cls, low: IntArray, tag: int | IntArray | WordArray, day: IntArray) -> DrawId:
-        """Build draw ids from 32-bit integers, with ``tag`` broadcast as the high word."""
+        """Build the identifiers of random draws from 32-bit integers.
+
+        ``tag`` is broadcast as the high word.
+        """
         high = np.broadcast_to(np.asarray(tag, dtype=np.uint32), low.shape)
         return cls(low.astype(np.uint32), np.ascontiguousarray(high), day.astype(np.uint32))
 
     @property
     def day_number(self) -> IntArray:
-        """Signed day number of each draw id, which is negative before the first day of the run."""
+        """Day number of each random draw, negative for days before the start of the run."""
         return self.day.view(np.int32).astype(np.int64)
 
 
@@ -95,7 +98,10 @@ class RandomStreams:
         return compiled.draw_uniforms(*self._build_counter(address), self._get_key_words(stream))
 
     def pairs(self, stream: str, address: DrawId) -> tuple[FloatArray, FloatArray]:
-        """Draw two independent uniform numbers per person, the first being that of `uniforms`."""
+        """Draw two independent uniform random numbers per person.
+
+        The first number is the one that `uniforms` returns.
+        """
         return compiled.draw_uniform_pairs(*self._build_counter(address), self._get_key_words(stream))
 
     def words(self, stream: str, address: DrawId) -> tuple[WordArray, WordArray]:

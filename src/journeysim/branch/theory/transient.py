@@ -183,7 +183,10 @@ class QueueChain:
         return np.where(busy < self.servers, busy, full)
 
     def map_to_next_period(self, following: QueueChain) -> IntArray:
-        """Map each state to its successor in the next period, where new servers take customers."""
+        """Map each queue state to the state it becomes when the next period starts.
+
+        Any new servers take waiting customers immediately.
+        """
         taken = np.clip(following.servers - self.busy, 0, self.waiting)
         return following.get_state_index(self.busy + taken, self.waiting - taken)
 
@@ -202,7 +205,7 @@ class QueueChain:
         return build_generator(self.states, transitions)
 
     def build_tagged_generator(self) -> sparse.csr_array:
-        """Build the generator matrix for a tagged customer and the customers ahead of them.
+        """Build the Markov generator matrix that tracks one waiting customer's place in the queue.
 
         The tagged customer's own abandonment only removes probability mass.
         """
@@ -225,7 +228,10 @@ class QueueChain:
     def _build_transitions(
         self, where: BoolArray, per_min: FloatArray, busy: int = 0, waiting: int = 0
     ) -> ChainTransitions:
-        """Build transitions from the states in ``where`` that add ``busy`` and ``waiting`` to the state."""
+        """Build Markov chain transitions that change the numbers of busy servers and waiting customers.
+
+        The transitions start from the states in ``where`` and add ``busy`` and ``waiting``.
+        """
         source = np.flatnonzero(where)
         target = self.get_state_index(self.busy[source] + busy, self.waiting[source] + waiting)
         return ChainTransitions(source, target, per_min[source])

@@ -100,7 +100,7 @@ def encode_visit_times(day: IntArray, tick: IntArray) -> IntArray:
 
 
 def get_residual_harm(rules: ComplaintRules) -> float:
-    """Return the share of a bad visit's harm that remains after the customer complains to the bank."""
+    """Return the share of dissatisfaction that remains after a customer complains to the bank."""
     left: float = getattr(rules.harm_left, rules.recovery)
     return left
 
@@ -111,7 +111,7 @@ def is_resolving_complaints(rules: ComplaintRules) -> bool:
 
 
 def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
-    """Return the bonus that learning from complaints adds to visit scores after another month.
+    """Return the improvement in visit scores after another month of learning from complaints.
 
     The bonus ranges from 0 to ``rules.lessons_most``.
 
@@ -131,7 +131,9 @@ def compute_learning_bonus(resolved: int, customers: int, before: float, rules: 
 def update_satisfaction(
     state: State, visits: Visits, behaviour: Behaviour, residual_harm: FloatArray, streams: RandomStreams
 ) -> IntArray:
-    """Update each visitor's satisfaction and remembered harm in ``state`` from a month's visits.
+    """Update each visitor's satisfaction and remembered bad experiences from a month's visits.
+
+    ``state`` is modified in place.
 
     Parameters
     ----------

@@ -17,7 +17,10 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ReputationSnapshot:
-    """A copy of the reputations and recent switches that word of mouth acts through, at month end."""
+    """A month-end copy of the banks' reputations and of customers' recent bank switches.
+
+    Word of mouth acts through these two quantities.
+    """
 
     reputation: FloatArray  # as `State.heard`
     left_bank: IntArray  # as in `State`; needed for churn contagion

@@ -94,7 +94,7 @@ def compute_preference_shares(
 def fit_images(
     state: State, target: FloatArray, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
-    """Fit each bank's brand image so that preferences match the reputations given in the scenario.
+    """Fit each bank's brand image to the reputation that the scenario specifies for the bank.
 
     A permanent image is needed because an initial value of word of mouth would fade within two years.
 
@@ -192,7 +192,9 @@ def build_choice_inputs(
 
 @cache
 def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
-    """Return which banks people consider, shape (choice criteria, distances, 1 + banks, banks).
+    """Return which banks each type of person considers when choosing a bank.
+
+    The shape is (choice criteria, distances, 1 + banks, banks).
 
     The third axis is the bank that the person leaves; index 0 is for new residents.
     """

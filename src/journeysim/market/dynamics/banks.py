@@ -279,7 +279,7 @@ class SimulatedBranch:
         return plan, experience
 
     def _get_valued_needs(self, journey: Journey) -> BoolArray:
-        """Return which needs of a map earn an outcome value instead of a share of the margin.
+        """Return which request types earn their own outcome value instead of part of the margin.
 
         The baseline decides for the needs that it has, because served cases are compared with its own.
         """
@@ -336,7 +336,10 @@ class SimulatedBranch:
 
 @dataclass(frozen=True)
 class ScoreSample:
-    """The scores and harm of a bank's simulated visits, sorted by segment and then by score."""
+    """A sample of a bank's simulated visits, with the score and dissatisfaction of each.
+
+    The visits are sorted by segment and then by score.
+    """
 
     score: FloatArray  # shape (visits,), excluding the visitor's disposition
     harm: FloatArray  # shape (causes, visits)
@@ -344,7 +347,10 @@ class ScoreSample:
 
     @classmethod
     def from_visits(cls, visits: Visits, disposition: FloatArray, segment: IntArray) -> ScoreSample:
-        """Build a score sample from visits, given each visitor's ``disposition`` and ``segment``."""
+        """Build a sample of visit scores from simulated visits.
+
+        ``disposition`` and ``segment`` give each visitor's personal score offset and segment.
+        """
         score = visits.score - disposition
         order = np.lexsort((score, segment))
         return cls(score[order], visits.harm[:, order], segment[order])
@@ -363,7 +369,7 @@ class ScoreSample:
         return np.where(size > 0, first + u * size, u * self.score.size).astype(np.int64)
 
     def estimate_harm(self, score: FloatArray) -> FloatArray:
-        """Estimate the harm of visits from their scores alone, shape (causes, visits).
+        """Estimate the dissatisfaction that visits cause from their scores, shape (causes, visits).
 
         The negative part of each score is split among the causes in the same proportions as in this sample.
         """
@@ -375,7 +381,10 @@ class ScoreSample:
 
 @dataclass(frozen=True)
 class _SampledVisits:
-    """The columns of `Visits` that are shared by all scored banks and all options."""
+    """Visit data shared by all options and by all banks whose visit scores are sampled.
+
+    The fields are columns of `Visits`.
+    """
 
     person: IntArray
     score: FloatArray  # without the visitor's disposition
@@ -443,7 +452,7 @@ class ScoredBank:
     def _sample_scores(
         self, person: IntArray, segment: IntArray, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> _SampledVisits:
-        """Sample visit scores that do not yet include the visitors' dispositions.
+        """Sample visit scores before each visitor's personal offset is added.
 
         The result is shared by all options, and by all banks with the same score distribution.
         """
@@ -461,7 +470,7 @@ class ScoredBank:
         return _SampledVisits(person, score, harm, time, draw_id)
 
     def _add_dispositions(self, sampled: _SampledVisits, state: State) -> Visits:
-        """Add the visitors' dispositions to sampled scores, and return them as visits to this bank."""
+        """Add each visitor's personal offset to the sampled scores, and return the resulting visits."""
         added, harm = state.disposition.take(sampled.person), sampled.harm
         if self.distribution is None:
             score = np.clip(sampled.score + added, -1.0, 1.0)
@@ -474,7 +483,7 @@ class ScoredBank:
         return Visits(sampled.person, bank, score, harm, always, always, sampled.time, sampled.draw_id)
 
     def _limit_disposition_sd(self, distribution: ScoreDistribution) -> float:
-        """Return the standard deviation of dispositions, capped at that of the bank's scores."""
+        """Return the standard deviation of personal score offsets, capped at that of the bank's scores."""
         return min(self.disposition_sd, distribution.sd)
 
 

@@ -271,7 +271,10 @@ def _fit_tenure_curves(
 def _solve_group_factors(
     hazard: FloatArray, target_hazard: FloatArray, group: IntArray, groups: int
 ) -> FloatArray:
-    """Return the factor on each group's hazards that gives the same churn as ``target_hazard``."""
+    """Return, for each customer group, the hazard multiplier that achieves the target churn.
+
+    The target is the churn that ``target_hazard`` gives.
+    """
     target, factor = np.bincount(group, -np.expm1(-target_hazard), groups), np.ones(groups)
     for _ in range(_NEWTON_STEPS):
         lost = np.bincount(group, -np.expm1(-factor[group] * hazard), groups)
@@ -296,7 +299,7 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """Fit the factor on each reason's hazard to the share of churn that is due to service.
+    """Scale the hazard of each churn reason to match the share of churn caused by service.
 
     The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 
@@ -328,7 +331,9 @@ def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatA
 
 
 def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
-    """Return the factor on a group's hazards that gives the same churn as a uniform target hazard.
+    """Return the multiplier on a customer group's churn hazards that achieves a target churn rate.
+
+    The target is the churn that a uniform target hazard gives.
 
     When hazards vary between people, churn is lower than their mean implies. Newton's method converges from
     below, because the retained share is convex in the factor.

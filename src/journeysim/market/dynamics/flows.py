@@ -41,7 +41,7 @@ def find_cells(state: State, is_retained: BoolArray, people: IntArray | slice) -
 
 
 def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
-    """Merge our retained and newly acquired cohorts, so that the array is indexed by bank."""
+    """Combine the counts of our retained and newly acquired customers, giving one row per bank."""
     merged = by_cohort[:RETAINED_COHORT].copy()
     merged[OURS] += by_cohort[RETAINED_COHORT]
     return merged

@@ -120,7 +120,10 @@ class ChurnChoiceModel:
         return MonthEndMoves(moves, sampled, expected)
 
     def _evaluate(self, u: FloatArray | None) -> tuple[CustomerFlows, MoveProbabilities]:
-        """Return the expected flows, and the probabilities of the people who churn at the uniforms ``u``."""
+        """Evaluate the churn model, returning the expected customer flows between banks.
+
+        The probabilities of the people who churn at the uniform random numbers ``u`` are also returned.
+        """
         banks, reasons, capacity = self.state.banks, len(ALL_REASONS), 0 if u is None else u.size
         cells = banks + 1, self.hazard_inputs.segments
         out = market_loops.MoveOutputs(
@@ -233,7 +236,9 @@ def find_custom_hazard_factor(
     month: int,
     streams: RandomStreams,
 ) -> FloatArray | None:
-    """Return the factor that turns the built-in voluntary hazards into the custom churn hazard.
+    """Return the multiplier that makes the built-in churn hazards match a user-defined hazard.
+
+    The multiplier applies to the voluntary hazards only.
 
     Returns None if the custom rules do not define ``churn_hazard``.
     """

@@ -163,7 +163,7 @@ class OptionState:
 
 
 def build_choice_set(option: OptionState, month: int) -> BankChoiceSet:
-    """Return the banks that people can choose from in a month of the horizon.
+    """Return the banks that people can choose from in a given simulated month.
 
     ``month`` is counted from 0 and is negative during the warm-up.
     """

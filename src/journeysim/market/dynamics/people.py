@@ -96,7 +96,10 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
-    """Fill in the missing values, following ``order``, so that the overall mix is close to ``shares``."""
+    """Assign categories to people who have none, so that the overall mix approximates ``shares``.
+
+    The missing values are filled in following ``order``.
+    """
     unassigned = order[values[order] == NOT_GIVEN]
     if unassigned.size:
         given = np.bincount(values[values != NOT_GIVEN], minlength=shares.size)

@@ -55,7 +55,10 @@ def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
 
 
 def count_win_back_warm_up_months(market: Market) -> int:
-    """Return the warm-up months that the baseline's delayed win-back programmes need, or 0 if none."""
+    """Return the months of warm-up needed by programmes that win back former customers.
+
+    Only the baseline's delayed programmes count, and the result is 0 if there are none.
+    """
     delays = [each.after_months for each in market.programmes.values() if is_active(each, market, -1)]
     return max(delays) + CALIBRATION_MONTHS if any(delays) else 0
 
@@ -99,7 +102,10 @@ def compute_programme_effects(
 
 
 def record_movers(option: OptionState, person: IntArray) -> None:
-    """Record the tenure of people who are about to leave their bank, and end their referral effect."""
+    """Record how long each departing customer has been with their bank.
+
+    Any effect of having been referred also ends.
+    """
     if _TENURE_AT_CHURN not in option.memory:
         option.memory[_TENURE_AT_CHURN] = np.zeros(option.state.people, dtype=np.int16)
     option.memory[_TENURE_AT_CHURN][person] = np.minimum(option.state.tenure[person], np.iinfo(np.int16).max)

@@ -134,7 +134,10 @@ _NO_RECOMMENDATIONS = np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int64)
 
 
 def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[IntArray, IntArray]:
-    """Return (sender, recipient) of the good first-hand stories about our bank."""
+    """Return who recommended our bank to whom, as (sender, recipient).
+
+    A recommendation is a good first-hand story.
+    """
     chosen = ((stories.bank == OURS) & (stories.sign > 0) & (stories.depth == 0))[exposures.story]
     if exposures.hops is not None:
         chosen &= exposures.hops == 1
@@ -146,7 +149,9 @@ def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[In
 def compute_custom_hazard_factor(
     option: OptionState, state: State, voluntary: FloatArray, month: int, streams: RandomStreams
 ) -> FloatArray:
-    """Return the factor on each person's voluntary hazards that implements a custom churn hazard.
+    """Return the multiplier on each person's churn hazards that applies a user-defined hazard.
+
+    The multiplier applies to the voluntary hazards only.
 
     Parameters
     ----------

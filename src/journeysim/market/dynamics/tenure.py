@@ -43,7 +43,10 @@ _MIN_PROPENSITY = 1e-200
 
 @dataclass(frozen=True)
 class TenureCurve:
-    """The survival curve of a customer cohort, and the churn of a customer base made of such cohorts."""
+    """A survival curve that gives the share of customers who remain after each length of time.
+
+    It also gives the churn of a customer base whose cohorts all follow the curve.
+    """
 
     level: float  # annual voluntary hazard of a customer with propensity 1 who is no longer a newcomer
     variance: float  # variance of the propensity among new customers; the square of `ChurnRules.spread`
@@ -53,12 +56,15 @@ class TenureCurve:
 
     @classmethod
     def from_rules(cls, rules: ChurnRules) -> TenureCurve:
-        """Return the survival curve with the shape given by the churn parameters and a level of 1."""
+        """Build an unscaled customer survival curve (level 1) from the churn parameters."""
         variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
 
     def cumulative_hazard(self, months: FloatArray | IntArray) -> FloatArray:
-        """Return the cumulative voluntary hazard of a customer with propensity 1 up to each tenure."""
+        """Return the cumulative hazard of switching banks, by time as a customer.
+
+        The hazard is that of a customer with a churn propensity of 1.
+        """
         weighted = months + (self.newcomer - 1) * np.minimum(months, self.newcomer_months)
         return np.asarray(self.level * weighted / MONTHS_PER_YEAR)
 
@@ -88,7 +94,7 @@ class TenureCurve:
         return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
     def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
-        """Return this curve with its level solved so that ``churn(curve)`` equals ``target``."""
+        """Return the survival curve rescaled so that ``churn(curve)`` equals ``target``."""
         low, high = _LOG_LEVEL_BOUNDS
         for _ in range(_BISECTIONS):
             middle = (low + high) / 2
@@ -112,7 +118,9 @@ class TenureCurve:
 
 
 def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCurve]:
-    """Return the baseline's tenure curve for each segment that has a churn rate or a spread.
+    """Fit the baseline's customer survival curve for each segment.
+
+    Only segments with a churn rate or a spread of churn propensities have a curve.
 
     The keys are segment indices.
     """
@@ -130,7 +138,10 @@ def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCu
 def sample_initial_tenures(
     state: State, curves: dict[int, TenureCurve], rules: ChurnRules, streams: RandomStreams
 ) -> None:
-    """Sample steady-state tenures and churn propensities into ``state`` for segments with a curve."""
+    """Sample how long each person has been a customer, and how prone they are to churn.
+
+    The steady-state values are written to ``state`` for segments that have a tenure curve.
+    """
     if rules.spread != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():

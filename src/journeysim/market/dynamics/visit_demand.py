@@ -46,12 +46,15 @@ class BranchDemand:
 
     @property
     def changed_visits(self) -> dict[int, ExpectedVisits]:
-        """Expected visits by the month in which they would normally occur; empty if `is_unchanged`."""
+        """Expected visits per month before any rescheduling, or empty if demand is unchanged.
+
+        See `is_unchanged`.
+        """
         return {} if self.is_unchanged else self.visits_by_month
 
     @property
     def visits_by_month(self) -> dict[int, ExpectedVisits]:
-        """Expected visits by the month in which they would normally occur, even if `is_unchanged`."""
+        """Expected visits per month before any rescheduling, computed even if demand is unchanged."""
         return self._monthly_visits[0]
 
     @property

@@ -28,7 +28,9 @@ _MIN_CHURN_FACTOR = 0.01
 def calibrate_to_steady_state(
     option: OptionState, effects: ProgrammeEffects | None, month: int, elapsed: int, streams: RandomStreams
 ) -> FloatArray:
-    """Fit the banks' images and ``option.calibration`` to one month of the warm-up.
+    """Calibrate the market to stay in a steady state, using one month of the warm-up.
+
+    The banks' brand images and ``option.calibration`` are fitted.
 
     Parameters
     ----------

@@ -14,7 +14,7 @@ from journeysim.units import BoolArray
 
 @dataclass(frozen=True)
 class PendingWithdrawals:
-    """The withdrawals from cases that have been decided but have not yet taken place.
+    """Scheduled future withdrawals, in which customers give up on their open cases.
 
     A withdrawal is decided at the contact before the delay, but experienced when the customer's patience
     ends. It then counts like a visit that was abandoned after waiting.
@@ -25,7 +25,10 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return a copy that includes the withdrawals decided in a batch of days, each with ``score``."""
+        """Return a copy of the schedule with the customer withdrawals from a batch of days added.
+
+        Each new withdrawal has the given ``score``.
+        """
         if batch.endings is None or not (rows := np.flatnonzero(batch.withdrawn)).size:
             return self
         origin = batch.arrivals.draw_id[rows]
