@@ -50,7 +50,7 @@ def test_known_and_named_columns_of_a_wide_log_are_read_wherever_they_are(tmp_pa
     log = read_tickets([file], {"need": "zz"})
     assert log.rows["need"].to_list() == columns["zz"]
     assert log.rows["ended"].dt.strftime("%F %T").to_list() == TICKETS["ended"]
-    assert any("very wide: 104 columns such as x196" in line for line in log.reading)
+    assert any("very wide: 104 columns, such as x196" in line for line in log.reading)
     assert RowReader(file, {"value": "x299"}).get_raw("value").to_list() == ["1"] * 10
 
 
