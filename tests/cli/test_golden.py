@@ -25,7 +25,7 @@ def test_answer_comes_before_the_best_improvements(searched):
     assert lines[1] == "Which small improvement to Today gives the best return on its cost?"
     assert lines[3].startswith("Answer ")
     assert "and 1 more" in lines
-    assert "With only 2 simulations, a different random seed" in searched.stdout
+    assert "Only 2 simulations were run, so another random seed" in searched.stdout
     assert len(lines) <= 32
     assert max(map(len, lines)) <= 100
 

@@ -101,12 +101,12 @@ def test_package_version_change_is_reported_once(shared_cli, chosen):
     again = shared_cli(*CHOICE, "--jobs", "1")
     assert again.returncode == 0, again.stderr
     (note,) = [line for line in again.stderr.splitlines() if line.startswith("note: ")]
-    assert note.startswith("note: the run was started with different package versions: numpy (saved: 0.1,")
+    assert note.startswith("note: the run was started with different package versions: numpy was 0.1")
     # The note also appears if only the selection's own folder has different versions.
     (fresh,) = (shared_cli.folder / "runs").glob("*best-again*/run.json")
     fresh.write_text(fresh.read_text(encoding="utf-8").replace('"0.1"', f'"{np.__version__}"'))
     again = shared_cli(*CHOICE, "--jobs", "1")
     assert (
-        again.stderr.count("note: the run was started with different package versions: numpy (saved: 0.1,")
+        again.stderr.count("note: the run was started with different package versions: numpy was 0.1")
         == 1
     )

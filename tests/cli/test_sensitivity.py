@@ -22,7 +22,7 @@ def test_answer_comes_before_the_influential_parameters(answered):
     lines = answered.stdout.splitlines()
     assert lines[1] == "What does the effect of One more teller on the mean wait depend on?"
     assert lines[3].startswith("Answer          One more teller ")
-    assert "With only 3 simulations, a different random seed" in answered.stdout
+    assert "Only 3 simulations were run, so another random seed" in answered.stdout
     assert max(map(len, lines)) <= 100
     assert "testing 4 values of 2 assumptions, 3 simulations each" in answered.stderr
 
@@ -78,7 +78,7 @@ def test_export_of_a_run_without_steps_is_rejected_with_a_hint(shared_cli, answe
     (folder,) = (shared_cli.folder / "runs").iterdir()
     refused = shared_cli("export", str(folder), "--format", "xes")
     assert refused.returncode == 2
-    assert "hint: journeysim run SCENARIO --steps" in refused.stderr
+    assert "hint: save them with journeysim run SCENARIO --steps" in refused.stderr
     assert not (folder / "exports").exists()
 
 

@@ -29,7 +29,7 @@ def test_stopping_rule_reports_replication_count_and_reason(stopping):
     count = document["stop"]["replications"]
     assert document["stop"]["reason"] == "reached"
     assert 20 < count < 60
-    assert stopped.startswith(f"Stopped after {count} simulations: wait_mean_min ±0.")
+    assert stopped.startswith(f"Stopped after {count} replications: wait_mean_min ±0.")
     assert "(target 0.13)" in stopped
     assert done.stdout.splitlines()[1].startswith(f"{count} simulations of 2 days")
     assert {option["replications"] for option in document["options"]} == {count}

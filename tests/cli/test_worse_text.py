@@ -99,9 +99,9 @@ def test_ended_causes_are_listed_last(tmp_path):
 def test_improved_branches_are_named_if_none_got_worse(tmp_path):
     more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(IN_TIME, z_score=-6))
     text = lines(tmp_path, branch("Elche"), branch("León", more))
-    assert "none of the 2 branches got clearly worse; better: León (more staff)" in text
+    assert "none of the 2 branches got clearly worse; improved: León (more staff)" in text
     assert "58 more customers a day are served within 10 min." in text
-    assert "better" not in lines(tmp_path, branch("Elche"))
+    assert "improved" not in lines(tmp_path, branch("Elche"))
 
 
 def test_branches_with_missing_records_are_flagged(tmp_path):
