@@ -33,11 +33,23 @@ RANGE_REWRITES = {
     r" +\[(?:0<=x<=9223372036854775807|x>=0)\]": "",
     r" +\[(?:x>=1|1<=x<=1000000)\]": "",
     r" +\[(?:x>=(\d+)|(\d+)<=x<=1000000)\]": r" At least \1\2.",
-    r" +\[(\d+)<=x<=(\d+)\]": r" \1 to \2.",
+    r" +\[(\d+)<=x<=(\d+)\]": r" The allowed range is \1 to \2.",
     r"; default: \S+ +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r". Default: \1.",
     r" +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r" Default: \1.",
+    r"; default: ": ". The default is ",
 }
 """Regular expressions that rewrite Typer's bracketed ranges and defaults as sentences."""
+METRIC_REWRITES = {
+    r"^(?:the )?(?!our )": "the ",
+    r": (?=share)": " is the ",
+    r": (?=our )": " is ",
+    r"; stored as (.*), shown": r". It is stored as \1 and shown",
+    r"; only with": ". It is reported only with",
+    r"; also reported": ". It is also reported",
+    # The manual's tests identify the threshold for good visits by the list item that follows it.
+    r"(?<!or more)$": ".",
+}
+"""Regular expressions that rewrite a metric's short definition as sentences."""
 SELF_EXPLANATORY_KEYS = {
     "column", "file", "high", "low", "mean", "median", "mode", "of", "sd", "share", "values",
 }  # fmt: skip
@@ -67,7 +79,7 @@ def render_schema_reference(schema: Schema) -> str:
             inner: dict[str, str] = {}
             for form in _list_variants(part):
                 inner |= _format_keys(kinds[form] | {"required": []}, kinds, titles)
-            lines += ["", "Keys used in these forms:", ""]
+            lines += ["", "These forms use the following keys.", ""]
             lines += [line for key, line in inner.items() if key.split(":")[0] not in SELF_EXPLANATORY_KEYS]
     return "\n".join(lines).replace("``", "`") + "\n"
 
@@ -102,8 +114,8 @@ that differ from that preset. Give each value's source in a comment at the end o
 that have none.
 
 You can also set any parameter below as `behaviour.PATH`: under `set` in a scenario or an option, under
-`grid`, or with `--set`. Where two values are shown, the first is from `rules-of-thumb` and the second from
-`evidence` ([why the presets differ](../explanation/training-and-evidence.md)). Values without a source are
+`grid`, or with `--set`. A parameter is shown in **bold** if its value [differs between the
+presets](../explanation/training-and-evidence.md) `rules-of-thumb` and `evidence`. Values without a source are
 assumptions. In `evidence`, values whose only source is service training also count as assumptions. Scores and
 satisfaction range from −1 to 1.
 """
@@ -124,16 +136,35 @@ def render_behaviour_reference() -> str:
         kind = schema["properties"][section]["$ref"].rsplit("/", 1)[1]
         lines += ["", f"## {section}", "", schema["$defs"][kind]["description"], ""]
         for row in rows:
-            first, *others = dict.fromkeys(parameter.text for parameter in row)
-            value = " or ".join(f"`{text}`" for text in [f"{row[0].path}: {first}", *others])
-            mark = "**" if others else ""
-            origins = dict.fromkeys(parameter.source for parameter in row)
-            if not others:
-                for assumed in ["assumption", *(f"assumption; {origin}" for origin in list(origins))]:
-                    origins.pop(assumed, None)
-            sourced = "; ".join(f"*{origin}*" for origin in origins)
-            lines.append(f"- {mark}{value}{mark}: {row[0].meaning} {sourced}".rstrip())
+            lines.append(_format_parameter(dict(zip(PRESETS, row, strict=True))))
     return "\n".join(lines) + "\n"
+
+
+def _format_parameter(by_preset: Mapping[str, Any]) -> str:
+    """Return the Markdown list item for a behaviour parameter, with its value and source in each preset."""
+    first = next(iter(by_preset.values()))
+    shown, sentences = f"`{first.path}: {first.text}`", [first.meaning]
+    sources = {preset: parameter.source for preset, parameter in by_preset.items()}
+    if len({parameter.text for parameter in by_preset.values()}) > 1:
+        shown = f"**{shown}**"
+        values = (f"`{parameter.text}` in the `{preset}` preset" for preset, parameter in by_preset.items())
+        sentences.append(f"The value is {' and '.join(values)}.")
+    else:
+        assumed = {"assumption", *(f"assumption; {source}" for source in sources.values())}
+        sources = {preset: source for preset, source in sources.items() if source not in assumed}
+    if len(set(sources.values())) == 1:
+        sentences.append(_format_source(next(iter(sources.values()))))
+    else:
+        sentences += [_format_source(source, preset) for preset, source in sources.items()]
+    return f"- {shown}: {' '.join(sentences)}"
+
+
+def _format_source(source: str, preset: str = "") -> str:
+    """Return a sentence that gives the source of a value, naming the preset if one is given."""
+    if assumed := re.fullmatch(r"assumption(?:[;:,] (.*))?", source):
+        subject = f"The `{preset}` value" if preset else "The value"
+        return f"{subject} is an assumption{f': {assumed[1]}' if assumed[1] else ''}".rstrip(".") + "."
+    return f"Source{f' of the `{preset}` value' if preset else ''}: {source.rstrip('.')}."
 
 
 _METRICS_INTRO = """\
@@ -145,7 +176,8 @@ staff group. Each metric is computed over all days of a replication and then ave
 Names that end in `_fraction` are shares, and names that end in `_min` are in minutes.
 """
 _METRIC_GROUP_INTROS = {
-    "visits": 'A visit\'s wait is the total over all its queues. For a touchpoint, read "step" for "visit".',
+    "visits": "A visit's wait is the total over all its queues. When a metric is reported for one "
+    "touchpoint, it describes the steps at that touchpoint instead of whole visits.",
     "customers": "These metrics require a `market` in the scenario. `lost` and `acquired` exclude the "
     "customers that an option loses or gains "
     "[on its first day](../explanation/market.md#who-comes-in-an-option).",
@@ -161,8 +193,17 @@ def render_metric_reference() -> str:
     lines = [_METRICS_INTRO.rstrip()]
     for about, introduction in _METRIC_GROUP_INTROS.items():
         lines += ["", f"## {about.capitalize()}", "", introduction, ""]
-        lines += [f"- `{name}`: {entry.meaning}" for name, entry in METRICS.items() if entry.about == about]
+        lines += [
+            _format_metric(name, entry.meaning) for name, entry in METRICS.items() if entry.about == about
+        ]
     return "\n".join(lines) + "\n"
+
+
+def _format_metric(name: str, meaning: str) -> str:
+    """Return the Markdown list item that defines a metric."""
+    for pattern, words in METRIC_REWRITES.items():
+        meaning = re.sub(pattern, words, meaning)
+    return f"- `{name}`: {meaning[0].upper()}{meaning[1:]}"
 
 
 def _iter_models(schema: Schema) -> Iterator[tuple[str, Schema]]:
@@ -206,8 +247,7 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
     """Return a Markdown list item for each key of a model, indexed by the key and its description.
 
     Each item shows the key as it appears in a file, with an example of each form. The description is followed
-    by
-    any allowed values and limits. Keys with nested keys link to their section.
+    by any allowed values and limits. Keys with nested keys link to their section.
     """
     required = set(part.get("required", ()))
     lines = {}
@@ -221,7 +261,7 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
             examples = []
         first, *others = [_format_flow_yaml(example) for example in examples] or [""]
         shown = " or ".join(f"`{text}`" for text in [f"{key}: {first}".removesuffix(": "), *others])
-        notes = [] if examples or f"`{words[0]}`" in description else [f"`{word}`" for word in words]
+        notes = [] if examples or f"`{words[0]}`" in description else [_format_choices(words)]
         notes += dict.fromkeys(filter(None, map(_format_limits, leaves)))
         for name in _iter_references(value):
             if name in titles or name in SEPARATE_PAGES:
@@ -233,10 +273,20 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
     return lines
 
 
+def _format_choices(words: list[str]) -> str:
+    """Return a sentence that lists the words allowed as a key's value."""
+    *others, last = (f"`{word}`" for word in words)
+    return f"The allowed values are {', '.join(others)} and {last}." if others else f"The value is {last}."
+
+
 def _format_limits(leaf: Schema) -> str:
     """Format a number's allowed range, or return an empty string if the range is unremarkable."""
     low, high = leaf.get("minimum", leaf.get("exclusiveMinimum")), leaf.get("maximum")
-    return "" if high is None or high > 10_000 or (low, high) == (0, 1) else f"({low:g}…{high:g})"
+    if high is None or high > 10_000 or (low, high) == (0, 1):
+        return ""
+    if "exclusiveMinimum" in leaf:
+        return f"The value must be above {low:g} and at most {high:g}."
+    return f"The allowed range is {low:g} to {high:g}."
 
 
 def _format_flow_yaml(example: Any) -> str:
@@ -253,7 +303,7 @@ _COMMANDS_INTRO = """\
 # Commands
 
 `journeysim --help` lists the commands, and `journeysim COMMAND --help` prints the same information as this
-page. **Bold** arguments are required. Options listed after "also" are described under [Shared
+page. **Bold** arguments are required. Options that several commands accept are described under [Shared
 options](#shared-options). Tables are written to stdout, and progress and messages to stderr.
 """
 
@@ -274,7 +324,7 @@ def render_command_reference() -> str:
         also = [f"`{option}`" for option, line in usages[name].items() if line in shared]
         lines += ["", f"## {name}", "", *_format_help(command), ""]
         lines += [line for line in usages[name].values() if line not in shared]
-        lines += [f"- also {', '.join(also)}"] if also else []
+        lines += [f"- also see [Shared options](#shared-options) for {', '.join(also)}."] if also else []
     return "\n".join([*lines, "", "## Shared options", "", *shared]) + "\n"
 
 
