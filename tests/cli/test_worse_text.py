@@ -85,7 +85,7 @@ def test_only_the_three_worst_branches_get_their_own_sentence(tmp_path):
     text = lines(tmp_path, *more)
     assert "5 of 5 branches got worse: B0 (higher demand), B1 (higher demand), B2" in text
     assert "and 2 more B0: 20% more customers since 12 April." in text
-    assert "Also: B3, 20% more customers since 12 April: 57 a day; B4, " in text
+    assert "Also: B3, 20% more customers since 12 April: 57 customers a day affected; B4, " in text
 
 
 def test_ended_causes_are_listed_last(tmp_path):
