@@ -43,7 +43,7 @@ _MAX_LISTED_NAMES = 3
 
 @dataclass(frozen=True)
 class InertKey:
-    """A key that an option changes but that cannot affect the simulation."""
+    """A setting that an option changes but that cannot affect the simulation."""
 
     path: Loc
     requirement: Requirement  # the requirement that the option does not meet
@@ -51,13 +51,16 @@ class InertKey:
 
     @property
     def reason(self) -> str:
-        """A clause that explains why the key has no effect, to be passed to `translate_lazy`."""
+        """An explanation of why the changed setting has no effect on the simulation.
+
+        The text is a clause to be passed to `translate_lazy`.
+        """
         return lazy_format(self.requirement.reason, key=format_loc(self.path))
 
 
 @dataclass(frozen=True)
 class OptionEffect:
-    """The keys that an option changes, split into those that can and cannot affect the simulation."""
+    """The settings that an option changes, grouped by whether they can affect the simulation."""
 
     effective: tuple[Loc, ...]
     inert: tuple[InertKey, ...]
@@ -79,7 +82,7 @@ class OptionEffect:
 
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
-    """Compare an option with the baseline and return which of its changed keys can have an effect."""
+    """Find which of an option's changes from the baseline can affect the simulation."""
     return _find_effect(IdentityKey(option, baseline))
 
 
@@ -100,7 +103,7 @@ def _find_effect(options: IdentityKey) -> OptionEffect:
 
 
 def allow_custom_spread(scenario: Scenario) -> Scenario:
-    """Return a scenario that is marked as using a custom ``spread`` rule.
+    """Return the scenario marked as using a custom word-of-mouth model (a ``spread`` rule).
 
     Stories then spread even with ``model: none``, so the warnings about missing word of mouth are removed.
     """
@@ -117,7 +120,7 @@ def allow_custom_spread(scenario: Scenario) -> Scenario:
 
 
 def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
-    """Yield (path, before, after) for each innermost key in which two validated values differ."""
+    """Compare two nested settings and yield (path, before, after) for each value that differs."""
     if before is after:
         return
     if isinstance(before, BaseModel) and type(before) is type(after):
@@ -151,7 +154,10 @@ def _are_model_tuples(before: Any, after: Any) -> bool:
 
 
 def _compare_options(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
-    """Yield every key of the maps, the behaviour and the market in which two options differ."""
+    """Yield every setting that differs between two options.
+
+    The journey maps, the behaviour and the market are all compared.
+    """
     yield from _compare_maps(option, baseline)
     differences = _compare(baseline.behaviour, option.behaviour, ("behaviour",))
     yield from (each for each in differences if each[0] != ("behaviour", "known"))
@@ -188,7 +194,10 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
 
 
 def _is_outside_horizon(option: Option) -> bool:
-    """Return whether an option's period is outside both the horizon and the months of the NPV."""
+    """Return whether an option applies only on dates that cannot affect the results.
+
+    Such dates are outside both the horizon and the months of the NPV.
+    """
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
     first = option.market.first_day
@@ -211,7 +220,7 @@ def _compare_markets(market: Market, baseline: Market) -> Iterator[_KeyDifferenc
 def warn_of_inert_changes(
     scenario: Document, options: Sequence[Option], baseline: Option, changes: Mapping[str, Sequence[Patch]]
 ) -> Iterator[Problem]:
-    """Yield a warning for each option, and each key that an option sets, that has no effect.
+    """Yield a warning for each option or changed setting that has no effect on the simulation.
 
     Parameters
     ----------
@@ -288,7 +297,7 @@ def _choose_hint(effect: OptionEffect, patches: Sequence[Patch]) -> str:
 
 
 def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterator[Problem]:
-    """Yield a warning for each programme and event of the baseline that has no effect."""
+    """Yield a warning for each baseline programme or publicity event that has no effect."""
     for section in ("programmes", "events") if baseline.market is not None else ():
         for name, value in getattr(baseline.market, section).items():
             change = KeyChange(("market", section, name), None, value, baseline, baseline)
@@ -305,7 +314,9 @@ def _get_parts(patch: Patch) -> list[str]:
 
 
 def _covers_path(patch: Patch, path: Loc) -> bool:
-    """Return whether a patch sets the given key, a section that contains it or a part of it.
+    """Return whether an option's change affects the given key.
+
+    The patch can set the key itself, a section that contains the key, or a part of its value.
 
     Patches refer to rules by name, so an index in the path matches any name.
     """
@@ -314,7 +325,7 @@ def _covers_path(patch: Patch, path: Loc) -> bool:
 
 
 def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]:
-    """Yield the keys without effect that a patch sets explicitly.
+    """Yield the settings that an option explicitly changes but that have no effect.
 
     Labels inside a section that does have an effect are skipped.
     """

@@ -48,7 +48,7 @@ class KeyChange:
 
 @dataclass(frozen=True)
 class Requirement:
-    """A condition under which the simulation reads a key of an option."""
+    """A condition that must hold for a setting to affect the simulation."""
 
     is_met: Callable[[KeyChange], bool]
     reason: str  # why the key is otherwise inert; a translatable message with the placeholder {key}
@@ -68,7 +68,10 @@ _CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is ignored
 
 
 def _suggest_programme(change: KeyChange) -> str:
-    """Return a hint that suggests a programme with the same effect as an option's churn rate."""
+    """Return a hint to use a retention programme instead of changing an option's churn rate.
+
+    The suggested programme has the same effect.
+    """
     before, after = change.baseline.behaviour.leaving, change.option.behaviour.leaving
     involuntary = before.died + before.moved
     voluntary = compute_annual_hazard(before) - involuntary
@@ -107,7 +110,10 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a check that the changed programme passes ``test`` in the option or in the baseline."""
+    """Return a function that checks whether a changed customer programme satisfies ``test``.
+
+    The programme can satisfy it in either the option or the baseline.
+    """
 
     def is_met(change: KeyChange) -> bool:
         name = str(change.path[2])
@@ -373,7 +379,10 @@ SHARED_MARKET_KEYS = tuple(path[1] for path, requirements in KEY_USES.items() if
 
 @lru_cache(maxsize=4096)
 def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
-    """Return the requirements of the most specific `KEY_USES` entry that covers a path, or None."""
+    """Return the conditions under which a setting affects the simulation, or None if not listed.
+
+    They come from the most specific `KEY_USES` entry that covers the setting's path.
+    """
     covering = [
         pattern
         for pattern in KEY_USES
@@ -384,5 +393,8 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
 
 
 def find_unmet_requirement(change: KeyChange) -> Requirement | None:
-    """Return the first requirement that a change does not meet, or None if it can have an effect."""
+    """Return the first unmet condition that stops a changed setting from having an effect.
+
+    The result is None if the change can have an effect.
+    """
     return next((each for each in find_requirements(change.path) or () if not each.is_met(change)), None)

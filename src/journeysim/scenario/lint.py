@@ -120,7 +120,7 @@ def _check_demand_change(
 
 
 def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if churn contagion or the relaying of stories is close to self-sustaining."""
+    """Warn if churn or word of mouth would spread between people almost without dying out."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
         network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
@@ -134,7 +134,7 @@ def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour
 
 
 def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if a bank is so large that it must shrink, because its outflow exceeds any possible inflow.
+    """Warn if a bank is so large that rivals cannot supply enough customers to replace its churn.
 
     Let L be the total churn, of which a share v is voluntary. A bank with market share s loses ``s L``
     customers and gains at most ``(1 - s) v L + (1 - v) L``.
@@ -236,7 +236,7 @@ def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> It
 def _find_assumed_demand(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> Iterator[tuple[str, str]]:
-    """Yield (warning, example fix) for each new opening day or time whose demand has to be assumed.
+    """Yield a warning and an example fix for each new opening day or time with no demand data.
 
     A new day gets as many customers as other days, unless the map has an entry for that day alone. The day
     stays closed if the map has no arrivals for it.

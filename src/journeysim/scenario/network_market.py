@@ -61,7 +61,10 @@ class MarketNetwork:
         return 1 - sum(self.shares.values())
 
     def update_rivals(self, rivals: dict[str, RivalFile]) -> dict[str, RivalFile]:
-        """Return an option's rivals with their market shares counted from the network, if it defines them."""
+        """Return the rival banks with market shares taken from the user's social network.
+
+        The shares are counted only if the network defines them.
+        """
         if not self.defines_banks:
             return rivals
         counted = {
@@ -73,14 +76,20 @@ class MarketNetwork:
         }
 
     def check_segments(self, journey: Journey) -> Iterator[Problem]:
-        """Yield a problem for each node segment that has no share in the journey map."""
+        """Yield an error for each customer segment that is in the network but not in the journey map.
+
+        A segment counts as missing if the map gives it no share.
+        """
         known = [name for name, segment in journey.segments.items() if segment.share]
         for name in self.edges.segments:
             if name not in known:
                 yield self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
-        """Yield a problem if the network has an unknown bank, or too many nodes for a bank or the market."""
+        """Yield an error if the social network does not fit the market.
+
+        The network can name an unknown bank, or have too many nodes for a bank or for the market.
+        """
         shares = {"": self._our_share} | {name: share for name, share in self.shares.items() if share}
         min_customers = _count_customers(self.edges.size, self._our_share)
         crowded = []
@@ -177,13 +186,16 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return our number of customers in the smallest market that has at least ``people`` people."""
+    """Return how many customers our bank needs for the market to hold at least ``people`` people."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 
 
 def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
-    """Rename the bank "ours", in any letter case, to the empty name that our bank has in a `Market`."""
+    """Replace the bank name "ours" with the empty string that identifies our bank internally.
+
+    The name is matched in any letter case. See `Market`.
+    """
     ours = [nodes for name, nodes in banks.items() if name.lower() == OUR_BANK_NAME]
     rivals = {name: nodes for name, nodes in banks.items() if name.lower() != OUR_BANK_NAME}
     return ({"": np.concatenate(ours)} if ours else {}) | rivals
@@ -200,7 +212,7 @@ def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: Market
 
 
 def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
-    """Warn if the counts from the network's nodes override numbers that the scenario states."""
+    """Warn if customer counts from the social network override those given in the scenario."""
     problem = "the network gives the bank of every node, so its counts override those in the scenario"
     if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
         found = lazy_format("{} nodes, {} customers", counted.customers, market.customers)

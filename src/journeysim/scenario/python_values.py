@@ -59,7 +59,7 @@ def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) ->
 
 
 def _list_levels(levels: Any) -> Any:
-    """Return the values of one grid path as a list, whatever kind of iterable holds them."""
+    """Return the values to try for one parameter of a grid, converting any iterable to a list."""
     is_single = isinstance(levels, str | bytes | Mapping) or getattr(levels, "ndim", None) == 0
     return _list_values(levels) if isinstance(levels, Iterable) and not is_single else levels
 
@@ -83,7 +83,9 @@ def build_document(scenario: Mapping[str, Any]) -> Document:
 
 
 def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | Patch, ...]:
-    """Convert changes to a tuple of patches or strings, adding any network files to ``attached``.
+    """Convert changes given as Python objects to a tuple of `Patch` objects or strings.
+
+    Any network files are added to ``attached``.
 
     Raises
     ------

@@ -31,7 +31,9 @@ from journeysim.scenario.scenario import Scenario, Variant
 def load_variants(
     base: Scenario, document: Document, map_folder: Path | None, load: Callable[[Sequence[Patch]], Scenario]
 ) -> Scenario:
-    """Load every variant that a scenario defines, and return the scenario with them and their warnings.
+    """Load a scenario's variants (alternative sets of assumptions) and attach them to the scenario.
+
+    The returned scenario also includes the variants' warnings.
 
     Parameters
     ----------
@@ -82,7 +84,10 @@ def _read_patches(document: Document, loc: Loc) -> list[Patch]:
 
 
 def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> list[Problem]:
-    """Merge the variants' problems, adding variant names to any problem that not all variants have."""
+    """Merge the errors and warnings from all scenario variants into one list.
+
+    A problem that affects only some of the variants is labelled with their names.
+    """
     names: dict[Problem, list[str]] = {}
     for name, problems in by_variant.items():
         for problem in dict.fromkeys(problems):

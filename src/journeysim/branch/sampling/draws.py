@@ -119,13 +119,10 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """Percentile rank (0 to 1) of each visit's recorded service time, by touchpoint.
+        """Percentile rank (0 to 1) of each visit's recorded duration for its first service, by touchpoint.
 
-        Only the visit's first service has a recorded time.
-
-        The level is the share of recorded services that are shorter, or NaN if the log has no duration. A
-        service
-        therefore keeps its rank among the others, whatever distribution the map specifies.
+        The rank is the share of recorded services that are shorter, or NaN if the log has no duration.
+        A service therefore keeps its rank among the others, whatever distribution the map specifies.
         """
         log = self.plan.recorded
         if log is None:

@@ -59,7 +59,9 @@ def _is_table(value: Any) -> bool:
 
 
 def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
-    """Attach a graph or table as data files, and return the ``network`` entry that refers to them.
+    """Attach a social network to a scenario as data files.
+
+    The network is a graph or a table. The ``network`` entry that refers to the files is returned.
 
     Other keys, such as ``strong_from``, are preserved.
     """
@@ -195,7 +197,10 @@ def _convert_names(values: Iterable[Any]) -> pl.Series:
 
 
 def _convert_strengths(values: Sequence[Any]) -> pl.Series:
-    """Return tie strengths as "strong" and "weak" (converting True and False), or as numeric weights."""
+    """Convert the strengths of social ties to "strong" or "weak", or to numeric weights.
+
+    True and False become "strong" and "weak".
+    """
     plain = [value.item() if hasattr(value, "item") else value for value in values]
     if all(isinstance(value, bool) for value in plain):
         plain = ["strong" if value else "weak" for value in plain]

@@ -25,7 +25,10 @@ STRENGTHS = ["strong", "weak"]
 
 @dataclass(frozen=True, eq=False)
 class EdgeList:
-    """A user's network before it is placed in a market, with nodes numbered in order of their ids."""
+    """A social network as read from the user's files, before it is placed in a market.
+
+    The nodes are numbered in order of their ids.
+    """
 
     ids: pl.Series  # the user's id of each node: integers or text
     numbers: IntArray | None  # the ids as integers, if all of them are integers
@@ -42,7 +45,9 @@ class EdgeList:
         return self.ids.len()
 
     def to_network(self, people: int) -> Network:
-        """Place the nodes in a market of at least `size` people, in which the other people have no ties.
+        """Build a market's social network from the edge list, adding unconnected people if needed.
+
+        The market has at least `size` people.
 
         Integer ids from 0 to ``people - 1`` are used as person numbers. Otherwise the nodes are the first
         people of the market.
@@ -112,7 +117,10 @@ def _open_file(document: Document, name: str) -> Iterator[DataFile]:
 
 
 def _read_nodes(form: NodesForm, document: Document) -> tuple[pl.DataFrame | None, list[Problem]]:
-    """Read the table of nodes: ``id`` and, if specified, ``bank`` and ``segment`` (null where empty)."""
+    """Read the table that lists the people in a social network.
+
+    The columns are ``id`` and, if specified, ``bank`` and ``segment`` (null where empty).
+    """
     with _open_file(document, form.file) as file:
         rows = RowReader(
             file, {"id": form.id, "bank": form.bank, "segment": form.segment}, max_rows=MAX_NETWORK_ROWS
@@ -201,7 +209,7 @@ def _read_weights(rows: RowReader) -> FloatArray | None:
 
 
 def _number_nodes(columns: list[pl.Series]) -> tuple[pl.Series, IntArray | None, list[IntArray]]:
-    """Number the nodes that appear in some columns of ids.
+    """Assign a node number to each distinct person id in the given columns.
 
     Returns the distinct ids in ascending order, their integer values (None for text ids), and each column
     converted to node numbers.
@@ -227,7 +235,10 @@ def _group_nodes(names: pl.Series, node: IntArray) -> dict[str, IntArray]:
 def _find_distinct_ties(
     rows: RowReader, person: IntArray, other: IntArray, strong: BoolArray, nodes: int
 ) -> tuple[IntArray, IntArray]:
-    """Return the first row of each tie and the tie of each row, rejecting self-loops and duplicates."""
+    """Identify the distinct social ties in an edge table, rejecting self-loops and duplicates.
+
+    Return the first row of each tie and the tie of each row.
+    """
     pair = np.minimum(person, other) * nodes + np.maximum(person, other)
     _refuse(rows, "to", person == other, "a person cannot be tied to themselves")
     directed = 2 * pair + (person > other)

@@ -76,7 +76,7 @@ class Network:
 
     @property
     def onward_ties(self) -> float:
-        """Mean number of further ties of the person at the end of a random tie (the mean excess degree).
+        """Mean number of other friends that a person's friend has (the mean excess degree).
 
         The value is 0 for a network without ties.
 
@@ -209,7 +209,7 @@ def _check_arguments(people: int, ties: int, **shares: float) -> None:
 
 
 def _to_word_threshold(share: float) -> int:
-    """Return the threshold below which a random 32-bit word falls with probability ``share``."""
+    """Convert the probability ``share`` to a threshold for comparison with random 32-bit integers."""
     return round(share * 2**32)
 
 

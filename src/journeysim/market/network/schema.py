@@ -173,7 +173,7 @@ class NetworkForm(StrictModel):
 
     @property
     def family(self) -> str:
-        """The name of the network key that is set, such as ``small_world`` or ``file``."""
+        """The type of social network that the scenario selects, such as ``small_world`` or ``file``."""
         return next(name for name in NETWORK_FAMILIES if getattr(self, name) is not None)
 
     @property

@@ -511,7 +511,7 @@ def _build_validator(field: FieldInfo) -> TypeAdapter[Any]:
 def _get_numbers(
     document: Document, loc: Loc, names: tuple[str, ...], invalid: frozenset[Loc]
 ) -> list[float] | None:
-    """Return the numeric values of several keys, or None if any of them is missing or invalid."""
+    """Return the values of several numeric parameters, or None if any is missing or invalid."""
     values = []
     for name in names:
         value = get_nested(document.data, (*loc, name))

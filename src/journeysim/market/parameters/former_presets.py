@@ -39,11 +39,16 @@ class FormerParameter:
 
     @property
     def values(self) -> tuple[Value, ...]:
-        """All values that the parameter has had in earlier presets; any other value is the user's own."""
+        """All values that the parameter has had in earlier versions of the presets.
+
+        Any other value was set by the user.
+        """
         return tuple(chain.from_iterable(self.values_by_version.values()))
 
     def get_value(self, results: int, preset: int) -> Value | None:
-        """Return the value that a preset had at a `RESULTS` version, or None if it is today's value.
+        """Return the parameter's preset value in an earlier version, or None if it is unchanged.
+
+        The version is a `RESULTS` number.
 
         ``preset`` is an index into `PRESETS`.
         """
@@ -100,12 +105,17 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 
 
 def locate_effect_range(effect: Loc) -> Loc:
-    """Return the location of the uncertainty range of one of the `ADDED_EFFECTS` in a behaviour."""
+    """Return the key path at which the uncertainty range of a newer parameter is stored.
+
+    The parameter is one of the `ADDED_EFFECTS`, and the path is within a behaviour.
+    """
     return "worlds", "word_of_mouth", format_loc(effect)
 
 
 def with_added_effects(behaviour: Document, preset: Document) -> Document:
-    """Return a complete behaviour with any missing `ADDED_EFFECTS` copied from ``preset``.
+    """Fill in the newer parameters that an older behaviour file lacks, using ``preset``.
+
+    The behaviour must otherwise be complete. The parameters are listed in `ADDED_EFFECTS`.
 
     Both the values and their uncertainty ranges are copied.
     """
@@ -129,7 +139,9 @@ def find_replacement(path: str) -> str:
 def find_outdated_defaults(
     behaviour: Mapping[str, Any], preset: Mapping[str, Any], number: int, results: int | None
 ) -> frozenset[Loc]:
-    """Return the locations of a saved behaviour's preset values that have since changed in the preset.
+    """Find the saved behaviour parameters that still hold an outdated preset value.
+
+    The location of each parameter is returned.
 
     Parameters
     ----------
@@ -163,7 +175,10 @@ def find_outdated_defaults(
 
 
 def has_all_sections(behaviour: object) -> bool:
-    """Return whether a behaviour has every required section, as it does in a saved run's scenario."""
+    """Return whether the behaviour settings contain every required section.
+
+    This is true of the scenario of a saved run.
+    """
     sections = {
         name
         for name, field in Behaviour.model_fields.items()
@@ -204,7 +219,10 @@ def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> I
 
 
 def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge a behaviour with its preset, with the behaviour's own values first and in their order."""
+    """Merge the user's behaviour parameters with a preset, keeping the user's values and order.
+
+    The user's values come first.
+    """
     combined = {
         key: _merge_with_preset(value, preset[key])
         if isinstance(value, dict) and isinstance(preset.get(key), dict)
@@ -217,7 +235,10 @@ def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) 
 
 
 def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
-    """Return a behaviour without the given parameters, and without the sections that this empties."""
+    """Return the behaviour settings with the given parameters removed.
+
+    Sections that become empty are also removed.
+    """
 
     def prune(data: Any, loc: Loc) -> Any:
         if not isinstance(data, dict):

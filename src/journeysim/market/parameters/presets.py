@@ -72,7 +72,7 @@ _FILE_SUFFIXES = (".yaml", ".yml")
 
 @dataclass(frozen=True)
 class LoadedBehaviour:
-    """A validated behaviour, with the documents that it was loaded from."""
+    """Validated customer behaviour parameters, with the documents that they were loaded from."""
 
     behaviour: Behaviour  # the validated parameters
     document: Document  # the parameters as plain data with file positions, after all changes
@@ -91,7 +91,7 @@ class LoadedBehaviour:
 
 @dataclass(frozen=True)
 class BehaviourSource:
-    """A behaviour that has been read but not yet validated."""
+    """Customer behaviour parameters that have been read but not yet validated."""
 
     base: Document  # as written in the preset, the file or the scenario
     patches: tuple[Patch, ...] = ()  # the overrides under ``set``, in order
@@ -105,7 +105,9 @@ class BehaviourSource:
 
 
 def load_behaviour(value: Any = None, folder: str | Path | None = None) -> LoadedBehaviour:
-    """Load and validate a behaviour, given in any form that a scenario's ``behaviour:`` accepts.
+    """Load and validate customer behaviour parameters.
+
+    They can be given in any form that a scenario's ``behaviour:`` accepts.
 
     Parameters
     ----------
@@ -148,14 +150,17 @@ def load_behaviour_document(
 
 
 def is_behaviour(document: Document) -> bool:
-    """Return whether a document is a behaviour rather than a scenario or a journey map."""
+    """Return whether a document holds behaviour parameters rather than a scenario or a journey map."""
     data = document.data
     return isinstance(data, dict) and BEHAVIOUR_KEY in data and not {"scenario", "journey"} & data.keys()
 
 
 @functools.cache
 def load_preset(name: str) -> LoadedBehaviour:
-    """Load a built-in behaviour by its name, which must be one of `PRESETS`."""
+    """Load a built-in set of customer behaviour parameters by name.
+
+    The name must be one of `PRESETS`.
+    """
     return resolve_behaviour(_read_preset(name))
 
 
@@ -170,7 +175,9 @@ def is_file_name(text: str) -> bool:
 
 
 def find_behaviour(scenario: Document) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Read the behaviour that a scenario refers to or contains, or the default preset if it has none.
+    """Read a scenario's customer behaviour parameters, using the default preset if it has none.
+
+    The scenario can contain the parameters or refer to them.
 
     Returns
     -------
@@ -223,7 +230,7 @@ def update_preset_values(scenario: Document) -> Document:
 def resolve_behaviour(
     source: BehaviourSource, patches: Iterable[Patch] = (), problems: Iterable[Problem] = ()
 ) -> LoadedBehaviour:
-    """Apply patches to a behaviour that has been read, and validate the result.
+    """Apply changes to the customer behaviour parameters, and validate the result.
 
     Parameters
     ----------
@@ -269,7 +276,10 @@ def resolve_behaviour(
 
 
 def _mark_known_parameters(document: Document, source: BehaviourSource, patches: Iterable[Patch]) -> Document:
-    """Return a behaviour whose ``known`` key lists the uncertain parameters that the user has set."""
+    """Mark the parameters that the user has set as known, so that they are not sampled.
+
+    The uncertain parameters concerned are listed under ``known`` in the returned behaviour.
+    """
     uncertain = document.data.get("worlds")
     set_here = tuple(patch.path for patch in patches)
     ranges = uncertain.values() if isinstance(uncertain, dict) else ()
@@ -284,7 +294,7 @@ def _mark_known_parameters(document: Document, source: BehaviourSource, patches:
 
 
 def _with_replacement(problem: Problem, path: str) -> Problem:
-    """Reword the error for a patch to a removed parameter so that it names the replacement."""
+    """Reword the error about setting a removed parameter so that it names the new parameter."""
     replacement = find_replacement(path)
     return (
         replace(
@@ -367,7 +377,10 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
-    """Return the paths of the `ADDED_EFFECTS` that the user has set, even to the other preset's value."""
+    """Return the paths of the newer behaviour parameters that the user has set explicitly.
+
+    The parameters are the `ADDED_EFFECTS`. A value taken from the other preset also counts as set.
+    """
     return frozenset(
         format_loc(loc)
         for loc in ADDED_EFFECTS
@@ -414,7 +427,10 @@ def _find_preset_by_title(name: object) -> str:
 def _read_behaviour_choice(
     scenario: Document, loc: Loc, value: dict[str, Any]
 ) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Read the behaviour that a mapping with ``preset`` or ``file``, and optionally ``set``, selects."""
+    """Read the customer behaviour parameters from the preset or file that a mapping names.
+
+    The mapping has the key ``preset`` or ``file``, and optionally ``set``.
+    """
     problems = [
         make_problem(scenario, (*loc, key), "unknown key", "", suggest_name(key, _CHOICE_KEYS), key=True)
         for key in value
@@ -478,7 +494,10 @@ def _read_text(path: str | Path) -> str:
 
 
 def _prefix_paths(problems: Iterable[Problem], source: BehaviourSource) -> list[Problem]:
-    """Prefix ``behaviour.`` to the paths of problems that are in the scenario, not a behaviour file."""
+    """Add the prefix ``behaviour.`` to the key paths of errors found in the scenario file.
+
+    Problems in a separate behaviour file keep their paths.
+    """
     return [
         replace(problem, path=f"{BEHAVIOUR_KEY}.{problem.path}" if problem.path else BEHAVIOUR_KEY)
         if source.is_inline or problem.file != source.base.file
@@ -528,7 +547,9 @@ def list_parameters(
 
 
 def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
-    """Return the source of each parameter of a behaviour, by path, ignoring any patches.
+    """Return where the value of each behaviour parameter comes from, keyed by parameter path.
+
+    Patches are ignored.
 
     An inline behaviour, such as that of a resolved scenario, has no source comments. If it has a preset's
     name, values that match the preset get the preset's source, and the others are reported with the preset's
@@ -560,7 +581,10 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
 
 
 def is_modified_preset(loaded: LoadedBehaviour) -> bool:
-    """Return whether a behaviour has a preset's name but values that the preset has never had."""
+    """Return whether behaviour parameters carry a preset's name but have been edited.
+
+    A value counts as edited if the preset has never had it.
+    """
     preset = load_preset(_find_preset_by_title(loaded.behaviour.behaviour)).behaviour
     return preset.behaviour == loaded.behaviour.behaviour and any(
         parameter.value != shipped.value
@@ -573,7 +597,10 @@ def is_modified_preset(loaded: LoadedBehaviour) -> bool:
 
 
 def _describe_source(parameter: BehaviourParameter, value: float | str, preset: str) -> str:
-    """Return the source text for an inline value, by comparing it with the preset's parameter."""
+    """Describe where a parameter value written in the scenario comes from.
+
+    The value is compared with the preset's parameter.
+    """
     if value == parameter.value:
         return parameter.source
     former = FORMER_PARAMETERS.get(parameter.path)
@@ -622,7 +649,10 @@ def _is_duration(field: FieldInfo) -> bool:
 
 
 def _read_comment(document: Document, loc: Loc, lines: list[str]) -> str:
-    """Return the comment at the end of the line that contains a value or the key of a block."""
+    """Return the end-of-line YAML comment next to a parameter.
+
+    The line is the one that contains the value or, for a block, its key.
+    """
     place = document.where(loc)
     if not loc or place.file != document.file or not 0 < place.line <= len(lines):
         return ""

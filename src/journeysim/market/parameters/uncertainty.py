@@ -96,7 +96,10 @@ def list_uncertain_parameters(option: MarketOption) -> tuple[UncertainParameter,
 
 
 def is_in_use(path: str, form: WordOfMouthForm) -> bool:
-    """Return whether a parameter is in use, which is false only for unused word-of-mouth models."""
+    """Return whether the simulation uses a parameter.
+
+    Only the parameters of unused word-of-mouth models are not used.
+    """
     return (
         not path.startswith(MODEL_PATH_PREFIX)
         or path.removeprefix(MODEL_PATH_PREFIX).partition(".")[0] in form.sections
@@ -166,7 +169,9 @@ def _interpolate(low: float, high: float, quantile: float) -> float:
 
 
 def _interpolate_factor(low: float, high: float, quantile: float) -> float:
-    """Return the factor on a journey map value at a quantile, skewed so that its mean is 1.
+    """Return the multiplier for an uncertain journey map value at a given quantile.
+
+    The distribution of the multiplier is skewed so that its mean is 1.
 
     The mean of ``quantile ** n`` is 1 / (n + 1). If the ends are equally far from 1, then n is 1 and the
     distribution is uniform. A range that excludes 1 means that the map's value is biased, and is not skewed.
@@ -177,7 +182,7 @@ def _interpolate_factor(low: float, high: float, quantile: float) -> float:
 
 
 def _sample_quantiles(seed: int, replication: int, method: SamplingMethod) -> list[float]:
-    """Return the quantile (0 to 1) of each uncertain parameter in one replication.
+    """Draw where each uncertain parameter lies in its range (0 to 1) for one replication.
 
     Each seed permutes the rows and columns of the Latin hypercube, which gives different but equally well
     stratified samples. Every second block of 16 replications is antithetic to the block before, so odd-order

@@ -20,7 +20,10 @@ _DAYS_PER_MONTH = 365.25 / MONTHS_PER_YEAR
 
 @dataclass(frozen=True)
 class CaseCashFlow:
-    """The value of case outcomes minus the cost of steps in each simulated month, shape (months,)."""
+    """Monthly net cash flow from customers' cases: outcome values minus processing costs.
+
+    The costs are those of the steps. The arrays have shape (months,).
+    """
 
     realised: FloatArray  # from the outcomes reached and the steps taken in the month
     # the future cash flow of the cases that are still open. By Little's law, this is the daily cash flow
@@ -36,7 +39,9 @@ class CaseCashFlow:
         )
 
     def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
-        """Return the monthly cash flow over `NPV_MONTHS` months, with open cases added to the last month.
+        """Project the monthly cash flow from customers' cases over the whole NPV period.
+
+        The period has `NPV_MONTHS` months, and open cases are added to the last month.
 
         Without the open cases, a faster decision would seem to create sales when it only brings them forward.
 
@@ -60,14 +65,17 @@ class CaseCashFlow:
 
 
 def count_case_warm_up_months(market: Market) -> int:
-    """Return the number of months that the slowest type of case at any bank takes to reach steady state."""
+    """Return the months of warm-up needed for multi-visit cases to reach a steady state.
+
+    The slowest type of case at any bank determines the result.
+    """
     maps = (journey for bank in range(len(market.banks)) for journey in _iter_maps(market, bank))
     days = max(map(count_warm_up_days, maps), default=0)
     return ceil(days / _DAYS_PER_MONTH)
 
 
 def has_unsettled_cases(option: Market, baseline: Market) -> bool:
-    """Return whether an option's case cash flow has not settled enough to be extrapolated.
+    """Return whether the cash flow from customers' cases is still too unstable to extrapolate.
 
     After a change, cases that began earlier keep closing for a while. A shorter delay, for example, causes a
     single wave of successes, which must not be carried forward as a monthly gain.

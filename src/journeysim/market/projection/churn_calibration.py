@@ -61,7 +61,10 @@ def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> No
 
 
 def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> OptionState:
-    """Simulate a copy of the baseline for the first months of the horizon, and return the copy."""
+    """Run a short trial simulation on a copy of the baseline, and return the copy.
+
+    The trial covers the first months of the horizon.
+    """
     pilot = baseline.fork(replace(baseline.spec, market=_remove_future_changes(baseline.market)))
     timeline = baseline.market.timeline
     for month in range(timeline.horizon, timeline.horizon + months):
@@ -70,7 +73,7 @@ def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> Op
 
 
 def _remove_future_changes(market: Market) -> Market:
-    """Return the market without events, new rivals and future programmes.
+    """Return a copy of the market with events, new rivals and future programmes removed.
 
     Today's churn rate does not include their effects.
     """

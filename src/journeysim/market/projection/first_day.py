@@ -21,7 +21,9 @@ OTHER_BRANCH_DISTANCE = 0.4
 
 
 def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -> None:
-    """Move an option's ``new_customers`` from rivals to our bank at the start of a horizon month.
+    """Move the customers that an option wins from rivals to our bank at the start of a month.
+
+    The option's ``new_customers`` setting specifies them.
 
     Every rival customer within reach is equally likely to be chosen. Because of common random numbers, an
     option with more new customers includes the people who join in an option with fewer.
@@ -45,7 +47,9 @@ def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -
 
 
 def update_prices_and_access(option: OptionState, streams: RandomStreams, month: int, elapsed: int) -> None:
-    """Update ``option`` with a month's prices and with which customers can still use our branches.
+    """Apply an option's prices and branch availability for the coming month.
+
+    ``option`` is updated with the prices and with which customers can still use our branches.
 
     Parameters
     ----------
@@ -160,7 +164,7 @@ def compute_visit_ratio(option: OptionState) -> FloatArray:
 
 
 def _rank_within_cells(cell: IntArray, streams: RandomStreams) -> FloatArray:
-    """Return a random rank for each person among the people in the same cell, scaled from 0 to 1."""
+    """Rank people randomly within each group, with ranks scaled from 0 to 1."""
     order = np.lexsort((_draw_uniforms(np.arange(cell.size), "stays away", streams), cell))
     size = np.bincount(cell)
     before = np.cumsum(size) - size

@@ -58,7 +58,10 @@ def _compute_monthly_churn(projection: Projection) -> FloatArray:
 
 
 def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
-    """Return 1 for each of `NPV_MONTHS` months whose programmes differ from the baseline's, otherwise 0."""
+    """Flag the months in which an option's customer programmes differ from the baseline's.
+
+    Each of the `NPV_MONTHS` months is 1 if they differ, otherwise 0.
+    """
     if market.programmes == baseline.programmes:
         return np.zeros(NPV_MONTHS)
     option_active, baseline_active = (
@@ -80,7 +83,9 @@ def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
 
 
 def _compute_ageing_factor(baseline: Projection) -> FloatArray:
-    """Return the factor by which churn falls after the horizon as high-risk customers leave first.
+    """Return the factor by which churn falls after the simulated period.
+
+    Churn falls because high-risk customers leave first.
 
     The shape is (later months, segments).
     """

@@ -59,7 +59,9 @@ def compute_metrics_with_long_npv(
     numbers: Sequence[int],
     project_long: Callable[[Sequence[int]], Sequence[Projection]],
 ) -> list[list[Metric]]:
-    """Return the options' metrics for one replication, taking the NPV from a 36-month run if needed.
+    """Return each option's metrics for one replication, simulating longer if the NPV requires it.
+
+    The longer simulation covers 36 months and supplies only the NPV.
 
     An option's difference from the baseline comes from the long simulation. The baseline's own NPV changes
     only if the baseline has events or programmes itself, so an option's results never depend on the other

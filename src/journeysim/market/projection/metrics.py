@@ -186,7 +186,7 @@ def _iter_flow_metrics(
 
 
 def _build_ledger(projection: Projection) -> CustomerLedger:
-    """Build the ledger of our customers, their cases and their margins over the horizon."""
+    """Build the monthly ledger of our bank's customers, cases and profit margins."""
     option = projection.option_state
     segments = option.market.segments
     people = np.bincount(option.state.segment, minlength=len(segments))
@@ -205,7 +205,7 @@ def _build_ledger(projection: Projection) -> CustomerLedger:
 
 
 def _compute_purchase_factor(projection: Projection) -> FloatArray:
-    """Return the mean purchases per customer relative to an unsatisfied customer.
+    """Return the mean purchases per customer, as a multiple of an unsatisfied customer's purchases.
 
     The shape is (months, segments).
     """
@@ -249,7 +249,10 @@ def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray
 
 
 def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
-    """Return the monthly outcome values minus step costs, summed over our branches."""
+    """Return the monthly net cash flow from customers' cases, summed over our branches.
+
+    The net cash flow is the value of the outcomes minus the cost of the steps.
+    """
     first, branches = (
         projection.option_state.market.burn_in_months,
         projection.option_state.get_our_branches(),
@@ -301,7 +304,10 @@ def _project_staff_cost(projection: Projection, baseline: Projection, outlook: O
 
 
 def _compute_overtime_factor(projection: Projection, outlook: OptionOutlook) -> FloatArray:
-    """Return each simulated month's ratio of actual to rostered staff cost, above 1 with overtime."""
+    """Return the ratio of actual to scheduled staff cost in each simulated month.
+
+    Overtime raises the ratio above 1.
+    """
     cost = _sum_staff_costs(projection)[:NPV_MONTHS]
     planned = outlook.roster_cost[: cost.size]
     return np.asarray(np.divide(cost, planned, out=np.ones_like(cost), where=planned > 0))
@@ -318,7 +324,9 @@ def _sum_staff_costs(projection: Projection) -> FloatArray:
 
 
 def _iter_financial_metrics(projection: Projection, staff_cost: float) -> Iterator[tuple[str, float]]:
-    """Yield the financial metrics: annual margin, and retention, acquisition, staff and option costs.
+    """Yield the financial metrics: the annual margin and each type of cost.
+
+    The costs are those of retention, acquisition, staff and the option itself.
 
     For existing customers, the cost per unit of margin is their retention cost divided by their margin.
     Assumption: the marginal cost equals this average. For customers acquired during the horizon, it is their
@@ -366,13 +374,19 @@ NEAR_CRITICAL_THRESHOLD = 0.5
 
 @dataclass(frozen=True)
 class ReproductionNumbers:
-    """The reproduction numbers of churn and of stories: the mean further cases that each case causes."""
+    """Epidemic-style reproduction numbers for the spread of churn and of word of mouth.
+
+    Each is the mean number of further departures or retellings that one of them causes.
+    """
 
     contagion: float  # further customers lost per customer lost
     relay: float  # further recipients per recipient of a story
 
     def warnings(self) -> list[str]:
-        """Return a warning for each reproduction number that is close to or above 1."""
+        """Return a warning if churn or word of mouth could spread without dying out.
+
+        There is one warning for each reproduction number that is close to or above 1.
+        """
         warnings = []
         for event, number in (
             (lazy_format("churn contagion between friends"), self.contagion),
@@ -406,7 +420,7 @@ def reproduction(
     contagion_months: float,
     relay: float,
 ) -> ReproductionNumbers:
-    """Return the reproduction numbers of churn contagion and of story relaying on a network.
+    """Return how strongly churn and word of mouth spread on a network, as reproduction numbers.
 
     A customer who follows a friend to another bank was reached through a tie, and that friend has already
     left. Contagion therefore uses the mean excess degree, ``network.onward_ties``.

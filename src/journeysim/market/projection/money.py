@@ -96,7 +96,9 @@ class CustomerLedger:
     def extrapolate(
         self, baseline: CustomerLedger, changed: FloatArray, perceived: FloatArray
     ) -> CustomerLedger:
-        """Return the ledger extended or truncated to `NPV_MONTHS` months, using `extrapolate_rates`.
+        """Return the customer ledger extended or truncated to the length of the NPV period.
+
+        The period has `NPV_MONTHS` months. See `extrapolate_rates` for the method.
 
         Parameters
         ----------

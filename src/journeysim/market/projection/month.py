@@ -43,7 +43,10 @@ class _WordOfMouthResult:
 
 @dataclass(frozen=True)
 class _ChurnResult:
-    """A month's sampled churn and choices of bank, with the flows and programme counts to report."""
+    """The customers who leave their bank in a month, and the banks that they choose.
+
+    The result also holds the customer flows and programme counts to report.
+    """
 
     moves: BankMoves  # the individual people who move
     sampled: CustomerFlows  # the same moves, aggregated
@@ -83,7 +86,10 @@ def simulate_month(
 
 
 def _start_month(option: OptionState, month: int, elapsed: int, streams: RandomStreams) -> None:
-    """Open any new banks, advance the idle times and draw the churn propensities of new customers."""
+    """Prepare the market for a new month.
+
+    Open any new banks, advance the idle times and draw the churn propensities of new customers.
+    """
     _open_new_banks(option, elapsed)
     option.state.idle += 1
     sample_propensities(option.state, option.tenure_curves, month, streams)

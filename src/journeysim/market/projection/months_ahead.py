@@ -36,14 +36,20 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """An option's roster cost and share of changed days in each of the first `NPV_MONTHS` months."""
+    """An option's monthly staff cost and how often it differs from the baseline.
+
+    The roster cost and the share of changed days are given for each of the first `NPV_MONTHS` months.
+    """
 
     roster_cost: FloatArray  # cost of the rostered staff, without overtime
     changed_share: FloatArray  # share of the month in which our branches differ from the baseline, 0 to 1
 
     @classmethod
     def from_option(cls, option: MarketOption, baseline: MarketOption) -> OptionOutlook:
-        """Compute an option's monthly roster costs and changed days from the maps of our branches."""
+        """Compute an option's monthly staff costs and the share of days that differ from the baseline.
+
+        Both come from the journey maps of our branches.
+        """
         market = option.market
         pairs = list(zip(market.banks[0].branches, baseline.market.banks[0].branches, strict=True))
         by_branch = [_compute_branch_outlook(branch, baseline, market) for branch, baseline in pairs]
@@ -100,7 +106,9 @@ def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
 
 
 def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
-    """Return the calendar month, counted from 0, whose dates each of the `NPV_MONTHS` months uses.
+    """Return which calendar month supplies the dates for each month of the NPV period.
+
+    The period has `NPV_MONTHS` months, and calendar months are counted from 0.
 
     This is the month itself or, if the branch is open but has no roster yet, the same month a year earlier.
     """
@@ -115,7 +123,10 @@ def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
 
 
 def _list_dates(market: Market, month: int) -> list[date]:
-    """Return the dates of a horizon month (counted from 0), except the scenario's closed dates."""
+    """Return the dates in one month of the projection, excluding the scenario's closed dates.
+
+    Months are counted from 0.
+    """
     first, after = add_months(market.first_day, month), add_months(market.first_day, month + 1)
     dates = (first + timedelta(days=number) for number in range((after - first).days))
     return [day for day in dates if day not in market.closed]
@@ -132,7 +143,9 @@ def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
 
 
 def _compute_changed_share(branch: MarketBranch, baseline: MarketBranch, dates: Sequence[date]) -> float:
-    """Return the share of open days on which a branch differs from the baseline in more than pay.
+    """Return the share of open days on which an option changes how a branch operates.
+
+    Differences from the baseline in pay alone do not count.
 
     A day counts as open if either the option or the baseline is open.
     """

@@ -22,7 +22,10 @@ PROGRAMME_COST = ("programmes", "cost", "option_cost_per_year")
 
 
 def find_added_programmes(option: Market, baseline: Market) -> dict[str, Programme]:
-    """Return the programmes that an option adds or changes and that run within the NPV's 36 months."""
+    """Return the customer programmes that an option adds or changes.
+
+    Only programmes that run within the 36 months of the NPV are included.
+    """
     return {
         name: programme
         for name, programme in option.programmes.items()
@@ -34,7 +37,7 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Append a zero-effect control for each option that adds programmes.
+    """Add a control copy of each option with new programmes, in which the programmes have no effect.
 
     Returns the extended options, and a mapping from each such option's index to its control's index.
     """
@@ -52,6 +55,6 @@ def add_controls(
 
 
 def report_control(control: Sequence[Metric]) -> Metric:
-    """Return a control's NPV as a metric of the option that the control belongs to."""
+    """Report the NPV of a control option (programmes without effect) under the original option."""
     npv = next(row.value for row in control if (row.scope, row.metric) == ("all", NPV_WITHOUT_EFFECT[2]))
     return Metric(*NPV_WITHOUT_EFFECT, npv)

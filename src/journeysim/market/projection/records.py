@@ -194,7 +194,10 @@ class MonthRecord:
         self._set("joined", option.new_customers[elapsed].sum() if elapsed >= 0 else 0.0)
 
     def add_programmes(self, option: OptionState, treated: Mapping[str, float]) -> None:
-        """Record the number of people that our programmes treated and the cost, from counts by programme."""
+        """Record how many people our customer programmes reached in a month, and the cost.
+
+        Both are computed from the counts by programme.
+        """
         programmes = option.market.programmes
         self._set("programme_treated", sum(treated.values()))
         self._set("programme_cost", sum(programmes[name].cost_each * n for name, n in treated.items()))
@@ -202,7 +205,10 @@ class MonthRecord:
     def _add_group(
         self, satisfaction: FloatArray, thresholds: FloatArray, counts: FloatArray, scope: str, name: str
     ) -> None:
-        """Record the `_COUNT_METRICS`, satisfaction and NPS of a group of our customers."""
+        """Record the counts, satisfaction and Net Promoter Score of a group of our customers.
+
+        The counts are listed in `_COUNT_METRICS`.
+        """
         for metric, count in zip(_COUNT_METRICS, counts.tolist(), strict=True):
             self._set(metric, count, scope, name)
         satisfied, promoter, detractor = thresholds.tolist()

@@ -164,7 +164,9 @@ def _lengthen_warm_up(options: Sequence[MarketOption], baseline: int) -> Sequenc
 def _calibrate_churn_level(
     baseline: MarketOption, streams: RandomStreams, target_wait_min: float
 ) -> MarketOption:
-    """Fill in the baseline's churn rate by a pilot run if it has a propensity spread but no rate.
+    """Estimate the baseline's churn rate with a trial simulation if the scenario omits the rate.
+
+    This is needed only if churn propensities have a spread.
 
     The rate is the one that the baseline produces without the spread.
     """
@@ -189,7 +191,9 @@ def _calibrate_churn_level(
 
 
 def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomStreams) -> FloatArray:
-    """Simulate the baseline's warm-up, fix its calibration, and return `Projection.baseline_cases`.
+    """Simulate the baseline's warm-up period and freeze the calibrated constants.
+
+    The return value becomes `Projection.baseline_cases`.
 
     Each replication has its own warm-up. A shared one would correlate the replications and make the
     confidence intervals too narrow.
@@ -291,14 +295,20 @@ def build_network(market: Market, streams: RandomStreams, layout: PopulationLayo
 
 
 def _build_draw_ids(people: int, number: int = 0) -> DrawId:
-    """Return one draw id per person; ``number`` distinguishes several draws for the same person."""
+    """Return the identifiers for one random draw per person.
+
+    ``number`` distinguishes several draws for the same person.
+    """
     return DrawId.of(np.arange(people), 0, np.full(people, number, dtype=np.int64))
 
 
 def _build_blank_population(
     market: Market, layout: PopulationLayout, behaviour: Behaviour, streams: RandomStreams
 ) -> State:
-    """Return the initial population, with banks, tenures and dispositions but no experiences yet."""
+    """Return the initial population, before anyone has visited a bank.
+
+    Each person has a bank, a tenure and a disposition.
+    """
     people, banks = market.people, len(market.banks)
     draw_id = _build_draw_ids(people)
     months = (
@@ -376,7 +386,10 @@ def _simulate_pilot_visits(
 
 
 def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample]:
-    """Return a sample of visit scores for each bank, using ours for a bank without simulated visits."""
+    """Return a sample of visit scores for each bank.
+
+    A bank without simulated visits uses our bank's sample.
+    """
     samples = [
         ScoreSample.from_visits(
             bank_visits, state.disposition[bank_visits.person], state.segment[bank_visits.person]
@@ -391,7 +404,7 @@ def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample
 def _estimate_visit_rates(
     person: IntArray, layout: PopulationLayout, state: State, market: Market
 ) -> FloatArray:
-    """Estimate each person's visits per month as the mean of their segment and catchment.
+    """Estimate each person's monthly visits from the mean for their segment and branch area.
 
     Parameters
     ----------

@@ -46,7 +46,7 @@ class CascadeModel:
     """The independent cascade model, in which stories spread along the ties of the social network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return this month's exposures to stories, both first-hand and relayed."""
+        """Return who hears which story this month, either first-hand or passed on by others."""
         relay = month.behaviour.telling.relay
         if month.trace:
             return _trace_cascade(month.stories, month.network, relay, month.luck)
@@ -56,9 +56,10 @@ class CascadeModel:
 def run_reference_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams
 ) -> Iterator[tuple[int, int, int, bool, int]]:
-    """Yield (story, sender, recipient, strong, hops) for every exposure in the independent cascade.
+    """Spread stories through the social network, yielding a record each time a person hears one.
 
-    This is the slow, readable reference implementation.
+    This is the slow, readable reference implementation of the independent cascade. Each record is
+    (story, sender, recipient, strong, hops).
     """
     threshold = _compute_relay_threshold(network, relay)
     for story, (sender, audience) in enumerate(zip(stories.sender, stories.audience, strict=True)):
@@ -88,7 +89,10 @@ def run_reference_cascade(
 
 
 def _make_story_stream(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
-    """Return one story's random stream: 16 bytes for each (counter, attempt)."""
+    """Return the random stream that decides how one story spreads.
+
+    The stream gives 16 bytes for each (counter, attempt).
+    """
     low, high, *own_key = compiled.draw_words(story.low, story.high, story.day, key[0], key[1:])
 
     def draw(counter: int, attempt: int) -> bytes:
@@ -106,7 +110,10 @@ def _to_integer_below(limit: int, draw: bytes) -> int:
 
 
 def _compute_relay_threshold(network: Network, relay: float) -> int:
-    """Return the probability of relaying a story along a tie, scaled to a `_RELAY_BITS`-bit integer."""
+    """Return the probability that a story is passed on to a friend, scaled to an integer.
+
+    The integer has `_RELAY_BITS` bits.
+    """
     return round(min(relay / network.mean_ties, 1.0) * (1 << _RELAY_BITS)) if network.tie.size else 0
 
 
@@ -149,7 +156,10 @@ def relay_stories(
 
 
 def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams: RandomStreams) -> Exposures:
-    """Run the cascade and record the exact sender and number of hops of each exposure."""
+    """Spread stories through the network, recording who told each listener.
+
+    The number of hops from the original sender is also recorded.
+    """
     first = sample_recipients(
         network, stories.sender, stories.audience, stories.key, streams.key("telling/listeners")
     )
@@ -192,7 +202,9 @@ class CascadeCache:
 def _run_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams, cache: list[CascadeCache]
 ) -> Exposures:
-    """Run the cascade without tracking senders, reporting every relayed exposure as 2 hops.
+    """Spread stories through the network without recording who told each listener.
+
+    Every relayed exposure is reported as 2 hops.
 
     Most of a month's stories are the same in all options, so ``cache`` holds the previous option's
     recipients.
@@ -252,7 +264,10 @@ def simulate_cascade(
     streams: RandomStreams,
     cached: list[CascadeCache] | None = None,
 ) -> CombinedExposures:
-    """Spread the stories and public complaints from some visits, without a full market simulation."""
+    """Simulate word of mouth about the given visits, without simulating the whole market.
+
+    Both stories and public complaints are spread.
+    """
     batch = StoryBatch.of(stories, visits)
     exposures = _run_cascade(
         batch, network, behaviour.telling.relay, streams, [] if cached is None else cached

@@ -84,11 +84,16 @@ class MarketRules(OwnRules):
     _is_for_market = True
 
     def spread(self, month: MarketMonth) -> Exposures | None:  # noqa: ARG002
-        """Return the exposures to this month's stories, overriding ``market.word_of_mouth.model``."""
+        """Return who hears which story this month, replacing the built-in word-of-mouth model.
+
+        This method overrides ``market.word_of_mouth.model``.
+        """
         return None
 
     def churn_hazard(self, customers: Customers) -> ArrayLike | None:  # noqa: ARG002
-        """Return each customer's annual hazard of switching to another bank, or one value for all.
+        """Return each customer's annual hazard of switching to another bank.
+
+        A single value applies to all customers.
 
         With a constant hazard h, a share exp(-h) of the customers stays for a year. The result is not
         rescaled to ``leaving.per_year``. Death and moving away are added to it, and an option's prices,
@@ -106,7 +111,7 @@ def has_market_rule(rules: OwnRules | None, name: str) -> bool:
 
 
 def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
-    """Call a custom word-of-mouth model and validate the exposures that it returns.
+    """Call a custom word-of-mouth model and validate its record of who heard which story.
 
     Validation is essential because the C code does not check indices.
 

@@ -25,7 +25,7 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ScheduledEvent:
-    """A publicity event from the scenario, with its date and bank resolved to indices."""
+    """A publicity event from the scenario, with its date and bank name converted to indices."""
 
     horizon_month: int  # the month in which the event appears, from 1
     bank: int
@@ -38,7 +38,7 @@ class ScheduledEvent:
 def advance_events(
     events: Sequence[ScheduledEvent], month: MarketMonth, exposures: Exposures
 ) -> tuple[list[Broadcast], list[StoryBatch]]:
-    """Return the events that appear this month, and all stories that will be retold next month.
+    """Return this month's publicity events and the stories that people will retell next month.
 
     Parameters
     ----------
@@ -83,7 +83,9 @@ def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: Sch
 
 
 def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
-    """Return an event as a story without a sender, together with the people who see it first.
+    """Turn a publicity event into a story, and select the people who see it first.
+
+    The story has no sender.
 
     Increasing the event's reach only adds readers.
     """
@@ -105,7 +107,10 @@ def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tu
 
 
 def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposures, tag: int) -> StoryBatch:
-    """Build next month's retold stories from exposures, at most one per recipient, bank and sign."""
+    """Build the stories that this month's listeners will retell next month.
+
+    Each listener retells at most one good and one bad story per bank.
+    """
     streams, telling = month.luck, month.behaviour.telling
     kind = 2 * stories.bank[exposures.story] + (stories.sign[exposures.story] > 0)
     _, first = np.unique(kind * month.network.people + exposures.recipient, return_index=True)

@@ -112,11 +112,14 @@ class Exposures:
 
     @classmethod
     def none(cls, public: FloatArray | None = None) -> Exposures:
-        """Return a result without person-to-person exposures, optionally with a public reputation."""
+        """Return a word-of-mouth result in which nobody hears a story from another person.
+
+        The result can still include a public reputation.
+        """
         return cls(np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int32), public=public)
 
     def __getitem__(self, rows: Integers | BoolArray | slice) -> Exposures:
-        """Select exposures by a mask, by row numbers or by a slice."""
+        """Select records of who heard which story, by a mask, row numbers or a slice."""
         columns = {
             name: value for name, value in vars(self).items() if value is not None and name != "public"
         }
@@ -156,7 +159,7 @@ class MarketMonth:
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
 
     def uniform(self, stream: str, person: Integers, story: Integers | None = None) -> FloatArray:
-        """Draw common random numbers, for which the same arguments give the same values in every option.
+        """Draw uniform random numbers that are the same in every option for the same arguments.
 
         Parameters
         ----------
@@ -177,7 +180,10 @@ class MarketMonth:
         return self.luck.uniforms(f"model/{stream}", key)
 
     def first_hand(self) -> Exposures:
-        """Return the first-hand exposures, in which each sender tells random neighbours, then strangers."""
+        """Return who hears each story directly from the customer who experienced the visit.
+
+        Each sender tells random neighbours first, and then strangers.
+        """
         stories, key = self.stories, self.luck.key("telling/listeners")
         audience = sample_recipients(self.network, stories.sender, stories.audience, stories.key, key)
         return Exposures(audience.story, audience.recipient, audience.strong)
@@ -187,4 +193,4 @@ class PropagationModel(Protocol):
     """The protocol that every word-of-mouth model implements."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return the exposures of people to this month's stories."""
+        """Return who hears which story this month."""

@@ -51,7 +51,9 @@ def broadcast_complaints(
 
 @dataclass(frozen=True)
 class CombinedExposures:
-    """All of a month's exposures to stories, with person-to-person ones first and media ones last.
+    """A record of who heard which story in a month, from other people or through the media.
+
+    Person-to-person exposures come first, and media exposures last.
 
     Arrays have shape (exposures,).
     """
@@ -69,7 +71,7 @@ class CombinedExposures:
     def from_exposures(
         cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]
     ) -> CombinedExposures:
-        """Combine a word-of-mouth model's exposures with the exposures through the media."""
+        """Combine the stories that people heard from each other with those heard through the media."""
         story = exposures.story
         recipient = np.concatenate(
             [exposures.recipient, *(each.readers.ravel() for each in broadcasts)], dtype=np.int32
@@ -89,7 +91,9 @@ class CombinedExposures:
 
 
 def update_reputation(state: State, exposures: CombinedExposures, rules: ReputationRules) -> None:
-    """Update the banks' reputations in ``state`` from a month's exposures, and apply monthly fading.
+    """Update the banks' reputations from the stories that people heard this month.
+
+    Monthly fading is also applied. ``state`` is modified in place.
 
     Let L be the sum of -ln(1 - weight) over a person's exposures about a bank, and S the same sum with the
     stories' signs. The reputation becomes (1 - w) · before + w · S/L with w = 1 - exp(-L), regardless of the

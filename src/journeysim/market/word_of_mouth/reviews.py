@@ -64,7 +64,10 @@ class ReviewModel:
     edit: ReviewEditor | None = None  # the effect of our programmes
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Add this month's reviews, and return the change in each bank's rating as a public reputation."""
+        """Add this month's online reviews, and return the change in each bank's star rating.
+
+        The change is returned as a public reputation.
+        """
         visits, telling, memory = month.visits, month.behaviour.telling, month.memory
         banks = month.people.banks
         notable = np.flatnonzero((visits.score > telling.good_above) | (visits.score < telling.bad_below))
@@ -128,7 +131,9 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return the stars that programmes would add to reviews of some visits, by star rating and score.
+    """Return the extra stars that our review programmes would add to the reviews of given visits.
+
+    The totals are by star rating and visit score.
 
     The shape is (whole stars, score bins).
     """
@@ -137,7 +142,10 @@ def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: 
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected total of stars added by programmes, for each candidate rating offset."""
+    """Return the expected number of extra stars that our review programmes add.
+
+    There is one total for each candidate rating offset.
+    """
     if edits is None:
         return np.zeros(offsets.size)
     # A review is rounded at random to one of the two whole numbers of stars nearest to its mean.

@@ -15,12 +15,15 @@ class SilentModel:
     """A word-of-mouth model in which no stories spread."""
 
     def spread(self, month: MarketMonth) -> Exposures:  # noqa: ARG002
-        """Return an empty set of exposures."""
+        """Return an empty result, because nobody hears any story in this model."""
         return Exposures.none()
 
 
 def disable_word_of_mouth(behaviour: Behaviour) -> Behaviour:
-    """Return a behaviour with stories, media coverage of complaints and churn contagion switched off."""
+    """Return the behaviour parameters with all word-of-mouth effects switched off.
+
+    The effects are stories, media coverage of complaints and churn contagion.
+    """
     return behaviour.model_copy(
         update={
             "telling": behaviour.telling.model_copy(update={"probability": 0.0}),

@@ -47,7 +47,9 @@ class VisitStories:
 
 @lru_cache(maxsize=64)
 def audience_size_cdf(mean: float, dispersion: float) -> FloatArray:
-    """Return the negative binomial CDF of the number of people told, truncated at `_MAX_AUDIENCE`.
+    """Return the cumulative distribution of the number of people to whom a customer tells a story.
+
+    The distribution is negative binomial, truncated at `_MAX_AUDIENCE`.
 
     Element k is P(N <= k). For the same random number, a larger mean never gives a smaller audience.
     """
@@ -104,12 +106,15 @@ class StoryAudience:
 
     @property
     def story(self) -> IntArray:
-        """The story index of each exposure, shape (exposures,)."""
+        """The index of the story that each listener hears, shape (exposures,)."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property
     def offsets(self) -> IntArray:
-        """The index of each story's first exposure, followed by the total, shape (stories + 1,)."""
+        """The position at which each story's listeners start in the array of all listeners.
+
+        The last entry is the total number of listeners, so the shape is (stories + 1,).
+        """
         return np.concatenate([[0], np.cumsum(self.count, dtype=np.int64)])
 
 

@@ -34,7 +34,10 @@ class ThresholdModel:
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return the first-hand exposures whose recipients have reached their threshold."""
+        """Return the stories heard by people whom enough senders have told to convince them.
+
+        Only first-hand exposures are returned.
+        """
         form, stories, exposures = self.form, month.stories, month.first_hand()
         people = month.network.people
         # A claim is one recipient's (bank, sign); a contact packs a claim and a sender into one number.

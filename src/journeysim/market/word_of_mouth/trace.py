@@ -28,7 +28,7 @@ def build_story_columns(
     broadcasts: Sequence[Broadcast],
     all_exposures: CombinedExposures,
 ) -> dict[str, Any]:
-    """Return the columns of a table with one row for each of a month's exposures.
+    """Return the table columns that record who heard which story in a month.
 
     A value of -1 means no event in ``event``, and the media in ``sender``.
     """

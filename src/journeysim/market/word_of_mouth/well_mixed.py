@@ -31,7 +31,7 @@ class WellMixedModel:
     """The well-mixed word-of-mouth model, which ignores the structure of the social network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return this month's exposures, with recipients drawn uniformly from the whole market."""
+        """Return who hears which story this month, drawing listeners at random from the whole market."""
         stories, network = month.stories, month.network
         relay = min(month.behaviour.telling.relay, _MAX_RELAY)
         rounding = month.luck.uniforms("mixed/count", stories.key)
