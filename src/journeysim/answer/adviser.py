@@ -65,7 +65,7 @@ class Recommendation:
 
 
 class Adviser(OptionDescriber):
-    """Writer of the arguments for and against each option, and chooser of the option in a market."""
+    """Describes each option's pros and cons, and picks the best option in a market simulation."""
 
     def describe(self, option: OptionResult, reason: MetricEffect | None = None) -> list[str]:
         """Return sentences that describe an option's effects.
@@ -95,7 +95,7 @@ class Adviser(OptionDescriber):
         )
 
     def suggest_event_baseline(self) -> list[str]:
-        """Return a hint to make an event the baseline, if an option responds to that event.
+        """Suggest using an external event as the baseline when an option is a response to that event.
 
         The hint applies when an option includes an event that the baseline does not include.
         """
@@ -164,7 +164,10 @@ class Adviser(OptionDescriber):
         return _((_NPV_VERDICTS if self.uses_npv else _RETENTION_VERDICTS)[summary.display_verdict])
 
     def choose_for_market(self) -> Recommendation:
-        """Recommend the option with the highest NPV, or most customers, among those that pay off."""
+        """Recommend the best of the options that pay off in a market simulation.
+
+        The best option has the highest NPV, or the most customers.
+        """
         best = self.leading_option
         if best is None:
             return Recommendation(None, self._describe_negligible_effects())
@@ -190,7 +193,7 @@ class Adviser(OptionDescriber):
         return Recommendation(None, (first, lead, *details))
 
     def _explain_passed_over(self, best: OptionResult) -> list[str]:
-        """Return a sentence on the option with the highest NPV, if it was rejected for poor service."""
+        """Explain why the option with the highest NPV was rejected, if poor service was the reason."""
         highest_npv = max(self.ranked_options, key=self._get_mean_gain)
         if highest_npv is best or not self.uses_npv or not self.saves_by_serving_fewer(highest_npv):
             return []
@@ -234,7 +237,10 @@ class Adviser(OptionDescriber):
         return max(self._promising_options or undecided or effective, key=self._get_mean_gain, default=None)
 
     def _has_material_effect(self, option: OptionResult) -> bool:
-        """Return whether an option changes costs, or its range exceeds the value of one customer."""
+        """Return whether an option has a financial effect large enough to report.
+
+        It has if it changes costs, or if the range of its gain exceeds the value of one customer.
+        """
         customer = 1.0
         if self.uses_npv:
             margin, customers = (
@@ -308,7 +314,10 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Return whether an option changes staff attentiveness under the service-training preset."""
+        """Return whether an option's effect relies on behaviour assumed in service training.
+
+        It does if it changes staff attentiveness under the service-training preset.
+        """
         before, after = (defined.journey.staff for defined in self.get_definition_pair(option))
         if all(group.attentive == before[name].attentive for name, group in after.items() if name in before):
             return False
@@ -347,7 +356,7 @@ class Adviser(OptionDescriber):
         return _("{effect}, which may be random variation").format(effect=clause)
 
     def describe_market_details(self, option: OptionResult) -> list[str]:
-        """Return the sentences that follow an option's verdict in a market."""
+        """Return the supporting sentences shown after the statement of whether an option pays off."""
         customers = self.get_effect(option, CUSTOMERS)
         is_event = option not in self.ranked_options
         is_in_lead = not self.uses_npv or (is_event and not self.get_gain_distribution(option).gains.any())

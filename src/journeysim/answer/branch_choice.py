@@ -80,7 +80,10 @@ class BranchChooser(Adviser):
         return [min(gains, key=lambda pair: get_importance_key(pair[0]))[1]] if gains else []
 
     def _find_leading_gain(self, option: OptionResult) -> MetricEffect | None:
-        """Return an option's most important gain, ignoring satisfaction due to shorter waits."""
+        """Return an option's most important improvement over the baseline.
+
+        Higher satisfaction that is due to shorter waits is ignored.
+        """
         from_waits = _MAX_SATISFACTION_FROM_WAITS * self.get_effect(option, SERVICE_LEVEL).gain
         has_service_gain = self.get_effect(option, SERVICE_LEVEL).is_gain
         gains = self.list_gains(option)
@@ -149,7 +152,10 @@ class BranchChooser(Adviser):
     # Criteria that recommend an option
 
     def _choose_by_net_result(self) -> Recommendation | None:
-        """Recommend the option with the highest net result among those that change outcome value."""
+        """Recommend the option with the best net financial result.
+
+        Only options that change the value of outcomes are considered.
+        """
         better = [
             option
             for option in self._eligible_options
@@ -167,7 +173,10 @@ class BranchChooser(Adviser):
         return replace(advice, sentences=(*advice.sentences, spread))
 
     def _choose_by_successes(self) -> Recommendation | None:
-        """Recommend the option with the most successes, unless its cost exceeds their value."""
+        """Recommend the option that completes the most customer cases successfully.
+
+        The option is not recommended if its cost exceeds the value of these successes.
+        """
         better = [
             (option, gain)
             for option in self._eligible_options
@@ -204,7 +213,10 @@ class BranchChooser(Adviser):
         return self._recommend(best, self.get_effect(best, metric))
 
     def _choose_by_service_level(self) -> Recommendation | None:
-        """Recommend by service level: free improvements or harmless savings first, then paid ones."""
+        """Recommend an option based on the share of customers served within the target wait.
+
+        Free improvements and harmless savings come before improvements that cost money.
+        """
 
         def get_level_effect(option: OptionResult) -> MetricEffect:
             return self.get_effect(option, SERVICE_LEVEL)
@@ -251,7 +263,10 @@ class BranchChooser(Adviser):
     def _find_cheaper_alternative(
         self, option: OptionResult, others: Sequence[OptionResult]
     ) -> list[OptionResult]:
-        """Return the best option with at least half the gain at no more than half the cost, if any."""
+        """Return a much cheaper option that achieves much of the same gain, if there is one.
+
+        It is the best option with at least half the gain at no more than half the cost.
+        """
 
         def get_gain(each: OptionResult) -> float:
             return self.get_effect(each, SERVICE_LEVEL).gain

@@ -48,7 +48,7 @@ class BreakEvenStatus(StrEnum):
 
 @dataclass(frozen=True)
 class BreakEven:
-    """An option's NPV with and without the effects of its programmes.
+    """An option's net present value (NPV) with and without the effects of its customer programmes.
 
     Both arrays have shape (replications,).
     """
@@ -76,12 +76,15 @@ class BreakEven:
 
     @property
     def _fraction(self) -> float:
-        """The break-even as a fraction of the assumed effects, all of which are scaled together."""
+        """The fraction of the programmes' assumed effects that is needed to cover their cost.
+
+        All effects are scaled together.
+        """
         return float(-self.npv_without_effect.mean() / (self.npv - self.npv_without_effect).mean())
 
     @property
     def _max_fraction(self) -> float:
-        """The multiple of the assumed effects at which a programme first reaches its maximum effect.
+        """The largest factor by which the assumed effects can be scaled before one reaches its limit.
 
         Negative if a programme is harmful.
         """
@@ -94,7 +97,10 @@ class BreakEven:
 
     @property
     def _fraction_range(self) -> tuple[float, float] | None:
-        """The range of the break-even fraction across simulations, or None if too many have none."""
+        """The range, across simulations, of the share of the assumed effect needed to break even.
+
+        It is None if too many simulations have no break-even.
+        """
         gain, unreachable = self.npv - self.npv_without_effect, 1000 * self._max_fraction
         fractions = np.divide(
             -self.npv_without_effect, gain, out=np.full(gain.size, unreachable), where=gain > 0

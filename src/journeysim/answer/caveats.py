@@ -144,7 +144,7 @@ def describe_simulated_days(run: ComparedRun) -> str:
 
 
 class _CaveatWriter(Adviser):
-    """Writer of the individual caveat lines, which avoids repeating the recommendation."""
+    """Writes the caveats shown below a recommendation, without repeating the recommendation."""
 
     def describe_late_touchpoints(self) -> list[str]:
         """Return lines on the touchpoints where the most customers miss the target wait."""
@@ -310,7 +310,10 @@ class _CaveatWriter(Adviser):
         return texts[:_MAX_LISTED]
 
     def _find_longer_waits(self, scope: str, option: OptionResult) -> list[tuple[str, float, float]]:
-        """Return (name, before, after) in minutes for each part of a scope with a longer mean wait."""
+        """Return the customer groups or places whose mean wait gets longer with an option.
+
+        Each entry is (name, wait before, wait after), in minutes, for one part of the scope.
+        """
         longer = []
         for name, metrics in self.baseline.by(scope).items():
             change = self.get_comparison(option, _MEAN_WAIT, scope, name)
@@ -387,7 +390,10 @@ class _CaveatWriter(Adviser):
         return _("customers who do not need to queue count as served immediately")
 
     def describe_unmeasured_inputs(self) -> str:
-        """Return a line on the map's inputs that are assumed; empty in a market, which samples them."""
+        """Return a line that lists the map's inputs that were assumed rather than measured.
+
+        The line is empty in a market simulation, which samples these inputs.
+        """
         journey = self.run.scenario.baseline_option.journey
         numbers = {"arrivals": journey.arrivals.recorded is None, "service": True}
         assumed = [
@@ -511,7 +517,7 @@ class _CaveatWriter(Adviser):
         return _("each day starts with an empty branch, so waits after midnight are understated")
 
     def note_unplanned_paid_hours(self) -> str:
-        """Return a note on contracted hours that are paid but not rostered, if options differ in them."""
+        """Return a note if options differ in the staff hours that are paid but not scheduled."""
         hours = {
             option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
@@ -526,7 +532,10 @@ class _CaveatWriter(Adviser):
         return line.format(hours=named)
 
     def note_extrapolated_months(self) -> str:
-        """Return a note that the NPV extrapolates beyond the horizon, and how to simulate all months."""
+        """Return a note that the NPV is extrapolated beyond the simulated months.
+
+        The note also says how to simulate all months.
+        """
         market = self.run.scenario.baseline_option.market
         if self.reader != "terminal" or not self.uses_npv or market is None or market.months >= NPV_MONTHS:
             return ""
@@ -541,7 +550,7 @@ class _CaveatWriter(Adviser):
         return line.format(months=market.months, all=NPV_MONTHS)
 
     def describe_realised_effect(self, option: OptionResult) -> str:
-        """Return a line on how much of an option's effect on satisfaction appears within the horizon."""
+        """Return a line on how much of the long-term change in satisfaction the simulation captures."""
         market = self.run.scenario.baseline_option.market
         realised = None if market is None else estimate_realised_effect(option, market.months)
         if market is None or realised is None:

@@ -93,7 +93,7 @@ def count_open_days_per_year(option: Option) -> float:
 
 
 def compute_metric_factors(scenario: Scenario) -> dict[str, dict[str, float]]:
-    """Return correction factors for the overall metrics, by option and metric.
+    """Return the factors that scale each option's metrics so that options can be compared fairly.
 
     Options that need no correction are omitted.
     """
@@ -110,7 +110,10 @@ def compute_metric_factors(scenario: Scenario) -> dict[str, dict[str, float]]:
 
 
 def compute_daily_option_costs(scenario: Scenario) -> dict[str, float]:
-    """Return the entered costs per open day of the baseline, for each option that has any."""
+    """Return each option's user-entered costs as an amount per day.
+
+    The days are the baseline's open days. Options without such costs are omitted.
+    """
     days = count_open_days_per_year(scenario.baseline_option)
     return {
         option.name: (option.cost_per_year + option.cost_once / PAYBACK_YEARS) / days

@@ -114,7 +114,7 @@ class ComparedRun(RunData):
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
-        """Return the run with the default option name of a bare map, "Today", translated."""
+        """Return the run with the default option name "Today" translated into the given language."""
         name = get_translations(language).gettext(DEFAULT_OPTION_NAME)
         if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
             DEFAULT_OPTION_NAME
@@ -202,7 +202,10 @@ class ComparedRun(RunData):
 
     @cached_property
     def contrasts(self) -> pl.DataFrame:
-        """The scenario's differences of differences, overall and by month (see `build_contrasts_frame`)."""
+        """A table that compares the effect of the same change in two different situations.
+
+        It has the differences of differences, overall and by month (see `build_contrasts_frame`).
+        """
         return build_contrasts_frame(self.contrasted)
 
 

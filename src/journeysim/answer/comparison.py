@@ -128,7 +128,10 @@ class OptionComparer:
         )
 
     def _compute_step_costs(self, option: OptionResult) -> FloatArray:
-        """Return the cost of steps per `cost_period` in each replication, or zeros if steps are free."""
+        """Return the total cost of the customers' journey steps in each replication.
+
+        Costs are per `cost_period`, and are zeros if steps are free.
+        """
         if _STEP_COST not in option.metrics or math.isnan(option.metrics[_STEP_COST].mean):
             return np.zeros(option.replications)
         return (
@@ -144,7 +147,7 @@ class OptionComparer:
 
     @cached_property
     def has_multi_contact_cases(self) -> bool:
-        """Whether a case takes several contacts, as a mortgage does."""
+        """Whether a customer request, such as a mortgage application, takes several contacts."""
         contacts = self.baseline.metrics.get(CONTACTS)
         return contacts is not None and contacts.mean >= _MULTI_CONTACT_THRESHOLD
 
@@ -156,7 +159,10 @@ class OptionComparer:
         return comparison or Comparison(paired_difference(np.zeros(1), np.zeros(1)), math.nan, real=False)
 
     def get_gain_distribution(self, option: OptionResult, metric: str | None = None) -> GainDistribution:
-        """Return an option's gain over the baseline in each replication, by default in `market_metric`."""
+        """Return an option's gain over the baseline in each replication.
+
+        The default metric is `market_metric`.
+        """
         metric = metric or self.market_metric
         if (option.name, metric) not in self._gain_distributions:
             gains = self.get_samples(option, metric) - self.get_samples(self.baseline, metric)
@@ -190,7 +196,10 @@ class OptionComparer:
 
     @property
     def market_metric(self) -> str:
-        """The deciding metric in a market: the NPV, or the number of customers if there are no margins."""
+        """The metric that ranks options in a market simulation.
+
+        It is the NPV, or the number of customers if there are no margins.
+        """
         return NPV if self.uses_npv else CUSTOMERS
 
     def is_clearly_better(
@@ -227,7 +236,10 @@ class OptionComparer:
 
     @property
     def days_per_period(self) -> float:
-        """The number of the baseline's open days per cost period, or 1 in a market."""
+        """The number of open days in the period for which costs are reported.
+
+        The baseline's open days are counted. The value is 1 in a market simulation.
+        """
         return 1.0 if self.has_market else self._open_days_per_year / self.periods_per_year
 
     @cached_property
@@ -267,7 +279,10 @@ class OptionComparer:
         return after.cost_once - before.cost_once
 
     def costs_more(self, option: OptionResult) -> bool:
-        """Return whether an option has a higher running cost, or failing that a higher one-off cost."""
+        """Return whether an option costs more than the baseline.
+
+        The running cost decides first, then the one-off cost.
+        """
         cost = self.compute_extra_cost(option)
         return cost > 0 or (cost == 0 and self.compute_one_off_cost(option) > 0)
 
@@ -329,14 +344,20 @@ class OptionComparer:
         return self.get_expected_visits(option).turned_away >= MIN_CUSTOMER_CHANGE
 
     def count_customers(self, option: OptionResult) -> float:
-        """Return the customers per `cost_period`, or NaN in a market or if cases take several visits."""
+        """Return the number of customers in the reporting period (`cost_period`).
+
+        The result is NaN in a market simulation, or if cases take several visits.
+        """
         contacts = option.metrics.get("contacts_per_case")
         if self.has_market or (contacts is not None and contacts.mean > 1):
             return math.nan
         return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
 
     def get_demand_reference(self, option: OptionResult) -> OptionResult:
-        """Return the option if its arrivals clearly differ from the baseline, otherwise the baseline."""
+        """Return the option whose number of arriving customers should be used in a comparison.
+
+        This is the given option if its arrivals clearly differ from the baseline, and otherwise the baseline.
+        """
         visits = "visits_per_day"
         differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
         return option if differs else self.baseline
@@ -368,7 +389,10 @@ class OptionComparer:
         return max(round(self.count_unserved(option) - self.count_unserved(self.baseline)), 0)
 
     def changes_nothing(self, option: OptionResult) -> bool:
-        """Return whether an option matches the baseline in every replication, entered costs aside."""
+        """Return whether an option's simulated results equal the baseline's in every replication.
+
+        Costs that the user entered are ignored.
+        """
         before, after = self.get_definition_pair(option)
         has_costs = (before.cost_per_year, before.cost_once) != (after.cost_per_year, after.cost_once)
         is_inert = has_costs and find_option_effect(after, before).is_inert

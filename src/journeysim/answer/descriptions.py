@@ -145,7 +145,7 @@ class OptionDescriber(SideEffectDescriber):
         return _join_contrasting_clauses(first, second), first is good
 
     def is_outweighed(self, option: OptionResult) -> bool:
-        """Return whether an option's most important loss ranks at least as high as its top gain."""
+        """Return whether an option's main drawback is at least as important as its main benefit."""
         gains, losses = self.list_gains(option), self.list_losses(option)
         if self.count_extra_unserved(option) and (served := self.get_effect(option, SERVED)).is_loss:
             losses = sorted([*losses, served], key=get_importance_key)
@@ -205,7 +205,7 @@ class OptionDescriber(SideEffectDescriber):
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
     def _format_day_clause(self, option: OptionResult, day: MetricEffect) -> str:
-        """Return one clause on the service level and abandonment on the days that an option affects."""
+        """Describe service level and abandonment on the days that an option changes, in one clause."""
         abandonment = self.get_effect(option, ABANDONMENT_RATE, day.key.scope, day.key.name)
         effects = (
             [day, abandonment]

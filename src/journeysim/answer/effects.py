@@ -49,7 +49,7 @@ class EffectSize(IntEnum):
 
 @dataclass(frozen=True)
 class MetricDisplay:
-    """The heading, phrase and rounding of a metric in the answer, and the smallest change that matters."""
+    """Settings for displaying a metric: heading, wording, rounding and smallest relevant change."""
 
     heading: str  # column heading; can contain a line break, ``{target}`` and ``{unit}``
     phrase: str = ""  # clause with ``{changes}``, ``{before}`` and ``{after}``, or with ``{change}``
@@ -216,7 +216,10 @@ class MetricEffect:
 
     @property
     def change_text(self) -> str:
-        """The signed difference as text, computed from rounded levels so that the table adds up."""
+        """The change from the baseline as text with a plus or minus sign.
+
+        It is computed from the rounded values, so that the table adds up.
+        """
         after, before = (value * self.display.factor for value in (self.after, self.before))
         if not self.display.is_shown_as_change:
             after, before = round(after, self.decimals), round(before, self.decimals)
@@ -287,7 +290,10 @@ def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult
 
 
 def _classify_effect_size(comparison: Comparison, thresholds: float) -> EffectSize:
-    """Classify a difference whose size is given in multiples of the metric's threshold."""
+    """Classify a difference from the baseline by whether it is large enough to matter.
+
+    The size is given in multiples of the metric's threshold.
+    """
     if not comparison.real:
         return EffectSize.UNCERTAIN if thresholds >= _MIN_UNCERTAIN_FRACTION else EffectSize.SAME
     if thresholds >= 1 - 1e-9:

@@ -32,7 +32,10 @@ _BUILT_IN_LOSSES = {
 
 @dataclass(frozen=True)
 class FunnelRow:
-    """A row of a funnel table: a step, or one way in which cases end at the preceding step."""
+    """A row of a conversion funnel table, showing either a journey step or a way of dropping out.
+
+    A row for a way in which cases end refers to the preceding step.
+    """
 
     label: str
     kind: FunnelRowKind
@@ -41,7 +44,7 @@ class FunnelRow:
 
     @property
     def cells(self) -> list[tuple[str, str]]:
-        """The formatted number of cases per day and their share, for each option."""
+        """Each option's daily number and percentage of customer cases in this row, as text."""
         return [
             (_format_cases(cases), _format_share(share)) if cases else ("0", "")
             for cases, share in zip(self.cases_per_day, self.shares, strict=True)
@@ -57,7 +60,10 @@ class Funnel:
 
 
 def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Funnel]:
-    """Return the funnels of the given options, a few per table, or an empty list without outcomes."""
+    """Return conversion funnels that show how many customer cases reach each step.
+
+    Each table holds a few options. The list is empty if the map has no outcomes.
+    """
     shown = [option for option in options if _CASES in option.metrics and option.metrics[_CASES].mean > 0]
     groups = (shown[first : first + _OPTIONS_PER_TABLE] for first in range(0, len(shown), _OPTIONS_PER_TABLE))
     return [

@@ -117,7 +117,10 @@ _MONEY_COLUMNS = tuple(
 
 
 def get_display_order(columns: Sequence[MetricColumn]) -> Sequence[MetricColumn]:
-    """Return the standard column order if it covers all ``columns``, otherwise ``columns`` unchanged."""
+    """Return table columns in the standard display order.
+
+    If the standard order does not cover all ``columns``, they are returned unchanged.
+    """
     return _DISPLAY_ORDER if all(column in _DISPLAY_ORDER for column in columns) else columns
 
 
@@ -202,7 +205,10 @@ def format_number(value: float, digits: int) -> str:
 
 
 def choose_decimals(half_widths: Sequence[float], max_decimals: int = 2) -> int:
-    """Return the number of decimals that shows the first significant digit of the median half-width."""
+    """Choose how many decimals to show, based on the width of the confidence intervals.
+
+    The decimals show the first significant digit of the median half-width.
+    """
     positive = sorted(half_width for half_width in half_widths if half_width > 0)
     if not positive:
         return 1
@@ -274,7 +280,9 @@ def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[Optio
 def build_money_columns(
     options: Sequence[OptionResult], currency: str
 ) -> tuple[tuple[MetricColumn, ...], str]:
-    """Return the money columns on a common scale and their title, or no columns if all are zero.
+    """Return the table columns for amounts of money, all in the same unit, and their title.
+
+    There are no columns if all amounts are zero.
 
     Parameters
     ----------
@@ -292,7 +300,7 @@ def build_money_columns(
 
 
 def list_visited_parts(option: OptionResult, scope: str) -> list[str]:
-    """Return the names within a scope, such as the segments, that have visits."""
+    """Return the names of the groups in a breakdown, such as customer segments, that had visits."""
     return [name for name, estimates in option.by(scope).items() if VISITS.metric in estimates]
 
 

@@ -23,7 +23,7 @@ def list_long_horizon_options(scenario: Scenario) -> list[str]:
 
 
 def note_long_horizon(scenario: Scenario) -> Iterator[str]:
-    """Yield the note, if any option was simulated beyond its horizon."""
+    """Yield a note if any option was simulated for extra months to compute its NPV."""
     names, market = list_long_horizon_options(scenario), scenario.baseline_option.market
     if names and market is not None:
         yield _(

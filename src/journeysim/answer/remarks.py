@@ -58,7 +58,7 @@ _MAX_TAIL_DEVIATION = 0.1
 
 
 def estimate_realised_fraction(differences: FloatArray) -> float | None:
-    """Estimate the fraction (0 to 1) of a long-run effect that is reached by the end of the horizon.
+    """Estimate the fraction of a long-term effect that is reached by the last simulated month.
 
     The saturating curve D (1 - exp(-t/T)) is fitted to the monthly differences by least squares. For a given
     T the best D has a closed form, so only T is searched.
@@ -205,7 +205,7 @@ def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
 
 
 def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
-    """Return the fraction of an option's long-run effect on satisfaction reached within the horizon.
+    """Return the fraction of an option's long-term effect on satisfaction that the run captures.
 
     The result is None if the fraction is unknown or practically 1.
     """
@@ -219,7 +219,7 @@ def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
 
 
 def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
-    """Describe how much of each option's long-run effect on satisfaction appears within the horizon.
+    """Describe how much of each option's long-term effect on satisfaction the run captures.
 
     Parameters
     ----------
@@ -259,7 +259,10 @@ def describe_annualisation(months: int) -> str:
 
 
 def describe_behaviour(scenario: Scenario) -> str:
-    """Return a remark, without its final full stop, that names the behaviour preset and its limits."""
+    """Return a remark that names the customer behaviour preset and its limitations.
+
+    The remark has no final full stop.
+    """
     name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
         "Behaviour: {name}. Treat customer numbers and financial results as illustrative until you have "
@@ -320,7 +323,10 @@ class SourceKind(StrEnum):
 
 
 def classify_source(source: str) -> SourceKind:
-    """Classify a parameter's source note, by its prefix in a behaviour file or as a built-in message."""
+    """Classify the kind of evidence that a parameter's source note describes.
+
+    The note is recognised by its prefix in a behaviour file, or as a built-in message.
+    """
     if any(contains_message(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO
     if source == NO_SOURCE:
@@ -405,7 +411,10 @@ def _list_parameter_changes(
 
 
 def describe_measured_gaps(journey: Journey) -> tuple[str, ...]:
-    """Return a line, without a full stop, comparing each measurement in a map with the simulated value."""
+    """Return lines that compare the user's measurements with the simulated values.
+
+    There is one line, without a full stop, for each measurement in the map.
+    """
     return tuple(map(_describe_measured_gap, compare_with_measurements(journey)))
 
 

@@ -59,7 +59,7 @@ class MetricKey(NamedTuple):
 
     @property
     def of_all(self) -> bool:
-        """Whether the key refers to all visits of the whole replication."""
+        """Whether this result is an overall figure, rather than one for a subgroup or a single month."""
         return self.scope == "all" and self.month == 0
 
 
@@ -107,7 +107,7 @@ class OptionResult:
         return last_unpaid + 1 if last_unpaid + 1 in npv else None
 
     def by(self, scope: str) -> dict[str, dict[str, Estimate]]:
-        """Return the estimates for each part of a scope, such as each touchpoint, by name and metric."""
+        """Return the estimates broken down by a category, such as touchpoint, keyed by name and metric."""
         by_name: dict[str, dict[str, Estimate]] = {}
         for key, estimate in self.estimates.items():
             if key.scope == scope and key.month == 0:
@@ -335,7 +335,7 @@ def _build_frame(
 
 @dataclass(frozen=True)
 class ContrastResult:
-    """The estimated difference of differences for one of a scenario's contrasts."""
+    """An estimate of how much a change's effect differs between two situations."""
 
     contrast: Contrast  # the definition from the scenario
     # by metric, with the unadjusted confidence interval and p-value
@@ -348,7 +348,9 @@ class ContrastResult:
 
 
 def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> tuple[ContrastResult, ...]:
-    """Compute every contrast for all metrics that its four options share, paired by replication.
+    """Estimate each difference in differences (contrast) that the scenario requests.
+
+    Each covers all metrics that its four options share, paired by replication.
 
     Parameters
     ----------

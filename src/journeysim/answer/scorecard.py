@@ -94,14 +94,16 @@ class Scorecard(OptionComparer):
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Return whether contacts per case is a fair metric for an option.
+        """Return whether an option can fairly be judged by the number of contacts per customer request.
 
         It is not if the success rate changes, because a lost case needs fewer contacts than a successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
-        """Return an option's effect on the service level on the days that it affects, if only some.
+        """Return an option's effect on the service level, counting only the days that it changes.
+
+        This applies only to an option that changes some days but not all.
 
         These are the days that the option changes or, failing that, the day type on which its effect is
         concentrated.
@@ -123,7 +125,10 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def _changed_days(self) -> dict[str, str]:
-        """The name of each option's set of changed days, empty for runs saved by earlier versions."""
+        """A label for the days that each option changes.
+
+        It is empty for runs saved by earlier versions.
+        """
         if not self.baseline.by(CHANGED_DAYS):
             return {}
         return {option: days.name for option, days in find_changed_days(self.run.scenario).items()}
@@ -167,7 +172,7 @@ class Scorecard(OptionComparer):
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return the reason why case outcomes rule an option out, or None if they do not.
+        """Return why an option is disqualified by how customer cases end, or None if it is not.
 
         Searches apply the same test.
         """
@@ -181,14 +186,17 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def short_log(self) -> ShortLog | None:
-        """The lengths of the recorded log and of the warm-up, if the log is too short to count outcomes."""
+        """The lengths of the recorded log and the warm-up, given only if the log is too short.
+
+        A log is too short if outcomes cannot be counted from it.
+        """
         if self.has_market or not self.has_outcomes:
             return None
         logs = (detect_short_log(option.journey, option.days) for option in self.run.scenario.options)
         return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
 
     def find_changed_exits(self, option: OptionResult) -> tuple[str, ...]:
-        """Return the touchpoints at which an option changes how many cases end without a named outcome."""
+        """Return the touchpoints where an option changes how many cases end with no defined outcome."""
         before, after = self.get_definition_pair(option)
         maps = [
             (baseline_branch.journey, branch.journey)
@@ -198,7 +206,9 @@ class Scorecard(OptionComparer):
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return the effects that show that an option loses successes or their value; empty if it does not.
+        """Return the effects in which an option reduces the number or value of successful cases.
+
+        The result is empty if there are none.
 
         The unadjusted confidence interval decides, so that adding options cannot hide a loss.
         """
@@ -212,7 +222,7 @@ class Scorecard(OptionComparer):
         return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
-        """Return whether an option lowers the value of outcomes but not their number, like a discount."""
+        """Return whether an option earns less from the same number of successful cases, like a discount."""
         return [effect.key.metric for effect in self.find_success_losses(option)] == [OUTCOME_VALUE]
 
     @cached_property
@@ -222,12 +232,15 @@ class Scorecard(OptionComparer):
         return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
     def has_unpriced_gain(self, option: OptionResult) -> bool:
-        """Return whether an option raises the success rate but the NPV omits this for lack of values."""
+        """Return whether an option adds successful cases that have no monetary value in the NPV."""
         is_counted = self._has_priced_successes or self.get_effect(option, OUTCOME_VALUE).is_gain
         return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
     def _earns_more(self, option: OptionResult) -> bool:
-        """Return whether outcome values show that an option pays off although it loses successes."""
+        """Return whether an option pays off even though fewer customer cases succeed.
+
+        The values of the outcomes decide this.
+        """
         net, value = self.get_effect(option, DAILY_NET_VALUE), self.get_effect(option, OUTCOME_VALUE)
         if self._has_priced_successes and self.compute_mean_price_change(option) > 0:
             return True  # The higher margin is in the NPV, which then decides.
@@ -269,7 +282,10 @@ class Scorecard(OptionComparer):
         return cost if is_notable or after.new_customers > before.new_customers else 0.0
 
     def has_npv(self, option: OptionResult) -> bool:
-        """Return whether an option's NPV is meaningful, which is not so for most excluded options."""
+        """Return whether an NPV should be shown for an option.
+
+        The NPV of most options that are excluded from the ranking is not meaningful.
+        """
         exclusion = self.exclusions.get(option.name)
         return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)
 

@@ -104,7 +104,7 @@ class SideEffectDescriber(Scorecard):
         return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
 
     def _describe_fewer_arrivals(self, option: OptionResult) -> list[str]:
-        """Return a sentence on what lower arrival rates mean in a market, if an option has them."""
+        """Explain how a market simulation interprets an option's lower customer arrival rates, if any."""
         expected = self.get_expected_visits(option)
         baseline_visits = float(expected.usual.sum())
         share = 1 - float(expected.walk_ins.sum()) / baseline_visits if baseline_visits else 0.0
@@ -274,7 +274,10 @@ _UNPAID_TOLERANCE = 0.1
 
 
 def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
-    """Yield a note if a ranked option's cost omits the wages for the hours that it closes."""
+    """Yield a note if an option shortens opening hours and assumes that the closed hours are unpaid.
+
+    Only ranked options are considered.
+    """
     lines = dict[str, list[str]]()
     for option in card.ranked_options:
         before, after = card.get_definition_pair(option)
@@ -306,7 +309,10 @@ def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
 
 
 def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
-    """Return the YAML line that adds wages for the hours an option closes; empty if none are missing."""
+    """Return a YAML line that keeps paying staff for the hours that an option closes.
+
+    The line is empty if no wages are missing.
+    """
     closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
     for branch, reference in zip(_list_own_branches(option), _list_own_branches(baseline), strict=True):
         closes = _apply_baseline_hours(IdentityKey(branch.journey, reference.journey)) is not branch.journey
@@ -329,7 +335,10 @@ def _compute_unpaid_wages(
     begin: date,
     end: date,
 ) -> float:
-    """Return the extra wages from ``begin`` to ``end`` if the closing branches kept their usual hours."""
+    """Return the wages saved by closing branches between ``begin`` and ``end``.
+
+    These are the extra wages that would be due if the branches kept their usual hours.
+    """
     days = [begin + timedelta(days=number) for number in range((end - begin).days)]
     by_day = [
         _compute_wages(_apply_baseline_hours(IdentityKey(branch.on(day), reference.on(day))), day)
@@ -358,7 +367,10 @@ def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
 
 @lru_cache(maxsize=64)
 def _apply_baseline_hours(maps: IdentityKey) -> Journey:
-    """Return the first of two maps with the second's opening hours; the same object if they match."""
+    """Return a journey map with its opening hours replaced by those of a second map.
+
+    The same object is returned if the hours already match.
+    """
     journey: Journey
     journey, reference = maps.objects
     has_same_hours = (journey.hours, journey.arrivals) == (reference.hours, reference.arrivals)

@@ -141,7 +141,10 @@ def build_options_table(
 def _adapt_to_cost_period(
     comparer: OptionComparer, columns: Sequence[MetricColumn]
 ) -> tuple[Sequence[MetricColumn], Sequence[MetricColumn]]:
-    """Return the columns by importance and by position, with staff cost per the answer's cost period."""
+    """Convert the staff cost column to the reporting period used in the answer.
+
+    The columns are returned both by importance and by position.
+    """
     order = get_display_order(columns)
     if comparer.cost_period != "week":
         return columns, order
@@ -290,7 +293,7 @@ _SCOPE_HEADINGS = {
 def _build_visits_table(
     run: ComparedRun, caption: str, scope: str, columns: Sequence[MetricColumn]
 ) -> DataTable:
-    """Build a table of visit metrics for each option in each part of a scope, such as each segment.
+    """Build a table of each option's visit metrics, broken down by a category such as segment.
 
     The breakdown matters because a change that helps one part often harms another.
     """
@@ -308,7 +311,10 @@ def _build_breakdown_table(
     parts: Mapping[str, Mapping[str, Estimates]],
     columns: Sequence[MetricColumn],
 ) -> DataTable:
-    """Build a table with a row per part and option, or for the baseline only if that is too long."""
+    """Build a table with a row for each option and subgroup, such as a customer segment.
+
+    Only the baseline is shown if the table would be too long.
+    """
     first_heading = _(_SCOPE_HEADINGS[scope])
     if scope == "bank":
         parts = {format_part_name(name): by_option for name, by_option in parts.items()}
@@ -390,7 +396,7 @@ def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
 
 
 def _collect_part_estimates(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str, Estimates]]:
-    """Return the estimates by part and option, for the parts of a scope that have ``metric``."""
+    """Return each option's estimates for the subgroups, such as segments, that have ``metric``."""
     names = dict.fromkeys(
         name for option in run.options for name, metrics in option.by(scope).items() if metric in metrics
     )

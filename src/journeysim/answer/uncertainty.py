@@ -173,12 +173,15 @@ class GainDistribution:
 
     @property
     def verdict(self) -> PayoffVerdict | None:
-        """The graded verdict for the JSON document, or None with less than a full Latin hypercube."""
+        """A rating of how surely the option pays off, for the JSON output.
+
+        It is None with less than a full Latin hypercube of replications.
+        """
         return self.display_verdict if self.sample_count >= HYPERCUBE_SIZE else None
 
     @property
     def display_verdict(self) -> PayoffVerdict | None:
-        """The graded verdict shown to users, or None if the sample is too small for one.
+        """A rating of how surely the option pays off, or None if there are too few replications.
 
         The sample is too small if it is tiny, or if it is less than a full Latin hypercube and nearly all its
         replications show a loss.
@@ -196,7 +199,10 @@ class GainDistribution:
 
     @property
     def samples_needed(self) -> int | None:
-        """The replications that may settle the sign of the mean, or None if settled or infeasible."""
+        """The estimated number of replications needed to tell whether the mean gain is positive.
+
+        It is None if that is already clear, or if the number is infeasible.
+        """
         if self.sample_count < HYPERCUBE_SIZE:
             return HYPERCUBE_SIZE
         if self.is_significant:

@@ -264,7 +264,7 @@ class VariantComparison:
         return [self._name_target_wait(each) for each in columns if has_values_to_show(each, rows)]
 
     def _name_target_wait(self, column: MetricColumn) -> MetricColumn:
-        """Give the service level the heading of the main table, if all variants share a target wait."""
+        """Put the target wait in the service level's heading, if all variants have the same target."""
         target, *other_targets = {run.scenario.target_wait_min for run in self.runs.values()}
         if column.metric != _SERVICE_LEVEL or other_targets:
             return column

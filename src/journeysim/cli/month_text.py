@@ -129,7 +129,10 @@ def _describe_first_days(month: BankMonth) -> str:
 
 
 def format_headline(month: BankMonth) -> str:
-    """Return the month's headline, which names the branches that got worse or, if none did, better."""
+    """Return the monthly summary's headline, naming the branches whose service got worse.
+
+    If no branch got worse, it names those that got better.
+    """
     assert month.month is not None
     name = format_month_name(month.month.first)
     known = sum(branch.diagnosis is not None for branch in month.branches)
@@ -507,7 +510,10 @@ def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
 
 
 def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Yield lines that list the manual edits preserved by a refit, the most widespread first."""
+    """Yield lines that list the user's map edits that were kept when the maps were refitted.
+
+    The most widespread edits come first.
+    """
     maps: dict[str, list[str]] = {}
     for branch in branches:
         for path in () if branch.merge is None else branch.merge.kept:
@@ -586,7 +592,10 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
-    """Yield a line for each trust level other than ``what-ifs``, naming the branches at that level."""
+    """Yield lines that name the branches whose maps are not trusted for what-if analysis.
+
+    There is one line for each trust level other than ``what-ifs``.
+    """
     for kind, text in TRUST_TEXTS.items():
         names = [name for name, level in trust.items() if level == kind]
         if names and kind != "what-ifs":

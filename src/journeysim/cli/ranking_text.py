@@ -50,7 +50,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
 
 
 def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
-    """Yield sentences on an option that names specific branches: the total gain, then each branch's."""
+    """Describe an option that changes specific branches, giving the total and per-branch gains."""
     total = ranking.together(option)
     sentence = _("{option}: in total, {n} more customers a day ({low} to {high}) are served within {target}.")
     ends = [total.low, total.high]

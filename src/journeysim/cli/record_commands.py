@@ -382,7 +382,10 @@ def is_interactive() -> bool:
 
 
 def _add_command_hint(question: AmbiguousInputError) -> InputError:
-    """Convert an ambiguity to an `InputError` whose hint is a command with the most likely answer."""
+    """Convert an error about ambiguous input to an `InputError` that suggests a corrected command.
+
+    The command uses the most likely answer.
+    """
     *others, last = question.problems
     command = format_command(*sys.argv[1:], *question.answers[0])
     hint = lazy_format("{}, such as {}", last.hint, command) if last.hint else command

@@ -113,7 +113,10 @@ def _describe_source_data(maps: FittedMaps) -> str:
 
 
 def _describe_changes(maps: FittedMaps) -> Iterator[str]:
-    """Yield a message for each change detected in the log, saying whether it limited the days fitted."""
+    """Yield a message for each change detected in the branch's records.
+
+    Each message says whether the change limited the days used for fitting.
+    """
     for change in maps.log.changes:
         since = format_dated_change(change)
         if change.since == maps.since:
@@ -449,7 +452,7 @@ def _format_waits_by_hour(verdict: Verdict) -> list[str]:
 
 
 def _format_waits_by_need(verdict: Verdict) -> list[str]:
-    """Format a table of recorded and simulated waits by customer need."""
+    """Format a table of recorded and simulated waits for each type of customer request."""
     test = verdict.test
     arrivals = test.came.sum(axis=(0, 1))
     rows = {need: at for at, need in enumerate(test.needs) if arrivals[at]}
@@ -466,7 +469,7 @@ def _format_wait_table(
     sum_axis: int,
     verdict: Verdict,
 ) -> list[str]:
-    """Format a table of recorded and simulated waits and abandonment rates, by hour or by need.
+    """Format a table of recorded and simulated waits and abandonment, by hour or request type.
 
     Parameters
     ----------

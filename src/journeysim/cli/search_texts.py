@@ -603,7 +603,10 @@ def _format_sensitivity_notes(result: Sensitivity) -> list[str]:
 
 
 def format_budget(result: Spending) -> str:
-    """Format the output of ``golden --budget``: the answer and the changes in order of return on cost."""
+    """Format the result of a budget search, listing the chosen changes by return on cost.
+
+    This is the output of ``golden --budget``, which starts with the answer.
+    """
     money = f"\n{result.currency}" if result.currency else ""
     rows = [
         [

@@ -219,7 +219,7 @@ def _format_weekday(day: date) -> str:
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
-    """Return the staff groups that have no break today but have one in costlier proposed shifts."""
+    """Return the staff groups whose proposed shifts cost more and add a break that they lack today."""
     today, cost = staffing.amounts_per_week
     with_break = {
         shift.group

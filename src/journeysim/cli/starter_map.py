@@ -455,7 +455,10 @@ def _ask_customers(daily_arrivals: float) -> CustomerBase:
 
 
 def _ask_counter_staff(per_hour: float) -> int:
-    """Prompt for the number of counter staff, with the peak offered load as the default."""
+    """Ask the user for the number of counter staff, suggesting enough for the peak workload.
+
+    The default is the peak offered load.
+    """
     offered_load = per_hour * COUNTER_SHARE * COUNTER_MIN / 60
     return _ask(
         gettext_noop("Number of employees at the counter"), str(max(1, math.ceil(offered_load))), _parse_count

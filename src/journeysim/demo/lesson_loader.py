@@ -201,7 +201,10 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
         data |= {"days": 1, "replications": 1}
 
     def remap_marks(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
-        """Re-key file positions by scenario path; the changed branch maps to two options."""
+        """Translate the source positions of a lesson's keys to the generated scenario's keys.
+
+        The changed branch maps to two options.
+        """
         moved_marks = {}
         for loc, place in marks.items():
             side = str(loc[0]) if loc else ""
@@ -238,7 +241,7 @@ def _disable_bad_stories(option: dict[str, Any]) -> dict[str, Any]:
 
 
 def get_page_metrics(page: str | None) -> tuple[str, ...]:
-    """Return the names of the day or case metrics that a page type provides."""
+    """Return the names of the metrics available on a given type of lesson page."""
     return CASE_METRICS if page == "case" else DAY_METRICS
 
 
@@ -298,7 +301,10 @@ def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> 
 
 
 def _check_metric_names(document: Document) -> Iterator[Problem]:
-    """Yield a problem for each unknown metric under ``expect``, and for ``year`` without ``market``."""
+    """Yield a problem for each metric that a lesson refers to but cannot compute.
+
+    These are unknown metrics under ``expect``, and ``year`` without ``market``.
+    """
     expected, known = document.data.get("expect"), get_page_metrics(document.data.get("page"))
     for name in expected if isinstance(expected, dict) else ():
         if name not in known:

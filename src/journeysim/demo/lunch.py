@@ -134,7 +134,9 @@ def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) 
 def find_contrasting_days(
     journeys: Sequence[Journey], day: OpenDay, group: str
 ) -> tuple[LunchPlanResults, LunchPlanResults] | None:
-    """Return results for an early and a late demand peak that call for different lunch plans.
+    """Find two demand patterns, an early and a late peak, that need different lunch break plans.
+
+    The results of both are returned.
 
     Returns
     -------
@@ -156,7 +158,7 @@ def find_contrasting_days(
 
 
 def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> list[Journey]:
-    """Return the maps with arrivals raised by ``shift`` early in the lunch period and lowered late."""
+    """Return the maps with more arrivals early in the lunch period and fewer late, by ``shift``."""
     journey = journeys[0]
     steps = journey.per_hour_on(day.date)
     minutes = sorted({minute for minute, _rate in steps} | {LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN})
@@ -338,7 +340,10 @@ class LunchGame:
         }
 
     def request_year(self, plan: LunchPlan) -> dict[str, float]:
-        """Return a plan's yearly customer loss if known; otherwise start simulating and return progress."""
+        """Return the customers lost in a year under a lunch plan, if already simulated.
+
+        Otherwise start the simulation and return its progress.
+        """
         if plan in self.lost:
             return {"lost": self.lost[plan]}
         if plan not in self._requested_plans:
@@ -350,7 +355,10 @@ class LunchGame:
     def simulate_years(
         self, plans: Iterable[LunchPlan], progress: Progress | None = None, jobs: int | None = None
     ) -> None:
-        """Simulate and save the yearly customer loss, relative to the best plan, of plans not yet known."""
+        """Simulate and save how many customers each lunch plan loses in a year.
+
+        Losses are relative to the best plan. Plans with known results are skipped.
+        """
         with self._simulation_lock:
             asked = [plan for plan in plans if plan not in self.lost]
             if not asked or self._lesson.year is None:

@@ -60,7 +60,10 @@ class VisitAftermath:
     bad_story_recipients: IntArray  # number of people told about a bad visit
 
     def count_reactions(self, chosen: BoolArray) -> tuple[int, ...]:
-        """Return the number of people told a bad story and the counts of `COMPLAINTS` for some visits."""
+        """Count the complaints and negative word of mouth caused by the selected visits.
+
+        The result has the number of people told a bad story and the counts of `COMPLAINTS`.
+        """
         complaints = np.bincount(self.temper[chosen], minlength=len(VisitReaction))
         return int(self.bad_story_recipients[chosen].sum()), *(int(complaints[temper]) for temper in _TEMPERS)
 
@@ -149,7 +152,10 @@ class PlaybackDay:
 
     @cached_property
     def pile(self) -> IntArray:
-        """The `Pile` of each visit, determined by its outcome and then its score, shape (visits,)."""
+        """The result category (`Pile`) of each visit, shape (visits,).
+
+        The visit's outcome determines the category first, and then its score.
+        """
         steps = self.simulated.steps
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
         abandoned = np.isin(steps.outcome[deciding], UNSERVED_OUTCOMES)
@@ -157,7 +163,10 @@ class PlaybackDay:
         return np.where(abandoned, Pile.GAVE_UP, served)
 
     def select_visits(self, name: str) -> BoolArray:
-        """Return a mask of the visits in one of `PILES`, or of those that cause a bad story (`TOLD_BAD`)."""
+        """Return a boolean mask of the visits in a given result category.
+
+        The category is one of `PILES`, or `TOLD_BAD` for visits that cause a bad story.
+        """
         return self.aftermath.bad_story_recipients > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
 
     def compute_metrics(self, until_min: float | None = None) -> Mapping[str, float]:

@@ -234,7 +234,9 @@ def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: 
 
 
 def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Return the steps plus a copy, shifted to the next day, of each step that runs past midnight.
+    """Copy each journey step that runs past midnight to the next day, so that both days count it.
+
+    The original steps are returned with the copies.
 
     The copies matter only if the next day opens at midnight. Otherwise they end before it opens.
     """
@@ -406,7 +408,7 @@ def _compute_hourly_utilisation(
 def _count_present(
     moments: FloatArray, since: FloatArray, until: FloatArray, counts: FloatArray
 ) -> FloatArray:
-    """Return the total count of the intervals that are active between each moment and the next."""
+    """Count how many time intervals are active between each pair of consecutive time points."""
     arrivals, departures = (
         np.bincount(np.searchsorted(moments, at), counts, minlength=moments.size) for at in (since, until)
     )
@@ -423,7 +425,7 @@ _MIN_CUSTOMER_SHARE = 0.002
 
 
 def plot_backtest(verdict: Verdict) -> Figure:
-    """Plot observed and simulated mean waits and abandonment rates, by hour and by need.
+    """Plot observed and simulated mean waits and abandonment rates, by hour and request type.
 
     Returns
     -------

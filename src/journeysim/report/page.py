@@ -243,7 +243,7 @@ _MIN_EFFECTS_FOR_TABLE = 2
 
 
 def write_month_page(bank: Path, path: Path) -> Path:
-    """Write the HTML review of a bank's latest fitted month, in the current language.
+    """Write the HTML report on the latest month of a bank's records, in the current language.
 
     Raises
     ------

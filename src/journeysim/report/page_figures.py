@@ -359,7 +359,10 @@ def _describe_journey(run: Run) -> str:
 
 
 def _describe_word_of_mouth(options: Sequence[OptionResult]) -> str:
-    """Return alternative text giving the people told good and bad stories in the first and last month."""
+    """Return alt text for the word-of-mouth chart.
+
+    It gives the number of people told good and bad stories in the first and last month.
+    """
     texts = {}
     for option in options:
         months = option.by_month()
@@ -372,7 +375,7 @@ def _describe_word_of_mouth(options: Sequence[OptionResult]) -> str:
 
 
 def _describe_metric_by_scope(title: str, options: Sequence[OptionResult], scope: str, metric: str) -> str:
-    """Return alternative text giving each option's value of a metric for each member of a scope."""
+    """Return alt text for a chart of one metric, broken down by option and subgroup."""
     texts = {
         option.name: _("; ").join(
             f"{format_part_name(name)} {format_with_interval(estimates[metric])}"

@@ -359,7 +359,10 @@ def _list_normally_open_days(week: RosterWeek) -> list[date]:
 
 
 def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> Iterator[str]:
-    """Yield a query for each public holiday on which only the normal weekday hours make the branch open."""
+    """Yield a question for each public holiday on which the branch may be open by mistake.
+
+    These are holidays on which only the normal weekday hours make the branch open.
+    """
     journey = week.journey
     for day, name in holidays.items():
         line = next((key for key in reversed(journey.hours.lines) if journey.calendar.holds(key, day)), "")

@@ -153,7 +153,7 @@ def _choose_story(run: Run, option: str | None, story: str | int | None) -> tupl
 def _find_first_exposures(
     stories: pl.DataFrame, option: Option, story: str | int, ids: pl.Series
 ) -> pl.DataFrame:
-    """Return each person's first exposure to a story, with person ids replaced by indices."""
+    """Return the first time that each person heard a story, with person ids replaced by indices."""
     if isinstance(story, int):
         rows = stories.filter(option=option.name, story=story)
     elif option.market is not None and story in option.market.events:

@@ -228,7 +228,9 @@ _EDGE_STYLE: dict[str, Any] = {"edgecolor": "#555555", "linewidth": 0.4}
 
 @dataclass(frozen=True)
 class _StepFlow:
-    """The share of all visits with the same touchpoint, outcome and next touchpoint at one step.
+    """One flow in the Sankey diagram: the share of visits that take the same path at one step.
+
+    These visits have the same touchpoint, outcome and next touchpoint.
 
     ``target`` is None for visits that end at this step.
     """
@@ -363,7 +365,9 @@ def _compute_barycentre(arriving: Sequence[_StepFlow], name: str, place: Mapping
 
 
 def _place_nodes(columns: Sequence[Sequence[_FlowNode]]) -> tuple[_FlowNodes, float, float]:
-    """Label and position all boxes; also return the tallest column's height in shares and in inches.
+    """Label and position the boxes of the Sankey diagram.
+
+    Also return the tallest column's height, both as a share of visits and in inches.
 
     Each slot is tall enough for its label, however small its box. The line height (in shares of visits) and
     the
@@ -409,7 +413,10 @@ def _compute_slot_height(box: _FlowNode, line: float) -> float:
 
 
 def _draw_flows(axes: Axes, flows: Sequence[_StepFlow], boxes: _FlowNodes) -> set[str]:
-    """Draw the onward flows and exit stubs, and return the keys of `_OUTCOME_STYLES` that were used."""
+    """Draw the Sankey diagram's bands between boxes and the short bands where visits end.
+
+    Return the keys of `_OUTCOME_STYLES` that were used.
+    """
     leaves_at = {key: box.start for key, box in boxes.items()}
     comes_at = dict(leaves_at)
     looks: set[str] = set()

@@ -48,7 +48,7 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
 
 
 def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
-    """Return, for each date, the names of the sets of changed days that contain it."""
+    """Return, for each date, the labels of the groups of changed days that include that date."""
     names: dict[date, tuple[str, ...]] = {}
     for days in dict.fromkeys(changed.values()):
         for day in days.dates:
@@ -76,7 +76,10 @@ def _find_differing_dates(option: Option, baseline: Option, dates: Sequence[date
 
 
 def _name_dates(dates: frozenset[date], among: Sequence[date], journey: Journey) -> str:
-    """Name a set of dates by the map's day keys if these match exactly, otherwise by a date range."""
+    """Return a short label for a set of dates.
+
+    The label uses the map's day keys if they match exactly, and otherwise a date range.
+    """
     terms, covered = [], set[date]()
     for term in (term for key in journey.day_keys for term in parse_day_terms(key, journey.days)):
         selected = {day for day in among if journey.calendar.holds(term, day)}

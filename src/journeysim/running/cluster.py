@@ -149,7 +149,10 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
 
 
 def get_results_version() -> int:
-    """Return the `RESULTS` version of the process that runs this function, such as a worker."""
+    """Return the version number of the simulation results that this process produces (`RESULTS`).
+
+    The process can be a cluster worker.
+    """
     return RESULTS
 
 

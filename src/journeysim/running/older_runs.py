@@ -58,7 +58,10 @@ def add_server_column(steps: Frame) -> Frame:
 
 
 def drop_removed_parameters(scenario: Document) -> tuple[Document, tuple[str, ...]]:
-    """Return a saved scenario without its obsolete behaviour parameters, and the paths of these."""
+    """Remove obsolete behaviour parameters from a saved scenario.
+
+    Return the scenario and the paths of the removed parameters.
+    """
     behaviour = scenario.part((BEHAVIOUR_KEY,))
     removed = tuple(find_unknown_keys(behaviour.data, Behaviour))
     data = scenario.data | {BEHAVIOUR_KEY: remove_parameters(behaviour, frozenset(removed)).data}
@@ -83,7 +86,10 @@ DEMAND_SHIFT_SINCE = 10
 
 
 def disable_legacy_demand_shift(scenario: Document, results: int) -> Document:
-    """Set ``another_time`` to 0 in a scenario saved before customers could shift to other opening hours."""
+    """Stop customers from moving their visits to other hours in scenarios that predate this feature.
+
+    This sets ``another_time`` to 0.
+    """
     if results >= DEMAND_SHIFT_SINCE or "market" in scenario.data:
         return scenario
     behaviour = scenario.data[BEHAVIOUR_KEY]

@@ -123,7 +123,10 @@ class RunData:
 
     @property
     def recorded_days(self) -> int:
-        """The number of recorded days behind the confidence intervals, or 0 if these use replications."""
+        """The number of recorded days from which the confidence intervals are computed.
+
+        It is 0 if the intervals are computed from replications.
+        """
         return 0 if self._jackknife_samples is None else len(self.scenario.baseline_option.days)
 
     @cached_property

@@ -44,13 +44,19 @@ class Watchers:
     first_runs: Callable[[Any], None] | None = None
 
     def begin(self, words: Callable[[], str]) -> None:
-        """Announce the next stage of a search, calling ``words`` in the watchers' language."""
+        """Announce the next stage of a search to the progress callbacks.
+
+        ``words`` is called in the watchers' language.
+        """
         if self.stage:
             with use_language(self.language):
                 self.stage(words())
 
     def best(self, words: Callable[[], str]) -> None:
-        """Report a search's best answer so far, calling ``words`` in the watchers' language."""
+        """Report a search's best answer so far to the progress callbacks.
+
+        ``words`` is called in the watchers' language.
+        """
         if self.answer:
             with use_language(self.language):
                 self.answer(words())

@@ -45,7 +45,9 @@ def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
 
 
 def tag_leave_one_out_metrics(metrics: Iterable[Iterable[Metric]]) -> Iterator[Metric]:
-    """Yield leave-one-out metrics with ``month`` set to minus the number of the omitted group.
+    """Label jackknife metrics with the group of days that was left out, and yield them.
+
+    The ``month`` field is set to minus the number of the omitted group.
 
     The tag lets these rows be stored in the same table as the ordinary metrics.
     """

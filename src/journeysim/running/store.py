@@ -78,7 +78,7 @@ _CHUNK_NAME = re.compile(r"(metrics|steps)-(\d+)-(\d+)-(\d+)\.parquet")
 
 @dataclass(frozen=True, order=True)
 class Chunk:
-    """Consecutive replications of one task, committed together."""
+    """A batch of consecutive replications of one task, which are saved together."""
 
     task: int  # index of the option in the scenario; always 0 in a market, which has one task
     first: int  # first replication, from 0
@@ -91,7 +91,10 @@ class Chunk:
 
     @property
     def label(self) -> str:
-        """The chunk's part of a file name, which sorts by task and then by replication."""
+        """The text that identifies this batch of replications in file names.
+
+        Labels sort by task and then by replication.
+        """
         return f"{self.task:04d}-{self.first:07d}-{self.first + self.count - 1:07d}"
 
 
@@ -290,7 +293,10 @@ class RunFolder:
             delete_file(self.result_path)
 
     def commit(self, chunk: Chunk, metrics: pl.DataFrame, steps: pl.DataFrame | None) -> None:
-        """Save a finished chunk: first its steps, then its metrics, which mark it as committed."""
+        """Save a finished batch of replications to the run's folder.
+
+        The steps are written first, then the metrics, which mark the chunk as committed.
+        """
         if steps is not None:
             write_parquet(self.chunks / f"steps-{chunk.label}.parquet", steps)
         write_parquet(self.chunks / f"metrics-{chunk.label}.parquet", metrics)
@@ -336,7 +342,7 @@ class RunFolder:
         return max((chunk.task for chunk in self.committed()), default=-1) + 1
 
     def drop_uncommitted(self) -> None:
-        """Delete the steps of chunks that were killed before their metrics were written."""
+        """Delete the step files of batches that were interrupted before their metrics were saved."""
         done = set(self._list_chunks("metrics"))
         for chunk in self._list_chunks("steps"):
             if chunk not in done:
@@ -553,7 +559,10 @@ def describe_earlier_version_runs(
 
 
 def _has_same_scenario(folder: RunFolder, scenario: Scenario) -> bool:
-    """Return whether an earlier version's run has this scenario, ignoring new keys and behaviour."""
+    """Return whether a run saved by an earlier version used the same scenario.
+
+    New keys and the behaviour are ignored.
+    """
     document = _read_saved_scenario(folder)
     return document is not None and all(
         path.startswith("behaviour.") or (before is None and not path.startswith(("set", "options")))

@@ -250,7 +250,7 @@ def rank_branches(
 
 
 def _fill_missing_options(branch: BranchGains, options: Sequence[str]) -> BranchGains:
-    """Return a branch's results with zero benefit and cost for options that only change other branches."""
+    """Add a zero benefit and cost to a branch's results for each option that does not affect it."""
     n = next(iter(branch.gains.values())).n
     gains = {option: branch.gains.get(option, Estimate(0.0, 0.0, 0.0, n)) for option in options}
     return replace(branch, gains=gains, costs={option: branch.costs.get(option, 0.0) for option in options})
@@ -305,7 +305,7 @@ _CHANGE_KEYS = ("set", "remove")
 
 @dataclass(frozen=True)
 class BranchQuestion:
-    """A scenario about all branches, adapted to a single branch."""
+    """A bank-wide scenario, adapted so that it can be simulated for a single branch."""
 
     branch: str  # the branch's name
     document: Document

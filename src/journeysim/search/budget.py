@@ -204,7 +204,7 @@ class Spending:
 
     @property
     def unit(self) -> str:
-        """The label for the unit of the steps' gains, such as ``3-year NPV``."""
+        """The label of the unit in which the search reports benefits, such as ``3-year NPV``."""
         with use_language(self.language):
             return _(_GAIN_UNITS.get(self.metric, gettext_noop("served in time a year")))
 
@@ -339,7 +339,10 @@ class _BudgetSearch:
         return len(self._results.keys() - {()})
 
     def find_best(self) -> Combination:
-        """Return the best affordable changes in order of return on cost, or () if no change helps."""
+        """Return the best changes that fit the budget, ordered by return on cost.
+
+        The result is empty if no change helps.
+        """
         taken: Combination = ()
         while extended := self._add_best_change(taken):
             taken = extended
@@ -441,7 +444,10 @@ class _BudgetSearch:
                 self._options[combination] = option
 
     def _simulate(self, combinations: Sequence[Combination]) -> None:
-        """Simulate combinations in one run with the baseline, which determines demand, and store results."""
+        """Simulate combinations of changes together with the baseline, and store the results.
+
+        The baseline determines the demand.
+        """
         n = len(combinations)
         self._execution.watchers.begin(
             lambda: translate_plural("comparing {n} change", "comparing {n} changes", n).format(n=n)
@@ -521,7 +527,10 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Rewrite an option with one path per programme, so that it can be combined with other programmes."""
+    """Rewrite an option so that it sets each customer programme separately.
+
+    The option can then be combined with other programmes.
+    """
     changes = dict(entry.get("set", {}))
     if baseline.market is None or baseline.market.programmes or not changes.get(_PROGRAMMES_PATH):
         return entry
@@ -532,7 +541,10 @@ def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str
 
 
 def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
-    """Yield a candidate change for each wait-reducing improvement of `golden`, at its assumed cost."""
+    """Yield the standard improvements that reduce waiting as candidates for the budget search.
+
+    These are the improvements of `golden`, at their assumed costs.
+    """
     option = scenario.baseline_option
     improvements = [
         improvement for improvement in list_improvements(option) if improvement.lever in _WAIT_REDUCING_KINDS

@@ -102,7 +102,7 @@ class Gain:
 
     @property
     def pays(self) -> bool:
-        """Whether the NPV gain is significantly positive and no successful outcomes are lost."""
+        """Whether the improvement clearly raises the NPV without reducing successful customer outcomes."""
         return self.worth.real and self.worth.difference.difference > 0 and not self.loses_successes
 
     @property
@@ -389,7 +389,7 @@ def _mark_provisional(answer: str) -> str:
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
-    """Return a preliminary answer that describes the best improvement of the screening."""
+    """Describe the best improvement from the first screening round, as a preliminary answer."""
     npv = _format_npv_and_cost(best, currency)
     return _mark_provisional(_("{name} has {worth}.").format(name=_format_improvement_name(best), worth=npv))
 

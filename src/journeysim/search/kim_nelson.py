@@ -169,7 +169,10 @@ class Selection:
             return np.asarray(2 * eta * (len(first) - 1) * (variances / lead / lead))
 
     def _screen(self) -> None:
-        """Eliminate each option whose mean is below another survivor's by more than the allowance W."""
+        """Eliminate each option whose mean is too far below that of another remaining option.
+
+        The margin is the procedure's allowance W.
+        """
         standing, count = np.array(self.standing), self.replications
         means = self._sums[standing] / count
         left = self._horizons[np.ix_(standing, standing)] - count
@@ -180,5 +183,8 @@ class Selection:
 
     @property
     def _max_horizon(self) -> float:
-        """The number of replications at which the allowance W reaches 0 for all surviving pairs."""
+        """The number of replications by which the selection must have reached a decision.
+
+        At this number, the allowance W reaches 0 for all surviving pairs.
+        """
         return float(self._horizons[np.ix_(self.standing, self.standing)].max())

@@ -378,7 +378,10 @@ class MarginParameter(ScalarParameter):
     """
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return patches that reach the requested margin by scaling the segment's ``sold`` factor."""
+        """Return the map changes that give a customer segment the requested annual margin.
+
+        They scale the segment's ``sold`` factor.
+        """
         perturbed = super().perturb(option, perturbation)
         factor = perturbed.patches[self.path] / self._get_value(option)
         if factor <= 0:

@@ -200,7 +200,10 @@ def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
 
 
 def list_share_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Yield the shares of all segments and needs, including both shares of a complementary pair."""
+    """Yield a parameter for the share of each customer segment and each request type.
+
+    Both shares of a complementary pair are included.
+    """
     for branch, journey in get_branch_maps(option).items():
         yield from _list_segment_shares(branch, journey)
         yield from _list_need_shares(branch, journey)
@@ -447,7 +450,9 @@ def _find_touchpoints_for_lines(journey: Journey, lines: Iterable[str]) -> tuple
 
 
 def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
-    """Yield for each queue an improvement that adds the next missing waiting condition.
+    """Yield one improvement to the waiting conditions of each queue.
+
+    It adds the next condition that the queue lacks.
 
     Only conditions that make waits feel shorter are added. The queues of a line group are improved together.
     """
@@ -503,7 +508,10 @@ def _list_segment_shares(branch: str, journey: Journey) -> list[VariableParamete
 
 
 def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
-    """Return a parameter for each need's share. The shares sum to 1 within each segment."""
+    """Return a parameter for the share of each type of customer request.
+
+    The shares sum to 1 within each segment.
+    """
     if any(need.share is None for need in journey.needs.values()):
         return []
     title = _("share of {name}")

@@ -65,7 +65,7 @@ def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str
 
 
 def describe_confirmation(scenario: Scenario) -> str:
-    """Return a phrase for progress messages that says how the confirmation run is independent."""
+    """Return a progress phrase that explains how the confirmation run differs from the search runs."""
     return _("with resampled assumptions") if scenario.draws_worlds else _("with different customers")
 
 

@@ -160,7 +160,10 @@ class Selected:
             )
 
     def _format_lead(self) -> str:
-        """Format the indifference zone (``rule.lead``) in the metric's display unit."""
+        """Format the smallest difference that the selection must detect, in the metric's display unit.
+
+        This is the indifference zone, ``rule.lead``.
+        """
         metric = METRICS[self.metric]
         lead = f"{self.rule.lead * metric.display_factor:,.10g}"
         if metric.unit == "share":
@@ -449,7 +452,9 @@ class ReplicationCache:
         return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
     def compute_part_deviations(self) -> dict[str, FloatArray]:
-        """Return each option's jackknife pseudovalues over parts of the recorded days, minus their mean.
+        """Return how each option's result varies across groups of recorded days.
+
+        The values are jackknife pseudovalues minus their mean.
 
         The result is empty unless the scenario replays recorded days.
         """

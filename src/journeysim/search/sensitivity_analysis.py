@@ -314,7 +314,10 @@ class PlannedRangeEnd:
 
 @dataclass(frozen=True)
 class SensitivityPlan:
-    """A scenario with options for all range ends, which are keyed by (range index, ``low``/``high``)."""
+    """A scenario with options that simulate the low and high value of each varied parameter.
+
+    The range ends are keyed by (range index, ``low``/``high``).
+    """
 
     scenario: Scenario
     base_options: Sequence[Option]
@@ -460,7 +463,7 @@ def _build_result(
     values = get_metric_samples(compared, metric)
 
     def compute_value(options: Iterable[str]) -> Difference:
-        """Estimate the metric for one option, or its paired difference for two options."""
+        """Estimate a metric for one option, or the paired difference in the metric between two options."""
         first, *second = (values[name] for name in options)
         if second:
             return paired_difference(second[0], first)

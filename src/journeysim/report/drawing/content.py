@@ -49,7 +49,7 @@ The most visited ones are chosen, because many maps flag nearly every touchpoint
 
 @dataclass(frozen=True)
 class CardStaffGroup:
-    """A staff group as shown on a touchpoint's card in the diagram.
+    """A staff group as shown in a touchpoint's box in the journey diagram.
 
     ``count`` is the number on duty, such as ``3`` or ``3–4``. If the group serves only when the queue is
     long,
@@ -253,7 +253,10 @@ def format_display_name(name: str) -> str:
 def _select_starred_touchpoints(
     journey: Journey, planned: Mapping[str, PlannedTouchpoint], simulated: Mapping[str, SimulatedTouchpoint]
 ) -> list[str]:
-    """Return the most visited moments of truth, by simulated visits or otherwise by expected visits."""
+    """Return the most visited key touchpoints (moments of truth), which the diagram marks with stars.
+
+    Simulated visits are used if available, and otherwise expected visits.
+    """
     visits = simulated or planned
     moments = [name for name, point in journey.touchpoints.items() if point.moment_of_truth]
     return sorted(moments, key=lambda name: -visits[name].per_hundred)[:MAX_STARS]
@@ -423,7 +426,7 @@ def find_worst_touchpoint(
 
 
 def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]) -> LostVisit | None:
-    """Choose an example of a visit lost at the touchpoint where most customers leave unserved.
+    """Choose an example of an unserved visit from the touchpoint that loses the most customers.
 
     The example comes from the first replication that has such a visit.
     """
@@ -463,14 +466,17 @@ def _describe_lost_visit(visit: LostVisit) -> str:
 
 @dataclass(frozen=True)
 class SavedGoldenPoint:
-    """The touchpoints that a golden point improves, and the sentence to show below the diagram."""
+    """The best improvement found by ``journeysim golden``, as shown in the journey diagram.
+
+    It has the touchpoints that are improved and the sentence to show below the diagram.
+    """
 
     touchpoints: tuple[str, ...]
     sentence: str
 
 
 def read_golden_point(file: Path) -> SavedGoldenPoint:
-    """Read the golden point from a file that contains the output of ``journeysim golden --json``.
+    """Read the recommended improvement from the saved output of ``journeysim golden --json``.
 
     Raises
     ------

@@ -82,7 +82,9 @@ class Lane:
 
 
 def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
-    """Build the lane that holds the front and back touchpoints and the routes between them.
+    """Build the strip of the diagram that shows the touchpoints and the arrows between them.
+
+    It holds both front and back touchpoints.
 
     The front lane, the line of visibility and the back lane form one `Lane` because routes cross all three.
     Without back touchpoints, the lane ends at the line of visibility.
@@ -145,7 +147,7 @@ def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def build_row_links_lane(row: CardRow) -> Lane:
-    """Build the lane that lists routes to and from numbered touchpoints in other rows."""
+    """Build the strip of the diagram that lists routes to and from touchpoints in other rows."""
     texts = []
     for card, box in zip(row.cards, row.boxes, strict=True):
         sources = sorted(link.source.number for link in row.links if link.target == card)
@@ -275,14 +277,14 @@ class _LaneLevels:
 
 
 def _compute_label_space(tracks: TrackLayout, channel: TrackChannel) -> float:
-    """Return the space that labels and arrowheads need between a channel's tracks and the cards."""
+    """Return the gap needed for labels and arrowheads between connector lines and touchpoint boxes."""
     if not tracks.count[channel]:
         return 0.0
     return _ARROWHEAD_SPACE + tracks.label_rows[channel] * compute_line_height(SMALL_FONT)
 
 
 def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
-    """Return the wrapped text lines of a touchpoint's card, from top to bottom."""
+    """Return the wrapped text lines of a touchpoint's box in the diagram, from top to bottom."""
     inner = width - 2 * PAD
     tags = [
         text.format(share=format_share(share))
@@ -356,14 +358,14 @@ def _iter_straight_routes(routing: RowRouting, card_boxes: Sequence[Box]) -> Ite
 
 
 def _list_arrival_ports(routing: RowRouting) -> list[tuple[RoutePort, DrawnRoute]]:
-    """List the ports at which routes end, each paired with its route."""
+    """List the points where arrows end on touchpoint boxes, each paired with its route."""
     return [
         (port, port.route) for ports in routing.ports.values() for port in ports if port.route is not None
     ]
 
 
 def _place_straight_label(route: DrawnRoute, source: Box, gap: float) -> list[TextBlock]:
-    """Place the percentage label of a straight route above the gap that follows its source."""
+    """Place a straight arrow's percentage label above the gap after the box where it starts."""
     text, y = (
         _format_share_label(route),
         source.y + source.height / 2 - compute_line_height(SMALL_FONT) - 0.05,

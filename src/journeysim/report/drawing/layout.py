@@ -236,7 +236,9 @@ _GRID_STEPS = (0.1, 0.25, 0.5)
 
 
 def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
-    """Build the lane with the emotion curve and the example lost visit, plus flags and score labels.
+    """Build the strip of the diagram that plots customer experience scores at each touchpoint.
+
+    It includes the example lost visit, the flags and the score labels.
 
     All rows of the diagram use the same scale.
     """
@@ -304,7 +306,10 @@ def _build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def _format_lost_visit_scores(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
-    """Return the lost visit's score label at each touchpoint, adding the outcome to the last one."""
+    """Return the score labels for the example of an unserved visit, one for each touchpoint.
+
+    The last label also gives the outcome.
+    """
     numbers: dict[str, tuple[str, ...]] = {
         name: (format_score(score),) for name, score in visit.scores.items() if name in boxes
     }
@@ -371,7 +376,10 @@ def _build_curve(scores: dict[float, Estimate], scale: _ScoreScale) -> list[Shap
 def _build_flags(
     signs: Sequence[IconKind], x: float, bottom: float, face: tuple[float, float]
 ) -> Iterator[Shape]:
-    """Yield stacked worst-point and golden-point flags, with a leader line to the face below."""
+    """Yield the labels that mark the worst touchpoint and the best one to improve.
+
+    The labels are stacked, with a leader line to the face icon below.
+    """
     if signs:
         yield Polyline(((face[0], bottom), face), StrokeKind.LEADER, 0.9)
     height, icon, gap = compute_line_height(_FLAG_FONT), 0.17, 0.05

@@ -94,7 +94,10 @@ def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint
     weights = np.where(of_all > _NEGLIGIBLE, states / np.maximum(of_all, _NEGLIGIBLE), average)
 
     def compute_shares(contacts: bool) -> FloatArray:
-        """Return the routing shares between touchpoints, including later contacts if ``contacts``."""
+        """Return the share of customers who go from each touchpoint to each other touchpoint.
+
+        Later contacts are included if ``contacts`` is true.
+        """
         by_state = np.zeros((len(states), len(states)))
         for at, kind in enumerate(kinds):
             by_state += weights[:, [at]] * build_routing_matrix(journey, *kind, contacts=contacts)
@@ -141,7 +144,10 @@ def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> li
 
 
 def _list_occasional_targets(point: Touchpoint) -> list[str]:
-    """List a touchpoint's targets after balking, reneging, rejection or a long wait."""
+    """List the touchpoints that customers go to when they give up, are rejected or wait too long.
+
+    Giving up includes both balking and reneging.
+    """
     after_waits = [
         target
         for rule in point.next

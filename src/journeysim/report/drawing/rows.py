@@ -30,7 +30,7 @@ _TRACK_PADDING = 0.12
 
 
 class TrackChannel(StrEnum):
-    """The horizontal bands in which route tracks can run."""
+    """The horizontal bands of the diagram in which connector lines can be drawn."""
 
     OVER = "over"
     """Above the front lane, for routes between front touchpoints."""
@@ -46,7 +46,10 @@ _CHANNELS = {(True, True): TrackChannel.OVER, (False, False): TrackChannel.UNDER
 
 @dataclass(frozen=True)
 class RouteBus:
-    """A track shared by all routes of one kind that leave a touchpoint through the same channel."""
+    """A horizontal connector line shared by several arrows that leave the same touchpoint.
+
+    The routes are of one kind and use the same channel.
+    """
 
     source: int
     channel: TrackChannel
@@ -55,7 +58,10 @@ class RouteBus:
 
 @dataclass(frozen=True)
 class RoutePort:
-    """A point on a card's edge where a bus leaves (``route`` is None) or one of its routes arrives."""
+    """A point on the edge of a diagram box where an arrow starts or ends.
+
+    ``route`` is None where a shared line leaves, and otherwise is the route that arrives.
+    """
 
     column: int
     bus: RouteBus
@@ -64,7 +70,7 @@ class RoutePort:
 
 @dataclass(frozen=True)
 class RowRouting:
-    """The assignment of a row's routes to straight arrows, buses and ports, without coordinates.
+    """The plan for how the arrows in one diagram row connect its boxes, without coordinates.
 
     ``columns`` maps touchpoint names to column numbers. ``straight`` lists the routes drawn as straight
     arrows.
@@ -77,14 +83,14 @@ class RowRouting:
     ports: Mapping[tuple[int, TrackChannel], Sequence[RoutePort]]
 
     def compute_min_width(self, column: int) -> float:
-        """Return the minimum card width that fits all ports of a column, in inches."""
+        """Return the minimum width of a diagram box that fits all its arrow endpoints, in inches."""
         most = max(len(self.ports.get((column, channel), ())) for channel in TrackChannel)
         return 2 * CORNER_MARGIN + max(0, most - 1) * PORT_GAP
 
 
 @dataclass(frozen=True)
 class TrackLayout:
-    """The positions of a row's ports, route labels and tracks.
+    """The positions of the arrow endpoints, labels and connector lines in one diagram row.
 
     ``port_x`` is each port's x position. ``label_row`` is the row (0 or 1) of the label at each arrival port;
     labels of close neighbours alternate between the two rows. ``level`` is the track of each bus, where 0 is
@@ -99,7 +105,10 @@ class TrackLayout:
 
 
 def plan_routing(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> RowRouting:
-    """Assign each route to a straight arrow or a bus, and order the ports of each card."""
+    """Decide whether each route is drawn as a straight arrow or along a shared connector line.
+
+    Also order the arrow endpoints on each box.
+    """
     columns = {card.name: number for number, card in enumerate(cards)}
     lanes = ([n for n, card in enumerate(cards) if card.is_front is is_front] for is_front in (True, False))
     next_in_lane = {column: after for lane in lanes for column, after in pairwise(lane)}
@@ -123,7 +132,10 @@ def plan_routing(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) 
 
 
 def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
-    """Assign an x position to each port and a track to each bus, with shorter buses nearer the cards."""
+    """Compute the positions of the arrow endpoints and connector lines in one diagram row.
+
+    Shorter lines are placed nearer the boxes.
+    """
     port_x: dict[RoutePort, float] = {}
     label_row: dict[RoutePort, int] = {}
     label_rows = dict.fromkeys(TrackChannel, 0)
@@ -150,7 +162,9 @@ def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
 
 
 def _get_port_sort_key(port: RoutePort) -> tuple[int, int]:
-    """Order a card's ports: routes arriving from the left, the exit, then routes from the right.
+    """Return a sort key that orders the arrow endpoints along the edge of a diagram box.
+
+    Arrows arriving from the left come first, then the outgoing line, then arrows from the right.
 
     Among the routes from one side, the one with the nearest source is outermost. Its track is also the
     nearest,
@@ -195,7 +209,7 @@ class RowLink:
 
 @dataclass(frozen=True)
 class CardRow:
-    """One row of touchpoint cards in the diagram.
+    """One row of touchpoint boxes in the journey diagram.
 
     ``boxes`` holds the horizontal extent of each card, and ``stages`` that of each stage by index.
     ``routing``
@@ -236,7 +250,7 @@ def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
 
 
 def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], card_width: float) -> CardRow:
-    """Build a row of cards, making each card wide enough for its ports."""
+    """Build a row of touchpoint boxes, making each box wide enough for its arrows."""
     names = {card.name for card in cards}
     routing = plan_routing(cards, [route for route in routes if {route.source, route.target} <= names])
     x = MARGIN + GUTTER
@@ -276,7 +290,7 @@ def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequen
 
 
 def _compute_card_width(cards: Sequence[TouchpointCard]) -> float:
-    """Return the default card width, based on the longest word in the touchpoint titles."""
+    """Return the default width of a touchpoint box, based on the longest word in the titles."""
     longest = [
         max((measure_text(word, NAME_FONT) for word in card.title.split()), default=0.0) + 2 * PAD
         for card in cards

@@ -42,14 +42,19 @@ RosterSimulator = Callable[[Mapping[str, Mapping[str, Any]]], pl.DataFrame]
 
 @dataclass(frozen=True)
 class StaffingCurves:
-    """The daily arrivals and late customers per half hour, keyed by (touchpoint, day type)."""
+    """The number of customers who arrive, and who wait too long, in each half hour of a day.
+
+    They are keyed by (touchpoint, day type).
+    """
 
     # late customers by number of staff on duty, shape (half hours, staff + 1); convex in the number of staff
     late: Mapping[tuple[str, str], FloatArray]
     arrivals: Mapping[tuple[str, str], FloatArray]  # all arrivals, shape (half hours,)
 
     def build_carry_over_matrix(self, key: tuple[str, str]) -> FloatArray:
-        """Return the weights that convert staff per half hour to the effective staff for its arrivals.
+        """Return weights for how much each half hour's staff serve the arrivals of each half hour.
+
+        The weights convert staff on duty to the effective staff for those arrivals.
 
         The shape is (half hours, half hours), with one row per half hour of arrival.
         """
@@ -133,7 +138,7 @@ def correct_curves(
     duty: StaffOnDuty,
     serving: ServingGroups,
 ) -> StaffingCurves:
-    """Rescale the curves to match the late customers observed when simulating a roster.
+    """Rescale the predicted numbers of customers who wait too long to match a simulated roster.
 
     This corrects for queues that carry over between half hours. ``observed`` comes from `count_by_slot`.
     """
@@ -192,7 +197,9 @@ def flag_steps_within_target(
 def count_by_slot(
     flagged_steps: pl.DataFrame, kinds: Sequence[RosterDayKind], touchpoints: Iterable[str]
 ) -> dict[tuple[str, str], FloatArray]:
-    """Return the mean daily arrivals and late customers for each (touchpoint, day type).
+    """Count the customers who arrive, and who wait too long, in each half hour of an average day.
+
+    The counts are given for each (touchpoint, day type).
 
     Each array has shape (2, half hours), with arrivals in the first row.
     """
@@ -240,7 +247,9 @@ def _compute_offered_loads(
 
 
 def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_staff: int) -> FloatArray:
-    """Fit a convex curve of one half hour's late customers for 0 to ``max_staff`` staff on duty.
+    """Fit a convex curve of how many customers wait too long against the number of staff.
+
+    The curve covers one half hour, with 0 to ``max_staff`` staff on duty.
 
     Above the offered load, the curve is a convex fit to the simulated values. Below it, the curve is a
     straight
@@ -284,7 +293,9 @@ class ExtraShift:
 
 
 def propose_extra_shifts(scenario: Scenario, option: Option, execution: Execution) -> Iterator[ExtraShift]:
-    """Yield the extra shift that covers the most late customers for each day type, group and length.
+    """Yield the extra shifts that would help the most customers who wait too long.
+
+    There is one shift for each day type, staff group and shift length.
 
     The option must have a single branch.
     """

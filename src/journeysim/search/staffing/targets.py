@@ -97,7 +97,7 @@ def find_serving_groups(journey: Journey) -> ServingGroups:
 
 
 def find_always_staffed(journey: Journey) -> dict[str, bool]:
-    """Return the touchpoints that must always be staffed, each mapped to whether breaks need cover.
+    """Return the touchpoints that must always be staffed, and whether that includes break times.
 
     A lone employee can close a counter for a break, unless a colleague has to wait for that counter.
     Back-office
