@@ -108,7 +108,10 @@ class FittedMaps:
 
     @property
     def quality(self) -> tuple[QualityFinding, ...]:
-        """The data quality rules that changed or dropped rows, first in cleaning and then in fitting."""
+        """The data quality findings for log rows that were changed or dropped.
+
+        Findings from cleaning come before findings from fitting.
+        """
         fit, reachable = self.fit, find_reachable(self.fit)
         if not (unreachable := [name for name in fit.places if name not in reachable]):
             return self.log.quality
@@ -121,7 +124,10 @@ class FittedMaps:
 
     @property
     def usual_day(self) -> Path:
-        """Path of the map with the typical day, for what-ifs that the recorded days cannot answer."""
+        """The path of the map file that describes the branch's typical day.
+
+        Use this map for what-if questions that a replay of the recorded days cannot answer.
+        """
         return self.path
 
 
@@ -143,7 +149,9 @@ def maps_from_log(
     say: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] | None = None,
 ) -> FittedMaps:
-    """Fit a journey map to a branch's logs and write it, with a second map of the recorded days only.
+    """Fit a journey map to a branch's logs and write it to a file.
+
+    A second map, which contains only the recorded days, is also written.
 
     Manual edits to an existing map are preserved; see `merge_map`.
 
@@ -354,7 +362,10 @@ def _install_map(
 
 
 def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
-    """Rename recorded customers' needs and segments to match the map, and drop rows that do not match."""
+    """Rename the needs and segments of recorded customers to the names in the map.
+
+    Rows that do not match the map are dropped.
+    """
     map_data = read_document(path).data
     file = path.parent / get_nested(map_data, ("recorded", "arrivals", "from_log", "file"))
     rows = unescape_table(pl.read_csv(file, infer_schema=False))

@@ -161,7 +161,10 @@ def _flag_note_rows(cells: pl.DataFrame) -> pl.Series:
 
 
 def _find_time_columns(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping[str, Any]:
-    """Identify timestamp columns from a whole export; a quiet branch alone has too few waits."""
+    """Identify the timestamp columns of a log from the rows of all branches together.
+
+    A quiet branch alone has too few waits.
+    """
     by_role = TicketColumnMatcher(cells, given).by_role
     return {
         "tickets": {

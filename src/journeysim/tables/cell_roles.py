@@ -79,7 +79,10 @@ def parse_time_column(column: pl.Series, *, has_date_column: bool = False) -> Pa
 def parse_timestamp_columns(
     cells: pl.DataFrame, names: Iterable[str], *, has_date_column: bool = False
 ) -> dict[str, pl.Series]:
-    """Parse the named columns as timestamps; return nothing if only some of them include a date."""
+    """Parse the given columns of a table as timestamps.
+
+    Return nothing if only some of the columns include a date.
+    """
     parsed: dict[str, pl.Series] = {}
     kinds = set()
     for name in names:
@@ -236,7 +239,10 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
 
 
 def _are_mostly_names(sample: pl.Series, times: ParsedTimes) -> bool:
-    """Return whether only stray values of a text column, such as a need called 24:00, parse as times."""
+    """Return whether a text column holds names, even if a few values look like times.
+
+    An example is a need called 24:00.
+    """
     if sample.dtype != pl.String:
         return False
     is_time = times.local.is_not_null()
@@ -288,7 +294,7 @@ _MAX_NO_SHOW_SERVICE_S = 60
 
 
 def build_status_expr() -> pl.Expr:
-    """Return an expression for each row's status, with a label for the blanks that some systems leave."""
+    """Build a polars expression for each log row's status, with a label for blank statuses."""
     return pl.col("outcome").cast(pl.String).fill_null("empty")
 
 

@@ -54,7 +54,10 @@ _ROLES = {
 
 @dataclass
 class ColumnMapping:
-    """A candidate assignment of log columns to arrival, start and (if found yet) end, with its scores."""
+    """A scored guess at which log columns hold the arrival, service start and service end.
+
+    The end column may not have been found yet.
+    """
 
     # column names by role, as a user would give them: ``arrived``, ``wait_s`` and so on
     columns: Mapping[str, str]
@@ -73,7 +76,10 @@ class ColumnMapping:
 
     @property
     def is_supported(self) -> bool:
-        """Whether the values, or failing that all the column names, support this mapping."""
+        """Whether there is enough evidence for this assignment of log columns to roles.
+
+        The evidence is the values or, failing that, all the column names.
+        """
         evidence = sum(
             score
             for check, score in self.scores.items()
@@ -254,12 +260,18 @@ class _CandidateColumns:
                 self.durations[column.name, unit] = seconds * DURATION_UNITS[unit]
 
     def score_name(self, name: str, role: str) -> float:
-        """Return the best name score for a role among a column and its duplicates."""
+        """Score how well a column's name suits a role, such as arrival time.
+
+        The result is the best score among the column and its duplicates.
+        """
         return max(_score_name(alias, role) for alias in self._aliases.get(name, [name]))
 
 
 def _propose_wait_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping]:
-    """Yield a partial mapping for each pair of arrival and start, or of either one and a wait."""
+    """Yield candidate pairs of log columns from which waiting times can be computed.
+
+    A pair is an arrival and a start, or either one of these and a wait.
+    """
     timestamps, score_name, rows = columns.timestamps, columns.score_name, columns.sample
     first = next(iter(timestamps.values()))
     unknown = np.full(columns.rows, np.nan)
@@ -303,7 +315,10 @@ def _propose_wait_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping
 
 
 def _propose_mappings(columns: _CandidateColumns) -> Iterator[ColumnMapping]:
-    """Yield complete mappings by adding each possible end to the most likely partial mappings."""
+    """Yield candidate assignments of log columns to arrival, service start and service end.
+
+    Each possible end is added to the most likely partial mappings.
+    """
     timestamps, score_name, rows = columns.timestamps, columns.score_name, columns.sample
     first = next(iter(timestamps.values()))
     latest = max(timestamps, key=lambda name: _median(timestamps[name] - first))
@@ -421,7 +436,10 @@ def _score_completeness(*times: FloatArray) -> float:
 
 
 def score_waits(arrived: FloatArray, start: FloatArray, step_s: float) -> dict[str, float]:
-    """Score how well two columns behave like arrival and service start times, by check."""
+    """Score how plausible two columns are as arrival and service start times.
+
+    There is one score per check.
+    """
     wait = (start - arrived)[np.isfinite(start - arrived)]
     if len(wait) < _MIN_KNOWN_ROWS:
         return {"known": _WORST_SCORE}
@@ -451,7 +469,9 @@ def score_waits(arrived: FloatArray, start: FloatArray, step_s: float) -> dict[s
 def score_services(
     arrived: FloatArray, start: FloatArray, end: FloatArray, categories: Collection[IntArray], step_s: float
 ) -> dict[str, float]:
-    """Score how well a column behaves like service end times, by check.
+    """Score how plausible a column is as the service end time.
+
+    There is one score per check.
 
     One of the ``categories`` may identify the server.
     """
@@ -487,7 +507,10 @@ def score_services(
 def _score_server_overlap(
     start: FloatArray, end: FloatArray, categories: Collection[IntArray], step_s: float
 ) -> float:
-    """Score the categorical column whose services overlap least, compared with shuffled values."""
+    """Score candidate service times by how rarely one server's services would overlap.
+
+    The server column is the categorical column with the least overlap, compared with shuffled values.
+    """
     best = 0.0
     for code in categories:
         if len(np.unique(code[code >= 0])) > 1:
@@ -516,7 +539,10 @@ def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:
 def compute_overlap_share(
     server: IntArray, start: FloatArray, end: FloatArray, slack_s: float = _ROUNDING_S
 ) -> float:
-    """Return the share of services that overlap the same server's previous one, ignoring server -1."""
+    """Return the share of services that overlap the same server's previous service.
+
+    Server -1 is ignored.
+    """
     known = np.isfinite(start) & np.isfinite(end) & (end > start) & (server >= 0)
     order = np.lexsort((end[known], start[known], server[known]))
     start, end, server = start[known][order], end[known][order], server[known][order]

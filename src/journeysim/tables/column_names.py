@@ -182,7 +182,10 @@ def match_columns_by_name(
 
 
 def infer_headerless_names(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | None:
-    """Return column names for a headerless log that is recognised by its event words, or None."""
+    """Infer column names for a log without a header row, or return None.
+
+    The log is recognised by the words that it uses for events.
+    """
     events = {word for words in get_known_names("events").values() for word in words}
     for names in get_known_names("headless").values():
         at = names.index("event")

@@ -53,7 +53,10 @@ def choose_arrival_columns(columns: Columns, labels: Collection[str]) -> list[st
 
 
 def choose_staff_column(columns: Columns, labels: Collection[str]) -> list[str]:
-    """Return the staffing table's column that is headed as a total or count, otherwise its first."""
+    """Choose the column of a staffing table that holds the number of staff.
+
+    This is the column headed as a total or count, and otherwise the first column.
+    """
     return [
         max(columns, key=lambda name: (name not in labels, _has_word(name, "total"), _has_word(name, "came")))
     ]
@@ -114,12 +117,18 @@ def _is_total_heading(heading: str) -> bool:
 
 
 def _is_arrivals_heading(heading: str) -> bool:
-    """Return whether a heading such as "customers" marks counts even if they are constant all day."""
+    """Return whether a column heading, such as "customers", clearly names arrival counts.
+
+    Such a column holds counts even if its values are constant all day.
+    """
     return _is_total_heading(heading) and normalise_name(heading) != "number"
 
 
 def _drop_summed_columns(names: list[str], values: Mapping[str, FloatArray]) -> list[str]:
-    """Drop columns whose sum is in another column: either all other columns or adjacent ones."""
+    """Drop the columns that are already included in a total column.
+
+    The total can be the sum of all other columns or of adjacent columns.
+    """
     by_size = sorted(names, key=lambda name: -values[name].sum())
     is_small = len(names) <= _MAX_SUBTOTAL_COLUMNS
     for total in by_size if is_small else by_size[:1]:

@@ -78,7 +78,10 @@ def _parse_time_text(text: str) -> int | None:
 
 
 def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
-    """Return the afternoon times that lack "pm" in a sequence such as 11:00, 12:00, 1:00, 2:00."""
+    """Find the times that are in the afternoon but are written without "pm".
+
+    An example is the sequence 11:00, 12:00, 1:00, 2:00.
+    """
     turn = next((at for at, (before, after) in enumerate(pairwise(minutes), 1) if after < before), 0)
     morning, rest = minutes[:turn], minutes[turn:]
     is_after_lunch = morning and 0 < rest[0] + _NOON_MIN - morning[-1] <= _MAX_LUNCH_MIN
@@ -297,7 +300,10 @@ def _find_count_columns(
 
 
 def _are_hours(heading: str, row_times: RowTimes, dated_rows: int) -> bool:
-    """Return whether numbers are hours, judging by their heading, daily rise or daily repetition."""
+    """Return whether a numeric column holds hours of the day.
+
+    The evidence is its heading and whether its values rise or repeat each day.
+    """
     by_day: dict[date, list[int]] = {}
     for day, minute in row_times.values():
         by_day.setdefault(day, []).append(minute)

@@ -223,7 +223,10 @@ def _join_name_parts(cells: pl.DataFrame) -> pl.DataFrame:
 
 
 def _add_year(column: pl.Series, saved: date) -> pl.Series:
-    """Add the year to dates such as 03/02, choosing the latest year not after ``saved``."""
+    """Add the missing year to dates such as 03/02.
+
+    The latest year that is not after ``saved`` is chosen.
+    """
     parts = column.str.extract_groups(_DATE_WITHOUT_YEAR).struct.unnest()
     first, second = (pl.col(key).cast(pl.Int64) for key in ("first", "second"))
     # Either number could be the month.
@@ -320,7 +323,10 @@ def unify_date_order(column: pl.Series) -> pl.Series | None:
 
 
 def _has_mixed_orders(is_iso: BoolArray, one: FloatArray, other: FloatArray) -> bool:
-    """Return whether no single day/month order fits all dates, or the ISO dates may be swapped."""
+    """Return whether a column mixes day-first and month-first dates.
+
+    This includes ISO dates whose day and month may be swapped.
+    """
     both = (one[~is_iso] > _MONTHS_PER_YEAR).any() and (other[~is_iso] > _MONTHS_PER_YEAR).any()
     swapped = is_iso.any() and not is_iso.all() and not (np.fmax(one, other)[is_iso] > _MONTHS_PER_YEAR).any()
     return bool(both or swapped)

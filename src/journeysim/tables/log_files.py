@@ -103,7 +103,10 @@ class MissingDatesError(DataFileError):
 
 @dataclass(frozen=True)
 class LogSources:
-    """A log's original files and raw tables, used to show example rows, and their columns by role."""
+    """The original files and raw tables of a log, with the role of each column.
+
+    They are used to show example rows.
+    """
 
     files: tuple[DataFile, ...]
     tables: tuple[RawTable, ...]

@@ -136,7 +136,10 @@ class RowReader:
         hint: str = "",
         column: pl.Series | None = None,
     ) -> pl.Series:
-        """Parse a column, or its replacement ``column``, as times of given kinds; invalid cells are null."""
+        """Parse a column as dates or times, with null for invalid cells.
+
+        Only the given kinds of time are accepted. If ``column`` is given, it replaces the file's column.
+        """
         column = self._frame[key] if column is None else column
         column = normalise_dotted_times(column) if "clock" in kinds else column
         column = resolve_date_formats(column)
@@ -286,7 +289,9 @@ def load_table(
 
 
 def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tuple[DataFile, pl.DataFrame]:
-    """Load the columns that a map specifies, renamed to the map's keys, with the updated file.
+    """Load the columns that a map specifies from a data file, renamed to the map's keys.
+
+    The updated file is also returned.
 
     The ``row`` column holds zero-based row numbers. Empty cells are null, and empty rows are dropped.
     """

@@ -132,7 +132,10 @@ def _require_encoding(raw: bytes) -> str:
 
 
 def detect_separator(text: str) -> str:
-    """Return the separator that occurs equally often in the largest number of a text's first lines."""
+    """Detect the column separator of a delimited text file from its first lines.
+
+    The separator is the one that occurs equally often in the largest number of lines.
+    """
     lines = [line for line in text[: 1 << 20].splitlines()[:_SAMPLE_LINES] if line.strip()]
 
     def score_separator(mark: str) -> tuple[int, int]:
@@ -536,7 +539,9 @@ def _parse_numbers(rows: Sequence[Sequence[Cell]], separator: str) -> Sheet:
 def _load_sheets(
     path: Path, kind: str, budget: CellBudget, wanted: str | None = None, max_rows: int | None = None
 ) -> tuple[dict[str, RawRows], str]:
-    """Return the cells of a workbook or web page by sheet, and the separator for `detect_decimal_mark`.
+    """Load the cells of a workbook or web page by sheet.
+
+    Also return the separator to pass to `detect_decimal_mark`.
 
     See `read_workbook` for the parameters.
     """

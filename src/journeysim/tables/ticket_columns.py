@@ -148,7 +148,10 @@ class TicketColumnMatcher:
             self.by_role["service"] = self.by_role.pop("total")  # no evidence that it includes the wait
 
     def _are_times_identified(self) -> bool:
-        """Return whether names identify the arrival, start and end, and the timestamps are consistent."""
+        """Return whether column names alone identify the arrival, service start and service end.
+
+        The timestamps must also be consistent.
+        """
         known = self.by_role.keys()
         is_complete = "arrived" in known and all(known & set(some) for some in (_START_ROLES, _END_ROLES))
         # A single timestamp could equally be the start or the end.
@@ -195,7 +198,10 @@ class TicketColumnMatcher:
         self.by_role = retained | inferred
 
     def _infer_from_two_timestamps(self, rows: pl.DataFrame) -> tuple[dict[str, str], bool]:
-        """Return arrival and end roles for a log with just two timestamps, and whether they are certain."""
+        """Decide which of a log's only two timestamp columns is the arrival and which is the end.
+
+        Also return whether the decision is certain.
+        """
         timestamps = parse_timestamp_columns(
             rows, [name for name, kinds in self._content_kinds.items() if "moment" in kinds]
         )
@@ -215,7 +221,10 @@ class TicketColumnMatcher:
         return {"arrived": first, "ended": last}, is_stay
 
     def _is_out_of_order(self, key: str) -> bool:
-        """Return whether a timestamp fails to follow those that must precede it, suggesting a wrong role."""
+        """Return whether a timestamp column is out of order with the events that must precede it.
+
+        This suggests that the column was given the wrong role.
+        """
         if key not in self.by_role:
             return False
         before = TIMESTAMP_ROLES[:3] if key == "ended" else TIMESTAMP_ROLES[:1]
@@ -270,7 +279,10 @@ class TicketColumnMatcher:
                 self.unassigned.remove(self.by_role[role])
 
     def _fits_role(self, name: str, role: str) -> bool:
-        """Return whether a column holds call directions or, for other roles, no abandonment statuses."""
+        """Return whether a column's values are plausible for a given role.
+
+        A direction column must hold call directions. Other columns must not hold abandonment statuses.
+        """
         values = self._cells[name].drop_nulls().unique().cast(pl.String)
         if role == "direction":
             known = {word for words in get_known_names("directions").values() for word in words}

@@ -132,7 +132,10 @@ class TicketFileReader(LogFileReader):
 
     @staticmethod
     def _may_have_legs(names: Mapping[str, str]) -> bool:
-        """Return whether a log has all the columns of call legs and no arrival or wait column."""
+        """Return whether a call log's columns suggest that each call is split over several rows.
+
+        Such a log has all the columns of call legs and no arrival or wait column.
+        """
         lacks_waits = not {"arrived", "wait"} & names.keys()
         return lacks_waits and {"id", "server"} <= names.keys() and bool({"service", "ended"} & names.keys())
 
@@ -221,7 +224,10 @@ class TicketFileReader(LogFileReader):
     def _infer_starts_from_stays(
         self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
     ) -> None:
-        """Infer service starts for a log that records only whole stays, possibly labelled as waits."""
+        """Infer when each service started in a log that records only each customer's total stay.
+
+        The stays may be labelled as waits.
+        """
         if not {"arrived", "ended"} <= timestamps.keys() or "called" in timestamps or "started" in timestamps:
             return
         arrived, ended = timestamps["arrived"], timestamps["ended"]
@@ -272,7 +278,10 @@ class TicketFileReader(LogFileReader):
         self.notes.append(lazy_format("{}, minus the wait that it includes", note))
 
     def _flag_untimed_services(self, service_s: pl.Series) -> pl.Series:
-        """Return a mask of customers with no service time whose server and status show they were served."""
+        """Flag the customers who were served but have no recorded service time.
+
+        Their server and status show that they were served.
+        """
         known = (service_s > 0).fill_null(value=False)
         rows = pl.DataFrame({"known": known, "lacks": service_s.is_null()})
         conditions = [pl.col("lacks")]

@@ -230,7 +230,7 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
 
 
 def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
-    """Reduce per-leg ids such as 1-17000-0 to call ids by removing the leg number."""
+    """Remove the suffix that numbers the parts of a call from ids such as 1-17000-0."""
     if "id" not in rows.columns:
         return rows
     calls = rows["id"].cast(pl.String).str.extract_groups(r"^(?<call>.*\d)-(?<leg>\d)$").struct.unnest()
@@ -252,7 +252,10 @@ def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
 
 
 def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
-    """Return the timestamp role of each event word, or an empty dict if the log is not an event log."""
+    """Map each event name in a log, such as "called", to the timestamp that it represents.
+
+    The result is empty if the log is not an event log.
+    """
     if not {"id", "outcome"} <= set(rows.columns) or {"started", "ended"} & set(rows.columns):
         return {}
     events = rows.filter(pl.col("arrived").is_not_null())
@@ -272,7 +275,10 @@ def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
 
 
 def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
-    """Return the event words that usually follow a ticket's call and end it, such as "Forwarded"."""
+    """Return the event names that mark the end of a ticket's service, such as "Forwarded".
+
+    These events usually follow the ticket's call.
+    """
     word, ticket = pl.col("outcome").cast(pl.String), ("id", pl.col("arrived").dt.date())
     calls = [name for name, moment in known.items() if moment == "started"]
     if events.select(word.is_in([*known]).all()).item():
@@ -329,7 +335,10 @@ def _join_event_rows(rows: pl.DataFrame, event_roles: Mapping[str, str], folder:
 
 
 def _classify_events_by_position(events: pl.DataFrame) -> dict[str, str]:
-    """Infer the role of each event word from its position within a ticket; empty if inconclusive."""
+    """Infer what each event name in a log means from the order of each ticket's events.
+
+    The result is empty if the order is inconclusive.
+    """
     ticket_key = ["id", pl.col("arrived").dt.date().alias("day")]
     words = (
         events.sort("arrived", maintain_order=True)

@@ -136,7 +136,9 @@ def _detect_format(text: str) -> _TimeFormat | None:
 
 
 def find_ambiguous_dates(column: pl.Series) -> set[AmbiguousDate]:
-    """Return a column's distinct dates that end with the year; empty unless it is mostly dates.
+    """Return the distinct dates in a column whose day and month could be in either order.
+
+    These are the dates that end with the year. The result is empty unless the column is mostly dates.
 
     Impossible dates such as 32.13.2027 are ignored, because they say nothing about the order.
     """
@@ -543,7 +545,10 @@ def median_distance(durations: pl.Series, others: pl.Series | float) -> float:
 
 
 def infer_unit_from_gaps(durations: pl.Series, timestamps: Iterable[pl.Series]) -> float | None:
-    """Return the unit, in seconds, at which durations best match the gap between two timestamps."""
+    """Infer the unit of a duration column by comparing it with the time between two timestamps.
+
+    The unit is returned in seconds.
+    """
     gaps = [seconds_between(*pair) for pair in combinations(timestamps, 2)]
     if durations.null_count() == len(durations) or not gaps:
         return None
@@ -553,7 +558,9 @@ def infer_unit_from_gaps(durations: pl.Series, timestamps: Iterable[pl.Series]) 
 
 
 def infer_unit_from_utilisation(services: pl.Series, at: pl.Series, server: pl.Series) -> float | None:
-    """Return the unit, in seconds, at which service times imply a plausible server utilisation.
+    """Infer the unit of service times from how busy it would make the servers.
+
+    Return the unit, in seconds, that implies a plausible utilisation.
 
     Returns
     -------

@@ -84,7 +84,7 @@ def count_by_half_hour(tickets: pl.DataFrame, dates: Sequence[date], column: str
 
 
 def filter_opening_hours(tickets: pl.DataFrame, days: ArrivalFit) -> pl.DataFrame:
-    """Drop the steps that start a case while the branch is closed.
+    """Drop the log rows in which a customer's case starts outside the opening hours.
 
     Parameters
     ----------
@@ -145,7 +145,10 @@ def fit_arrivals(
 
 
 def is_closed_on_holidays(dates: Collection[date], country: str) -> bool:
-    """Return whether the range of open ``dates`` includes public holidays and all were closed."""
+    """Return whether the branch was closed on every public holiday in the recorded period.
+
+    The result is False if the range of open ``dates`` includes no public holiday.
+    """
     weekdays, first, last = {day.weekday() for day in dates}, min(dates), max(dates)
     days = (first + timedelta(days=number) for number in range((last - first).days))
     holidays = [day for day in days if day.weekday() in weekdays and is_public_holiday(country, day)]
@@ -201,7 +204,10 @@ def _estimate_rate(counts: IntArray, day_cv: float) -> IntervalEstimate:
 
 
 def _estimate_day_cv(totals: IntArray, group: IntArray) -> IntervalEstimate | None:
-    """Estimate the coefficient of variation of daily totals beyond weekday effects and Poisson noise."""
+    """Estimate how much daily arrivals vary at random, as a coefficient of variation.
+
+    Weekday effects and Poisson noise are excluded.
+    """
     dof = totals.size - np.unique(group).size
     if dof < MIN_COMPARABLE:
         return None
@@ -338,7 +344,10 @@ def _compute_deviations(dates: Sequence[date], customers: IntArray) -> dict[date
 
 
 def _compute_z_score(dates: Sequence[date], deviations: Mapping[date, _DayDeviation]) -> float:
-    """Return the combined z-score of the dates, or 0 if they are too few or their effect is small."""
+    """Return a z-score for how unusual the number of arrivals is on the given dates.
+
+    The score is 0 if the dates are too few or their effect is small.
+    """
     # Consecutive days of one public holiday count as a single occurrence.
     times = sum((day - before).days > _MAX_SHIFT_DAYS for before, day in pairwise([date.min, *dates]))
     if times < MIN_COMPARABLE or abs(sum(deviations[day].log_ratio for day in dates)) < len(

@@ -23,7 +23,9 @@ def read_outcome_text() -> pl.Expr:
 
 
 def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None:
-    """Give every row of a case the last result recorded for it, and report cases with none or several.
+    """Copy each case's final result to all log rows of that case.
+
+    Cases with no result or with several results are reported.
 
     Parameters
     ----------

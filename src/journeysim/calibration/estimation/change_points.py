@@ -340,7 +340,7 @@ def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consis
 
 
 def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
-    """Yield the need whose demand changed most relative to the other needs, if any changed."""
+    """Yield the type of customer request whose relative demand changed most, if any did."""
     # Use blank column names: a need can be called "date", but cannot have an empty name.
     by_date = tickets.group_by("date", "need").len().rename({"date": "", "len": " "})
     counts = by_date.pivot("need", index="", values=" ").sort("").fill_null(0)
@@ -450,7 +450,10 @@ def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
 
 
 def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
-    """Match renamed needs between an old and a new map, for use when the old records are gone."""
+    """Find the customer needs that have different names in an old and a new map.
+
+    This is used when the old records are no longer available.
+    """
 
     def get_share_and_work(journey: Journey, name: str) -> tuple[float, float]:
         need, segments = journey.needs[name], journey.segments

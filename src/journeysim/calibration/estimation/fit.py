@@ -117,7 +117,10 @@ class BranchFit:
 
     @property
     def rule(self) -> Rule | None:
-        """The ignored ``rule`` argument for `back_test`, or None if the records say who was on duty."""
+        """A legacy value for the ``rule`` argument of `back_test`, which ignores it.
+
+        The value is None if the records say who was on duty.
+        """
         return Rule.WAITING if self.told_by_services else None
 
 
@@ -304,7 +307,10 @@ def _estimate_abandonment(waited: pl.DataFrame) -> IntervalEstimate:
 
 
 def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add the columns of `add_next_steps`, treating a ticket with a recorded result as a one-step case."""
+    """Add columns that say where each customer went after each step; see `add_next_steps`.
+
+    A ticket with a recorded result is treated as a case with one step.
+    """
     if "visit" in steps.columns:
         return add_next_steps(steps)
     if CASE_OUTCOME not in steps.columns:
@@ -316,7 +322,10 @@ def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
-    """Count the cases whose last step was served, by named outcome, most common outcome first."""
+    """Count how many cases ended with each outcome, most common outcome first.
+
+    Only cases whose last step was served are counted.
+    """
     if "exit" not in steps.columns:
         return {}
     ended = steps.filter(pl.col("served"), ~pl.col("failed")).drop_nulls("exit")
@@ -362,7 +371,10 @@ def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
 def _rank_group_lines(
     groups: Mapping[str, frozenset[str]], steps: pl.DataFrame
 ) -> tuple[dict[str, tuple[str, ...]], frozenset[str]]:
-    """Return each group's queues in order of preference, and the groups that serve the longest wait first."""
+    """Rank the queues that each staff group serves in order of preference.
+
+    Also return the groups that serve the longest-waiting customer first.
+    """
     several = [name for name, lines in groups.items() if len(lines) > 1]
     if steps["group"].null_count() < steps.height:
         choices = {name: count_line_choices(steps, name) for name in several}
@@ -452,7 +464,9 @@ def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
 def _compute_service_quantiles(
     steps: pl.DataFrame, service: Mapping[str, Mapping[str, ServiceFit]]
 ) -> pl.DataFrame:
-    """Return each ``visit`` with the quantile of its service time, in a column named ``shorter``.
+    """Return the quantile of each visit's service time in the fitted distribution.
+
+    The columns are ``visit`` and ``shorter`` (the quantile).
 
     Parameters
     ----------

@@ -250,7 +250,10 @@ def kaplan_meier(reneged: IntArray, served: IntArray) -> FloatArray:
 
 
 def _fit_patience_families(at: FloatArray, reneged: IntArray, served: IntArray) -> Iterator[DistributionFit]:
-    """Yield censored exponential, Weibull and lognormal fits, whose survival functions are cheap."""
+    """Yield exponential, Weibull and lognormal fits of how long customers will wait.
+
+    The fits allow for censoring. These families have survival functions that are cheap to evaluate.
+    """
     count, logs = int(reneged.sum()), np.log(at)
     mean = float((reneged + served) @ at) / count
     mean_s = IntervalEstimate.about(mean, mean / math.sqrt(count), count)

@@ -59,7 +59,9 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
 
 
 def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> float:
-    """Return the share of services (or owners) that overlap the same server's or case's next service.
+    """Return the share of services that overlap the next service of the same server or case.
+
+    The share can also be taken over servers or cases instead of services.
 
     ``owner`` is the column that identifies the server or case. A negligible share is returned as 0.
     """
@@ -109,7 +111,9 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
 
 
 def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, significance: float) -> bool:
-    """Test whether a feature of a case's history predicts its route, controlling for need and segment.
+    """Test whether a case's earlier steps help to predict its next step.
+
+    The test uses one feature of the case's history and controls for need and segment.
 
     This is the G-test of conditional independence (Agresti 2013, Categorical Data Analysis, chapter 3).
     """

@@ -172,12 +172,18 @@ def infer_presence(
 
 
 def average_over_steps(cells: IntArray | BoolArray) -> FloatArray:
-    """Average per-cell values over time steps of `STEP_S`, along the last axis."""
+    """Average a fine-grained time series over intervals of `STEP_S` seconds.
+
+    Time is the last axis.
+    """
     return np.asarray(cells.reshape(*cells.shape[:-1], -1, STEP_S // _CELL_S).mean(axis=-1))
 
 
 def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray) -> IntArray:
-    """Infer one group's headcount, shape (days, cells), from its services and its customers' waits."""
+    """Infer how many members of a staff group were on duty at each time of each day.
+
+    The evidence is the group's services and its customers' waits. The result has shape (days, cells).
+    """
     before, after = count_at_nearest_waits(fill_dips(busy, BRIEF_GAP_S), waited)
     fewer, more = np.fmin(before, after), np.fmax(before, after)
     between = np.fmax(
@@ -188,7 +194,7 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """Return the number of busy servers at the previous and the next time that a customer waited.
+    """Count the busy servers at the nearest earlier and later times when a customer waited.
 
     Parameters
     ----------
@@ -210,14 +216,19 @@ def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArra
 
 
 def compute_rolling_peak(busy: IntArray) -> IntArray:
-    """Return the peak busy servers on any day within `EVIDENCE_WINDOW_S` of each time, shape (cells,)."""
+    """Return the highest number of busy servers seen around each time of day.
+
+    The maximum is over all days and all times within `EVIDENCE_WINDOW_S`. The result has shape (cells,).
+    """
     return np.asarray(
         maximum_filter1d(busy.max(axis=0), 2 * EVIDENCE_WINDOW_S // _CELL_S + 1, mode="constant")
     )
 
 
 def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArray) -> FloatArray:
-    """Return each weekday's median headcount, falling back to that of all days and then to ``peak``.
+    """Return the median number of staff on duty for each day of the week.
+
+    The fallbacks are the median of all days and then ``peak``.
 
     Parameters
     ----------
@@ -241,7 +252,9 @@ def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArr
 
 
 def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
-    """Fill dips of up to ``longest_s`` in each day's count of busy servers, including at either end.
+    """Smooth out short drops in the number of busy servers during each day.
+
+    Drops of up to ``longest_s`` are filled, including those at either end of the day.
 
     This is a morphological closing: each value becomes the minimum, over all windows of that length that
     contain it, of the window's maximum.
@@ -331,7 +344,7 @@ class _OccupancyGrid:
 def count_covering_intervals(
     intervals: FloatArray, shape: tuple[int, int], open_s: int, close_s: int
 ) -> IntArray:
-    """Count the time intervals that cover each cell of the opening hours.
+    """Count how many of the given time intervals cover each moment of the opening hours.
 
     Parameters
     ----------
@@ -387,7 +400,9 @@ def encode_as_index(column: str, names: Sequence[object]) -> pl.Expr:
 def _add_group_numbers(
     services: pl.DataFrame, by: tuple[str, ...], groups: Mapping[str, frozenset[str]]
 ) -> pl.DataFrame:
-    """Add ``group_number``, the staff group whose queues cover most of each server's services.
+    """Add a ``group_number`` column that identifies each server's staff group.
+
+    A server belongs to the group whose queues cover most of that server's services.
 
     Ties go to the group with the fewest queues. A queue with under 1% of a server's services counts as
     occasional help rather than a duty.
@@ -447,7 +462,9 @@ def _average_over_half_hours(people: FloatArray) -> FloatArray:
 
 
 def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
-    """Return the mean headcount over days by half hour, using the median where the two are close.
+    """Return the typical number of staff on duty in each half hour.
+
+    This is the mean over days, or the median where the two are close.
 
     This prevents an absence on a few days from shortening a shift on all days.
 

@@ -31,7 +31,7 @@ _IS_UNNAMED_EXIT = (pl.col("next") == LEAVE) & pl.col("exit").is_null()
 
 @dataclass(frozen=True)
 class ReturnVisitFit:
-    """An estimated route on which a case continues at a touchpoint on a later day."""
+    """An estimate of how often and how soon customers return on a later day to continue a case."""
 
     to: str  # the touchpoint of the return visit
     share: IntervalEstimate  # share of the cases not taken by earlier entries in the list of returns
@@ -40,7 +40,7 @@ class ReturnVisitFit:
 
     @property
     def is_pooled(self) -> bool:
-        """Whether the delay was fitted to several rare routes together."""
+        """Whether the time until the return visit was estimated from several rare routes together."""
         return self.delay.mean_s.n > self.count
 
 
@@ -97,7 +97,9 @@ def fit_balking(steps: pl.DataFrame) -> BalkingFit:
 
 
 def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add each step's destination as ``next``, and the delay before a later day's visit as ``later_s``.
+    """Add columns for where each customer went next and how long it took them to return.
+
+    ``next`` is the step's destination, and ``later_s`` is the delay before a visit on a later day.
 
     ``next`` is a touchpoint or `LEAVE`. If the log names outcomes, the last step of each case has its outcome
     in ``exit``.
@@ -169,14 +171,20 @@ def _find_commonest_target(steps: pl.DataFrame) -> str:
 
 
 def _count_same_day_targets(steps: pl.DataFrame) -> dict[str, int]:
-    """Count the steps that led to each touchpoint on the same day or to `LEAVE`, most common first."""
+    """Count how often customers went on to each touchpoint on the same day, or left.
+
+    Leaving is counted as `LEAVE`. The most common destination comes first.
+    """
     to = steps.select(next=pl.when(pl.col("later_s").is_null()).then("next").otherwise(pl.lit(LEAVE)))["next"]
     counts = to.value_counts().sort("count", "next", descending=[True, False])
     return {str(name): int(count) for name, count in counts.iter_rows()}
 
 
 def _fit_route_rules(steps: pl.DataFrame) -> Iterator[RouteRuleFit]:
-    """Yield one routing rule for everyone, or one per need or segment if they differ significantly."""
+    """Yield the fitted rules for where customers go after service.
+
+    There is one rule for everyone, or one per need or segment if they differ significantly.
+    """
     target = pl.concat_str(pl.col("later_s").is_not_null().cast(pl.String), "next", "exit", ignore_nulls=True)
     parts = sorted(
         _split_by_routing(steps.with_columns(target=target), ("need", "segment")),
@@ -191,7 +199,10 @@ def _fit_route_rules(steps: pl.DataFrame) -> Iterator[RouteRuleFit]:
 def _split_by_routing(
     steps: pl.DataFrame, columns: tuple[str, ...]
 ) -> list[tuple[dict[str, str], pl.DataFrame]]:
-    """Split steps into as few groups with uniform routing as possible, labelled by need and segment."""
+    """Group log rows by need and segment so that each group's customers take similar routes.
+
+    As few groups as possible are used.
+    """
     if all(_has_uniform_routing(steps, column) for column in columns):
         return [({}, steps)]
     splits = []

@@ -49,14 +49,20 @@ class ServiceFit:
         return 0.0 if self.short is None else round(self.short.value, 4)
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
-        """Return the quantile of each service time, placing very short services at the top."""
+        """Return the quantile of each service time in the fitted distribution.
+
+        Very short services are placed at the top.
+        """
         share = self.short_share
         others = (1 - share) * self.fitted.share_below(seconds)
         return np.where(seconds < SHORT_SERVICE_S, 1 - share / 2, others) if share else others
 
 
 def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
-    """Fit service times by need and then by segment, pooling under `ANY` unless they clearly differ."""
+    """Fit service time distributions for each type of customer request and customer segment.
+
+    Services are split by need and then by segment. They are pooled under `ANY` unless they clearly differ.
+    """
     known = tickets.filter(pl.col("service_s").is_not_null()).select("need", "segment", "service_s")
     if known.is_empty():
         return {}
@@ -78,7 +84,10 @@ def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit
 def _fit_pooled_or_separate(
     services: pl.DataFrame, parts: Sequence[tuple[str, pl.DataFrame]], *, in_minutes: bool
 ) -> dict[str, ServiceFit]:
-    """Fit each large enough group separately if the groups clearly differ, or otherwise pool them."""
+    """Fit one distribution per group if the groups clearly differ, and otherwise one for all.
+
+    Only groups that are large enough are fitted separately.
+    """
     pooled = fit_service(services["service_s"].to_numpy(), in_minutes=in_minutes)
     enough = [(name, part["service_s"].to_numpy()) for name, part in parts if part.height >= MIN_SAMPLE_SIZE]
     if len(enough) < 2:
@@ -150,7 +159,7 @@ def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patienc
 
 
 def find_non_reneging_lines(waited: pl.DataFrame) -> frozenset[str]:
-    """Return the queues that had no abandonment although the other queues' patience predicts some.
+    """Return the queues that no customer abandoned, although other queues suggest some would.
 
     At least `_MIN_EXPECTED_RENEGES` abandonments must have been expected.
 
@@ -193,7 +202,9 @@ def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
 
 
 def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Return services with a known server, adding the gap to their next service and that customer's wait.
+    """Add to each service the time until the same server's next service.
+
+    The next customer's wait is also added. Only services with a known server are returned.
 
     The gap starts when the server is free, which is after ``kept_s`` if the server follows the customer to
     another touchpoint.

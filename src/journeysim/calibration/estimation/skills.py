@@ -28,7 +28,9 @@ _MAX_GROUPS = 12
 
 
 def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
-    """Infer the queue of each need, putting needs that the same staff serve into one queue.
+    """Infer which queue serves each type of customer request.
+
+    Needs that are served by the same staff share one queue.
 
     If the log does not name servers, needs share a queue if their customers are called in order of arrival.
 
@@ -65,13 +67,15 @@ def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
 
 @dataclass(frozen=True)
 class _SkillMatrix:
-    """The needs that the server handled in each shift, and the number of services in the shift."""
+    """A table of the request types that a server handled in each shift, with service counts."""
 
     has_skill: BoolArray
     work: FloatArray
 
     def compute_agreement(self) -> FloatArray:
-        """Return, for each pair of needs, the share of work done by servers who handle both or neither.
+        """Measure how often each pair of request types is handled by the same servers.
+
+        The measure is the share of work done by servers who handle both needs or neither.
 
         The result has shape (needs, needs). It is 0 if most of the servers who handle one need do not handle
         the other, because the many servers who handle neither say nothing about two rare needs.
@@ -84,7 +88,10 @@ class _SkillMatrix:
 
 
 def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:
-    """Infer each shift's skills from that day's services or, if too few, from all the server's days."""
+    """Infer which types of request the server could handle in each shift.
+
+    The evidence is that day's services or, if they are too few, all the server's days.
+    """
     person = served["server"].rank("dense").to_numpy().astype(np.int64) - 1
     day = served["date"].rank("dense").to_numpy().astype(np.int64) - 1
     need = served["need"].replace_strict(needs, list(range(len(needs)))).to_numpy().astype(np.int64)
@@ -183,7 +190,9 @@ class ServerSpeeds:
 
 
 def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
-    """Compare servers' times for the same need and step, or return None if too few are comparable.
+    """Compare how fast different servers complete the same kind of service.
+
+    Services are compared within the same need and step. Return None if too few are comparable.
 
     Estimates are shrunk towards the mean to remove sampling noise, as in James & Stein (1961).
 
@@ -240,7 +249,7 @@ def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
 def split_off_slow_servers(
     steps: pl.DataFrame, groups: Mapping[str, tuple[str, ...]], slower: frozenset[str]
 ) -> tuple[pl.DataFrame, dict[str, str]]:
-    """Assign each step its server's ``group``, putting slower servers into separate groups.
+    """Add each server's staff ``group`` to the log, with separate groups for slower servers.
 
     Returns
     -------
@@ -276,7 +285,11 @@ class CallOrderCounts:
 
     @property
     def has_priority(self) -> BoolArray:
-        """Whether the row type is served ahead of a longer-waiting column type, shape (kinds, kinds)."""
+        """A Boolean matrix of which customer types are served ahead of which other types.
+
+        An entry is true if the row type is served ahead of a longer-waiting column type. The shape is (kinds,
+        kinds).
+        """
         pair_counts = self.jumped + self.in_turn.T
         return np.asarray(
             (pair_counts >= MIN_SAMPLE_SIZE) & (self.jumped >= _PRIORITY_THRESHOLD * pair_counts)
@@ -288,7 +301,7 @@ class CallOrderCounts:
 
 
 def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrderCounts:
-    """Count which queue multi-queue servers called from when customers were waiting in several.
+    """Count which queue a server chose when customers were waiting in several queues.
 
     Parameters
     ----------
@@ -378,7 +391,9 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate each segment's head start: the seconds by which it is treated as having joined earlier.
+    """Estimate how many seconds of extra waiting each customer segment is credited in a queue.
+
+    A customer with this head start is treated as having joined the queue that much earlier.
 
     Whenever two customers waited in the same queue, one was called first. The estimate is the head start that
     contradicts the fewest of these choices. Its confidence interval comes from separate estimates on batches
@@ -413,7 +428,10 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Return the lower and upper bounds on a head start implied by each call, and the calls' days."""
+    """Return the bounds that the order of service implies for a segment's head start in a queue.
+
+    Each call gives a lower and an upper bound. The days of the calls are also returned.
+    """
     line = _WaitArrays.from_tickets(waited, "segment", (segment, reference))
     reference_joined, segment_joined = line.find_earliest_join(1), line.find_earliest_join(0)
     took = line.served & (line.kind == 0) & (reference_joined < line.left)
@@ -470,7 +488,9 @@ class _WaitArrays:
         )
 
     def find_earliest_join(self, kind: int) -> FloatArray:
-        """Return, as each customer left the queue, when the longest-waiting customer of a type joined.
+        """Return when the longest-waiting customer of a given type joined the queue.
+
+        There is one value for each moment at which a customer left the queue.
 
         The value is infinite if no customer of that type remained.
         """

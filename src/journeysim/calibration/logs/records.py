@@ -462,7 +462,10 @@ def _fold_name(name: str) -> str:
 
 
 def _classify_statuses(cleaning: LogCleaner) -> list[str]:
-    """Add ``fate``, each customer's outcome according to their status, and return a note on the statuses."""
+    """Add a ``fate`` column that says what happened to each customer, based on their status.
+
+    Also return a note on the statuses.
+    """
     statuses = classify_statuses(cleaning.rows, cleaning.sources.folder)
     if statuses is None:
         cleaning.rows = cleaning.rows.with_columns(
@@ -505,7 +508,10 @@ def _clean_text_column(key: str) -> pl.Expr:
 
 
 def compute_business_date(arrived: pl.Series) -> pl.Series:
-    """Return each arrival's business date, which for overnight operations ends in the morning lull."""
+    """Return the business date of each arrival.
+
+    If the branch operates overnight, a business day ends in the quiet hours of the morning.
+    """
     import numpy as np
 
     by_hour = np.bincount(arrived.dt.hour().to_numpy(), minlength=24)

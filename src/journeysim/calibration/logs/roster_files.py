@@ -143,7 +143,10 @@ def _match_teams(
 def _read_parts(
     path: Path, inferred: Presence, date_order: DateOrder | None
 ) -> tuple[list[_RosterPart], list[str]]:
-    """Read a roster in any supported layout, and return its parts with notes on ignored cells."""
+    """Read a roster file and split its rows by person or team.
+
+    Any supported layout is accepted. Notes on ignored cells are also returned.
+    """
     opens_min = inferred.open_s // 60
     opening = [(opens_min, opens_min + inferred.people.shape[2] * STEP_S // 60)]
     try:

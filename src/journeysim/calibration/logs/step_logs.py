@@ -183,7 +183,10 @@ def _read_tables(
 
 
 def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Select one branch's rows, or all rows if no branch is named and cases move between places."""
+    """Select the log rows of one branch.
+
+    All rows are selected if no branch is named and cases move between places.
+    """
     if place is None and {"case", "place"} <= set(rows.columns):
         places = rows.group_by("case").agg(pl.col("place").drop_nulls().n_unique())["place"]
         if (places > 1).sum() > (1 - NEARLY_ALL_SHARE) * len(places):
@@ -465,7 +468,9 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
 
 
 def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
-    """Convert the first option's exported steps to tickets; see `fit_branch` for the columns.
+    """Convert steps exported from a simulation to the format of a ticket log.
+
+    Only the first option is used. See `fit_branch` for the columns.
 
     Replications are independent histories. They are laid end to end, shifted by whole weeks to preserve
     weekdays. The wait is unknown for customers who balked or found the queue full.

@@ -129,7 +129,10 @@ def _fix_midnight_rollover(cleaning: LogCleaner) -> None:
 
 
 def _merge_repeated_calls(cleaning: LogCleaner) -> None:
-    """Merge unanswered calls of a ticket with its next call, so that the wait lasts until the last call."""
+    """Merge the rows of a ticket that was called several times into one row.
+
+    Unanswered calls are merged with the next call, so that the wait lasts until the last call.
+    """
     unanswered = pl.col("fate").is_in([NO_SHOW, CALLED_AGAIN]) | ~pl.col("served")
     end = pl.coalesce("ended", "left", "started", "arrived")
     following = pl.col("arrived").shift(-1).over("id", order_by=["arrived", end])
@@ -187,7 +190,10 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
 
 def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
-    """Impute when uncalled customers left, given that they had gone before the next in line was called."""
+    """Estimate when customers who were never called left the queue.
+
+    They are assumed to have left before the next customer in the queue was called.
+    """
     gone = ~pl.col("served") & pl.col("left").is_null()
     if not cleaning.rows.select(gone.any()).item():
         return

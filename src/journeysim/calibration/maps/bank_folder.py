@@ -144,7 +144,10 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
 
 
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
-    """Return a warning, keyed by file name, for each duplicate map fitted before a move was declared."""
+    """Warn about duplicate maps that were fitted before a branch's move was declared.
+
+    The warnings are returned by file name.
+    """
     replacements = {get_map_path(bank, new): get_map_path(bank, old) for new, old in former.items()}
     text = gettext_noop(
         "this branch now uses the map {}: copy your manual edits into that map, then delete this one"

@@ -55,7 +55,10 @@ class MapEntry:
 
 
 def parse_entries(text: str) -> MapEntry:
-    """Parse already validated map text into a tree of entries, with the final comments in ``below``."""
+    """Parse the YAML text of a valid map into a tree of entries.
+
+    The comments at the end of the text are stored in ``below``.
+    """
     lines = text.splitlines()
     root: Any = yaml.compose(text, Loader=YAML_LOADER)
     entries, end = _parse_mapping(root, lines, -1)
@@ -244,7 +247,7 @@ def match_previous_names(before: str, now: str) -> NameChanges:
 
 
 def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dict[str, str]:
-    """Map new names to old names one-to-one, using only names that are not in both versions of a section."""
+    """Match the names added to a map section one-to-one with the names removed from it."""
     result: dict[str, str] = {}
     now, before = section
     for new, old in pairs:
@@ -275,7 +278,10 @@ def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
 
 
 def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, Any]) -> dict[str, str]:
-    """Detect renames in one section: a new key at the position of an old key, with similar content."""
+    """Detect the keys that the user renamed in one section of a map.
+
+    A rename is a new key at the position of an old key, with similar content.
+    """
     old, new = list(generated), list(edited)
     return {
         before: after

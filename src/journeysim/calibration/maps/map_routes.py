@@ -40,7 +40,10 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
 
 
 def build_outcome_sections(fit: BranchFit) -> list[MapEntry]:
-    """Return the ``outcomes`` section without kinds or values, or an empty list if there are no outcomes."""
+    """Build the ``outcomes`` section of a fitted map, which lists the ways a case can end.
+
+    The outcomes have no kinds or values. The result is an empty list if there are no outcomes.
+    """
     if not fit.outcomes:
         return []
     hint = _("Add each outcome's kind and value, such as {}.").format("{kind: success, value: 1800}")
@@ -65,7 +68,10 @@ def find_reachable(fit: BranchFit) -> set[str]:
 
 
 def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[str]:
-    """Yield a routing rule's YAML lines: return visits, named exits, held-server steps, then the rest."""
+    """Yield the YAML lines that say where customers go after service.
+
+    The order is: return visits, named exits, steps that keep the server, and then all others.
+    """
     when = [
         f"{key}: {format_yaml_key(name)}"
         for key, name in (("need", rule.need), ("segment", rule.segment))

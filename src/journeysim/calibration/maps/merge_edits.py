@@ -182,7 +182,7 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Copy the edited map's ``trust`` into the merge base, so that it never counts as a user edit."""
+    """Copy the ``trust`` rating into the merge base, so that it is not seen as a user edit."""
     entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
     if "trust" in edited.entries:
         above = base.entries.get("trust", MapEntry()).above
@@ -227,7 +227,10 @@ def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChange
 
 
 def _is_merge_base(base_text: str, edited_text: str) -> bool:
-    """Return whether an edited map derives from a base text: at least half its measured values remain."""
+    """Return whether an edited map was derived from a given earlier version.
+
+    This is assumed if at least half of that version's measured values remain.
+    """
     measured = [entry.data for entry in _iter_leaves(parse_entries(base_text)) if _is_measured(entry)]
     return is_similar(measured, parse_entries(edited_text).data)
 
@@ -243,7 +246,10 @@ def _is_measured(entry: MapEntry) -> bool:
 
 
 def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Reconstruct a missing merge base by assuming that every key a fit writes was left unedited."""
+    """Reconstruct the map as it was before the user's edits, when no saved copy exists.
+
+    Every key that a fit writes is assumed to be unedited.
+    """
     sections = {name: section.entries for name, section in edited.entries.items() if name in NAMED_SECTIONS}
     fitted_names = {
         name: {key for key, entry in entries.items() if any(map(_is_measured, _iter_leaves(entry)))}
@@ -270,7 +276,10 @@ def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Put rosters that the user rewrote in another form into the new fit, so staff are not counted twice."""
+    """Copy rosters that the user rewrote in another format into the newly fitted map.
+
+    This prevents staff from being counted twice.
+    """
     staff, edited_staff, base_staff = (
         entry.entries.get("staff", MapEntry()) for entry in (fitted, edited, base)
     )
@@ -304,7 +313,7 @@ def _iter_comment_lines(entry: MapEntry) -> Iterator[str]:
 
 
 def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozenset[str]) -> MapEntry:
-    """Remove generated comments from above keys that the user inserted between a comment and its key."""
+    """Remove generated comments that ended up above a key that the user inserted."""
     entries = {
         key: _drop_generated_comments(entry, base.entries[key], generated)
         if key in base.entries
@@ -315,7 +324,10 @@ def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozen
 
 
 def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
-    """Remove the given needs from all ``by_need`` entries; `_merge_mapping` removes the needs themselves."""
+    """Remove the given customer needs from all ``by_need`` entries of a map.
+
+    `_merge_mapping` removes the needs themselves.
+    """
     return replace(
         entry,
         entries={
@@ -441,7 +453,9 @@ def _merge_entry(
 
 
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Align a fit's ``by_need`` keys with the map's when a different need is now written as ``other``.
+    """Rewrite the ``by_need`` keys of a new fit to match those of the existing map.
+
+    This is necessary when the key ``other`` now stands for a different need.
 
     ``other`` represents the rarest need, which can change between fits.
     """
@@ -463,7 +477,10 @@ def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
-    """Set the unedited count or share to 0 in a group or need that is no longer in the records."""
+    """Set a staff count or demand share to 0 if its group or need has left the records.
+
+    A value that the user edited is left unchanged.
+    """
     zero = {
         key: MapEntry(entry.key_text, entry.above, "0", data="0")
         for key, entry in edited.entries.items()

@@ -83,7 +83,10 @@ class Diagnosis:
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
     def find_main_impact(self, sign: int = 1) -> CauseImpact | None:
-        """Return the most harmful clear impact (most beneficial if ``sign`` is -1), or None."""
+        """Return the cause that lowered the service level most, or None if no cause is clear.
+
+        If ``sign`` is -1, return the impact of the most beneficial cause instead.
+        """
         significant = [
             impact for impact in self.impacts if impact.is_significant and sign * impact.lost_per_day > 0
         ]
@@ -102,7 +105,9 @@ class Diagnosis:
 def diagnose_month(
     tickets: pl.DataFrame, month: ReviewMonth, hours: Collection[ChangePoint] = (), since: date = date.min
 ) -> Diagnosis | None:
-    """Find the causes of a branch's change in service level and their impacts, or None if days are too few.
+    """Explain why a branch's service level changed in a month, and by how much for each cause.
+
+    Return None if there are too few days.
 
     Parameters
     ----------
@@ -212,7 +217,9 @@ class MonthReplay:
         self._pools = [_PoolReplay(branch, pool, self._dates) for pool in pools]
 
     def count_within_target(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
-        """Return the mean customers per day served within the target between two dates, per replication.
+        """Return how many customers per day are served within the target wait in each replication.
+
+        The count is the mean over the days between two dates.
 
         Parameters
         ----------
@@ -239,7 +246,10 @@ class _PoolReplay:
         days = tickets.partition_by("date", as_dict=True)
 
         def infer_day_spans(day: date) -> dict[str, Spans]:
-            """Infer each server's periods on duty, less usual breaks that a quiet day would hide."""
+            """Infer when each server was on duty, excluding their usual breaks.
+
+            On a quiet day, these breaks cannot be seen in the records.
+            """
             spans = _infer_duty_spans(days[day,]) if (day,) in days else {}
             if day.weekday() not in branch.full_weekdays:
                 return spans
@@ -266,7 +276,10 @@ class _PoolReplay:
         self._patience = _fit_weibull_patience(tickets["wait"].to_numpy(), tickets["served"].to_numpy())
 
     def simulate(self, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Return the customers served within the target and all customers, shape (2, replications, days)."""
+        """Simulate the month and count the customers served within the target wait on each day.
+
+        The result also holds the count of all customers, and has shape (2, replications, days).
+        """
         causes = frozenset(map(id, removed_causes))
         if causes not in self._cache:
             times = [
@@ -277,7 +290,10 @@ class _PoolReplay:
         return self._cache[causes]
 
     def _simulate_once(self, streams: RandomStreams, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Simulate one replication and return the daily customers served within the target and in total."""
+        """Simulate the month once and count each day's customers served within the target wait.
+
+        The daily counts of all customers are also returned.
+        """
         day, wait, served, work = (
             self._customers[name].to_numpy() for name in ("day", "wait", "served", "work")
         )
@@ -314,7 +330,7 @@ class _PoolReplay:
     def _build_counterfactual_shifts(
         self, at: int, removed_causes: Sequence[Cause], u: float
     ) -> ObservedShifts:
-        """Return the shifts that would have been worked on a day without the given causes."""
+        """Return the shifts that staff would have worked on a day if given changes had not occurred."""
         day, shifts = self._dates[at], self._shifts[at]
         for cause in removed_causes:
             if not cause.since <= day <= cause.until:
@@ -335,7 +351,10 @@ class _PoolReplay:
         return shifts
 
     def _sample_reference_spans(self, day: date, who: Sequence[str], u: float) -> Spans:
-        """Sample the duty periods of one of the given servers, or any, on this weekday in the past."""
+        """Sample a server's working hours from an earlier date on the same weekday.
+
+        The server is one of the given servers, or any server if none are given.
+        """
         of_days = self._reference_spans[day.weekday()]
         spans = [own for of_day in of_days for name, own in of_day.items() if not who or name in who]
         return spans[int(u * len(spans))] if spans else ((0.0, 1440.0),)
@@ -396,7 +415,10 @@ def _compute_offsets(parts: Sequence[Sequence[object]]) -> IntArray:
 
 
 def _fit_weibull_patience(wait: FloatArray, served: BoolArray) -> tuple[float, float]:
-    """Fit a Weibull patience, as (scale in minutes, shape), to whether customers were there when called."""
+    """Fit a Weibull distribution to how long customers are willing to wait.
+
+    The fit uses whether customers were still there when called. The result is (scale in minutes, shape).
+    """
     if (~served).sum() < _MIN_RENEGES:
         return (1e6 if served.all() else 60.0), 1.0
     waited = np.maximum(wait, _WAIT_FLOOR_MIN)

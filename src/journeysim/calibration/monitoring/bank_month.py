@@ -159,7 +159,9 @@ def review_branch_month(
     since: date,
     language: Language | None,
 ) -> BranchMonth:
-    """Review one branch's month, validate its map on days it was not fitted to, and refit the map.
+    """Review a branch's performance in one month and refit its map.
+
+    The existing map is first validated on days to which it was not fitted.
 
     Parameters
     ----------
@@ -214,7 +216,9 @@ def review_branch_month(
 def _validate_existing_map(
     path: Path, records: CleanedRecords
 ) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
-    """Validate a branch's existing map on later days, and return the verdict and a basis for new trust.
+    """Test a branch's existing map against days recorded after it was fitted.
+
+    Return the verdict and the basis for the new trust rating.
 
     Either result is None if it is unknown. A map fitted to the same days keeps its trust rating. A map whose
     data files are missing cannot be validated and is simply refitted.
@@ -275,7 +279,10 @@ class BankMonth:
 
     @property
     def flagged_branches(self) -> list[FlaggedBranch]:
-        """The branches that got worse or, if none did, better: ongoing causes first, then by impact."""
+        """The branches whose service got worse or, if there are none, those that improved.
+
+        Branches with ongoing causes come first, and then the order is by impact.
+        """
         for sign in (1, -1):
             flagged = [
                 FlaggedBranch(branch, impact)
@@ -392,7 +399,10 @@ def review_bank_month(
 def _evaluate_implemented_options(
     folder: Path, branches: Sequence[BranchMonth], records: Mapping[str, CleanedRecords], executor: Executor
 ) -> tuple[list[ImplementedChange], dict[str, str]]:
-    """Measure the effects of implemented options, and collect problems with their scenarios by file."""
+    """Measure the effects of the changes that branches have implemented.
+
+    Problems with their scenarios are collected by file.
+    """
     maps = {branch.path for branch in branches if branch.path.is_file()}
     implemented, problems = find_implemented_options(folder, maps)
     groups = {name for path in maps for name in read_document(path).data.get("staff", ())}

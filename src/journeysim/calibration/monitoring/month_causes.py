@@ -52,7 +52,7 @@ class ServiceLevelGap:
 
     @property
     def lost_per_day(self) -> float:
-        """The number of customers per day who missed the target wait but would have met it before."""
+        """The extra number of customers per day who missed the target wait, relative to the baseline."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 
@@ -239,7 +239,9 @@ def find_server_pools(branch: BranchHistory) -> list[ServerPool]:
 
 
 def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> Iterator[Cause]:
-    """Yield the periods, reaching into the month, with the clearest staff shortfall and surplus.
+    """Yield the periods with the clearest staff shortage and the clearest staff surplus.
+
+    Only periods that extend into the month under review are considered.
 
     Parameters
     ----------
@@ -280,7 +282,10 @@ def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool:
 
 
 def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int, float]:
-    """Find the strongest run of positive deviations that reaches index ``first``, as (start, end, score)."""
+    """Find the run of consecutive values that is most clearly above the expected level.
+
+    The run must reach index ``first``. The result is (start, end, score).
+    """
     best, total, begin = (0, 0, 0.0), 0.0, 0
     for at, by in enumerate(deviations):
         if total < 0:
@@ -392,7 +397,10 @@ def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) 
 
 
 def detect_demand_cause(branch: BranchHistory) -> Iterator[Cause]:
-    """Yield the most significant change in demand, relative to the weekday and other branches, if any."""
+    """Yield the most significant change in a branch's customer arrivals, if there is one.
+
+    Arrivals are measured relative to the weekday and to other branches.
+    """
     excess: FloatArray = np.log(branch.arrivals) - branch.log_expected
     before, month_days = branch.in_baseline, np.flatnonzero(branch.in_month)
     weight = np.minimum(

@@ -45,7 +45,10 @@ def _tabulate_log_arrivals(arrivals: ArrivalsByBranch) -> pl.DataFrame:
 
 
 def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_BRANCHES) -> pl.DataFrame:
-    """Return the median ``level`` across branches on each date on which enough branches were open."""
+    """Return the median of the branches' log arrivals (``level``) on each date.
+
+    Dates on which too few branches were open are omitted.
+    """
     by_date = levels.group_by("date").agg(pl.len().alias("open"), middle=pl.col("level").median())
     return by_date.filter(pl.col("open") >= min_branches).select("date", "middle").sort("date")
 
@@ -139,7 +142,10 @@ def _detect_branch_shifts(levels: pl.DataFrame, names: Sequence[str]) -> Iterabl
 
 
 def _detect_level_shift(days: pl.DataFrame, kind: ChangePointKind) -> ChangePoint | None:
-    """Detect a lasting shift in ``level`` relative to ``middle`` (the peer median), or return None."""
+    """Detect a lasting change in a branch's arrivals relative to other branches, or return None.
+
+    The column ``level`` is compared with ``middle``, the median of the branches.
+    """
     days = days.sort("date")
     levels, customers = (days["level"] - days["middle"]).to_numpy(), days["customers"].to_numpy()
     at = find_change_point(levels, 1 / (customers + 0.5), MIN_STABLE_DAYS)

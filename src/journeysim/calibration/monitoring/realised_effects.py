@@ -80,7 +80,9 @@ class OptionForecast:
         return self.share - self.today
 
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
-        """Return the low, mean and high 3-year NPV implied by measured changes in the service level.
+        """Estimate an option's 3-year net present value from its measured effect on service level.
+
+        Return the low, mean and high estimates.
 
         Income is assumed to be proportional to the change, at the rate in the forecast. The result is None
         without a market, or if the forecast change was close to 0.
@@ -389,7 +391,9 @@ class _ReplayPeriod:
 
     @property
     def full_days(self) -> _ReplayPeriod:
-        """The period without short days, such as New Year's Eve, that cannot hold a full day's customers.
+        """A copy of the period without its unusually short days, such as New Year's Eve.
+
+        These days cannot hold a full day's customers.
 
         A short day starts later or ends earlier than others on the same weekday.
         """
@@ -484,7 +488,10 @@ def _build_counterfactual(
     changes: Mapping[str, Any],
     control_arrivals: Mapping[date, float],
 ) -> tuple[Journey, Iterator[_ReplayPeriod]]:
-    """Return the map and the resampled periods for the counterfactual of a change not limited to staff."""
+    """Build the map and the customers for simulating a period as if a change had not been made.
+
+    The periods are resampled. This is used for changes that affect more than staffing.
+    """
     whole, sections = period_before.full_days, {split_path(path)[0] for path in changes}
     needs = {split_path(path)[1] for path in changes if path.startswith("needs.") and "hours" not in sections}
     months = (

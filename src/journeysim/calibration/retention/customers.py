@@ -108,7 +108,10 @@ class CustomerFit(Mapping[str, Any]):
 
     @property
     def is_poor(self) -> bool:
-        """Whether fitted and observed survival differ significantly and by over 2 percentage points."""
+        """Whether the fitted customer retention curve clearly differs from the observed one.
+
+        The difference must be statistically significant and above 2 percentage points.
+        """
         return self.survival is not None and bool(self.survival["is_poor"].any())
 
     def _to_behaviour(self) -> dict[str, Any]:
@@ -327,7 +330,10 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
 
 
 def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
-    """Return the months whose starting customers and closed accounts are given or can be derived."""
+    """Return the months for which the starting customer count and closed accounts are known.
+
+    The counts can be given or derived.
+    """
     before = pl.col("month", "end").shift(1).over("segment").name.prefix("last_")
     follows = (pl.col("month") - pl.col("last_month")).dt.total_days() <= 31
     start = pl.coalesce("start", pl.when(follows).then("last_end"))

@@ -204,7 +204,10 @@ def _find_customer_columns(rows: Sheet, header: int) -> tuple[int, int] | None:
 def _read_customers(
     rows: Sheet, header: int, columns: tuple[int, int], file: str, notes: list[str]
 ) -> LifeTable:
-    """Build a life table from one row per customer, with delayed entry if there is an ``entry`` column."""
+    """Build a life table of customer churn from a sheet with one row per customer.
+
+    An ``entry`` column, if present, gives the tenure at which observation began (delayed entry).
+    """
     headings = [str(cell or "") for cell in rows[header]]
     entry_at = next((at for at, text in enumerate(headings) if _ENTRY_HEADING.fullmatch(text)), None)
     values, blank = [], 0

@@ -36,7 +36,7 @@ class RetentionFit:
 
     @property
     def has_newcomer(self) -> bool:
-        """Whether the tables cover enough periods to estimate the newcomer factor."""
+        """Whether the data cover enough periods to estimate the extra churn of new customers."""
         return self.parameters.size > 1
 
     @property
@@ -79,7 +79,9 @@ class RetentionFit:
 
 
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
-    """Fit the churn level, newcomer factor and spread jointly, as far as the life tables identify them.
+    """Fit a curve of customer churn by length of tenure to life tables.
+
+    The churn level, newcomer factor and spread are fitted jointly, as far as the tables identify them.
 
     The newcomer factor needs periods both within and after the newcomer months. The spread needs a third
     period.

@@ -137,7 +137,7 @@ class Replay:
 
 @dataclass(frozen=True)
 class CounterSetup:
-    """The staffed queue at which each need of a map waits, with the mean service times there."""
+    """The queue and mean service time for each type of customer request in a map."""
 
     line_by_need: Mapping[str, str]  # queue by need
     # mean time for which a customer occupies a server, by segment and need
@@ -147,7 +147,10 @@ class CounterSetup:
 
     @classmethod
     def from_journey(cls, journey: Journey) -> CounterSetup:
-        """Derive the setup from a map, using the staffed touchpoint at which each need takes longest."""
+        """Find the queue and mean service time for each type of customer request in a map.
+
+        Each need is assigned to the staffed touchpoint at which it takes longest.
+        """
         groups = {
             name: frozenset(group.serves) for name, group in journey.staff.items() if group.kind == "person"
         }
@@ -310,7 +313,9 @@ class DayReplayer:
     def simulate(
         self, measure: Callable[[pl.DataFrame], FloatArray], service_factor: float | None = None
     ) -> FloatArray:
-        """Simulate the days and return the mean over replications of ``measure`` applied to the steps.
+        """Simulate the recorded days and return a statistic averaged over the replications.
+
+        The statistic is ``measure`` applied to the simulated steps.
 
         Parameters
         ----------
@@ -372,7 +377,10 @@ def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Seque
 def match_tickets_to_map(
     journey: Journey, tickets: pl.DataFrame, counters: CounterSetup
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Select tickets as `match_customers_to_map` does, and add the queue (``line``) of each."""
+    """Select the tickets that fit the map, and add each ticket's queue in the column ``line``.
+
+    See `match_customers_to_map` for the selection.
+    """
     known, notes = match_customers_to_map(journey, tickets)
     line = pl.col("need").replace_strict(dict(counters.line_by_need), return_dtype=pl.String)
     return known.with_columns(line=line), notes
@@ -449,7 +457,10 @@ def _build_rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
 
 
 def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFrame:
-    """Extract the simulated waits in the queues that the log covers, in the form for `aggregate_waits`."""
+    """Extract the simulated customers' waits for comparison with the log.
+
+    Only the queues that the log covers are included, in the form that `aggregate_waits` expects.
+    """
     lines = sorted(set(counters.line_by_need.values()))
     waited = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
     seconds = pl.duration(milliseconds=(pl.col("joined_min") * 60_000).cast(pl.Int64))
@@ -481,7 +492,10 @@ def compute_hourly_erlang_a(
     counters: CounterSetup,
     simulated: FloatArray,
 ) -> FloatArray:
-    """Compute the backtest sums by date and hour from a stationary Erlang A model with the same inputs.
+    """Predict waits and abandonment by date and hour with the Erlang A queueing model.
+
+    The model is stationary and has the same inputs as the backtest. The result has the form of the backtest
+    sums.
 
     Queues that share staff are treated as one queue. The headcount is a mean over the hour, so results are
     interpolated between the two nearest integers. Mean patience is the simulated total wait divided by the
@@ -514,7 +528,9 @@ def compute_hourly_erlang_a(
 def _erlang_a_per_customer(
     per_hour: float, service_s: float, mean_servers: float, patience_min: float
 ) -> FloatArray:
-    """Return one customer's Erlang A terms: (1, mean wait in seconds, abandonment probability).
+    """Return the mean wait and abandonment probability from the Erlang A queueing model.
+
+    The result is for one customer: (1, mean wait in seconds, abandonment probability).
 
     A fractional number of servers is interpolated between the two nearest integers.
     """
@@ -552,7 +568,10 @@ class TypicalDayDeviation:
 
     @property
     def told(self) -> tuple[str, ...]:
-        """Phrases that describe the clear deviations, in order of their effect on waits."""
+        """Phrases that say how the recorded days clearly differ from a typical day.
+
+        They are ordered by their effect on waits.
+        """
         changes = [
             (self.customers, gettext_noop("{:.0%} more customers"), gettext_noop("{:.0%} fewer customers")),
             (

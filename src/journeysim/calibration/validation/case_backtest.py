@@ -147,7 +147,10 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
 def _aggregate_previous_period(
     steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]
 ) -> FloatArray:
-    """Sum the cases of an equally long period before the test, censored at the start of the test."""
+    """Compute totals for the customer cases in the period just before the test period.
+
+    The two periods are equally long. Cases are censored at the start of the test.
+    """
     period = max(steps["date"].to_list()) - dates[0] + timedelta(days=1)
     earlier = steps.filter(pl.col("date") < dates[0])
     began = earlier.filter("begins", pl.col("date").is_between(dates[0] - period, dates[-1] - period))
@@ -168,7 +171,10 @@ def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
 
 
 def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
-    """Sum the case measures and activity counts by the date on which each case began; see `CaseTest`."""
+    """Compute daily totals for customer cases, such as the number of times each activity occurs.
+
+    Each case counts on the date on which it began; see `CaseTest`.
+    """
     done = steps.filter(pl.col("served"), ~pl.col("place").is_in(list_translations(ENTRY_TOUCHPOINT)))
     days, cases = pl.col("date"), pl.lit(1)
     throughput_time = pl.coalesce("ended", "started").max() - pl.col("started").min()
@@ -239,19 +245,28 @@ class CaseVerdict:
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """The measures that the log supports, mapping their names in `document` to rows of the sums."""
+        """The row index of each statistic that can be compared with the log, by name.
+
+        The names are those in `document`, and the indices refer to the array of sums.
+        """
         has_values = self.test.observed.sum(axis=1).all(axis=0)
         return {name: row for row, name in enumerate(CASE_MEASURES) if has_values[row]}
 
     @property
     def names(self) -> tuple[str, ...]:
-        """The display label of each row of the sums."""
+        """The display labels of the statistics that are compared with the log.
+
+        There is one label for each row of the array of sums.
+        """
         measures = map(lazy_format, CASE_MEASURES.values())
         return (*measures, *(lazy_format("{}, times per case", name) for name in self.test.activities))
 
     @cached_property
     def _large_errors(self) -> dict[str, Estimate]:
-        """The relative errors above 10% among the deciding measures, with workload before duration."""
+        """The simulation errors above 10% in the statistics that decide whether the map is valid.
+
+        The errors are relative. Workload comes before duration.
+        """
         errors = {
             name: self.off_by(self.measures[name]) for name in _REASON_TEMPLATES if name in self.measures
         }

@@ -149,7 +149,9 @@ _MAX_CALLS_PER_MINUTE = 1
 
 
 def infer_display_arrivals(snapshots: pl.DataFrame) -> pl.DataFrame:
-    """Infer arrivals from display snapshots, as `Log` tickets with only the arrival time and need known.
+    """Infer customer arrivals from snapshots of the screens that show a branch's queues.
+
+    The result is `Log` tickets in which only the arrival time and need are known.
 
     The number of tickets issued so far is the last number called plus the number waiting. Arrivals between
     two readings are spread evenly over the interval.
@@ -171,7 +173,9 @@ def infer_display_arrivals(snapshots: pl.DataFrame) -> pl.DataFrame:
 
 
 def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
-    """Add the arrivals and calls since the previous reading of the same queue and day to each reading.
+    """Count the customers who arrived or were called between consecutive snapshots of a queue.
+
+    The counts are added to each reading. Only readings of the same day are compared.
 
     Until the day's first ticket is called, a display shows either nothing or the previous day's last number.
     If the number goes down, the display was reset, and the new number counts the calls since the reset.
@@ -201,7 +205,7 @@ def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
 
 
 def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
-    """Estimate the parameters of a map from the queue displays of one branch.
+    """Estimate a map's parameters from snapshots of the screens that show a branch's queues.
 
     Queues that always show the same number of open counters are assumed to share those counters. While
     customers are waiting, all open counters are busy, so the mean service time is the open counter time per
@@ -340,7 +344,9 @@ _ASSUMED_PATIENCE_S = 8 * 3600.0
 
 
 def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay) -> BackTest:
-    """Backtest a map against queue displays, simulating each day with the counters that were open.
+    """Compare a map's simulated queue lengths with those shown on the branch's queue screens.
+
+    Each day is simulated with the counters that were open.
 
     Parameters
     ----------
@@ -400,7 +406,9 @@ def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay)
 def aggregate_queue_lengths(
     snapshots: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]
 ) -> FloatArray:
-    """Sum the hours observed and the customer-hours of waiting on displays, by date, hour and queue.
+    """Sum the customer-hours of waiting seen in queue snapshots, by date, hour and queue.
+
+    The hours observed are also summed.
 
     Returns
     -------

@@ -28,7 +28,10 @@ BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("re
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:
-    """Return the mean wait or abandonment rate for each row of an array of sums, or NaN without customers."""
+    """Convert each row of totals to a mean wait or an abandonment rate per customer.
+
+    A row without customers gives NaN.
+    """
     count = sums[CUSTOMERS]
     return np.asarray(np.divide(sums[which], count, out=np.full(count.shape, math.nan), where=count > 0))
 
@@ -82,7 +85,10 @@ class Closeness:
 
     @classmethod
     def of(cls, test: BackTest, which: int, simulated: FloatArray | None = None) -> Closeness:
-        """Compute the accuracy of one measure of a backtest, optionally using other ``simulated`` sums."""
+        """Compute how closely the simulation matches one recorded statistic, such as the mean wait.
+
+        If ``simulated`` is given, those sums replace the backtest's own.
+        """
         own = test.simulated if simulated is None else simulated
         predictions = (own.sum(axis=(1, 3)), test.erlang.sum(axis=1), test.before)
         truth, weight = (
@@ -109,7 +115,7 @@ class Closeness:
 
     @property
     def closer_rivals(self) -> tuple[str, ...]:
-        """The names of the benchmarks whose hourly error is no larger than the map's."""
+        """The names of the benchmark forecasts that are at least as accurate by hour as the map."""
         own, *others = self.errors
         return tuple(name for name, error in zip(BENCHMARK_NAMES, others, strict=True) if error <= own)
 
@@ -188,12 +194,12 @@ class BacktestAssessment:
 
     @cached_property
     def wait(self) -> Closeness:
-        """The accuracy of the mean wait, in seconds."""
+        """The comparison of the simulated and recorded mean wait, in seconds."""
         return Closeness.of(self.test, WAIT_S)
 
     @cached_property
     def gave_up(self) -> Closeness:
-        """The accuracy of the abandonment rate."""
+        """The comparison of the simulated and recorded abandonment rate."""
         return Closeness.of(self.test, GAVE_UP)
 
     @cached_property
@@ -283,7 +289,10 @@ class BacktestAssessment:
 
     @property
     def worst_share(self) -> float:
-        """The share of the total error that falls in `worst_hours`."""
+        """The share of the total error in simulated waits that falls in the least accurate hours.
+
+        See `worst_hours`.
+        """
         return float(self._hourly_errors[list(self.worst_hours)].sum() / max(self._hourly_errors.sum(), 1e-9))
 
     @cached_property

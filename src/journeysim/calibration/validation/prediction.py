@@ -64,7 +64,9 @@ def build_verdict(test: BackTest | CaseTest) -> AnyVerdict:
 
 
 def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
-    """Save a verdict in the file of monthly verdicts, replacing any that cover the same days.
+    """Save a map's validation result in the file of monthly results.
+
+    Any saved verdict that covers the same days is replaced.
 
     Returns
     -------
@@ -97,7 +99,10 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
-    """Summarise the latest monthly verdicts in one line, each with a symbol and the map's relative error."""
+    """Summarise a map's latest monthly validation results in one line of text.
+
+    Each verdict is shown as a symbol with the map's relative error.
+    """
     months = []
     for month in kept[-_MAX_LISTED_MONTHS:]:
         off_by = next(value["off_by"] for value in month.values() if isinstance(value, dict))
@@ -171,7 +176,10 @@ def validate_map(
 
 
 def get_fitted_days(journey: Journey) -> tuple[date, ...]:
-    """Return the days to which a map was fitted: all of them, only the last, or none if unknown."""
+    """Return the dates of the records to which a map was fitted, as far as they are known.
+
+    The result holds all of the dates, only the last one, or none.
+    """
     if has_recorded_days(journey.document):
         journey = build_journey(use_recorded_days(journey.document))
     if journey.arrivals.recorded is not None:

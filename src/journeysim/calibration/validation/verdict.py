@@ -132,13 +132,19 @@ class Verdict(BacktestAssessment):
 
     @property
     def wait_unit(self) -> str:
-        """The unit in which waits are shown: ``s``, ``min`` or, for queue displays, ``people``."""
+        """The unit in which waiting is reported: ``s``, ``min`` or ``people``.
+
+        ``people`` is used for snapshots of queue displays, which record queue lengths.
+        """
         if self.test.of_displays:
             return "people"
         return "min" if self.wait.observed >= _MINUTES_THRESHOLD_S else "s"
 
     def wait_text(self, wait: float) -> str:
-        """Format a mean wait with its unit or, for queue displays, a mean queue length."""
+        """Format a mean wait with its unit.
+
+        For snapshots of queue displays, format a mean queue length instead.
+        """
         if self.wait_unit == "min":
             return lazy_format("{:.1f} min", wait / 60)
         return f"{wait:.1f}" if self.test.of_displays else lazy_format("{:.0f} s", wait)
@@ -160,7 +166,10 @@ class Verdict(BacktestAssessment):
 
     @property
     def fit_for(self) -> str:
-        """The value of `standing` as the string that appears in `document`."""
+        """The kinds of question for which the map is valid, as a string for the JSON output.
+
+        See `standing` and `document`.
+        """
         return str(self.standing)
 
     @property
@@ -170,7 +179,10 @@ class Verdict(BacktestAssessment):
 
     @property
     def against_giving_up(self) -> tuple[str, ...]:
-        """A note if simulated abandonment differs from the records. It does not affect the verdict."""
+        """A note that warns if the simulated abandonment rate differs from the recorded rate.
+
+        The note does not affect the verdict.
+        """
         if not self.test.gives_up or self.gave_up.is_within:
             return ()
         return (
@@ -183,7 +195,10 @@ class Verdict(BacktestAssessment):
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """The compared measures, mapping their names in `document` to indices of the sums."""
+        """The array index of each statistic that is compared with the records, by name.
+
+        The names are those in `document`, and the indices refer to the array of sums.
+        """
         wait = "waiting_mean" if self.test.of_displays else "wait_mean_s"
         return {wait: WAIT_S} | ({"gave_up_fraction": GAVE_UP} if self.test.gives_up else {})
 
@@ -226,7 +241,10 @@ class Verdict(BacktestAssessment):
     def _build_rows(
         self, key: str, names: Sequence[Any], arrivals: FloatArray, sums: dict[str, FloatArray]
     ) -> list[dict[str, Any]]:
-        """Build a row per hour or need with its customers and observed, simulated and Erlang A means."""
+        """Build table rows that compare observed and simulated results by hour or by need.
+
+        Each row also has the number of customers and the means from the Erlang A model.
+        """
         means = {
             name: {source: by_row(totals, which) for source, totals in sums.items()}
             for name, which in self.measures.items()

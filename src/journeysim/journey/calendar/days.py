@@ -117,7 +117,10 @@ class Calendar:
         self._match_cache: dict[tuple[str, date], bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
-        """Return whether any term of the day key matches a date. Unknown terms never match."""
+        """Return whether a date matches a day key, such as ``mon-fri``.
+
+        One matching term is enough. Unknown terms never match.
+        """
         matches = self._match_cache.get((key, day))
         if matches is None:
             matches = any(self._term_matches(term, day) for term in parse_day_terms(key, self.names))
@@ -145,7 +148,7 @@ class Calendar:
         return term in self.names or is_country_term or _compile_date_predicate(term) is not None
 
     def sample(self, keys: Iterable[str]) -> list[date]:
-        """Return dates that cover every type of day that the given day keys distinguish.
+        """Return sample dates with at least one example of each type of day in the given day keys.
 
         The result is one week if the keys refer only to days of the week. Otherwise it is whole years: the
         years of the dates in the keys (at most 4), or 2027 if the keys contain no dates.
@@ -164,7 +167,10 @@ class Calendar:
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
     def _expand_term(self, term: str) -> list[str]:
-        """Return a day term, followed by the terms that its custom day name stands for, recursively."""
+        """Expand a custom day name into the day terms that define it, recursively.
+
+        The term itself comes first.
+        """
         name = re.sub("^(after|before) ", "", term)
         meanings = [
             meaning for key in self.names.get(name, ()) for meaning in parse_day_terms(key, self.names)
@@ -306,7 +312,7 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Return the existing day keys that must keep their precedence when an entry for ``key`` is added.
+    """Return the existing day keys that must still override a newly added day key.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
     Thursday.
@@ -323,7 +329,10 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """The specificity of a day key: days of the week (0), days of the month, holidays or dates (3)."""
+    """A rank for how specific a day key is, from days of the week (0) to exact dates (3).
+
+    Days of the month and holidays are in between.
+    """
 
     def __init__(self, key: str, names: Mapping[str, tuple[str, ...]]) -> None:
         self._terms = [
@@ -532,7 +541,10 @@ class OpeningHours:
 
     @property
     def nearer_to_opening_min(self) -> int:
-        """The first minute that is closer to the next opening than to closing, given equal hours daily."""
+        """The time of day halfway between closing and the next opening, in minutes.
+
+        This is the first minute that is closer to opening, assuming the same hours every day.
+        """
         return (self.close_min + self.open_min + MINUTES_PER_DAY) // 2 + 1
 
     def minute(self, time: Minute) -> Minute:
@@ -552,7 +564,9 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Return the listed time whose value carries over to opening time, or None if there is none.
+        """Return the time of the earlier schedule entry that still applies at opening time.
+
+        Return None if there is no such entry.
 
         The result is also None if one of the times is at or before opening on this working day.
 

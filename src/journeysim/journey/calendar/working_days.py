@@ -145,7 +145,10 @@ class WorkingDays:
         return calendar_date, calendar_date, clock
 
     def _add_days(self, day: date, days: int) -> date:
-        """Add days to a date, wrapping around within the reference week if dates represent weekdays."""
+        """Add a number of days to a date.
+
+        Dates that only represent weekdays wrap around within the reference week.
+        """
         later = day + days * _DAY
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
@@ -160,7 +163,10 @@ class WorkingDays:
         )
 
     def _is_count_missing(self, day: date, minute: int, grid: CountGrid, counts: CountsByDay) -> bool:
-        """Return whether an unknown count is within the opening hours and the period that the file covers."""
+        """Return whether a blank count is missing data, because the branch was open at that time.
+
+        The time must also be within the period that the file covers.
+        """
         _, working_day, start = self._locate_minute(day, minute)
         hours = self._hours_on(working_day)
         if hours is None or not any(
@@ -170,7 +176,10 @@ class WorkingDays:
         return not grid.counts[day] or bool(counts.get(working_day))
 
     def _for_typical_week(self) -> WorkingDays:
-        """Return a converter for weekly data that uses each weekday's most common hours over a year."""
+        """Return a working-day converter for data given by weekday instead of by date.
+
+        It uses each weekday's most common opening hours over a year.
+        """
         typical = [
             Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)
             for day in REFERENCE_WEEK

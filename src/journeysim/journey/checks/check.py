@@ -396,7 +396,9 @@ def _check_loads(checker: MapChecker) -> None:
 
 
 def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
-    """Yield the index range of each sequence of routing rules whose probabilities look like shares.
+    """Find consecutive routing rules whose probabilities look like shares of one total.
+
+    Yield the index range of each such sequence.
 
     Such rules are consecutive, have the same condition and have probabilities that sum to 1.
     """
@@ -459,7 +461,10 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
 
 
 def _check_overflow_windows(checker: MapChecker) -> None:
-    """Warn if an overflow window, which opens for a long queue, is the only server or can never open."""
+    """Warn about a backup counter that is a queue's only server or that can never open.
+
+    Such an overflow window opens only when the queue is long.
+    """
     journey = checker.journey
     for name, group in journey.staff.items():
         for inner, queue, length in group.served_from():
@@ -615,7 +620,10 @@ def _check_minimum_mean(
 
 
 def _check_holds_and_delays(checker: MapChecker) -> None:
-    """Check the use of ``wrap_up``, ``keep_server`` and ``after`` (a return on a later day)."""
+    """Check the settings for wrap-up time, keeping a server and returning on a later day.
+
+    The keys are ``wrap_up``, ``keep_server`` and ``after``.
+    """
     journey = checker.journey
     for name, touchpoint in journey.touchpoints.items():
         if touchpoint.wrap_up is not None:
@@ -724,7 +732,10 @@ def _check_blocking(checker: MapChecker) -> None:
 
 
 def _check_population(checker: MapChecker) -> None:
-    """Check that the time between visits of a fixed population is long enough and independent of need."""
+    """Check the time between visits for a fixed population of returning customers.
+
+    The time must be long enough and must not depend on the need.
+    """
     arrivals = checker.journey.arrivals
     for inner, part in () if arrivals.population is None else arrivals.population.back_after.walk():
         loc: Loc = ("arrivals", "population", "back_after", *inner)

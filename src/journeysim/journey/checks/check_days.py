@@ -153,7 +153,10 @@ _DAY_TERM_HINTS = {
 
 
 def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
-    """Return a hint for an unrecognised day term: its map notation, a similar name or how to define it."""
+    """Return a hint on how to correct a day name that is not recognised.
+
+    The hint gives the map notation, a similar name or a way to define the name.
+    """
     if re.fullmatch(r"[1-9]|[12]\d|3[01]", term):
         return lazy_format("write {} for the day of the month", format_ordinal(int(term)))
     if hint := next(
@@ -178,7 +181,10 @@ def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
 
 
 def _format_part_of_week(term: str, country: str) -> str:
-    """Return the key for "weekend" or "weekdays" in a country, such as ``fri-sat``; empty for other terms."""
+    """Convert "weekend" or "weekdays" to a country's range of days, such as ``fri-sat``.
+
+    Other terms give an empty string.
+    """
     weekend = {day.weekday() for day in REFERENCE_WEEK if is_weekend(country, day)}
     parts = {"weekend": weekend, "weekday": set(range(7)) - weekend}
     if not (weekdays := parts.get(term.lower().removesuffix("s"))):
@@ -196,7 +202,10 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 
 
 def _to_map_notation(term: str) -> str:
-    """Convert a word for days, a month name or informal dates to a day key, or return an empty string."""
+    """Convert an informal description of days to the notation of a map, or an empty string.
+
+    The description can be a word for days, a month name or informal dates.
+    """
     dates = [
         day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := parse_loose_date(end))
     ]
@@ -227,7 +236,7 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
 
 
 def _check_weekends(checker: MapChecker) -> None:
-    """Warn if hours for a range of several weeks also open the branch on days when it is normally closed."""
+    """Warn if opening hours for a long date range also apply to days that are normally closed."""
     open_weekdays = {day.weekday() for day in checker.journey.calendar.open_weekdays}
     closed = [weekday for weekday in range(7) if weekday not in open_weekdays]
     for key, hours in checker.journey.hours.lines.items():

@@ -96,7 +96,10 @@ def _remove_break(spans: Iterable[Span], break_span: Span) -> tuple[Span, ...]:
 
 
 def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty]:
-    """Convert a headcount step function to duties: employee n works while the count is at least n."""
+    """Convert staff counts over a day to working hours for individual employees.
+
+    Employee n works while the count is at least n.
+    """
     spans: Counter[Span] = Counter()
     for number in range(1, int(max((count for _minute, count in steps), default=0)) + 1):
         start = None
@@ -189,7 +192,10 @@ def collect_work_by_name(journey: Journey, dates: Iterable[date]) -> dict[date, 
 
 
 def find_rostered_dates(journey: Journey, first: date, end: date) -> list[date]:
-    """Return the dates from ``first`` up to ``end`` (exclusive) in weeks that have a roster by name."""
+    """Return the dates that fall in weeks for which named employees have been scheduled.
+
+    The dates run from ``first`` up to ``end`` (exclusive).
+    """
     dates = [first + timedelta(days=number) for number in range((end - first).days)]
     groups = [group for group in journey.staff.values() if group.people]
     return [day for day in dates if any(group.is_planned(journey.calendar, day) for group in groups)]
@@ -372,7 +378,10 @@ _VIOLATION_MESSAGES = {
 def describe_violations(
     journey: Journey, violations: Iterable[RosterViolation], day_name: Callable[[date], str]
 ) -> Iterator[str]:
-    """Yield one sentence about roster violations for each rule and day, or for each rule and employee."""
+    """Yield sentences that describe how a roster breaks the working-time rules.
+
+    There is one sentence for each rule and day, or for each rule and employee.
+    """
     by_rule: defaultdict[tuple[str, str, str], list[RosterViolation]] = defaultdict(list)
     for violation in violations:
         by_rule[violation.rule, violation.on, violation.where * (violation.rule != "hours")].append(violation)

@@ -15,7 +15,10 @@ from journeysim.language import gettext_noop, lazy_format
 
 
 def list_named_outcomes(journey: Journey) -> list[str]:
-    """Return the outcomes that have a ``kind``; the others count as unnamed."""
+    """Return the case outcomes that are classified by a ``kind``, such as success or loss.
+
+    The other outcomes count as unnamed.
+    """
     return [name for name, outcome in journey.outcomes.items() if outcome.kind is not None]
 
 
@@ -30,7 +33,7 @@ def has_outcome_values(journey: Journey) -> bool:
 
 
 def flag_tracked_needs(journey: Journey) -> list[bool]:
-    """Return a flag for each need that says whether its cases count in the success rate and the funnel.
+    """Flag the types of customer request that count towards the success rate and the funnel.
 
     A need counts if it can reach a named outcome or, if no outcome has a ``kind``, any outcome of the map.
     """
@@ -38,14 +41,17 @@ def flag_tracked_needs(journey: Journey) -> list[bool]:
 
 
 def flag_valued_needs(journey: Journey) -> list[bool]:
-    """Return a flag for each need that says whether its cases can reach an outcome with a value."""
+    """Flag the types of customer request that can end in an outcome with a monetary value."""
     return flag_needs_reaching_outcomes(
         journey, [name for name in list_named_outcomes(journey) if journey.outcomes[name].value]
     )
 
 
 def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) -> list[bool]:
-    """Return a flag for each need that says whether any route, however unlikely, ends in ``outcomes``."""
+    """Flag the types of customer request that can end in one of the given outcomes.
+
+    Every route counts, however unlikely.
+    """
     return [
         bool(outcomes) and any(rule.outcome in outcomes for _, _, rule in iter_reachable_rules(journey, need))
         for need in journey.needs
@@ -79,7 +85,10 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
 
 
 def check_outcomes(checker: MapChecker) -> None:
-    """Reject reserved outcome names, and withdrawals (``patience``) in a map that has no outcomes."""
+    """Check that a map's case outcomes do not use reserved names.
+
+    Also reject withdrawals (``patience``) in a map that has no outcomes.
+    """
     for name in BUILT_IN_OUTCOMES:
         if name in checker.journey.outcomes:
             problem = lazy_format("{} is a reserved name", name)
@@ -112,7 +121,10 @@ def check_working_days(checker: MapChecker) -> None:
 
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
-    """Return a note for each delay that has neither ``patience`` nor ``acceptable_wait``."""
+    """Return a note for each delay that has no effect on customers, however long it is.
+
+    Such a delay has neither ``patience`` nor ``acceptable_wait``.
+    """
     note = gettext_noop(
         "this delay has no effect on customers, because it has neither patience nor acceptable_wait"
     )

@@ -192,7 +192,9 @@ def compute_case_steps(journey: Journey) -> FloatArray:
 
 
 def compute_case_state_steps(journey: Journey, start: str | None = None) -> FloatArray:
-    """Return the expected steps of a whole case at each touchpoint, before and after a failed service.
+    """Return how often a customer's case is expected to pass through each touchpoint.
+
+    Steps before and after a failed service are counted separately.
 
     Parameters
     ----------
@@ -244,7 +246,10 @@ def compute_fundamental_matrix(
 
 
 def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, country: str) -> float:
-    """Return the mean delay of a touchpoint's ``after`` rules in days, plus 1 for the next open day."""
+    """Return the mean number of days until a customer returns after a touchpoint.
+
+    This is the mean delay of the touchpoint's ``after`` rules, plus 1 for the next open day.
+    """
     minutes = [
         (rule.after.mean_min(segment, need) if isinstance(rule.after, Distribution) else rule.after)
         * (compute_days_per_workday(country) if rule.in_working_days else 1)
@@ -517,7 +522,10 @@ class RouteAnalysis:
                     self.loops.append(loop)
 
     def _find_endless_cases(self, transitions: list[list[_StateTransition]], reached: list[int]) -> None:
-        """Record the loops over later contacts that no case leaves if all customers are served at once."""
+        """Record the routing loops in which customers keep returning on later days forever.
+
+        All customers are assumed to be served at once.
+        """
         without_waits = [
             [
                 _StateTransition(transition.outcome, transition.targets + transition.later_targets)
@@ -538,7 +546,10 @@ class RouteAnalysis:
     def _trace_loop(
         self, choice: dict[int, _StateTransition], survival: dict[int, float], worst: float
     ) -> RouteLoop:
-        """Trace a loop by following the most likely worst-case transition until a state repeats."""
+        """Trace a routing loop by following the most likely next step until a step repeats.
+
+        The worst-case transitions are used.
+        """
         state = max(survival, key=lambda candidate: (survival[candidate], -candidate))
         path: list[int] = []
         while state not in path:

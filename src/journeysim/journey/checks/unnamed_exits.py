@@ -56,7 +56,9 @@ class _ExitRouting:
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find the unnamed exits whose share an option changes, where other cases continue on a later day.
+    """Find where an option changes the share of cases that end without a named outcome.
+
+    Only places where other cases continue on a later day are considered.
 
     An outcome without a ``kind`` counts as unnamed. Shares are compared for each segment and need, so a
     different customer mix, more staff or a change at a named exit does not count as a change.
@@ -74,7 +76,10 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Return the (touchpoint, need) pair of each unnamed exit whose share differs between two maps."""
+    """Find where two maps differ in the share of cases that end without a named outcome.
+
+    Return the (touchpoint, need) pair of each such exit.
+    """
     baseline, option = maps.objects
     has_delays = any(
         rule.after is not None for each in (baseline, option) for _, rule in each.parts_of(RoutingRule)
@@ -106,7 +111,10 @@ def _build_routing_key(journey: Journey) -> tuple[object, ...]:
 
 
 def _without_patience(journey: Journey) -> Journey:
-    """Return a copy of the map without withdrawals, which are a named outcome and not a routing share."""
+    """Return a copy of the map in which customers never withdraw during a delay.
+
+    A withdrawal is a named outcome and not a routing share.
+    """
     points = {
         name: point.model_copy(
             update={"next": tuple(r.model_copy(update={"patience": None}) for r in point.next)}
@@ -125,7 +133,10 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the touchpoints whose unnamed exit share differs between two routings of a segment and need."""
+    """Yield the touchpoints where two maps end different shares of cases without an outcome.
+
+    The routings are those of one segment and need.
+    """
     for name in {**before.splits, **after.splits}:
         if not before.steps.get(name) and not after.steps.get(name):
             continue
@@ -148,7 +159,10 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether an exit share changes for a reason other than a change at a preceding named exit."""
+    """Return whether the share of customers who leave at a touchpoint has itself changed.
+
+    A change that only follows from a change at a preceding named exit does not count.
+    """
 
     def normalise_share(share: float, split: _ExitShares) -> float:
         return share and share / (split.exits_here + split.exits_downstream + split.continues)
@@ -221,7 +235,9 @@ def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
 
 
 def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> list[str]:
-    """Return suggested YAML lines that name the exits of every need with a changed unnamed exit.
+    """Suggest YAML lines that give an outcome name to cases that end without one.
+
+    The lines cover every need for which the share of an unnamed exit changed.
 
     The lines contain the map's new ``outcomes`` and the complete ``next`` of each affected touchpoint. Rules
     that an option defines itself follow under ``options``. The kinds are guesses and are marked as such: a
@@ -277,7 +293,9 @@ class _ExitNamer:
     kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Add outcomes to the unnamed exits of ``needs``, and return the changed rules by touchpoint.
+        """Give an outcome name to each route on which the given needs end without one.
+
+        Return the changed rules by touchpoint.
 
         The rules are returned as plain data.
         """
@@ -298,7 +316,10 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Return the guessed kind of each new outcome. If none is a success, the last one becomes one."""
+        """Guess whether each new case outcome is a success or a loss.
+
+        If none is guessed to be a success, the last one becomes one.
+        """
         defined = (outcome.kind for outcome in self.baseline.outcomes.values())
         if "success" in (*self.kinds.values(), *defined):
             return self.kinds

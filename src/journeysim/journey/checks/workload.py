@@ -106,7 +106,9 @@ def _build_file_source(
     similar_dates: Collection[date],
     attendance: float = 1.0,
 ) -> ArrivalSource:
-    """Build the arrival source for the customers in a file, of whom the share ``attendance`` arrive.
+    """Build an arrival source from a file of customers.
+
+    Only the share ``attendance`` of these customers arrive.
 
     See `list_arrival_sources` for ``similar_dates``.
     """
@@ -355,7 +357,10 @@ def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple
 
 
 def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
-    """Yield each queue and line group, and then each set of queues that are connected by shared staff."""
+    """Yield the sets of queues to check for understaffing.
+
+    Each queue and line group comes first, followed by each set of queues that are connected by shared staff.
+    """
     groups = [frozenset(lines) for lines in journey.line_groups().values()]
     singles = [frozenset([name]) for name in journey.queues]
     units = list(dict.fromkeys([*singles, *groups]))

@@ -18,7 +18,9 @@ Bound = tuple[str, float]
 
 
 def with_tightest_bound(detail: Any, annotation: Any) -> Any:
-    """Return a pydantic out-of-range error with the field's tightest bound in the exceeded direction.
+    """Rewrite a pydantic out-of-range error so that it states the field's strictest limit.
+
+    The limit is the one in the direction that was exceeded.
 
     Other errors are returned unchanged.
     """

@@ -396,15 +396,21 @@ class Journey(StrictModel):
 
     @property
     def has_other_hours(self) -> bool:
-        """Whether an option has changed the opening hours for which the shifts were planned."""
+        """Whether the opening hours have been changed since the staff shifts were planned."""
         return self._has_other_hours
 
     def assumes(self, numbers: str) -> bool:
-        """Return whether a kind of input is an assumption (see `assumed`) and not entered or measured."""
+        """Return whether a kind of input was assumed rather than entered or measured.
+
+        See `assumed`.
+        """
         return numbers in self.assumed and not (numbers == "arrivals" and self.arrivals.counts is not None)
 
     def priority_of(self, segment: str, need: str) -> int:
-        """Return a customer's rank in priority queues: the need's if set, otherwise the segment's."""
+        """Return a customer's rank in priority queues.
+
+        The priority of the customer's need applies if it is set, and otherwise that of the segment.
+        """
         need_priority = self.needs[need].priority
         return self.segments[segment].priority if need_priority is None else need_priority
 
@@ -436,7 +442,10 @@ class Journey(StrictModel):
         return WorkingDays(lambda day: get_value_for_date(self.hours.lines, self.calendar, day))
 
     def days_named(self) -> Iterator[tuple[Loc, str]]:
-        """Yield (location, day key) for every day key that the map uses."""
+        """Yield every day key in the map, such as ``mon-fri``, with its location.
+
+        Each item is (location, day key).
+        """
         arrivals, groups = self.arrivals, self.staff.items()
         values: dict[Loc, Any] = {("hours",): self.hours.lines}
         values |= {
@@ -489,7 +498,9 @@ class Journey(StrictModel):
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Return the output language (by default the map's own), tagged with the map's style of waiting.
+        """Return the language for output, in the variant that suits how the map's customers wait.
+
+        The default is the map's own language.
 
         The style (phone, ticket or ordinary queue) selects the wording of translated messages.
         """
@@ -525,7 +536,10 @@ class Journey(StrictModel):
         return {day: hours for day in dates if (hours := self.hours_on(day)) is not None}
 
     def hours_on(self, day: date) -> OpeningHours | None:
-        """Return the opening hours on a date, or None if the hours or a day factor of 0 close the branch."""
+        """Return the opening hours on a date, or None if the branch is closed.
+
+        A day factor of 0 also closes the branch.
+        """
         hours: OpeningHours | None = get_value_for_date(self.hours.lines, self.calendar, day)
         if self.arrivals.recorded is None and self.arrivals.factor_on(self.calendar, day) == 0:
             return None
@@ -630,7 +644,10 @@ class Journey(StrictModel):
         )
 
     def _find_first_queues(self, start: str) -> tuple[str, ...]:
-        """Return the queues of the first touchpoint with a queue from ``start`` on, skipping greetings."""
+        """Return the first queues that a customer reaches from a given touchpoint.
+
+        The search begins at ``start`` and skips greetings.
+        """
         names, greetings = [start], find_skippable_touchpoints(self.touchpoints)
         for name in names:
             point = self.touchpoints.get(name)

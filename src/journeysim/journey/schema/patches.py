@@ -270,7 +270,10 @@ class _Patcher:
             del section["count"]
 
     def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
-        """Set a key, placing a new day key above more specific ones (such as holidays) so they still win."""
+        """Set a key in a mapping, inserting a new day key before any more specific day keys.
+
+        Specific keys, such as holidays, therefore still take precedence.
+        """
         is_new = key not in section
         section[key] = value
         if not is_new or is_time_like(key) or not _can_differ_by_day(loc[:-1]):
@@ -295,7 +298,10 @@ class _Patcher:
         self._drop_positions(loc)
 
     def _convert_shifts_to_count(self, group: dict[str, Any], name: str | int, key: str) -> None:
-        """Replace a staff group's shifts with the equivalent ``count``, if ``key`` can then be set in it."""
+        """Replace a staff group's shifts with equivalent headcounts so that a patch can apply.
+
+        This is done only if ``key`` can then be set in ``count``.
+        """
         try:
             count = Journey.model_validate(self.data).count_of(str(name))
         except ValidationError:
@@ -401,7 +407,9 @@ def parse_staff_delta(change: Any) -> int | None:
 def _parse_staff_delta_by_day(
     group: dict[str, Any], days: Sequence[str], change: Any
 ) -> dict[str, int | None]:
-    """Return relative headcount changes by day key, for a group without its own count on those days.
+    """Parse relative staffing changes that are given by day, such as ``+1`` on Mondays.
+
+    This applies to a group without its own count on those days.
 
     The result is empty if ``change`` is not a relative change, or if it applies to ``count`` itself.
     """

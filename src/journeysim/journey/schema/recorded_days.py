@@ -234,7 +234,10 @@ def drop_orphaned_measurements(before: Document, after: Document) -> Document:
 
 
 def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
-    """Rescale the changed need shares to their previous total, allowing for drift since the last fit."""
+    """Rescale the changed shares of request types so that their total stays the same.
+
+    This allows for drift since the last fit.
+    """
     changed_needs = [name for name in new if new[name] != old[name]]
     missing = 1 - sum(new.values())
     is_split = any(new[name] > old[name] for name in changed_needs) and any(

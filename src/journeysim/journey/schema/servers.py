@@ -97,7 +97,10 @@ class RosterTable:
         return is_there or any(map(is_weekday_placeholder, self.dates_like(day)))
 
     def _find_source_date(self, day: date) -> date | None:
-        """Return the file's date whose roster applies on ``day``: that date, or one on the same weekday."""
+        """Return the date in the roster file that supplies the roster for a given day.
+
+        This is ``day`` itself or a date on the same weekday.
+        """
         if day in self.by_date:
             return day
         same_weekday = self.dates_like(day)
@@ -362,7 +365,10 @@ class StaffGroup(StrictModel):
         return next((length for _, served, length in self.served_from() if served == queue), 0)
 
     def served_from(self) -> Iterator[tuple[Loc, str, int]]:
-        """Yield (location under ``serves``, queue, ``from_length`` or 0) for each queue that is served."""
+        """Yield each queue that the staff group serves, with the length at which it starts serving.
+
+        Each item is (location under ``serves``, queue, ``from_length`` or 0).
+        """
         for number, entry in enumerate(self.served):
             if isinstance(entry, str):
                 yield (number,), entry, 0
@@ -435,7 +441,9 @@ class StaffGroup(StrictModel):
         return any(calendar.holds(key, day) for key in self._leave.get(str(person), ()))
 
     def _count_all_absent(self, calendar: Calendar, day: date) -> int:
-        """Return how many servers to subtract from ``count`` on a date, both unnamed and named absentees.
+        """Return the number of staff who are absent on a date, whether named or not.
+
+        This number is subtracted from ``count``.
 
         Named absentees are not subtracted from a roster file, which already reflects their leave.
         """
@@ -591,7 +599,10 @@ class StaffGroup(StrictModel):
 
 @lru_cache(maxsize=256)
 def _get_planned_weeks_cache(key: IdentityKey) -> dict[date, bool]:  # noqa: ARG001
-    """Return the cache for `StaffGroup.is_planned`, by Monday, which avoids rescanning all shifts daily."""
+    """Return the cache that records which calendar weeks have planned shifts.
+
+    It is keyed by Monday, and saves `StaffGroup.is_planned` from rescanning all shifts daily.
+    """
     return {}
 
 

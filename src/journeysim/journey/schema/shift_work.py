@@ -246,7 +246,10 @@ class Shift(StrictModel):
         return self.people if isinstance(self.people, int) else len(self.people)
 
     def worked_by(self, people: Sequence[int | str]) -> Shift:
-        """Return the shift with a larger or smaller staff list, or only its length if staff are unnamed."""
+        """Return a copy of the shift with a different list of staff.
+
+        If the staff are unnamed, only the length of the list is used.
+        """
         if len(people) == self.size:
             return self
         return self.model_copy(update={"people": tuple(people) if self.names else len(people)})
@@ -325,7 +328,7 @@ def _round_to_half_hour(minutes: float) -> int:
 
 
 def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
-    """Add ``more`` staff to a date's shifts (or remove them, if negative) at the most common hours."""
+    """Add staff to a date's most common shift hours, or remove staff if ``more`` is negative."""
     if more > 0 and not shifts:
         # There is no existing shift to copy the hours from.
         return {"more": Shift(people=more, on="every day")}

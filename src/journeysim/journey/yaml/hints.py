@@ -403,7 +403,9 @@ def _strip_comment(line: str) -> str:
 
 
 def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
-    """Rejoin a value that a comma split inside braces, and return it as (written, intended).
+    """Rejoin a YAML value that was accidentally split at a comma inside braces.
+
+    Return it as (written, intended).
 
     This covers numbers such as ``5,5 min`` and ``9,000``, opening hours and lists of days. Return None if the
     two parts do not form such a value.

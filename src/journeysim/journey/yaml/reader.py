@@ -94,7 +94,9 @@ class Document:
     attached: Mapping[str, bytes] = field(default_factory=dict, repr=False)
 
     def where(self, loc: Loc) -> FilePosition:
-        """Return the source position of the value at ``loc``, or of its key for a mapping or list.
+        """Return the position in the file of the value at a given path.
+
+        For a mapping or list, return the position of its key.
 
         If the location is unknown, use the nearest enclosing one.
         """
@@ -470,7 +472,10 @@ class _YamlReader:
             return None
 
     def _record_spacing_mistakes(self, event: Any, loc: Loc) -> None:
-        """Record possible mistakes if all lines of a string look like entries with a malformed colon."""
+        """Record a possible syntax mistake if a string looks like mistyped ``key: value`` lines.
+
+        Every line of the string must look like an entry with a malformed colon.
+        """
         first, last = event.start_mark, event.end_mark.line
         is_prose = not re.search("[:\uff1a]", event.value) or re.search("[。！？]", event.value)
         if is_prose or self.lines[first.line][: first.column].strip(" -"):
@@ -628,7 +633,9 @@ _WRITTEN_BY_LINE = re.compile(r"# Written by journeysim (\d+(?:\.\d+)*), RESULTS
 
 @dataclass(frozen=True)
 class WriterVersion:
-    """The journeysim version and ``RESULTS`` number that are stated in the first line of a saved scenario.
+    """The version of journeysim that wrote a saved scenario, as stated in its first line.
+
+    It includes the ``RESULTS`` number.
 
     The line is a YAML comment, because older versions would reject an unknown key.
     """
@@ -648,11 +655,14 @@ class WriterVersion:
         return match and cls(match[1], int(match[2]))
 
     def signed(self, text: str) -> str:
-        """Return the text with a first line that states that this version wrote it."""
+        """Prepend a line to a text that says which version of journeysim wrote it."""
         return f"# Written by journeysim {self.version}, RESULTS {self.results}\n{text}"
 
     def is_newer_than(self, other: WriterVersion) -> bool:
-        """Return whether this version has a higher version number or ``RESULTS`` number than another."""
+        """Return whether this version of journeysim is newer than another.
+
+        A version is newer if its version number or its ``RESULTS`` number is higher.
+        """
         return self._version_parts > other._version_parts or self.results > other.results
 
     @property
