@@ -25,7 +25,7 @@ PAGES = ("README.md", "docs/reference/cli.md", "docs/how-to/roster.md", "docs/ho
 """Pages that together use almost every command, most of them with several options."""
 TESTS = (
     *(f"tests/docs/test_blocks.py::test_blocks_of_a_page_run_in_order[{page}]" for page in PAGES),
-    "tests/cli/test_bank.py::test_each_branch_has_a_map_and_keeps_what_people_typed_month_after_month",
+    "tests/cli/test_bank.py::test_refit_writes_a_map_per_branch_and_preserves_user_edits",
     "tests/cli/test_demo.py",
 )
 """Tests to trace. The last two cover `demo` and monthly `fit`, which no page runs."""

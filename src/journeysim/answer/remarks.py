@@ -165,9 +165,8 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
         return _("One simulation gives no confidence intervals, so any difference may be random variation")
     if replications < MIN_IDENTICAL_REPLICATIONS:
         return _(
-            "Only {n} simulations were run, so another random seed could give quite different confidence "
-            "intervals. A difference that is identical in all of them is shown without an interval, because "
-            "the agreement may be a coincidence"
+            "Only {n} simulations were run, so another random seed could give quite different "
+            "intervals. Identical differences get no interval, because they may be a coincidence"
         ).format(n=replications)
     return ""
 
