@@ -33,11 +33,11 @@ RUNS = sorted(KEPT.glob("*/runs/*"))
 A_YEAR = next(run for run in RUNS if run.match("1/runs/a-year*"))
 
 
-def copied(run: Path, folder: Path) -> Path:
+def copy_run(run: Path, folder: Path) -> Path:
     return Path(shutil.copytree(run, folder / run.name))
 
 
-def name_of(path: Path) -> str:
+def relative_name(path: Path) -> str:
     return str(path.relative_to(KEPT))
 
 
@@ -45,7 +45,7 @@ def test_every_format_has_a_folder():
     assert {folder.name for folder in KEPT.iterdir()} == {str(number) for number in range(1, FORMAT + 1)}
 
 
-@pytest.mark.parametrize("run", RUNS, ids=name_of)
+@pytest.mark.parametrize("run", RUNS, ids=relative_name)
 def test_saved_run_opens_with_its_stored_metrics(run):
     result = json.loads((run / "result.json").read_text())
     opened = journeysim.open_run(run)
@@ -57,9 +57,9 @@ def test_saved_run_opens_with_its_stored_metrics(run):
         assert means == {name: pytest.approx(one.mean, nan_ok=True) for name, one in option.metrics.items()}
 
 
-@pytest.mark.parametrize("run", RUNS, ids=name_of)
+@pytest.mark.parametrize("run", RUNS, ids=relative_name)
 def test_saved_run_can_be_shown_reported_drawn_and_exported(run, tmp_path):
-    run = copied(run, tmp_path)
+    run = copy_run(run, tmp_path)
     formats = ("csv", "parquet", "xes", "ocel", "vidigi", "mermaid") if "step" in run.name else ("mermaid",)
     reports = ("report.html", "report.xlsx") if "year" in run.name else ()
     for arguments in (
@@ -105,7 +105,7 @@ def test_results_missing_from_an_old_run_are_not_invented():
 
 @pytest.mark.parametrize(("lost", "left"), [("0001-0000001-0000001", 1), ("0001-0000000-0000000", 0)])
 def test_interrupted_run_shows_only_complete_replications(lost, left, tmp_path):
-    run = copied(next(run for run in RUNS if run.match("2/runs/every-step*")), tmp_path)
+    run = copy_run(next(run for run in RUNS if run.match("2/runs/every-step*")), tmp_path)
     whole = journeysim.open_run(run).metrics
     (run / "result.json").unlink()
     (run / f"chunks/metrics-{lost}.parquet").unlink()
@@ -123,7 +123,7 @@ def test_interrupted_run_shows_only_complete_replications(lost, left, tmp_path):
 
 
 def test_stored_recommendation_under_other_rules_stays_in_the_json(tmp_path):
-    run = copied(A_YEAR, tmp_path)
+    run = copy_run(A_YEAR, tmp_path)
     result = json.loads((run / "result.json").read_text())
     other = {"behaviour": "Evidence", "metric": "customers_end", "difference": 3.5, "real": True}
     result["recommendation"] = {"option": "Friendlier", "sentences": [], "by_other_rules": other}
@@ -133,7 +133,7 @@ def test_stored_recommendation_under_other_rules_stays_in_the_json(tmp_path):
     assert journeysim.open_run(A_YEAR).document["recommendation"]["by_other_rules"] is None
 
 
-@pytest.mark.parametrize("run", RUNS, ids=name_of)
+@pytest.mark.parametrize("run", RUNS, ids=relative_name)
 def test_rerun_of_a_saved_scenario_uses_current_parameters(run):
     behaviour = journeysim.load_scenario(run / "scenario.yaml").behaviour.behaviour
     preset = load_preset("rules-of-thumb").behaviour
@@ -151,7 +151,7 @@ def test_rerun_of_a_saved_scenario_uses_current_parameters(run):
     ],
 )
 def test_manual_edits_to_a_saved_scenario_are_preserved(path, typed, tmp_path):
-    run = copied(next(run for run in RUNS if run.match("2/runs/a-year-in-plausible*")), tmp_path)
+    run = copy_run(next(run for run in RUNS if run.match("2/runs/a-year-in-plausible*")), tmp_path)
     scenario = yaml.safe_load((run / "scenario.yaml").read_text())
     section, name = path.split(".")
     scenario["behaviour"][section][name] = typed
@@ -177,9 +177,9 @@ def test_errors_in_a_saved_scenario_are_reported(broken, said, tmp_path):
     scenario = yaml.safe_load((A_YEAR / "scenario.yaml").read_text())
     scenario["behaviour"] |= broken
     (tmp_path / "scenario.yaml").write_text(to_yaml(scenario))
-    with pytest.raises(InputError) as refused:
+    with pytest.raises(InputError) as caught:
         journeysim.load_scenario(tmp_path / "scenario.yaml")
-    assert any(said in str(problem) for problem in refused.value.problems)
+    assert any(said in str(problem) for problem in caught.value.problems)
 
 
 def test_current_scenario_keeps_values_that_match_an_earlier_preset(tmp_path):
@@ -218,7 +218,7 @@ def test_custom_value_of_a_removed_parameter_names_its_replacement(tmp_path):
         load_behaviour({"set": {"leaving.reasons.rival": 0.1}})
 
 
-@pytest.mark.parametrize("file", sorted(KEPT.glob("*/*.yaml")), ids=name_of)
+@pytest.mark.parametrize("file", sorted(KEPT.glob("*/*.yaml")), ids=relative_name)
 def test_maps_scenarios_and_behaviours_load(file):
     done = command("check", str(file))
     assert done.returncode == 0, done.stderr
@@ -252,7 +252,7 @@ def test_old_behaviour_gets_defaults_for_newer_parameters(tmp_path):
 
 
 def test_extra_header_keys_are_accepted_and_newer_formats_rejected(tmp_path):
-    run = copied(RUNS[-1], tmp_path)
+    run = copy_run(RUNS[-1], tmp_path)
     notes = journeysim.open_run(run).notes
     header = json.loads((run / "run.json").read_text())
     (run / "run.json").write_text(json.dumps(header | {"written_by": "0.9"}))
@@ -272,9 +272,9 @@ def test_scenario_from_a_newer_version_is_reported(newer, tmp_path):
     assert journeysim.load_scenario(tmp_path / "kept.yaml").name == kept["scenario"]
     later = {**kept, "weather": "fair", "behaviour": {**kept["behaviour"], "moods": {"sunny": 1}}}
     (tmp_path / "kept.yaml").write_text(replace(WriterVersion.here(RESULTS), **newer).signed(to_yaml(later)))
-    with pytest.raises(InputError) as refused:
+    with pytest.raises(InputError) as caught:
         journeysim.load_scenario(tmp_path / "kept.yaml")
-    assert [problem.problem for problem in refused.value.problems] == [
+    assert [problem.problem for problem in caught.value.problems] == [
         "this file was written by a newer version of journeysim"
     ]
     (tmp_path / "kept.yaml").write_text(format_saved_scenario(later))

@@ -22,7 +22,7 @@ TO_DO = "increase RESULTS in scenario/resolved.py and describe the change in doc
 RENEW = "run: .venv/bin/python -m tests.back.test_results"
 
 
-def found_now() -> dict[str, Any]:
+def compute_results() -> dict[str, Any]:
     """Return the current `RESULTS` version, the table columns and all metrics of one option."""
     scenario = journeysim.load_scenario(ROOT / "scenarios/lunch-hour.yaml", changes=SMALL)
     with tempfile.TemporaryDirectory() as folder:
@@ -39,7 +39,7 @@ def found_now() -> dict[str, Any]:
     return {"RESULTS": number, "columns": columns, "metrics": metrics}
 
 
-def moved(before: dict[str, Any], now: dict[str, Any]) -> list[str]:
+def find_changes(before: dict[str, Any], now: dict[str, Any]) -> list[str]:
     """Return the names of changed tables and of added, removed or changed metrics.
 
     Some functions differ in their last bits between processors, so metrics are compared to 9 digits.
@@ -60,8 +60,8 @@ def _differ(one: float | None, other: float | None) -> bool:
 
 
 def test_results_version_increases_when_metrics_or_columns_change() -> None:
-    before, now = json.loads(FROZEN.read_text(encoding="utf-8")), found_now()
-    different = moved(before, now)
+    before, now = json.loads(FROZEN.read_text(encoding="utf-8")), compute_results()
+    different = find_changes(before, now)
     if now["RESULTS"] == before["RESULTS"]:
         assert not different, f"{len(different)} metrics or tables changed: {TO_DO}; then {RENEW}"
     assert now["RESULTS"] == before["RESULTS"], f"RESULTS was raised; {RENEW}"
@@ -76,19 +76,19 @@ def test_changed_metrics_and_columns_are_detected() -> None:
         "columns": {"steps": ["day", "server"]},
         "metrics": {"all lost": 1.0 + 1e-8, "all share": None},
     }
-    assert moved(before, before) == []
-    assert moved(before, now) == ["steps", "all lost", "all told"]
+    assert find_changes(before, before) == []
+    assert find_changes(before, now) == ["steps", "all lost", "all told"]
 
 
-def renew() -> None:
+def update_frozen_results() -> None:
     """Save the current results, unless they have changed without an increase of `RESULTS`."""
-    now = found_now()
+    now = compute_results()
     if FROZEN.exists():
         before = json.loads(FROZEN.read_text(encoding="utf-8"))
-        if now["RESULTS"] == before["RESULTS"] and moved(before, now):
+        if now["RESULTS"] == before["RESULTS"] and find_changes(before, now):
             raise SystemExit(f"First {TO_DO}.")
     FROZEN.write_text(json.dumps(now, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
 
 
 if __name__ == "__main__":
-    renew()
+    update_frozen_results()

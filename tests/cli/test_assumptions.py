@@ -132,8 +132,8 @@ def test_output_is_chinese_for_a_chinese_map(printed):
     chinese = printed("yanglaojin")
     assert chinese.startswith("经验法则：")
     assert "弃号" in chinese  # this map uses tickets; the preset has no branch
-    of_any_branch = printed("rules-of-thumb", "--lang", "zh")
-    assert "".join(of_any_branch.replace("中途离开", "弃号").split()) == "".join(chinese.split())
+    preset_text = printed("rules-of-thumb", "--lang", "zh")
+    assert "".join(preset_text.replace("中途离开", "弃号").split()) == "".join(chinese.split())
     # Only parameter names, values, commands and capitalised source names remain in English.
     text = re.sub(r"(?a:`.*?`|--set \S+|[\w.]+\.\w+)", "", chinese)
     values = {"none", "unresolved", "slow", "fast", "linear", "min", "map", "set", "unknown"}

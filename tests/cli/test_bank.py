@@ -87,7 +87,7 @@ def test_refit_writes_a_map_per_branch_and_preserves_user_edits(cli, bank, anoth
     ashton.write_text(ashton.read_text().replace("    serves: ", "    cost_per_hour: 20\n    serves: ", 1))
     wrong = kelby.read_text().replace("serves: [line]", "serves: [no line]")
     kelby.write_text(wrong)
-    came = customers.read_text()
+    arrivals_text = customers.read_text()
     customers.unlink()  # as a user might when tidying up
     rows = (bank / "records" / "garton-2027-03.csv").read_text().splitlines(keepends=True)
     # Exported again, after the branch had moved.
@@ -119,7 +119,7 @@ def test_refit_writes_a_map_per_branch_and_preserves_user_edits(cli, bank, anoth
     assert "To review       Kelby: " in again.stdout
     assert "2 maps refitted to the records" in again.stdout
     assert kelby.read_text() == wrong
-    assert customers.read_text() == came
+    assert customers.read_text() == arrivals_text
 
 
 @pytest.mark.slow
@@ -142,9 +142,9 @@ def test_refit_uses_only_the_days_since_a_staff_change(cli):
     columns = ["branch", "arrived", "started", "ended", "left", "server", "need"]
     log = pl.concat([own.with_columns(branch=pl.lit(name)).select(columns) for name, own in branches.items()])
     log.write_csv(records / "tickets.csv", datetime_format=STAMP)
-    told = cli("fit", "bank")
-    assert told.returncode == 0, told.stderr
-    text = " ".join(told.stdout.split())
+    fitted = cli("fit", "bank")
+    assert fitted.returncode == 0, fitted.stderr
+    text = " ".join(fitted.stdout.split())
     assert text.startswith("bank, April 2027: 1 of 3 branches got worse: Ashton (fewer staff) Ashton: ")
     assert "1 employee fewer since 12 April (desk 2)." in text
     assert "customers a day are served within 5 min; one more employee would add" in text

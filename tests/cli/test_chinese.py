@@ -35,7 +35,7 @@ touchpoints: {柜台: {stage: 办理, queue: 队伍, service: {exponential: {mea
 """
 
 
-def english_in(text: str) -> list[str]:
+def find_english_phrases(text: str) -> list[str]:
     """Return pairs of consecutive English words, ignoring single words such as keys and commands."""
     return re.findall(
         "[A-Za-z]{2,} [a-z]{2,}", re.sub("(journeysim|tcp:)[ -~]*|--[a-z-]+|80% in 10 min", "", text)
@@ -66,7 +66,7 @@ def test_map_errors_use_the_language_of_the_map(tmp_path, right, wrong, said):
         done = journeysim(command, "map.yaml", folder=tmp_path)
         assert done.returncode == 2
         assert said in done.stderr
-        assert english_in(done.stderr) == []
+        assert find_english_phrases(done.stderr) == []
     assert (
         "hint" in journeysim("check", "map.yaml", "--lang", "en", folder=tmp_path).stderr
         or "提示" not in said
@@ -136,7 +136,7 @@ def test_argument_errors_are_translated(tmp_path, arguments, said):
     done = journeysim(*arguments, "--lang", "zh", folder=tmp_path)
     assert done.returncode == 2
     assert said in done.stderr
-    assert english_in(done.stderr) == []
+    assert find_english_phrases(done.stderr) == []
 
 
 @pytest.mark.parametrize("command", ["", *COMMAND_MODULES])
@@ -145,7 +145,7 @@ def test_help_is_translated(command, tmp_path):
     page = re.sub("^ +(journeysim|#) .*$", "", done.stdout, flags=re.MULTILINE)
     assert (done.returncode, done.stderr) == (0, "")
     assert "显示本帮助。" in page
-    assert english_in(page) == []
+    assert find_english_phrases(page) == []
     assert "Show this message and exit." in journeysim(*command.split(), "--help", folder=tmp_path).stdout
 
 
@@ -153,7 +153,7 @@ def test_new_writes_a_chinese_map_that_runs(tmp_path):
     made = journeysim("new", "我的网点", "--market", "--lang", "zh", folder=tmp_path)
     written = [tmp_path / "我的网点" / name for name in ("branch.yaml", "what-if.yaml")]
     comments = [part for file in written for part in re.findall("#.*", file.read_text(encoding="utf-8"))]
-    assert english_in("\n".join([made.stdout, *comments])) == []
+    assert find_english_phrases("\n".join([made.stdout, *comments])) == []
     checked = journeysim("check", *map(str, written), folder=tmp_path)
     assert (checked.returncode, checked.stderr) == (0, "")
     journey = load_journey(written[0])
@@ -213,7 +213,7 @@ SCREENS = {
     "an example": "new --example city-branch N2",
 }
 """Command lines that cover every command with text output."""
-FAULTS = [
+INVALID_COMMANDS = [
     "check wrong.yaml", "counts counts.csv wrong.yaml", "counts map.yaml map.yaml", "demo wrong.yaml",
     "draw map.yaml -o map.txt", "export K1 --format ocel --table summary", "fit", "fit counts.csv", "new",
     "report K1 -o K1.pdf", "run K1 --seed 3", "run nothing.yaml", "schema nothing", "select map.yaml",
@@ -271,7 +271,7 @@ def folder(request, tmp_path_factory):
     return folder
 
 
-@pytest.mark.parametrize("command", [*SCREENS.values(), *FAULTS], ids=[*SCREENS, *FAULTS])
+@pytest.mark.parametrize("command", [*SCREENS.values(), *INVALID_COMMANDS], ids=[*SCREENS, *INVALID_COMMANDS])
 def test_lang_flag_overrides_the_file_language_in_all_output(folder, command, monkeypatch):
     """Progress bars are also checked, because stderr is a terminal."""
     monkeypatch.setenv("TERM", "xterm")
@@ -280,12 +280,12 @@ def test_lang_flag_overrides_the_file_language_in_all_output(folder, command, mo
         ["--jobs", "1"] if command.split()[0] in ("run", "staff", "golden", "select", "sensitivity") else []
     )
     done = journeysim(*command.split(), *jobs, "--lang", asked, folder=folder, at_terminal=True)
-    assert done.returncode == (2 if command in FAULTS else 0), done.stderr
+    assert done.returncode == (2 if command in INVALID_COMMANDS else 0), done.stderr
     said = re.sub(r"\x1b\[[\d;?]*[A-Za-z]", "", done.stdout + done.stderr)
     if asked == "en":
         foreign = re.findall(".*[\u3000-\u9fff\uff00-\uffef].*", said)
-    elif command in FAULTS:
-        foreign = english_in(said)
+    elif command in INVALID_COMMANDS:
+        foreign = find_english_phrases(said)
     else:
         foreign = re.findall("[A-Za-z]{2,}", re.sub(NAMES, "", said))
     assert said

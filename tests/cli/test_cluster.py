@@ -12,8 +12,8 @@ import pytest
 from polars.testing import assert_frame_equal
 from tests.cli.conftest import NO_EFFECT_WARNING
 from tests.conftest import ROOT
-from tests.support.branch.days import BUSY, journey_of
-from tests.support.local_cluster import DaskHere, wait_until
+from tests.support.branch.days import BUSY, make_journey
+from tests.support.local_cluster import LocalDaskCluster, wait_until
 from tests.support.small_branch import small_scenario
 
 import journeysim
@@ -38,7 +38,7 @@ def scenario():
 
 @pytest.fixture
 def dask(tmp_path_factory):
-    with DaskHere(tmp_path_factory.mktemp("dask")) as started:
+    with LocalDaskCluster(tmp_path_factory.mktemp("dask")) as started:
         for _ in range(2):
             started.add_worker()
         started.wait_for_workers(2)
@@ -82,7 +82,7 @@ def test_cities_custom_rules_and_selection_match_local_runs(dask, scenario, tmp_
     alone = journeysim.run(city, replications=2, jobs=1)
     assert_same(journeysim.run(city, replications=2, cluster=dask.address), alone)
     # The class is defined in a module that the workers cannot import.
-    with_rules = scenario_from_journey(journey_of(BUSY))
+    with_rules = scenario_from_journey(make_journey(BUSY))
     assert_same(
         journeysim.run(with_rules, replications=3, rules=Grumble(3), cluster=dask.address),
         journeysim.run(with_rules, replications=3, rules=Grumble(3), jobs=1),
@@ -155,7 +155,7 @@ def test_worker_with_different_package_versions_is_rejected(tmp_path, scenario):
         "true = metadata.version\n"
         "metadata.version = lambda name: '1.2.3' if name == 'numpy' else true(name)\n"
     )
-    with DaskHere(tmp_path) as dask:
+    with LocalDaskCluster(tmp_path) as dask:
         with pytest.raises(InputError, match="cluster: the scheduler has no workers"):
             journeysim.run(scenario, cluster=dask.address)
         other = tmp_path / "other"
@@ -179,7 +179,7 @@ def test_run_stops_when_workers_are_paused_for_lack_of_memory(scenario, tmp_path
         dask_worker.memory_manager.memory_pause_fraction = 1e-6
 
     paused = r"Dask paused tcp://127.0.0.1:\d+ for lack of memory"
-    with DaskHere(tmp_path) as dask, Client(dask.address, set_as_default=False) as client:
+    with LocalDaskCluster(tmp_path) as dask, Client(dask.address, set_as_default=False) as client:
         dask.add_worker()
         dask.wait_for_workers(1)
         with pytest.raises(StoppedEarly, match=paused):

@@ -196,11 +196,11 @@ def test_chinese_map_uses_chinese_public_holidays(cli):
     later = (pl.col("arrived", "started", "ended", "left") - pl.duration(days=371)).name.keep()
     day = pl.col("arrived").dt.date()
     holidays = [date(2026, *day) for day in ((2, 23), (4, 6), (5, 1), (5, 4), (5, 5))]
-    of_table = table.select("arrived", "started", "ended", "left", "server").with_columns(later)
-    worked = of_table.filter(day == date(2026, 5, 8)).with_columns(
+    shifted = table.select("arrived", "started", "ended", "left", "server").with_columns(later)
+    worked = shifted.filter(day == date(2026, 5, 8)).with_columns(
         (pl.col("arrived", "started", "ended", "left") + pl.duration(days=1)).name.keep()
     )
-    rows = pl.concat([of_table.filter(~day.is_in(holidays)), worked])
+    rows = pl.concat([shifted.filter(~day.is_in(holidays)), worked])
     rows.columns = ["取号时间", "叫号时间", "办结时间", "离开时间", "窗口号"]
     rows.write_csv(cli.folder / "log.csv", datetime_format="%Y-%m-%d %H:%M:%S")
     text = cli("fit", "log.csv", "-o", "map.yaml", "--lang", "zh").stdout

@@ -46,8 +46,8 @@ def folder(tmp_path: Path) -> Path:
 
 def test_every_resumable_command_is_covered() -> None:
     commands = typer.main.get_group(build_app()).commands
-    going_on = {name for name, one in commands.items() if any(each.name == "resume" for each in one.params)}
-    assert going_on == {name.partition(",")[0] for name in COMMANDS}
+    resumable = {name for name, one in commands.items() if any(each.name == "resume" for each in one.params)}
+    assert resumable == {name.partition(",")[0] for name in COMMANDS}
 
 
 @pytest.mark.slow

@@ -45,12 +45,12 @@ MINUTES = "minutes\n" + "".join(f"{tenths / 10}\n" for tenths in range(5, 95, 2)
 RUN = ("run", "scenario.yaml", "--steps", "--resume")
 
 
-def the_folder(out: Path) -> Path:
+def get_run_folder(out: Path) -> Path:
     (folder,) = out.iterdir()
     return folder
 
 
-def steps_of(folder: Path) -> pl.DataFrame:
+def read_steps(folder: Path) -> pl.DataFrame:
     return pl.concat([pl.read_parquet(path) for path in sorted(folder.rglob("steps*.parquet"))])
 
 
@@ -61,7 +61,7 @@ def assert_same_run(folder: Path, expected: Path) -> None:
             pl.read_parquet(expected / "tables" / f"{table}.parquet"),
             check_exact=True,
         )
-    assert_frame_equal(steps_of(folder), steps_of(expected), check_exact=True)
+    assert_frame_equal(read_steps(folder), read_steps(expected), check_exact=True)
     documents = [json.loads((kept / "result.json").read_text()) for kept in (folder, expected)]
     for document in documents:
         del document["run"]
@@ -80,14 +80,14 @@ class Moment:
     seconds: float
 
     @staticmethod
-    def random(dice: random.Random, chunk_files_left: int) -> Moment:
+    def random(rng: random.Random, chunk_files_left: int) -> Moment:
         """Sample a kill time after the first write, favouring the start and end of the run."""
-        kind = dice.choice(("first", "last", "between", "between", "between"))
+        kind = rng.choice(("first", "last", "between", "between", "between"))
         if kind == "first":
-            return Moment("*", 1, dice.uniform(0, 0.2))
+            return Moment("*", 1, rng.uniform(0, 0.2))
         if kind == "last":
-            return Moment("tables/*", 1, dice.uniform(0, 0.15))
-        return Moment("chunks/*", dice.randint(1, max(1, chunk_files_left)), dice.uniform(0, 0.03))
+            return Moment("tables/*", 1, rng.uniform(0, 0.15))
+        return Moment("chunks/*", rng.randint(1, max(1, chunk_files_left)), rng.uniform(0, 0.03))
 
     def has_come(self, out: Path, start_ns: int) -> bool:
         written = 0
@@ -124,45 +124,45 @@ def uninterrupted(shared_cli):
     shared_cli.write("scenario.yaml", SCENARIO)
     done = shared_cli(*RUN, "--out", "whole", "--jobs", "1")
     assert done.returncode == 0, done.stderr
-    return the_folder(shared_cli.folder / "whole")
+    return get_run_folder(shared_cli.folder / "whole")
 
 
-def survive(cli, expected: Path, kills: int, seed: int) -> None:
+def kill_and_resume(cli, expected: Path, kills: int, seed: int) -> None:
     chunk_files = len(list(expected.glob("chunks/*")))
-    dice = random.Random(seed)
+    rng = random.Random(seed)
     out = cli.folder / f"killed-{seed}"
     done = finished = 0
     while done < kills:
-        moment = Moment.random(dice, chunk_files - len(list(out.glob("*/chunks/*"))))
+        moment = Moment.random(rng, chunk_files - len(list(out.glob("*/chunks/*"))))
         start_ns = time.time_ns()
         process = cli.start(*RUN, "--out", out.name, "--jobs", str(1 + done % 2))
         done += kill(process, out, start_ns, moment)
         if list(out.glob("*/result.json")):
-            assert_same_run(the_folder(out), expected)
+            assert_same_run(get_run_folder(out), expected)
             finished += 1
             out = cli.folder / f"killed-{seed}-{finished}"
     last = cli(*RUN, "--out", out.name, "--jobs", "1")
     assert last.returncode == 0, last.stderr
-    assert_same_run(the_folder(out), expected)
+    assert_same_run(get_run_folder(out), expected)
 
 
 @pytest.mark.slow
 def test_killed_runs_resume_with_identical_results(shared_cli, uninterrupted):
     # tests/unit/running/test_store.py also kills a run at every write, making about 20 kills in total.
-    survive(shared_cli, uninterrupted, kills=5, seed=0)
+    kill_and_resume(shared_cli, uninterrupted, kills=5, seed=0)
 
 
 @pytest.mark.claims
 @pytest.mark.parametrize("seed", range(100, 120))
 def test_many_killed_runs_resume_with_identical_results(shared_cli, uninterrupted, seed):
-    survive(shared_cli, uninterrupted, kills=10, seed=seed)
+    kill_and_resume(shared_cli, uninterrupted, kills=10, seed=seed)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("steps", [(), ("--steps",)], ids=["forked", "started"])
 def test_workers_do_not_outlive_a_killed_parent(cli, steps):
     process = cli.start("run", "scenario.yaml", "--replications", "4000", "--jobs", "2", *steps)
-    workers = children_at_work(process.pid)
+    workers = wait_for_workers(process.pid)
     os.kill(process.pid, signal.SIGKILL)
     process.communicate()
     deadline = time.monotonic() + 60
@@ -175,7 +175,7 @@ def test_workers_do_not_outlive_a_killed_parent(cli, steps):
 @pytest.mark.parametrize("steps", ["", " --steps"], ids=["forked", "started"])
 def test_killed_worker_stops_the_run_and_saves_finished_chunks(cli, steps):
     process = cli.start("run", "scenario.yaml", "--replications", "4000", "--jobs", "2", *steps.split())
-    workers = children_at_work(process.pid)
+    workers = wait_for_workers(process.pid)
     wait_for_chunks(cli.folder / "runs")
     os.kill(workers[0], signal.SIGKILL)
     _out, errors = process.communicate(timeout=120)
@@ -185,7 +185,7 @@ def test_killed_worker_stops_the_run_and_saves_finished_chunks(cli, steps):
         f"continue with: journeysim run scenario.yaml --replications 4000 --jobs 2{steps} --resume" in errors
     )
     assert "Traceback" not in errors
-    folder = the_folder(cli.folder / "runs")
+    folder = get_run_folder(cli.folder / "runs")
     assert list((folder / "chunks").glob("metrics-*.parquet"))
     assert not (folder / "result.json").exists()
 
@@ -211,7 +211,7 @@ def test_interrupt_saves_finished_chunks_and_prints_resume_command(cli, name, jo
 
 def test_interrupt_during_start_up_prints_resume_command(cli):
     process = cli.start("run", "scenario.yaml")
-    wait_until(lambda: holds_ctrl_c(process.pid))
+    wait_until(lambda: has_sigint_blocked(process.pid))
     for _ in range(2):
         os.killpg(process.pid, signal.SIGINT)
     assert process.communicate(timeout=120) == (
@@ -232,7 +232,7 @@ def test_starting_workers_ignore_sigint(cli, steps):
     assert len(errors.removeprefix(NO_EFFECT_WARNING).splitlines()) == 2
 
 
-def holds_ctrl_c(pid: int) -> bool:
+def has_sigint_blocked(pid: int) -> bool:
     """Return whether a process has SIGINT blocked."""
     (blocked,) = re.findall(r"SigBlk:\s*(\w+)", (Path("/proc") / str(pid) / "status").read_text())
     return bool(int(blocked, 16) >> signal.SIGINT - 1 & 1)
@@ -249,7 +249,7 @@ def wait_for_chunks(out: Path) -> None:
     wait_until(lambda: bool(list(out.rglob("metrics-*.parquet"))))
 
 
-def children_at_work(parent: int) -> list[int]:
+def wait_for_workers(parent: int) -> list[int]:
     """Wait for two workers to start and return their process ids."""
     wait_until(lambda: len(children(parent)) >= 2)
     return children(parent)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from polars.testing import assert_frame_equal
-from tests.support.local_cluster import DaskHere
+from tests.support.local_cluster import LocalDaskCluster
 from tests.support.market.small_town import VIDEO, simulate, town
 
 import journeysim
@@ -24,7 +24,7 @@ class Restless(journeysim.MarketRules):
 @pytest.mark.slow
 def test_cluster_matches_local_run(tmp_path):
     scenario = town({"Today": {}, "Video": VIDEO}, replications=2)
-    with DaskHere(tmp_path) as dask:
+    with LocalDaskCluster(tmp_path) as dask:
         dask.add_worker()
         dask.wait_for_workers(1)
         there = simulate(scenario, rules=Restless(), jobs=None, cluster=dask.address)

@@ -22,13 +22,15 @@ LONG = "Closing at three in the afternoon on all Mondays, as the regional office
 TELLER = OptionForecast("Fifth teller", today=0.84, share=0.87, cost=80, currency="CNY")
 
 
-def outcome(*promised: OptionForecast, change: float = 0.05, branch: str = "Ashton") -> ImplementedChange:
+def make_outcome(
+    *promised: OptionForecast, change: float = 0.05, branch: str = "Ashton"
+) -> ImplementedChange:
     names = tuple(promise.option for promise in promised) or ("Fifth teller",)
     effect = RealisedEffect(0.80 + change, 0.80, change - 0.02, change + 0.02)
     return ImplementedChange(branch, names, date(2027, 1, 4), 10, effect, promised, customers_per_day=200)
 
 
-def said(folder, *outcomes: ImplementedChange) -> str:
+def format_summary(folder, *outcomes: ImplementedChange) -> str:
     return " ".join(format_month(build_month_summary(BankMonth(folder, (), outcomes))).split())
 
 
@@ -37,26 +39,32 @@ def said(folder, *outcomes: ImplementedChange) -> str:
     [(0.05, "in line with the forecast"), (-0.02, "below the forecast"), (0.08, "above the forecast")],
 )
 def test_measured_effect_is_compared_with_the_forecast(tmp_path, change, verdict):
-    assert f"Fifth teller, Ashton: {verdict}. Since " in said(tmp_path, outcome(TELLER, change=change))
+    assert f"Fifth teller, Ashton: {verdict}. Since " in format_summary(
+        tmp_path, make_outcome(TELLER, change=change)
+    )
 
 
 def test_cost_is_shown_with_the_measured_effect(tmp_path):
-    assert "That is +10 customers a day (+6 to +14) for 80 CNY a day." in said(tmp_path, outcome(TELLER))
-    assert "It saves 290 CNY a day." in said(tmp_path, outcome(replace(TELLER, cost=-290)))
-    assert "CNY" not in said(tmp_path, outcome(replace(TELLER, cost=0)))
-    assert "Forecast:" not in said(tmp_path, outcome())
+    assert "That is +10 customers a day (+6 to +14) for 80 CNY a day." in format_summary(
+        tmp_path, make_outcome(TELLER)
+    )
+    assert "It saves 290 CNY a day." in format_summary(tmp_path, make_outcome(replace(TELLER, cost=-290)))
+    assert "CNY" not in format_summary(tmp_path, make_outcome(replace(TELLER, cost=0)))
+    assert "Forecast:" not in format_summary(tmp_path, make_outcome())
 
 
 def test_npv_uses_the_margin_assumed_by_the_scenario(tmp_path):
     """The forecast is 90,000 for 3 percentage points, so 5 points give 150,000, less 60,000 spent."""
     in_market = replace(TELLER, earned=[80_000.0, 80_000.0, 110_000.0], spent=60_000.0, cost=20_000)
-    text = said(tmp_path, outcome(in_market))
+    text = format_summary(tmp_path, make_outcome(in_market))
     assert "The 3-year NPV is +90 thousand CNY (+20 to +141)" in text
     assert "the forecast was +30." in text
 
 
 def test_simultaneous_changes_have_one_combined_effect(tmp_path):
-    text = said(tmp_path, outcome(TELLER, replace(TELLER, option="A machine", share=0.9, cost=20)))
+    text = format_summary(
+        tmp_path, make_outcome(TELLER, replace(TELLER, option="A machine", share=0.9, cost=20))
+    )
     assert "Fifth teller and A machine, Ashton: Since " in text
     assert (
         "their effects cannot be separated. Forecast for each change alone: +3 and +6 percentage points."
@@ -68,7 +76,7 @@ def test_simultaneous_changes_have_one_combined_effect(tmp_path):
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_summary_page_shows_verdicts_and_escapes_names(tmp_path, language):
     month = BankMonth(
-        tmp_path, (), (outcome(TELLER), outcome(replace(TELLER, option=LONG), branch="<城东支行>"))
+        tmp_path, (), (make_outcome(TELLER), make_outcome(replace(TELLER, option=LONG), branch="<城东支行>"))
     )
     (tmp_path / "made").mkdir()
     save_month_summary(month, lambda: build_month_summary(month))

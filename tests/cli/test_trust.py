@@ -7,7 +7,7 @@ import json
 import pytest
 from python_calamine import CalamineWorkbook
 
-SAID = (
+TRUST_CAVEAT = (
     "the map describes the branch as it is today, but is not reliable enough for what-if analysis: its "
     "errors on the held-out test days were too large"
 )
@@ -34,7 +34,7 @@ def tested(shared_cli):
 @pytest.mark.parametrize("command", ANSWERS.values(), ids=ANSWERS)
 def test_trust_level_appears_in_text_and_json(tested, command):
     shown = tested(*command, *QUICK)
-    assert SAID in " ".join(shown.stdout.split()).lower(), shown.stderr
+    assert TRUST_CAVEAT in " ".join(shown.stdout.split()).lower(), shown.stderr
     if "--details" not in command:
         document = json.loads(tested(*command, *QUICK, "--json").stdout)
         assert document["trust"] == "today"
@@ -47,7 +47,7 @@ def test_trust_level_appears_in_reports_of_a_saved_run(tested):
     tested("report", str(run), "-o", "page.html")
     tested("report", str(run), "-o", "book.xlsx")
     page = (tested.folder / "page.html").read_text(encoding="utf-8")
-    assert SAID[1:] in page
+    assert TRUST_CAVEAT[1:] in page
     book = CalamineWorkbook.from_path(str(tested.folder / "book.xlsx"))
     cells = [str(cell) for row in book.get_sheet_by_index(0).to_python() for cell in row]
-    assert any(SAID in cell.lower() for cell in cells)
+    assert any(TRUST_CAVEAT in cell.lower() for cell in cells)

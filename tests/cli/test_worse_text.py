@@ -31,20 +31,20 @@ APRIL, MARCH = (
     ReviewMonth(date(2027, 4, 1), date(2027, 4, 30)),
     ReviewMonth(date(2027, 3, 1), date(2027, 3, 31)),
 )
-IN_TIME = ServiceLevelGap(arrivals_per_day=200, share=0.5, expected=0.8, error=5, z_score=6)
-CAME = {day: 200 for n in range(61) if (day := MARCH.first + timedelta(days=n)).weekday() < 5}
+SERVICE_LEVEL_GAP = ServiceLevelGap(arrivals_per_day=200, share=0.5, expected=0.8, error=5, z_score=6)
+DAILY_ARRIVALS = {day: 200 for n in range(61) if (day := MARCH.first + timedelta(days=n)).weekday() < 5}
 FIGURES = BranchFigures(4400, 4000, 20_000.0, 3300, 400, 1000, 950)
 
 
 def cost(kind: CauseKind, a_day: float = 60, **cause) -> CauseImpact:
-    return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, IN_TIME)
+    return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, SERVICE_LEVEL_GAP)
 
 
-GONE = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
+STAFF_LOSS = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
 
 
-def branch(name: str, *costs: CauseImpact, came=CAME) -> BranchMonth:
-    told = Diagnosis(ServiceLevelGap(arrivals_per_day=200), costs, 71.0) if came is CAME else None
+def branch(name: str, *costs: CauseImpact, came=DAILY_ARRIVALS) -> BranchMonth:
+    told = Diagnosis(ServiceLevelGap(arrivals_per_day=200), costs, 71.0) if came is DAILY_ARRIVALS else None
     return BranchMonth(name, None, came, FIGURES, replace(FIGURES, customers=4100), told)
 
 
@@ -57,13 +57,13 @@ def lines(folder, *branches: BranchMonth, **settings) -> str:
 
 
 def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
-    text = lines(tmp_path, branch("Elche", GONE), branch("León"))
+    text = lines(tmp_path, branch("Elche", STAFF_LOSS), branch("León"))
     assert text.startswith(
         "Banco, April 2027: 1 of 2 branches got worse: Elche (fewer staff) Elche: 1 employee fewer since 12 "
         "April. 60 fewer customers a day are served within 10 min; one more employee would add 71."
     )
     with use_language("zh"):
-        text = lines(tmp_path, branch("Elche", GONE))
+        text = lines(tmp_path, branch("Elche", STAFF_LOSS))
     assert (
         "Elche：4月12日起少了 1 人。每天少 60 位客户在 10 分钟内得到受理；增加 1 人，每天可多 71 位。" in text
     )
@@ -71,7 +71,7 @@ def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
 
 def test_staff_are_named_only_if_enabled(tmp_path):
     slow = cost(CauseKind.PACE, size=0.71, servers=("VIG30",), is_new=True)
-    both = branch("Elche", GONE), branch("Vigo", slow)
+    both = branch("Elche", STAFF_LOSS), branch("Vigo", slow)
     text = lines(tmp_path, *both)
     assert "Vigo: a new employee taking 71% longer per customer since 12 April." in text
     assert not any(name in text for name in ("u1153", "VIG30"))
@@ -90,14 +90,14 @@ def test_only_the_three_worst_branches_get_their_own_sentence(tmp_path):
 
 def test_ended_causes_are_listed_last(tmp_path):
     leave = replace(cost(CauseKind.PEOPLE, 90, size=-1), is_over=True)
-    text = lines(tmp_path, branch("Alcala", leave), branch("Elche", GONE))
+    text = lines(tmp_path, branch("Alcala", leave), branch("Elche", STAFF_LOSS))
     assert "Elche (fewer staff), Alcala (fewer staff)" in text
     assert "1 employee fewer from 12 to 30 April. 90 fewer customers a day were served" in text
     assert "but this has ended." in text
 
 
 def test_improved_branches_are_named_if_none_got_worse(tmp_path):
-    more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(IN_TIME, z_score=-6))
+    more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(SERVICE_LEVEL_GAP, z_score=-6))
     text = lines(tmp_path, branch("Elche"), branch("León", more))
     assert "none of the 2 branches got clearly worse; improved: León (more staff)" in text
     assert "58 more customers a day are served within 10 min." in text
@@ -105,8 +105,8 @@ def test_improved_branches_are_named_if_none_got_worse(tmp_path):
 
 
 def test_branches_with_missing_records_are_flagged(tmp_path):
-    until_march = {day: n for day, n in CAME.items() if day < APRIL.first}
-    gap = {day: n for day, n in CAME.items() if not date(2027, 4, 12) <= day <= date(2027, 4, 20)}
+    until_march = {day: n for day, n in DAILY_ARRIVALS.items() if day < APRIL.first}
+    gap = {day: n for day, n in DAILY_ARRIVALS.items() if not date(2027, 4, 12) <= day <= date(2027, 4, 20)}
     open_ones = [branch(name) for name in ("Elche", "León", "Vigo")]
     text = lines(tmp_path, *open_ones, branch("Jaén", came=gap), branch("Sants", came=until_march))
     assert (
@@ -130,7 +130,7 @@ def test_first_month_reports_the_customer_count(tmp_path):
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_saved_summary_matches_the_printed_one(tmp_path, language):
-    month = BankMonth(tmp_path, (branch("Elche", GONE),), month=APRIL, previous_month=MARCH)
+    month = BankMonth(tmp_path, (branch("Elche", STAFF_LOSS),), month=APRIL, previous_month=MARCH)
     (tmp_path / "made").mkdir()
     save_month_summary(month, lambda: build_month_summary(month))
     with use_language(language):
@@ -157,7 +157,7 @@ def test_case_log_without_arrival_times_has_no_wait_figures(cli):
     records.mkdir(parents=True)
     steps = [
         f"c{day}-{n},{what},{at}{first}:00,{at}{first + 3}:00"
-        for day in CAME
+        for day in DAILY_ARRIVALS
         if day < date(2027, 4, 10)
         for n in range(30)
         for at in [f"{day} {9 + n // 6:02}:{n % 6}"]

@@ -28,7 +28,7 @@ from journeysim.scenario.scenario import ScenarioFile
 from journeysim.scenario.scenario_loader import ALL_BRANCHES, parse_scenario
 
 PAGES = {page.relative_to(ROOT).as_posix(): blocks(page) for page in pages()}
-EVERY = [block for page in PAGES.values() for block in page]
+ALL_BLOCKS = [block for page in PAGES.values() for block in page]
 
 PYTHON_SMALLER = {
     "docs/figures.md": (
@@ -103,7 +103,7 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
             elif block.language == "sh":
                 printed = run_commands(block, sandbox)
             elif block.language == "bat":
-                assert commands(block) == for_windows(following), block.place
+                assert commands(block) == translate_for_windows(following), block.place
             elif block.language == "python":
                 printed = run_python(block, names)
             elif block.language == "yaml":
@@ -128,7 +128,7 @@ def run_commands(block: Block, sandbox: Sandbox) -> str:
     return printed
 
 
-def for_windows(block: Block | None) -> list[str]:
+def translate_for_windows(block: Block | None) -> list[str]:
     """Return the commands of a shell block, translated for the Windows command prompt."""
     assert block
     assert block.language == "sh", block.place
@@ -160,8 +160,8 @@ def run_python(block: Block, names: dict[str, Any]) -> str:
     if block.text.startswith(">>>"):
         example = doctest.DocTestParser().get_doctest(block.text, names, block.place, block.page, block.line)
         runner = doctest.DocTestRunner()
-        said = io.StringIO()
-        assert runner.run(example, out=said.write, clear_globs=False).failed == 0, said.getvalue()
+        output = io.StringIO()
+        assert runner.run(example, out=output.write, clear_globs=False).failed == 0, output.getvalue()
         names.update(example.globs)
         return ""
     code = block.text
@@ -173,7 +173,7 @@ def run_python(block: Block, names: dict[str, Any]) -> str:
     return out.getvalue()
 
 
-def branch_on(page: str) -> str:
+def find_branch_folder(page: str) -> str:
     """Return the folder that a page creates with `journeysim new`."""
     lines = [shlex.split(line) for block in PAGES[page] if block.language == "sh" for line in commands(block)]
     return next(words[2] for words in lines if words[:2] == ["journeysim", "new"])
@@ -185,7 +185,7 @@ def check_yaml(block: Block) -> None:
         Path(target).parent.mkdir(exist_ok=True)
         Path(target).write_text(block.text, encoding="utf-8")
     if "options" in block.marks:
-        what_if = Path(branch_on(block.page)) / "what-if.yaml"
+        what_if = Path(find_branch_folder(block.page)) / "what-if.yaml"
         what_if.write_text(what_if.read_text(encoding="utf-8") + block.text, encoding="utf-8")
         parse_scenario(what_if.read_text(encoding="utf-8"), block.place, what_if.parent)
         return
@@ -223,21 +223,21 @@ def test_all_page_kinds_and_block_languages_are_present() -> None:
         "reference",
         "tutorial",
     }
-    assert {block.language for block in EVERY} == {"sh", "bat", "python", "yaml", "text"}
+    assert {block.language for block in ALL_BLOCKS} == {"sh", "bat", "python", "yaml", "text"}
 
 
 def test_all_code_blocks_are_fenced() -> None:
-    assert [block.place for block in EVERY if not block.language] == []
+    assert [block.place for block in ALL_BLOCKS if not block.language] == []
 
 
 def test_display_only_blocks_and_their_tests_exist() -> None:
-    assert {displayed(block) for block in EVERY} - {None} == set(DISPLAYED)
+    assert {displayed(block) for block in ALL_BLOCKS} - {None} == set(DISPLAYED)
     named = re.findall(r"tests/\S+\.py", " ".join([*DISPLAYED.values(), *NOT_RUN.values()]))
     assert [name for name in named if not (ROOT / name).is_file()] == []
 
 
 def test_skipped_commands_appear_in_the_docs_and_their_scripts_exist() -> None:
-    lines = [line for block in EVERY if block.language == "sh" for line in commands(block)]
+    lines = [line for block in ALL_BLOCKS if block.language == "sh" for line in commands(block)]
     assert {not_run(line) for line in lines} - {None} == set(NOT_RUN)
     for name in re.findall(r"(?:python|sh) (tools/\S+)", "\n".join(NOT_RUN)):
         assert (ROOT / name).is_file()

@@ -13,7 +13,7 @@ import pytest
 import yaml
 from tests.conftest import ROOT
 from tests.support.docs.blocks import blocks, commands
-from tests.support.local_cluster import DaskHere, wait_until
+from tests.support.local_cluster import LocalDaskCluster, wait_until
 from tests.support.market.maps import MAP
 
 BLOCKS = blocks(ROOT / "docs/how-to/cluster.md")
@@ -62,7 +62,7 @@ def scenario(tmp_path: Path) -> Path:
 
 @pytest.mark.claims
 def test_commands_run_on_a_local_cluster(scenario: Path, tmp_path: Path) -> None:
-    with DaskHere(tmp_path) as dask:
+    with LocalDaskCluster(tmp_path) as dask:
         dask.add_workers(only("dask worker"))
         dask.wait_for_workers(4)
         for command in [one for one in COMMANDS if "journeysim " in one]:
@@ -110,7 +110,7 @@ def test_tls_cluster_requires_a_valid_certificate(scenario: Path, tmp_path: Path
         )
 
     mine = {"DASK_CONFIG": str(tmp_path / "config-mine")}
-    with DaskHere(tmp_path, ("--protocol", "tls"), **mine) as dask:
+    with LocalDaskCluster(tmp_path, ("--protocol", "tls"), **mine) as dask:
         assert dask.address.startswith("tls://")
         dask.add_worker()
         wait_until(lambda: b"Registered to" in (tmp_path / "dask.log").read_bytes())

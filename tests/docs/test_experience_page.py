@@ -6,7 +6,7 @@ from pathlib import Path
 
 import numpy as np
 import pytest
-from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, Step, build_visits, rules
 
 from journeysim.experience import DETRACTOR_THRESHOLD, PROMOTER_THRESHOLD, SATISFIED_THRESHOLD
 from journeysim.market import default_behaviour
@@ -27,7 +27,7 @@ def test_worked_example_matches_the_computed_score() -> None:
         "staff.tellers.attentive": 0,
         "touchpoints.counter.moment_of_truth": True,
     }
-    scores = by_hand(visit, sure, changes).scores(10.0)
+    scores = build_visits(visit, sure, changes).scores(10.0)
     assert scores.score[0] == pytest.approx(-0.288, abs=0.001)
     moments = np.column_stack([scores.wait_moment, scores.encounter_moment]).ravel()
     assert moments == pytest.approx([np.nan, 0.357, 0.260, -0.350], abs=0.001, nan_ok=True)
@@ -36,7 +36,7 @@ def test_worked_example_matches_the_computed_score() -> None:
 def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
     found = default_behaviour()
     metrics = (root / "docs/reference/metrics.md").read_text(encoding="utf-8")
-    told = " ".join((text + metrics).split())
+    combined_text = " ".join((text + metrics).split())
     for value, phrase in (
         (found.waiting.overestimation, "wait × {}"),
         (found.waiting.conditions.seated, "(seated {},"),
@@ -56,5 +56,5 @@ def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
         (SATISFIED_THRESHOLD, "visits with a score of {} or more -"),
         (PROMOTER_THRESHOLD, "share that score {} or more minus share that score below 0"),
     ):
-        assert phrase.format(f"{value:g}") in told, phrase
+        assert phrase.format(f"{value:g}") in combined_text, phrase
     assert DETRACTOR_THRESHOLD == 0

@@ -80,9 +80,9 @@ def test_quoted_error_messages_match_the_program() -> None:
     text = BLOCKS[0].replace("count: 2", "count: -3").replace("gamma", "gama")
     with pytest.raises(InputError) as caught:
         parse_journey(text.replace("tellers", "machines"), "map.yaml")
-    said = [re.sub(r":\d+:\d+:", ":", str(problem)) for problem in caught.value.problems]
+    messages = [re.sub(r":\d+:\d+:", ":", str(problem)) for problem in caught.value.problems]
     shown = re.findall(r"^(map\.yaml):\d+:\d+(:.*)$", PAGE, re.MULTILINE)
-    assert ["".join(line) for line in shown] == said
+    assert ["".join(line) for line in shown] == messages
 
 
 def test_endless_loop_between_two_queues_is_rejected() -> None:

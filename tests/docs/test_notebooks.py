@@ -18,8 +18,8 @@ sys.path.insert(0, str(ROOT))
 from tools.notebooks import execute_notebook, extract_text_outputs, list_notebooks
 
 NOTEBOOKS = list_notebooks()
-MOST_BYTES = 400_000
-MOST_PIXELS = 1400
+MAX_BYTES = 400_000
+MAX_PIXELS = 1400
 PAGE = (ROOT / "docs" / "notebooks.md").read_text(encoding="utf-8")
 
 each = pytest.mark.parametrize("path", NOTEBOOKS, ids=lambda path: path.stem)
@@ -71,7 +71,7 @@ def test_cells_were_executed_in_order(path):
 @each
 def test_notebook_is_small_and_renders_without_a_kernel(path):
     text = path.read_text(encoding="utf-8")
-    assert path.stat().st_size <= MOST_BYTES
+    assert path.stat().st_size <= MAX_BYTES
     assert "widget" not in "".join(extract_text_outputs(stored(path)))
     assert not re.search(r"/(home|root|work|tmp|Users)/", text)
     pictures = [
@@ -82,7 +82,7 @@ def test_notebook_is_small_and_renders_without_a_kernel(path):
     ]
     for picture in pictures:
         width, height = struct.unpack(">II", base64.b64decode(picture)[16:24])
-        assert max(width, height) <= MOST_PIXELS
+        assert max(width, height) <= MAX_PIXELS
 
 
 @each

@@ -26,7 +26,9 @@ def steps(tmp_path_factory: pytest.TempPathFactory) -> pl.DataFrame:
     return run(load_scenario(file), replications=1, jobs=1).steps
 
 
-def share_going_on(steps: pl.DataFrame, origin: str, to: str, *, segment: str | None = None) -> float:
+def compute_transition_share(
+    steps: pl.DataFrame, origin: str, to: str, *, segment: str | None = None
+) -> float:
     """Return the share of steps at ``origin`` that are followed by ``to`` in the same visit."""
     if segment is not None:
         steps = steps.filter(pl.col("segment") == segment)
@@ -50,10 +52,10 @@ def test_readme_results_match_the_simulation() -> None:
                 option.versus_baseline[name].difference.difference
                 for name in ("contacts_per_case", "days_to_resolution_mean")
             ]
-        said = [float(number.replace("−", "-")) for number in (contacts, days)]
+        documented = [float(number.replace("−", "-")) for number in (contacts, days)]
         # The tolerances are about 4 standard errors of 2 replications.
-        assert found[0] == pytest.approx(said[0], abs=0.08)
-        assert found[1] == pytest.approx(said[1], abs=0.3)
+        assert found[0] == pytest.approx(documented[0], abs=0.08)
+        assert found[1] == pytest.approx(documented[1], abs=0.3)
 
 
 def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> None:
@@ -80,9 +82,9 @@ def test_more_staff_changes_neither_contacts_nor_days() -> None:
 
 
 def test_share_of_incomplete_files_matches_the_log(steps: pl.DataFrame) -> None:
-    assert share_going_on(steps, "file_check", "missing_call") == pytest.approx(0.646, abs=0.02)
-    assert share_going_on(steps, "recheck", "missing_call") == pytest.approx(0.415, abs=0.02)
-    own = share_going_on(steps, "file_check", "missing_call", segment="self_employed")
+    assert compute_transition_share(steps, "file_check", "missing_call") == pytest.approx(0.646, abs=0.02)
+    assert compute_transition_share(steps, "recheck", "missing_call") == pytest.approx(0.415, abs=0.02)
+    own = compute_transition_share(steps, "file_check", "missing_call", segment="self_employed")
     assert own == pytest.approx(0.8, abs=0.04)
 
 

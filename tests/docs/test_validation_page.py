@@ -60,12 +60,12 @@ def test_simulation_reproduces_the_service_training_figures() -> None:
     """A taught value must agree with the confidence interval; a taught range must contain the result."""
     taught = {row[0]: (row[1], number(row[2]), half_width(row[2])) for row in rows("training")}
     assert len(taught) == 6
-    for name, (said, found, half) in taught.items():
-        if " to " in said:
-            low, high = map(float, said.split(" to "))
+    for name, (claim, found, half) in taught.items():
+        if " to " in claim:
+            low, high = map(float, claim.split(" to "))
             assert low < found < high, name
         else:
-            assert abs(found - float(said)) < 1.75 * half, name
+            assert abs(found - float(claim)) < 1.75 * half, name
 
 
 def test_claims_hold_for_both_presets() -> None:

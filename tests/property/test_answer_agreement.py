@@ -22,12 +22,16 @@ OPTIONS = """\
   Event: {compare_only: true, set: {queues.line.capacity: 70}}
 """
 # Typical size of a change, by metric.
-OF_VISITS = {"wait_within_target_fraction": 0.02, "good_visits_fraction": 0.02, "staff_cost_per_day": 30}
-OF_MARKET = {
+VISIT_EFFECT_SIZES = {
+    "wait_within_target_fraction": 0.02,
+    "good_visits_fraction": 0.02,
+    "staff_cost_per_day": 30,
+}
+MARKET_EFFECT_SIZES = {
     "satisfied_fraction": 0.02, "customers_end": 8, "worth_3_years": 1e5, "staff_cost_per_year": 2e4,
 }  # fmt: skip
 # Level and typical size of a change.
-OF_OUTCOMES = {
+OUTCOME_EFFECT_SIZES = {
     "success_fraction": (0.6, 0.02), "successes_per_day": (8, 0.2), "days_to_success_mean": (14, 1),
     "value_per_day": (9000, 200), "net_value_per_day": (8000, 200),
 }  # fmt: skip
@@ -64,8 +68,11 @@ def random_run(seed, months, with_outcomes):
     """Return a run whose effects range from none to large, and from certain to drowned in noise."""
     random = np.random.default_rng(seed)
     replications = int(random.choice([4, 16]))
-    sizes = {metric: (0.0, size) for metric, size in (OF_VISITS | (OF_MARKET if months else {})).items()}
-    sizes |= OF_OUTCOMES if with_outcomes else {}
+    sizes = {
+        metric: (0.0, size)
+        for metric, size in (VISIT_EFFECT_SIZES | (MARKET_EFFECT_SIZES if months else {})).items()
+    }
+    sizes |= OUTCOME_EFFECT_SIZES if with_outcomes else {}
     changes = {"Today": {metric: (level, 0.0) for metric, (level, _) in sizes.items()}}
     for name in NAMES:
         changes[name] = {}
@@ -73,7 +80,7 @@ def random_run(seed, months, with_outcomes):
             mean = size * random.choice([0, 0.01, 0.2, 0.4, 1, 3]) * random.choice([-1, 1, 1])
             noise = size * random.choice([0, 0.02, 0.5]) * random.normal(size=replications)
             changes[name][metric] = [*(level + mean + noise)]
-    return synthetic_runs.made_run(OPTIONS, changes, months=months, replications=replications)
+    return synthetic_runs.make_run(OPTIONS, changes, months=months, replications=replications)
 
 
 def sentences_by_option(run):
@@ -85,7 +92,7 @@ def sentences_by_option(run):
     yield from describe_main_effects(run).items()
 
 
-def value_of(text):
+def parse_number(text):
     return float(text.replace("−", "-").replace(",", "").rstrip("?%"))
 
 
@@ -94,8 +101,8 @@ def check_figure(heading, quoted, cell, baseline_cell):
     if heading.startswith("3-year NPV"):
         number, unit = cell.split()[0], UNITS[heading.split("\n")[-1].removesuffix("CNY").strip()]
         last_digit = unit / 10 ** len(number.partition(".")[2])
-        assert value_of(quoted[0]) * UNITS[quoted[1]] == pytest.approx(
-            value_of(number) * unit, abs=last_digit
+        assert parse_number(quoted[0]) * UNITS[quoted[1]] == pytest.approx(
+            parse_number(number) * unit, abs=last_digit
         )
     elif len(quoted) == 2:
         assert quoted == (baseline_cell.rstrip("%"), cell.rstrip("?%"))
@@ -146,7 +153,9 @@ def test_first_page_matches_the_table(months):
             elif cell == "same":
                 assert row.effect == "same"
             else:
-                assert value_of(row.effect) == pytest.approx(value_of(cell) - value_of(column.texts[0]))
+                assert parse_number(row.effect) == pytest.approx(
+                    parse_number(cell) - parse_number(column.texts[0])
+                )
 
 
 @pytest.mark.parametrize("months", [0, 12])

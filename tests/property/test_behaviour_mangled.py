@@ -23,7 +23,7 @@ NUMBERS = st.one_of(
 SCENARIO = "scenario: S\njourney: classic-bank.yaml\n"
 
 
-def well_told(error: InputError) -> None:
+def assert_well_formed_error(error: InputError) -> None:
     assert error.problems
     for problem in error.problems:
         str(problem).encode("utf-8")
@@ -32,13 +32,13 @@ def well_told(error: InputError) -> None:
     assert list(error.problems) == sorted(error.problems, key=lambda p: (p.file, p.line, p.column, p.path))
 
 
-def right(behaviour: Any) -> None:
+def assert_valid_behaviour(behaviour: Any) -> None:
     """Assert the invariants of every accepted behaviour."""
     assert abs(behaviour.visits.peak + behaviour.visits.end + behaviour.visits.mean - 1) < 1e-5
     assert behaviour.telling.bad_below <= behaviour.telling.good_above
     assert behaviour.encounters.attentive.low <= behaviour.encounters.attentive.high
-    rungs = [getattr(behaviour.ladder, rung) for rung in ("enthusiast", "active", "stable", "indifferent")]
-    assert rungs == sorted(rungs, reverse=True)
+    tiers = [getattr(behaviour.ladder, rung) for rung in ("enthusiast", "active", "stable", "indifferent")]
+    assert tiers == sorted(tiers, reverse=True)
     assert max(behaviour.hearing.strong, behaviour.hearing.weak) < 1
     assert behaviour.leaving.per_year == "unknown" or behaviour.leaving.per_year < 1
 
@@ -61,9 +61,9 @@ def test_mangled_file_is_accepted_or_rejected(tmp_path_factory: pytest.TempPathF
     try:
         loaded = load_behaviour("b.yaml", folder)
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)
         return
-    right(loaded.behaviour)
+    assert_valid_behaviour(loaded.behaviour)
     assert len(collect_assumptions(loaded).parameters) == len(PATHS)
 
 
@@ -79,9 +79,9 @@ def test_mangled_values_are_accepted_or_rejected(data: st.DataObject) -> None:
                 container.pop(key)
             )
     try:
-        right(load_behaviour(value).behaviour)
+        assert_valid_behaviour(load_behaviour(value).behaviour)
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)
 
 
 @given(st.dictionaries(st.sampled_from(PATHS), NUMBERS, max_size=4), NUMBERS, st.sampled_from(["set", "all"]))
@@ -91,9 +91,9 @@ def test_any_behaviour_section_is_accepted_or_rejected(changes: Any, odd: Any, f
         text = SCENARIO + to_yaml({"behaviour": value})
         found = parse_scenario(text, "s.yaml", ROOT / "journeys")
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)
         return
-    right(found.options[0].behaviour)
+    assert_valid_behaviour(found.options[0].behaviour)
     again = parse_scenario(to_yaml(dict(found.resolved)), "r.yaml", ROOT / "journeys")
     assert again.options[0].behaviour == found.options[0].behaviour
 
@@ -104,4 +104,4 @@ def test_any_behaviour_path_is_set_or_rejected(path: str, value: Any) -> None:
     try:
         parse_scenario(text, "s.yaml", ROOT / "journeys")
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.branch.days import BUSY, arrivals_of, changed, journey_of
+from tests.support.branch.days import BUSY, changed, make_journey, simulate_arrivals
 
 from journeysim.branch import ArrivalArrays
 from journeysim.units import TICKS_PER_MINUTE
@@ -41,7 +41,7 @@ PROFILES = {
 def profile(request: pytest.FixtureRequest) -> tuple[ArrivalArrays, dict[int, float]]:
     data, rates = PROFILES[request.param]
     every_day_monday = changed(data, {"hours": {"mon": data["hours"]}})
-    return arrivals_of(journey_of(every_day_monday), DAYS, seed=11), rates
+    return simulate_arrivals(make_journey(every_day_monday), DAYS, seed=11), rates
 
 
 def expected_by_slot(rates: dict[int, float]) -> tuple[np.ndarray, np.ndarray]:

@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey_of
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, make_journey
 
 from journeysim.branch import ReplicationResult, list_open_days, simulate, simulate_replication
 from journeysim.branch.engines import native
@@ -23,10 +23,10 @@ RETURNS = changed(
 
 
 # The same day types with every advanced feature, with and without follow-up contacts.
-KINDS = {"arrivals.day_of_week": {"tue": 0.5, "thu": 0, "sun": 1.5}}
-LATER = changed(EVERYTHING, KINDS)
-AT_ONCE = changed(
-    LATER,
+DAY_TYPES = {"arrivals.day_of_week": {"tue": 0.5, "thu": 0, "sun": 1.5}}
+WITH_FOLLOW_UPS = changed(EVERYTHING, DAY_TYPES)
+NO_FOLLOW_UPS = changed(
+    WITH_FOLLOW_UPS,
     {
         "touchpoints.advice.next": [{"to": "counter", "probability": 0.2}, {"to": "leave"}],
         "touchpoints.counter.next": [
@@ -34,12 +34,12 @@ AT_ONCE = changed(
         ],
     },
 )
-EVERY = {"returns": RETURNS, "every rule": LATER, "every rule but later contacts": AT_ONCE}
+EVERY = {"returns": RETURNS, "every rule": WITH_FOLLOW_UPS, "every rule but later contacts": NO_FOLLOW_UPS}
 every_kind = pytest.mark.parametrize("data", EVERY.values(), ids=EVERY)
 
 
 def run(data: dict[str, Any], days: int = 9) -> ReplicationResult:
-    journey = journey_of(data)
+    journey = make_journey(data)
     return simulate_replication(
         journey,
         list_open_days(journey, MONDAY, days),
@@ -85,7 +85,7 @@ def test_only_days_without_follow_ups_are_batched() -> None:
     """Check that the batch size test covers both batched and day-by-day simulation."""
     sizes = {}
     for name, data in EVERY.items():
-        journey = journey_of(data)
+        journey = make_journey(data)
         batches = simulate.split_into_batches(journey, list_open_days(journey, MONDAY, 15))
         sizes[name] = [len(batch) for _, batch in batches]
     assert sizes["every rule"] == [1] * 15
@@ -100,9 +100,9 @@ def test_later_days_do_not_affect_earlier_days(data: dict[str, Any]) -> None:
     assert few.equals(many.filter(many["day"] <= few["day"].max()))  # type: ignore[operator]
 
 
-@pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
+@pytest.mark.parametrize("data", [RETURNS, NO_FOLLOW_UPS], ids=["returns", "every rule but later contacts"])
 def test_day_is_independent_of_other_days_in_its_batch(data: dict[str, Any]) -> None:
-    journey = journey_of(data)
+    journey = make_journey(data)
     days = list_open_days(journey, MONDAY, 9)
 
     def steps(some: Any) -> Any:
@@ -118,9 +118,9 @@ def test_day_is_independent_of_other_days_in_its_batch(data: dict[str, Any]) -> 
     assert steps(days[:5]).equals(together.filter(together["day"] <= days[4].number))
 
 
-@pytest.mark.parametrize("data", [RETURNS, AT_ONCE], ids=["returns", "every rule but later contacts"])
+@pytest.mark.parametrize("data", [RETURNS, NO_FOLLOW_UPS], ids=["returns", "every rule but later contacts"])
 def test_day_order_does_not_affect_metrics(data: dict[str, Any]) -> None:
-    journey = journey_of(data)
+    journey = make_journey(data)
     days = list(list_open_days(journey, MONDAY, 9))
     results = [
         simulate_replication(journey, order, seed=4, replication=2, target_wait_min=5)

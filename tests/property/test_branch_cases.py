@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from hypothesis import given, settings
 from scipy import stats
-from tests.support.branch.days import EVERYTHING, MONDAY, batches_of, changed, journey_of
+from tests.support.branch.days import EVERYTHING, MONDAY, changed, make_journey, simulate_test_batches
 from tests.support.strategies import FILES, journey_maps
 
 from journeysim.branch import (
@@ -36,7 +36,7 @@ def simulated(journey: Journey, days: int, seed: int = 1) -> tuple[BranchTotals,
     return result.totals, result.steps
 
 
-def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
+def assert_contacts_are_conserved(journey: Journey, days: int) -> tuple[int, int]:
     """Assert that every visit is a first contact or a follow-up, and every case is closed or open.
 
     Returns the number of follow-ups and the number of open cases.
@@ -49,7 +49,10 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
     first, later = visits.filter(is_first), visits.filter(~is_first)
 
     # A day simulated on its own has only first contacts.
-    came = [batches_of(journey, [day])[0].arrivals.visit_id for day in list_open_days(journey, MONDAY, days)]
+    came = [
+        simulate_test_batches(journey, [day])[0].arrivals.visit_id
+        for day in list_open_days(journey, MONDAY, days)
+    ]
     assert first["visit_id"].to_list() == np.concatenate(came).tolist()
     assert visits["visit_id"].n_unique() == visits.height
     for keys in (["day"], ["segment"], ["need"], ["outcome"], ["segment", "need", "day"]):
@@ -77,7 +80,7 @@ def assert_no_contact_is_lost(journey: Journey, days: int) -> tuple[int, int]:
 
 
 def test_contacts_are_conserved_with_all_features() -> None:
-    later, still_open = assert_no_contact_is_lost(journey_of(EVERYTHING), 8)
+    later, still_open = assert_contacts_are_conserved(make_journey(EVERYTHING), 8)
     assert later > 20
     assert still_open > 5
 
@@ -86,14 +89,14 @@ def test_contacts_are_conserved_with_all_features() -> None:
 @given(journey_maps(per_hour=20, files=True))
 def test_contacts_are_conserved(data: dict[str, Any]) -> None:
     try:
-        journey = journey_of(data, FILES)
+        journey = make_journey(data, FILES)
     except InputError:
         return
     # A recorded log has no later days on which customers could return.
     if journey.arrivals.recorded is None and list_open_days(journey, MONDAY, 5):
         steps = simulated(journey, 5)[1]
         if steps.height:
-            assert_no_contact_is_lost(journey, 5)
+            assert_contacts_are_conserved(journey, 5)
 
 
 RETURNS = {
@@ -119,7 +122,7 @@ def test_contacts_per_case_are_geometric(probability: float, delay: int) -> None
     Open cases are excluded. They are under 1% of all cases over this many days.
     """
     again = {"to": "call", "after": f"{delay} days", "probability": probability}
-    journey = journey_of(changed(RETURNS, {"touchpoints.call.next": [again, {"to": "leave"}]}))
+    journey = make_journey(changed(RETURNS, {"touchpoints.call.next": [again, {"to": "leave"}]}))
     totals, steps = simulated(journey, 500)
     cases, contacts, days = totals.sums[0, [VisitSum.CASES, VisitSum.CONTACTS, VisitSum.CASE_DAYS]].tolist()
     error = np.sqrt(probability / (1 - probability) ** 2 / cases)

@@ -9,7 +9,7 @@ import numpy as np
 import polars as pl
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, batch_of, changed, journey_of
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, make_journey, simulate_single_batch
 from tests.support.branch.random_maps import branch_maps
 
 from journeysim.branch import SimulatedDays, StepDraws, list_open_days, simulate_replication
@@ -20,7 +20,7 @@ NEW_STAFF = {"count": 1, "serves": ["new_line"]}
 
 
 def table(data: dict[str, Any], days: int = DAYS) -> pl.DataFrame:
-    journey = journey_of(data)
+    journey = make_journey(data)
     result = simulate_replication(
         journey,
         list_open_days(journey, MONDAY, days),
@@ -42,7 +42,7 @@ def last_in(data: dict[str, Any], key: str, name: str, value: Any) -> dict[str, 
     return {**data, key: {**data[key], name: value}}
 
 
-def with_nobody_going_there(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
+def with_unreached_touchpoint(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
     """Add a touchpoint with its own queue and staff, reached from every touchpoint with probability 0."""
     add = first_in if in_front else last_in
     data = add(
@@ -57,7 +57,7 @@ def with_nobody_going_there(data: dict[str, Any], *, in_front: bool) -> dict[str
     return {**data, "touchpoints": touchpoints}
 
 
-def with_a_segment_of_nobody(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
+def with_empty_segment(data: dict[str, Any], *, in_front: bool) -> dict[str, Any]:
     """Add a segment with share 0 and the highest priority."""
     add = first_in if in_front else last_in
     new = {"share": 0, "priority": -5, "patience": {"constant": "1 min"}}
@@ -70,15 +70,15 @@ def with_a_segment_of_nobody(data: dict[str, Any], *, in_front: bool) -> dict[st
 
 @pytest.mark.parametrize("in_front", [False, True])
 def test_unreached_touchpoint_changes_nothing(in_front: bool) -> None:
-    assert table(BUSY).equals(table(with_nobody_going_there(BUSY, in_front=in_front)))
+    assert table(BUSY).equals(table(with_unreached_touchpoint(BUSY, in_front=in_front)))
 
 
 def test_empty_segment_changes_nothing() -> None:
-    assert table(BUSY).equals(table(with_a_segment_of_nobody(BUSY, in_front=False)))
+    assert table(BUSY).equals(table(with_empty_segment(BUSY, in_front=False)))
 
 
 def test_empty_first_segment_changes_only_ids() -> None:
-    before, after = table(BUSY), table(with_a_segment_of_nobody(BUSY, in_front=True))
+    before, after = table(BUSY), table(with_empty_segment(BUSY, in_front=True))
     assert before.drop("visit_id", "case_id").equals(after.drop("visit_id", "case_id"))
     assert np.array_equal(after["visit_id"] - before["visit_id"], np.full(before.height, 1 << 32))
 
@@ -87,8 +87,8 @@ def test_empty_first_segment_changes_only_ids() -> None:
 @given(branch_maps(), st.booleans())
 def test_unused_elements_change_nothing(data: dict[str, Any], in_front: bool) -> None:
     before = table(data, 2)
-    assert before.equals(table(with_nobody_going_there(data, in_front=in_front), 2))
-    assert before.equals(table(with_a_segment_of_nobody(data, in_front=False), 2))
+    assert before.equals(table(with_unreached_touchpoint(data, in_front=in_front), 2))
+    assert before.equals(table(with_empty_segment(data, in_front=False), 2))
 
 
 def test_new_stream_does_not_affect_other_streams() -> None:
@@ -106,13 +106,13 @@ def test_new_stream_does_not_affect_other_streams() -> None:
         },
     )
     more = changed(more, {"touchpoints.form.next": [{"to": {"counter": 0.1, "leave": 0.9}}]})
-    for one, other in zip(draws_of(plain), draws_of(more), strict=True):
+    for one, other in zip(sample_first_draws(plain), sample_first_draws(more), strict=True):
         assert np.array_equal(one.service, other.service)
 
 
-def draws_of(data: dict[str, Any]) -> list[StepDraws]:
+def sample_first_draws(data: dict[str, Any]) -> list[StepDraws]:
     """Return the draws for the first occurrence of each touchpoint."""
-    return first_draws(batch_of(journey_of(data), DAYS))
+    return first_draws(simulate_single_batch(make_journey(data), DAYS))
 
 
 def first_draws(batch: SimulatedDays) -> list[StepDraws]:
@@ -133,7 +133,7 @@ CHANGES = {
 }
 
 
-FURTHER: dict[str, dict[str, Any]] = {
+ADVANCED_FEATURES: dict[str, dict[str, Any]] = {
     "wrap-up": {"touchpoints.counter.wrap_up": {"exponential": {"mean": "1 min"}}},
     "a head start": {"segments.vip.head_start": "5 min"},
     "breakdowns": {"staff.machines.breakdown": EVERYTHING["staff"]["machines"]["breakdown"]},
@@ -152,27 +152,29 @@ FURTHER: dict[str, dict[str, Any]] = {
 """Advanced features. Each changes the results but not the arrivals or unrelated draws."""
 
 
-@pytest.mark.parametrize("change", FURTHER)
+@pytest.mark.parametrize("change", ADVANCED_FEATURES)
 def test_advanced_features_preserve_draws(change: str) -> None:
-    other_data = changed(BUSY, FURTHER[change])
-    before, after = (batch_of(journey_of(data)) for data in (BUSY, other_data))
-    place = {who: row for row, who in enumerate(addresses(after))}
-    rows = np.array([place[who] for who in addresses(before)], dtype=np.int64)
+    other_data = changed(BUSY, ADVANCED_FEATURES[change])
+    before, after = (simulate_single_batch(make_journey(data)) for data in (BUSY, other_data))
+    place = {who: row for row, who in enumerate(draw_ids(after))}
+    rows = np.array([place[who] for who in draw_ids(before)], dtype=np.int64)
     for name in ("day", "tick", "segment", "need", "order", "start", "case"):
         assert np.array_equal(getattr(before.arrivals, name), getattr(after.arrivals, name)[rows]), name
     assert after.arrivals.tick.size - rows.size == (3 if change == "people at opening" else 0)
     assert np.array_equal(before.draws.acceptable_wait, after.draws.acceptable_wait[rows])
     for name, a, b in zip(BUSY["touchpoints"], first_draws(before), first_draws(after), strict=True):
-        unlike = {"wrap_up"} | ({"destination"} if f"touchpoints.{name}.next" in FURTHER[change] else set())
+        unlike = {"wrap_up"} | (
+            {"destination"} if f"touchpoints.{name}.next" in ADVANCED_FEATURES[change] else set()
+        )
         for column in {f.name for f in fields(StepDraws)} - unlike:
             assert np.array_equal(getattr(a, column), getattr(b, column)[..., rows]), (name, column)
     assert not table(BUSY).equals(table(other_data))
 
 
-@pytest.mark.parametrize("change", FURTHER)
+@pytest.mark.parametrize("change", ADVANCED_FEATURES)
 def test_advanced_features_preserve_first_contacts(change: str) -> None:
     """Each first contact arrives at the same time, regardless of what happened to earlier customers."""
-    tables = table(BUSY), table(changed(BUSY, FURTHER[change]))
+    tables = table(BUSY), table(changed(BUSY, ADVANCED_FEATURES[change]))
     first = [
         t.filter((pl.col("step") == 1) & (pl.col("case_id") == pl.col("visit_id"))).select(
             "visit_id", "day", "segment", "need", "joined_min"
@@ -185,8 +187,10 @@ def test_advanced_features_preserve_first_contacts(change: str) -> None:
 @pytest.mark.parametrize("change", CHANGES)
 def test_unrelated_changes_preserve_arrivals_and_service_times(change: str) -> None:
     other_data = changed(BUSY, CHANGES[change])
-    assert_same_arrivals(batch_of(journey_of(BUSY), DAYS), batch_of(journey_of(other_data), DAYS))
-    drawn = zip(draws_of(BUSY), draws_of(other_data), BUSY["touchpoints"], strict=True)
+    assert_same_arrivals(
+        simulate_single_batch(make_journey(BUSY), DAYS), simulate_single_batch(make_journey(other_data), DAYS)
+    )
+    drawn = zip(sample_first_draws(BUSY), sample_first_draws(other_data), BUSY["touchpoints"], strict=True)
     for one, other, name in drawn:
         if not (change == "another service" and name == "machine"):
             assert np.array_equal(one.service, other.service)
@@ -204,17 +208,17 @@ def assert_same_arrivals(one: SimulatedDays, other: SimulatedDays) -> None:
 
 def test_changing_distribution_family_preserves_service_time_ranks() -> None:
     """Customers with long service times at the machine still have long times under the new distribution."""
-    before = draws_of(BUSY)[1].service
-    after = draws_of(
+    before = sample_first_draws(BUSY)[1].service
+    after = sample_first_draws(
         changed(BUSY, {"touchpoints.machine.service": {"weibull": {"mean": "3 min", "shape": 1.2}}})
     )[1].service
-    cash = batch_of(journey_of(BUSY), DAYS).arrivals.need == 0
+    cash = simulate_single_batch(make_journey(BUSY), DAYS).arrivals.need == 0
     by = np.argsort(before[cash])
     assert np.diff(after[cash][by]).min() >= -2
     assert not np.array_equal(before[cash], after[cash])
 
 
-MORE = {
+HIGHER_DEMAND = {
     "scale": {"arrivals.scale": 1.3},
     "a higher rate": {"arrivals.per_hour": {"09:00": 50, "10:30": 111.5}},
     "a rate that starts earlier": {"arrivals.per_hour": {"09:00": 50, "10:10": 80}},
@@ -226,22 +230,22 @@ MORE = {
 }
 
 
-@pytest.mark.parametrize("change", MORE)
+@pytest.mark.parametrize("change", HIGHER_DEMAND)
 def test_higher_demand_preserves_existing_arrivals(change: str) -> None:
-    before = batch_of(journey_of(BUSY), 1)
-    after = batch_of(journey_of(changed(BUSY, MORE[change])), 1)
+    before = simulate_single_batch(make_journey(BUSY), 1)
+    after = simulate_single_batch(make_journey(changed(BUSY, HIGHER_DEMAND[change])), 1)
     assert_among(before, after)
     assert after.arrivals.tick.size > before.arrivals.tick.size
 
 
-def addresses(batch: SimulatedDays) -> list[tuple[int, int]]:
+def draw_ids(batch: SimulatedDays) -> list[tuple[int, int]]:
     return list(zip(batch.arrivals.day.tolist(), batch.arrivals.order.tolist(), strict=True))
 
 
 def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
     """Assert that every customer in ``before`` is in ``after`` with the same time, need and draws."""
-    place = {who: row for row, who in enumerate(addresses(after))}
-    rows = np.array([place[who] for who in addresses(before)], dtype=np.int64)
+    place = {who: row for row, who in enumerate(draw_ids(after))}
+    rows = np.array([place[who] for who in draw_ids(before)], dtype=np.int64)
     for name in ("day", "tick", "segment", "need", "order"):
         assert np.array_equal(getattr(before.arrivals, name), getattr(after.arrivals, name)[rows])
     assert np.array_equal(before.draws.acceptable_wait, after.draws.acceptable_wait[rows])
@@ -255,12 +259,17 @@ def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
 def test_scaling_demand_preserves_existing_arrivals(data: dict[str, Any], factor: float, seed: int) -> None:
     scale = data["arrivals"]["scale"]
     more = changed(data, {"arrivals.scale": scale * factor})
-    assert_among(batch_of(journey_of(data), 2, seed=seed), batch_of(journey_of(more), 2, seed=seed))
+    assert_among(
+        simulate_single_batch(make_journey(data), 2, seed=seed),
+        simulate_single_batch(make_journey(more), 2, seed=seed),
+    )
 
 
 def test_larger_segment_share_preserves_its_arrivals() -> None:
-    before = batch_of(journey_of(BUSY), 1)
-    after = batch_of(journey_of(changed(BUSY, {"segments.vip.share": 0.5, "segments.regular.share": 0.5})), 1)
+    before = simulate_single_batch(make_journey(BUSY), 1)
+    after = simulate_single_batch(
+        make_journey(changed(BUSY, {"segments.vip.share": 0.5, "segments.regular.share": 0.5})), 1
+    )
     vips = set(before.arrivals.order[before.arrivals.segment == 1].tolist())
     assert vips < set(after.arrivals.order[after.arrivals.segment == 1].tolist())
     regulars = set(before.arrivals.order[before.arrivals.segment == 0].tolist())
@@ -268,14 +277,14 @@ def test_larger_segment_share_preserves_its_arrivals() -> None:
 
 
 def test_days_replications_and_seeds_have_different_draws() -> None:
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     batches = [
-        batch_of(journey, 2, seed=seed, replication=replication)
+        simulate_single_batch(journey, 2, seed=seed, replication=replication)
         for seed, replication in ((1, 0), (1, 1), (2, 0))
     ]
     days = [
         tuple(batch.arrivals.tick[batch.arrivals.day == day].tolist()) for batch in batches for day in (0, 1)
     ]
     assert len(set(days)) == 6
-    again = batch_of(journey, 2, seed=1)
+    again = simulate_single_batch(journey, 2, seed=1)
     assert_same_arrivals(batches[0], again)

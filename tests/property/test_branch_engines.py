@@ -11,7 +11,15 @@ from zlib import crc32
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.support.branch.days import BUSY, MONDAY, batches_of, changed, differences, journey_of, tied
+from tests.support.branch.days import (
+    BUSY,
+    MONDAY,
+    changed,
+    differences,
+    make_journey,
+    make_tied_map,
+    simulate_test_batches,
+)
 from tests.support.branch.random_maps import branch_maps
 from tests.support.strategies import FILES, journey_maps
 
@@ -36,9 +44,11 @@ def assert_agree(journey: Journey, days: int | Sequence[OpenDay] = 2, *, at_once
     of_map = None
     if at_once:
         assert isinstance(days, int)
-        journey, of_map = tied(journey, days)
+        journey, of_map = make_tied_map(journey, days)
     seen = set()
-    compiled, reference = (batches_of(journey, days, engine=engine, of_map=of_map) for engine in ENGINES)
+    compiled, reference = (
+        simulate_test_batches(journey, days, engine=engine, of_map=of_map) for engine in ENGINES
+    )
     for one, other in zip(compiled, reference, strict=True):
         assert one.steps.visit.size >= one.arrivals.tick.size
         assert differences(one.steps, other.steps) == []
@@ -50,7 +60,7 @@ def assert_agree(journey: Journey, days: int | Sequence[OpenDay] = 2, *, at_once
 def assert_agree_if_accepted(data: dict[str, Any], days: int, *, at_once: bool) -> None:
     """Assert that the engines agree, skipping the few random maps that fail validation."""
     try:
-        journey = journey_of(data, FILES)
+        journey = make_journey(data, FILES)
     except InputError:
         return
     assert_agree(journey, days, at_once=at_once)
@@ -59,13 +69,13 @@ def assert_agree_if_accepted(data: dict[str, Any], days: int, *, at_once: bool) 
 @settings(max_examples=30)
 @given(branch_maps())
 def test_engines_agree(data: dict[str, Any]) -> None:
-    assert_agree(journey_of(data))
+    assert_agree(make_journey(data))
 
 
 @settings(max_examples=30)
 @given(branch_maps(tied=True))
 def test_engines_agree_on_simultaneous_events(data: dict[str, Any]) -> None:
-    assert_agree(journey_of(data), at_once=True)
+    assert_agree(make_journey(data), at_once=True)
 
 
 NEVER_CLOSED = {"hours": {"open": "00:00", "close": "24:00"}, "arrivals.scale": 0.2}
@@ -85,7 +95,7 @@ def test_engines_agree_on_maps_with_all_features(
     assert_agree_if_accepted(changed(data, change), 3, at_once=at_once)
 
 
-class Whimsical(OwnRules):
+class HashedRules(OwnRules):
     """Custom rules that hash all of their inputs, so that any difference between engines is detected."""
 
     def __init__(self, journey: Journey) -> None:
@@ -103,26 +113,26 @@ class Whimsical(OwnRules):
         return crc32(repr(self.seen[-1]).encode()) % 1000
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:
-        whim = self._whim("goes_to", visit, touchpoint)
+        hashed = self._whim("goes_to", visit, touchpoint)
         if len(visit.steps) > 6:
             return "leave"
-        return None if whim < 300 else [*self._places, touchpoint][whim % (len(self._places) + 1)]
+        return None if hashed < 300 else [*self._places, touchpoint][hashed % (len(self._places) + 1)]
 
     def priority(self, visit: VisitSoFar, touchpoint: str) -> int | None:
-        whim = self._whim("priority", visit, touchpoint)
-        return None if whim < 300 else whim % 5 - 1
+        hashed = self._whim("priority", visit, touchpoint)
+        return None if hashed < 300 else hashed % 5 - 1
 
     def service_min(self, visit: VisitSoFar, touchpoint: str) -> float | None:
-        whim = self._whim("service_min", visit, touchpoint)
-        return None if whim < 300 else whim % 50 / 8
+        hashed = self._whim("service_min", visit, touchpoint)
+        return None if hashed < 300 else hashed % 50 / 8
 
     def patience_min(self, visit: VisitSoFar, touchpoint: str) -> float | None:
-        whim = self._whim("patience_min", visit, touchpoint)
-        return None if whim < 300 else inf if whim < 400 else whim % 50 / 4
+        hashed = self._whim("patience_min", visit, touchpoint)
+        return None if hashed < 300 else inf if hashed < 400 else hashed % 50 / 4
 
     def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:
-        whim = self._whim("starts_at", visit, touchpoint)
-        return None if whim < 300 else self._places[whim % len(self._places)]
+        hashed = self._whim("starts_at", visit, touchpoint)
+        return None if hashed < 300 else self._places[hashed % len(self._places)]
 
 
 @settings(max_examples=15)
@@ -130,12 +140,13 @@ class Whimsical(OwnRules):
 def test_engines_call_custom_rules_identically(data: dict[str, Any], change: dict[str, Any]) -> None:
     """The calls have the same order and are not repeated when a day is rerun with a larger buffer."""
     try:
-        journey = journey_of(changed(data, change), FILES)
+        journey = make_journey(changed(data, change), FILES)
     except InputError:
         return
-    rules = [Whimsical(journey) for _ in ENGINES]
+    rules = [HashedRules(journey) for _ in ENGINES]
     batches = [
-        batches_of(journey, 2, engine=engine, rules=own) for engine, own in zip(ENGINES, rules, strict=True)
+        simulate_test_batches(journey, 2, engine=engine, rules=own)
+        for engine, own in zip(ENGINES, rules, strict=True)
     ]
     assert rules[0].seen == rules[1].seen
     for one, other in zip(*batches, strict=True):
@@ -161,7 +172,7 @@ def test_engines_agree_on_many_maps(at_once: bool) -> None:
     @settings(max_examples=2000)
     @given(branch_maps(tied=at_once))
     def agree(data: dict[str, Any]) -> None:
-        assert_agree(journey_of(data), 3, at_once=at_once)
+        assert_agree(make_journey(data), 3, at_once=at_once)
 
     agree()
 
@@ -169,7 +180,7 @@ def test_engines_agree_on_many_maps(at_once: bool) -> None:
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
 @pytest.mark.parametrize("at_once", [False, True])
 def test_engines_agree_on_busy_days(at_close: str, at_once: bool) -> None:
-    seen = assert_agree(journey_of(changed(BUSY, {"hours.at_close": at_close})), 10, at_once=at_once)
+    seen = assert_agree(make_journey(changed(BUSY, {"hours.at_close": at_close})), 10, at_once=at_once)
     assert seen == {"SERVED", "FAILED", "BALKED", "RENEGED", "REJECTED"} | (
         {"CLOSED"} if at_close == "leave" else set()
     )

@@ -7,7 +7,15 @@ from typing import Any
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.support.branch.days import BUSY, EVERYTHING, batches_of, bounds, changed, journey_of, tied
+from tests.support.branch.days import (
+    BUSY,
+    EVERYTHING,
+    bounds,
+    changed,
+    make_journey,
+    make_tied_map,
+    simulate_test_batches,
+)
 from tests.support.branch.random_maps import branch_maps
 from tests.support.strategies import FILES, journey_maps
 
@@ -29,24 +37,24 @@ def assert_rules_hold(journey: Journey, days: int = 1, *, at_once: bool = False)
     """Assert the invariants on a map's first days. ``at_once`` maximises simultaneous events."""
     of_map = None
     if at_once:
-        journey, of_map = tied(journey, days)
-    for batch in batches_of(journey, days, of_map=of_map):
+        journey, of_map = make_tied_map(journey, days)
+    for batch in simulate_test_batches(journey, days, of_map=of_map):
         assert_rules_hold_on(batch)
 
 
 def assert_rules_hold_on(batch: SimulatedDays) -> None:
     steps = batch.steps
-    assert_visits_are_whole(batch, steps)
+    assert_visits_are_complete(batch, steps)
     for capacity, (first, last) in zip(batch.draws.capacity, bounds(batch), strict=True):
         mine = (steps.visit >= first) & (steps.visit < last)
         day = StepArrays(*(getattr(steps, name)[mine] for name in StepArrays.__dataclass_fields__))
         if not batch.arrivals.early_ticks.any():
-            assert_lines_are_kept(batch, day)
-        assert_staff_works(batch.plan, capacity, day)
+            assert_queue_discipline(batch, day)
+        assert_work_conserving(batch.plan, capacity, day)
         assert_servers_serve_one_at_a_time(capacity, day)
 
 
-def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
+def assert_visits_are_complete(batch: SimulatedDays, steps: StepArrays) -> None:
     """Assert that every arrival has steps, that they are contiguous, and that all of them have ended."""
     arrivals = batch.arrivals
     first = steps.step == 1
@@ -82,7 +90,7 @@ def assert_visits_are_whole(batch: SimulatedDays, steps: StepArrays) -> None:
         assert set(queue[steps.group == group]) <= set(plan.serves)
 
 
-def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
+def assert_queue_discipline(batch: SimulatedDays, day: StepArrays) -> None:
     """Assert that queues respect their capacity and that only priority or a head start allows overtaking.
 
     Line groups are excluded, because customers jockey and a step records only the last line. Customers who
@@ -108,7 +116,7 @@ def assert_lines_are_kept(batch: SimulatedDays, day: StepArrays) -> None:
                 assert (wait_end[ahead] <= day.started[row]).all()
 
 
-def assert_staff_works(plan: BranchPlan, capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
+def assert_work_conserving(plan: BranchPlan, capacity: tuple[ServerSchedule, ...], day: StepArrays) -> None:
     """Assert that no customer waits while an eligible server is idle, and no service exceeds the roster."""
     waiting = day.joined_queue
     wait_end = np.where(day.started != NONE, day.started, day.ended)
@@ -155,32 +163,32 @@ def assert_servers_serve_one_at_a_time(capacity: tuple[ServerSchedule, ...], day
 
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
 def test_invariants_hold_on_busy_days(at_close: str) -> None:
-    assert_rules_hold(journey_of(changed(BUSY, {"hours.at_close": at_close})), 4)
+    assert_rules_hold(make_journey(changed(BUSY, {"hours.at_close": at_close})), 4)
 
 
 @pytest.mark.parametrize("at_once", [False, True])
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
 def test_invariants_hold_with_all_features(at_close: str, at_once: bool) -> None:
-    assert_rules_hold(journey_of(changed(EVERYTHING, {"hours.at_close": at_close})), 3, at_once=at_once)
+    assert_rules_hold(make_journey(changed(EVERYTHING, {"hours.at_close": at_close})), 3, at_once=at_once)
 
 
 @settings(max_examples=40)
 @given(branch_maps())
 def test_invariants_hold(data: dict[str, Any]) -> None:
-    assert_rules_hold(journey_of(data))
+    assert_rules_hold(make_journey(data))
 
 
 @settings(max_examples=40)
 @given(branch_maps(tied=True))
 def test_invariants_hold_with_simultaneous_events(data: dict[str, Any]) -> None:
-    assert_rules_hold(journey_of(data), at_once=True)
+    assert_rules_hold(make_journey(data), at_once=True)
 
 
 @settings(max_examples=40)
 @given(journey_maps(per_hour=40, files=True), st.booleans())
 def test_invariants_hold_on_random_maps_with_all_features(data: dict[str, Any], at_once: bool) -> None:
     try:
-        journey = journey_of(data, FILES)
+        journey = make_journey(data, FILES)
     except InputError:
         return
     assert_rules_hold(journey, at_once=at_once)

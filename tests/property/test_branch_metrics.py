@@ -11,7 +11,7 @@ import numpy as np
 import polars as pl
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of
+from tests.support.branch.days import BUSY, MONDAY, changed, make_journey, simulate_single_batch
 from tests.support.branch.random_maps import branch_maps
 
 from journeysim.branch import (
@@ -33,8 +33,10 @@ joined_a_queue = (
     & pl.col("queue_length_seen").is_not_null()
     & ~pl.col("outcome").is_in(["balked", "rejected"])
 )
-of_last_line = pl.col("outcome").filter(pl.col("queue").is_not_null()).last()
-outcome_of_visit = pl.when(of_last_line != "served").then(of_last_line).otherwise(pl.col("outcome").last())
+last_queue_outcome = pl.col("outcome").filter(pl.col("queue").is_not_null()).last()
+outcome_of_visit = (
+    pl.when(last_queue_outcome != "served").then(last_queue_outcome).otherwise(pl.col("outcome").last())
+)
 waited_min = pl.coalesce("started_min", "ended_min") - pl.col("joined_min")
 
 
@@ -93,7 +95,7 @@ def longest_queue(steps: pl.DataFrame) -> float:
     return float(own.max()) if len(own) else 0.0  # type: ignore[arg-type]
 
 
-def of_rows(
+def common_metrics(
     rows: pl.DataFrame, queued: pl.Series, within: pl.Series, days: int
 ) -> Iterator[tuple[str, float]]:
     """Yield the metrics that are defined in the same way for visits and steps."""
@@ -108,7 +110,7 @@ def of_rows(
     yield "service_mean_min", mean(rows.filter(pl.col("services") > 0)["service"])
 
 
-def of_cases(steps: pl.DataFrame, still_open: frozenset[int]) -> Iterator[tuple[str, float]]:
+def case_metrics(steps: pl.DataFrame, still_open: frozenset[int]) -> Iterator[tuple[str, float]]:
     settled = steps.filter(~pl.col("case_id").is_in(still_open))
     cases = settled.group_by("case_id").agg(
         contacts=pl.col("visit_id").n_unique(), days=pl.col("day").max() - pl.col("day").min()
@@ -117,7 +119,7 @@ def of_cases(steps: pl.DataFrame, still_open: frozenset[int]) -> Iterator[tuple[
     yield "days_to_resolution_mean", mean(cases["days"])
 
 
-def of_visits(
+def visit_metrics(
     journey: Journey, steps: pl.DataFrame, dates: list[Any], still_open: frozenset[int]
 ) -> Iterator[tuple[str, float]]:
     visits = steps.group_by("visit_id", maintain_order=True).agg(
@@ -130,17 +132,17 @@ def of_visits(
         inside=pl.col("ended_min").last() - pl.col("joined_min").first(),
     )
     got_it = visits["outcome"].is_in(["served", "failed"]) & (visits["wait"] <= TARGET_MIN)
-    yield from of_rows(visits, visits["queued"], got_it, len(dates))
+    yield from common_metrics(visits, visits["queued"], got_it, len(dates))
     yield "wait_all_mean_min", mean(visits.filter(pl.col("joined") | ~pl.col("queued"))["wait"])
     yield "wait_all_within_target_fraction", mean(got_it.cast(pl.Float64))
     yield "time_in_branch_mean_min", mean(visits["inside"])
-    yield from of_cases(steps, still_open)
+    yield from case_metrics(steps, still_open)
     any_queue = visits["queued"].any()
     yield "queue_length_mean", mean_queue_length(journey, steps, dates) if any_queue else nan
     yield "queue_length_max", longest_queue(steps) if any_queue else nan
 
 
-def of_half_hours(steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[tuple[str, str, str], float]]:
+def half_hour_metrics(steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[tuple[str, str, str], float]]:
     """Yield visit counts and service levels by half hour of arrival."""
     visits = steps.group_by("visit_id").agg(
         begins=pl.col("joined_min").min(),
@@ -159,10 +161,10 @@ def of_half_hours(steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[tuple
         yield ("half_hour", name, "wait_all_within_target_fraction"), mean(in_time.cast(pl.Float64))
 
 
-def of_steps(journey: Journey, steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[str, float]]:
+def step_metrics(journey: Journey, steps: pl.DataFrame, dates: list[Any]) -> Iterator[tuple[str, float]]:
     steps = steps.with_columns(services=pl.col("started_min").is_not_null().cast(pl.Int32))
     got_it = (steps["services"] > 0) & (steps["wait"] <= TARGET_MIN)
-    yield from of_rows(steps, steps["queue"].is_not_null(), got_it, len(dates))
+    yield from common_metrics(steps, steps["queue"].is_not_null(), got_it, len(dates))
     any_queue = steps["queue"].is_not_null().any()
     yield "queue_length_mean", mean_queue_length(journey, steps, dates) if any_queue else nan
     yield "queue_length_max", longest_queue(steps) if any_queue else nan
@@ -192,17 +194,17 @@ def staff_minutes(journey: Journey, steps: pl.DataFrame, dates: list[Any], name:
     return total
 
 
-def metrics_again(
+def recompute_metrics(
     journey: Journey, steps: pl.DataFrame, dates: list[Any], still_open: frozenset[int]
 ) -> Values:
-    found: Values = {("all", "", m): v for m, v in of_visits(journey, steps, dates, still_open)}
+    found: Values = {("all", "", m): v for m, v in visit_metrics(journey, steps, dates, still_open)}
     for name in journey.segments:
         mine = steps.filter(pl.col("segment") == name)
-        found |= {("segment", name, m): v for m, v in of_visits(journey, mine, dates, still_open)}
+        found |= {("segment", name, m): v for m, v in visit_metrics(journey, mine, dates, still_open)}
     for name in journey.touchpoints:
         mine = steps.filter(pl.col("touchpoint") == name)
-        found |= {("touchpoint", name, m): v for m, v in of_steps(journey, mine, dates)}
-    found |= dict(of_half_hours(steps, dates))
+        found |= {("touchpoint", name, m): v for m, v in step_metrics(journey, mine, dates)}
+    found |= dict(half_hour_metrics(steps, dates))
     minutes = {name: staff_minutes(journey, steps, dates, name) for name in journey.staff}
     people = [name for name, group in journey.staff.items() if group.kind == "person"]
     cost = {}
@@ -221,21 +223,21 @@ def metrics_again(
 def assert_metrics_agree(
     data: dict[str, Any], days: int, seed: int = 1, still_open: frozenset[int] = frozenset()
 ) -> Values:
-    journey = journey_of(data)
+    journey = make_journey(data)
     result, steps = simulated(journey, days, seed)
     dates = [day.date for day in list_open_days(journey, MONDAY, days)]
-    told = {(m.scope, m.name, m.metric): m.value for m in result.metrics}
-    quantiles = {key: value for key, value in told.items() if key[2].endswith("_p90_min")}
-    expected = metrics_again(journey, steps, dates, still_open)
-    assert told.keys() - quantiles.keys() == expected.keys()
+    reported = {(m.scope, m.name, m.metric): m.value for m in result.metrics}
+    quantiles = {key: value for key, value in reported.items() if key[2].endswith("_p90_min")}
+    expected = recompute_metrics(journey, steps, dates, still_open)
+    assert reported.keys() - quantiles.keys() == expected.keys()
     for key, value in expected.items():
-        assert told[key] == pytest.approx(value, rel=1e-9, abs=1e-9, nan_ok=True), key
+        assert reported[key] == pytest.approx(value, rel=1e-9, abs=1e-9, nan_ok=True), key
     for (scope, name, metric), value in quantiles.items():
-        assert_ninetieth(waits_of(steps, scope, name, everybody="_all_" in metric), value)
-    return told
+        assert_90th_percentile(sorted_waits(steps, scope, name, everybody="_all_" in metric), value)
+    return reported
 
 
-def waits_of(steps: pl.DataFrame, scope: str, name: str, *, everybody: bool) -> np.ndarray:
+def sorted_waits(steps: pl.DataFrame, scope: str, name: str, *, everybody: bool) -> np.ndarray:
     """Return the sorted waits of queueing customers. ``everybody`` adds customers who needed no queue."""
     if scope != "all":
         steps = steps.filter(pl.col(scope) == name)
@@ -245,7 +247,7 @@ def waits_of(steps: pl.DataFrame, scope: str, name: str, *, everybody: bool) -> 
     return np.sort(steps.filter(pl.col("joined"))["wait"].to_numpy())
 
 
-def assert_ninetieth(waits: np.ndarray, value: float) -> None:
+def assert_90th_percentile(waits: np.ndarray, value: float) -> None:
     """Assert that ``value`` is the 90th percentile to within one bin, interpolated above the last bin."""
     if not waits.size:
         assert isnan(value)
@@ -265,14 +267,14 @@ def assert_ninetieth(waits: np.ndarray, value: float) -> None:
 def test_metrics_match_steps_on_busy_days() -> None:
     # Customers who renege fill in a form on the way out, which does not count as being served.
     data = changed(BUSY, {"hours.at_close": "leave", "touchpoints.counter.if_reneged": "form"})
-    told = assert_metrics_agree(data, 8)
+    reported = assert_metrics_agree(data, 8)
     # Every outcome occurs, so no metric agrees merely by being 0 or missing.
     for name in ("served", "balked", "reneged", "closed"):
-        assert 0 < told["all", "", f"{name}_fraction"] < 1
-    assert told["touchpoint", "counter", "failed_fraction"] > 0
-    assert told["touchpoint", "machine", "rejected_fraction"] > 0
-    assert told["staff", "tellers", "overtime_min_per_day"] > 0
-    assert told["all", "", "wait_p90_min"] > 1
+        assert 0 < reported["all", "", f"{name}_fraction"] < 1
+    assert reported["touchpoint", "counter", "failed_fraction"] > 0
+    assert reported["touchpoint", "machine", "rejected_fraction"] > 0
+    assert reported["staff", "tellers", "overtime_min_per_day"] > 0
+    assert reported["all", "", "wait_p90_min"] > 1
 
 
 @settings(max_examples=60)
@@ -288,11 +290,11 @@ def test_metrics_match_steps_on_many_maps(data: dict[str, Any], seed: int) -> No
     assert_metrics_agree(data, 2, seed)
 
 
-def assert_nobody_is_lost(data: dict[str, Any], days: int) -> None:
+def assert_visits_are_conserved(data: dict[str, Any], days: int) -> None:
     """Assert that every arrival has exactly one outcome, under every grouping (rule 12)."""
-    journey = journey_of(data)
+    journey = make_journey(data)
     result, steps = simulated(journey, days)
-    batch = batch_of(journey, days)
+    batch = simulate_single_batch(journey, days)
     # There is only one day type, so the batch is the whole replication.
     arrivals = pl.DataFrame(
         {
@@ -317,25 +319,25 @@ def assert_nobody_is_lost(data: dict[str, Any], days: int) -> None:
         left = visits.group_by(by).agg(*[(pl.col("outcome") == word).sum().alias(word) for word in OUTCOMES])
         both = came.join(left, on=keys or ["all"], how="full", nulls_equal=True)
         assert (both["came"] == both.select(OUTCOMES).sum_horizontal()).all()
-    told = {(m.scope, m.name, m.metric): m.value for m in result.metrics}
+    reported = {(m.scope, m.name, m.metric): m.value for m in result.metrics}
     for scope, frame, column in (
         ("segment", visits, "segment"),
         ("touchpoint", steps, "touchpoint"),
     ):
         for name in getattr(journey, f"{scope}s"):
             mine = frame.filter(pl.col(column) == name)
-            assert told[scope, name, "visits_per_day"] * days == pytest.approx(mine.height)
-            fractions = sum(told[scope, name, f"{word}_fraction"] for word in OUTCOMES)
+            assert reported[scope, name, "visits_per_day"] * days == pytest.approx(mine.height)
+            fractions = sum(reported[scope, name, f"{word}_fraction"] for word in OUTCOMES)
             assert fractions == pytest.approx(1) if mine.height else isnan(fractions)
-    assert told["all", "", "visits_per_day"] * days == pytest.approx(arrivals.height)
+    assert reported["all", "", "visits_per_day"] * days == pytest.approx(arrivals.height)
 
 
 def test_visits_are_conserved_on_busy_days() -> None:
-    assert_nobody_is_lost(BUSY, 10)
-    assert_nobody_is_lost(changed(BUSY, {"hours.at_close": "leave"}), 10)
+    assert_visits_are_conserved(BUSY, 10)
+    assert_visits_are_conserved(changed(BUSY, {"hours.at_close": "leave"}), 10)
 
 
 @settings(max_examples=40)
 @given(branch_maps())
 def test_visits_are_conserved(data: dict[str, Any]) -> None:
-    assert_nobody_is_lost(data, 2)
+    assert_visits_are_conserved(data, 2)

@@ -10,12 +10,12 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from tests.support.branch.days import (
     BUSY,
-    batch_of,
-    batches_of,
     bounds,
     changed,
-    journey_of,
+    make_journey,
     one_queue,
+    simulate_single_batch,
+    simulate_test_batches,
     with_log,
 )
 
@@ -49,7 +49,7 @@ def test_littles_law_with_sampled_queue_length(changes: dict[str, Any]) -> None:
     """Check L = lambda W, with L sampled every 15 seconds."""
     data = changed(one_queue(hours={"open": "09:00", "close": "11:00", "at_close": "leave"}), changes)
     days = 60
-    batch = batch_of(journey_of(data), days, seed=5)
+    batch = simulate_single_batch(make_journey(data), days, seed=5)
     steps = batch.steps
     every = TICKS_PER_MINUTE // 4
     # Offset the sampling times to avoid ties with events. All customers leave at closing.
@@ -75,7 +75,7 @@ def test_littles_law_with_sampled_queue_length(changes: dict[str, Any]) -> None:
 def test_poisson_arrivals_see_time_averages() -> None:
     """Queue lengths seen on arrival sum to the arrival rate times the queue length integral (Wolff, 1982)."""
     days = []
-    for batch in batches_of(journey_of(one_queue()), 1500, seed=2):
+    for batch in simulate_test_batches(make_journey(one_queue()), 1500, seed=2):
         steps, closes = batch.steps, batch.plan.day.closes
         left_line = np.minimum(np.where(steps.started != NONE, steps.started, steps.ended), closes)
         in_line = (left_line - steps.joined) / TICKS_PER_MINUTE
@@ -121,11 +121,13 @@ def test_more_servers_never_increase_any_wait(
     roster = {**roster, "10:59": 1 + list(roster.values())[-1]}
     larger = {time: count + more.draw(st.integers(0, 2)) for time, count in roster.items()}
     data = one_queue(touchpoints__counter__service=service)
-    fewer, many = (journey_of(changed(data, {"staff.tellers.count": counts})) for counts in (roster, larger))
+    fewer, many = (
+        make_journey(changed(data, {"staff.tellers.count": counts})) for counts in (roster, larger)
+    )
     if tied:
         minutes = np.random.default_rng(seed).integers(540, 660, 80)
         fewer, many = (with_log(one, [(m, "all", "any") for m in minutes]) for one in (fewer, many))
-    fewer, many = (batch_of(one, 2, seed=seed) for one in (fewer, many))
+    fewer, many = (simulate_single_batch(one, 2, seed=seed) for one in (fewer, many))
     assert (waits(many) <= waits(fewer)).all()
 
 
@@ -133,8 +135,8 @@ def test_more_servers_never_increase_any_wait(
 @given(st.sampled_from(SERVICES), st.integers(1, 3), st.integers(0, 99))
 def test_more_arrivals_never_reduce_existing_waits(service: dict[str, Any], count: int, seed: int) -> None:
     data = one_queue(touchpoints__counter__service=service, staff__tellers__count=count)
-    before = batch_of(journey_of(data), 2, seed=seed)
-    after = batch_of(journey_of(changed(data, {"arrivals.scale": 1.4})), 2, seed=seed)
+    before = simulate_single_batch(make_journey(data), 2, seed=seed)
+    after = simulate_single_batch(make_journey(changed(data, {"arrivals.scale": 1.4})), 2, seed=seed)
     places = {
         (int(day), int(who)): row
         for row, (day, who) in enumerate(zip(after.arrivals.day, after.arrivals.order, strict=True))
@@ -163,7 +165,7 @@ def test_wrap_up_and_held_server_equal_a_longer_service() -> None:
     )
     found = []
     for data in (longer, wraps_up, keeps):
-        batch = batch_of(journey_of(data), 20)
+        batch = simulate_single_batch(make_journey(data), 20)
         steps = batch.steps
         at_counter = steps_where(steps, steps.touchpoint == 0)
         found.append((at_counter.started, at_counter.released, at_counter.queue_length_seen))
@@ -181,8 +183,8 @@ def test_priority_shifts_waiting_to_the_lower_class() -> None:
         arrivals__per_hour=38,
         touchpoints__counter__service={"constant": "3 min"},
     )
-    fifo = batch_of(journey_of(data), 30)
-    ranked = batch_of(journey_of(changed(data, {"queues.line.discipline": "priority"})), 30)
+    fifo = simulate_single_batch(make_journey(data), 30)
+    ranked = simulate_single_batch(make_journey(changed(data, {"queues.line.discipline": "priority"})), 30)
     first = fifo.arrivals.segment == 0
     plain, favoured = waits(fifo), waits(ranked)
     assert favoured[first].sum() < plain[first].sum()
@@ -192,8 +194,10 @@ def test_priority_shifts_waiting_to_the_lower_class() -> None:
 
 def test_downstream_staff_does_not_affect_the_first_step() -> None:
     """Every customer's first step is unchanged, whatever the staffing of later touchpoints."""
-    before = batch_of(journey_of(BUSY), 5)
-    after = batch_of(journey_of(changed(BUSY, {"staff.tellers.count": 1, "staff.machines.count": 1})), 5)
+    before = simulate_single_batch(make_journey(BUSY), 5)
+    after = simulate_single_batch(
+        make_journey(changed(BUSY, {"staff.tellers.count": 1, "staff.machines.count": 1})), 5
+    )
     one, other = (steps_where(steps, steps.step == 1) for steps in (before.steps, after.steps))
     for name in ("joined", "started", "ended", "queue_length_seen", "outcome"):
         assert np.array_equal(getattr(one, name), getattr(other, name))

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import Phase, given, settings, strategies as st
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from tests.conftest import ROOT
-from tests.support.pages.drawings import clashes, contents
+from tests.support.pages.drawings import contents, find_overlaps
 
 from journeysim.answer.finished_run import run
 from journeysim.journey import load_journey
@@ -32,14 +32,14 @@ PAINTED = ("city-branch", "wangdian")
 @given(contents(st.integers(1, 60)))
 @settings(max_examples=25)
 def test_nothing_overlaps_for_any_number_of_touchpoints(content):
-    assert clashes(lay_out_drawing(content)) == []
+    assert find_overlaps(lay_out_drawing(content)) == []
 
 
 @pytest.mark.claims
 @given(contents(st.integers(4, 130)))
 @settings(max_examples=60)
 def test_nothing_overlaps_on_many_more_maps(content):
-    assert clashes(lay_out_drawing(content)) == []
+    assert find_overlaps(lay_out_drawing(content)) == []
 
 
 @given(contents(st.sampled_from([4, 40])))
@@ -52,14 +52,14 @@ def test_nothing_overlaps_when_rendered(content):
 def test_shipped_maps_have_no_overlaps_with_or_without_results(file):
     journey = load_journey(file)
     planned = lay_out_drawing(build_drawing_content(journey, None))
-    assert clashes(planned) == []
+    assert find_overlaps(planned) == []
     # No shipped map wraps onto several rows.
     assert not planned.breaks
     done = run(journey, replications=2, jobs=1, steps=False)
     golden = list(journey.touchpoints)[:2]
     content = build_drawing_content(journey, done, golden=golden)
     assert content.has_results
-    assert clashes(lay_out_drawing(content)) == []
+    assert find_overlaps(lay_out_drawing(content)) == []
     if file.stem in PAINTED:
         assert painted_clashes(content) == []
 

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, journey_of
+from tests.support.branch.days import BUSY, EVERYTHING, MONDAY, changed, make_journey
 from tests.support.branch.random_maps import branch_maps
 from tests.support.branch.worked_visits import rules
 
@@ -38,15 +38,15 @@ from journeysim.experience import (
 )
 from journeysim.units import NEVER, TICKS_PER_MINUTE
 
-LUCK = RandomStreams(4, 2)
+STREAMS = RandomStreams(4, 2)
 RULES = rules()
 SENT_HOME = changed(EVERYTHING, {"hours.at_close": "leave"})
 
 
 def batches_of(data: dict[str, Any], days: int = 3) -> Iterator[tuple[SimulatedDays, ExperiencePlan]]:
-    journey = journey_of(data)
+    journey = make_journey(data)
     plan = compile_experience(journey, compile_map(journey), RULES)
-    for batch in simulate_batches(journey, list_open_days(journey, MONDAY, days), LUCK):
+    for batch in simulate_batches(journey, list_open_days(journey, MONDAY, days), STREAMS):
         if batch.arrivals.tick.size:
             yield batch, plan
 
@@ -54,7 +54,7 @@ def batches_of(data: dict[str, Any], days: int = 3) -> Iterator[tuple[SimulatedD
 def scored(batch: SimulatedDays, plan: ExperiencePlan, **parts: Any) -> VisitScores:
     steps = parts.get("steps", batch.steps)
     acceptable = parts.get("acceptable", batch.acceptable_wait)
-    return score_visits(batch.plan, plan, batch.arrivals, acceptable, steps, LUCK)
+    return score_visits(batch.plan, plan, batch.arrivals, acceptable, steps, STREAMS)
 
 
 any_map = st.one_of(branch_maps(), st.sampled_from([BUSY, EVERYTHING, SENT_HOME]))
@@ -142,9 +142,9 @@ def test_higher_attentiveness_never_lowers_a_score(data: dict[str, Any], one: fl
         assert (more.encounter_moment >= less.encounter_moment)[encounter].all()
 
 
-def totals_of(data: dict[str, Any], days: Sequence[OpenDay]) -> ScoreTotals:
+def score_totals(data: dict[str, Any], days: Sequence[OpenDay]) -> ScoreTotals:
     return score_replication(
-        journey_of(data), days, RULES, seed=4, replication=2, target_wait_min=5
+        make_journey(data), days, RULES, seed=4, replication=2, target_wait_min=5
     ).sums.scores
 
 
@@ -153,10 +153,10 @@ def assert_same(one: ScoreTotals, other: ScoreTotals) -> None:
 
 
 def test_totals_are_additive_over_days() -> None:
-    days = list_open_days(journey_of(BUSY), MONDAY, 5)
-    one, two = totals_of(BUSY, days[:2]), totals_of(BUSY, days[2:])
-    assert_same(one + two, totals_of(BUSY, days))
-    assert_same(two + one, totals_of(BUSY, days))
+    days = list_open_days(make_journey(BUSY), MONDAY, 5)
+    one, two = score_totals(BUSY, days[:2]), score_totals(BUSY, days[2:])
+    assert_same(one + two, score_totals(BUSY, days))
+    assert_same(two + one, score_totals(BUSY, days))
     assert (one.sums[0] != two.sums[0]).all()
 
 
@@ -176,7 +176,7 @@ def test_totals_match_visits_and_steps(data: dict[str, Any]) -> None:
 
 
 def test_scores_are_independent_of_other_days() -> None:
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     days = list_open_days(journey, MONDAY, 6)
     every, some = (
         score_replication(
@@ -190,7 +190,7 @@ def test_scores_are_independent_of_other_days() -> None:
 
 
 def test_run_tables_contain_step_and_visit_scores() -> None:
-    found = journeysim.run(journey_of(BUSY), replications=2, jobs=1)
+    found = journeysim.run(make_journey(BUSY), replications=2, jobs=1)
     for replication in range(2):
         visits = found.visits.filter(found.visits["replication"] == replication)
         own = found.metrics.filter(found.metrics["replication"] == replication)
@@ -213,7 +213,7 @@ def test_run_tables_contain_step_and_visit_scores() -> None:
 
 def test_experience_rules_affect_only_score_metrics() -> None:
     def metrics(experience: ExperienceRules) -> dict[tuple[str, str, str], float]:
-        journey = journey_of(BUSY)
+        journey = make_journey(BUSY)
         days = list_open_days(journey, MONDAY, 2)
         result = score_replication(journey, days, experience, seed=1, replication=0, target_wait_min=5)
         return {(m.scope, m.name, m.metric): m.value for m in result.metrics}

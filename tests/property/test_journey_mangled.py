@@ -72,7 +72,7 @@ VALUES: st.SearchStrategy[Any] = st.recursive(
 )
 
 
-def read_or_refuse(text: str | bytes, folder: Path = ROOT / "journeys") -> Journey | None:
+def parse_or_reject(text: str | bytes, folder: Path = ROOT / "journeys") -> Journey | None:
     """Parse a map, or return None after checking that its errors are printable and in file order."""
     try:
         return parse_journey(text, "map.yaml", folder)
@@ -146,22 +146,22 @@ def mangled_maps(draw: st.DrawFn) -> Data:
 
 @given(mangled_texts())
 def test_mangled_shipped_map_is_accepted_or_rejected(text: str) -> None:
-    read_or_refuse(text)
+    parse_or_reject(text)
 
 
 @given(mangled_maps())
 def test_mangled_values_are_accepted_or_rejected(data: Data) -> None:
-    read_or_refuse(to_text(data), FILES)
+    parse_or_reject(to_text(data), FILES)
 
 
 @given(st.binary(max_size=200))
 def test_random_bytes_are_rejected(raw: bytes) -> None:
-    assert read_or_refuse(raw) is None
+    assert parse_or_reject(raw) is None
 
 
 @given(st.text(st.characters(exclude_categories=[]), max_size=100))
 def test_random_text_is_rejected(text: str) -> None:
-    assert read_or_refuse(text) is None
+    assert parse_or_reject(text) is None
 
 
 @pytest.mark.parametrize(
@@ -206,7 +206,7 @@ def test_random_text_is_rejected(text: str) -> None:
     ids=lambda text: repr(text[:12]),
 )
 def test_hostile_text_is_rejected(text: str) -> None:
-    assert read_or_refuse(text) is None
+    assert parse_or_reject(text) is None
 
 
 @pytest.mark.parametrize("encoding", ["utf-32", "latin-1", "gb18030"])

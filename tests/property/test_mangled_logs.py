@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from hypothesis import given, strategies as st
-from tests.unit.calibration.logs.test_records import HEAD, forty, write
+from tests.unit.calibration.logs.test_records import HEAD, make_tickets, write
 
 from journeysim.calibration import read_log
 from journeysim.errors import InputError
@@ -32,7 +32,7 @@ CELLS = [
 def test_mangled_log_is_read_or_rejected(
     tmp_path_factory: pytest.TempPathFactory, cells, column, head
 ) -> None:
-    rows = forty()
+    rows = make_tickets()
     for row, at, cell in cells:
         rows[row][at] = cell.encode("utf-8", "replace").decode()
     if column is not None:

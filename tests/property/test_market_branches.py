@@ -10,8 +10,8 @@ import numpy as np
 import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
-from tests.support.market.monthly_trace import Month, watched
-from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
+from tests.support.market.monthly_trace import Month, record_months
+from tests.support.market.small_markets import MARKET, SMALL, changed, make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.branch import OwnRules, RandomStreams, VisitSoFar
@@ -57,14 +57,14 @@ WITH_DESK = {
 }
 
 
-def of(found: Run, option: str) -> pl.DataFrame:
+def option_steps(found: Run, option: str) -> pl.DataFrame:
     return found.steps.filter(pl.col("option") == option).drop("option")
 
 
 @pytest.fixture(scope="module")
 def two_branches() -> Run:
     options = {"Today": {}, "More": {"set": {"branches.Station.staff.tellers.count": 2}}}
-    return run(scenario_of(options, BRANCHES), jobs=1)
+    return run(make_scenario(options, BRANCHES), jobs=1)
 
 
 def test_customers_visit_their_nearest_branch(two_branches: Run) -> None:
@@ -72,7 +72,7 @@ def test_customers_visit_their_nearest_branch(two_branches: Run) -> None:
     assert market is not None
     for replication in (0, 1):
         places = assign_population(market, RandomStreams(two_branches.scenario.seed, replication))
-        steps = of(two_branches, "Today").filter(pl.col("replication") == replication)
+        steps = option_steps(two_branches, "Today").filter(pl.col("replication") == replication)
         near = np.array([branch.name for branch in market.banks[OURS].branches])[places.nearest_branch]
         assert set(steps["branch"]) == {"Centre", "Station"}
         assert (near[steps["customer_id"].to_numpy()] == steps["branch"].to_numpy()).all()
@@ -124,8 +124,8 @@ def test_branch_patch_affects_only_that_branch(two_branches: Run) -> None:
     first = pl.col("date") < date(2027, 2, 4)
     centre = pl.col("branch") == "Centre"
     assert_frame_equal(
-        of(two_branches, "Today").filter(first, centre),
-        of(two_branches, "More").filter(first, centre),
+        option_steps(two_branches, "Today").filter(first, centre),
+        option_steps(two_branches, "More").filter(first, centre),
         check_exact=True,
     )
 
@@ -137,7 +137,7 @@ def test_repeated_branches_can_be_patched_and_run_in_threads() -> None:
         "All three": {"set": {"branches.Branch.staff.tellers.count": 3}},
         "One": {"set": {"branches.Branch 2.staff.tellers.count": 3}},
     }
-    scenario = scenario_of(options, many)
+    scenario = make_scenario(options, many)
     tellers = [
         {
             branch.name: branch.journey.roster_on("tellers", date(2027, 1, 4))
@@ -171,7 +171,7 @@ def test_steps_have_customer_ids_and_day_numbers(two_branches: Run) -> None:
 def test_rival_with_a_map_is_simulated() -> None:
     options = {"Today": {}, "Worse": {"set": {"staff.tellers.attentive": 0.0}}}
     rivals = {"Simulated": {"share": 0.4, "journey": SECOND}, "Other": {"share": 0.25}}
-    found = run(scenario_of(options, {"rivals": rivals}, replications=1), jobs=1)
+    found = run(make_scenario(options, {"rivals": rivals}, replications=1), jobs=1)
     record = found.months.filter(pl.col("option") == "Today", pl.col("metric") == "visits_all_banks")
     ours = found.months.filter(pl.col("option") == "Today", pl.col("metric") == "visits")
     assert (record["value"].to_numpy() > 2 * ours["value"].to_numpy()).all()
@@ -183,7 +183,8 @@ def test_bank_has_no_customers_before_it_opens() -> None:
     rivals = {**MARKET["rivals"], "New": {"score": {"mean": 0.6, "sd": 0.3}, "heard": 0.9}}
     options = {"Today": {}, "Opens": {"set": {"market.rivals.New.opens": "2027-02-10"}}}
     found = run(
-        scenario_of(options, {"rivals": rivals, "months": 4}, set={"behaviour.leaving.per_year": 0.8}), jobs=1
+        make_scenario(options, {"rivals": rivals, "months": 4}, set={"behaviour.leaving.per_year": 0.8}),
+        jobs=1,
     )
     new = found.months.filter(pl.col("name") == "New", pl.col("metric") == "customers")
     by_month = new.group_by("option", "month").agg(pl.col("value").sum()).sort("option", "month")
@@ -209,18 +210,18 @@ def follow_ups() -> Run:
         "No machine for a while": NO_MACHINE | PERIOD,
         "More tellers for a while": {"set": {"staff.tellers.count": 4}} | PERIOD,
     }
-    return run(scenario_of(options, plan=CALLS_BACK, replications=1), jobs=1)
+    return run(make_scenario(options, plan=CALLS_BACK, replications=1), jobs=1)
 
 
 def test_days_before_a_period_match_the_baseline(follow_ups: Run) -> None:
     before = pl.col("date") < date(2027, 1, 18)
-    today = of(follow_ups, "Today")
+    today = option_steps(follow_ups, "Today")
     for option in ("No machine for a while", "More tellers for a while"):
-        mine = of(follow_ups, option)
+        mine = option_steps(follow_ups, option)
         assert_frame_equal(mine.filter(before), today.filter(before), check_exact=True)
         assert not mine.filter(~before).equals(today.filter(~before))
     inside = pl.col("date").is_between(date(2027, 1, 18), date(2027, 2, 10))
-    mine = of(follow_ups, "No machine for a while")
+    mine = option_steps(follow_ups, "No machine for a while")
     assert "machine" not in mine.filter(inside)["touchpoint"]
     assert "machine" in mine.filter(pl.col("date") > date(2027, 2, 10))["touchpoint"]
 
@@ -234,13 +235,13 @@ def test_follow_ups_carry_over_warm_up_and_period_boundaries(follow_ups: Run) ->
     assert set(early["option"]) == set(follow_ups.steps["option"]) - {"No machine"}
     assert early["len"].n_unique() == 1
     for option in ("With desk", "No greeting", "More tellers for a while"):
-        contacts = of(follow_ups, option).filter(again, first)
+        contacts = option_steps(follow_ups, option).filter(again, first)
         assert set(contacts["touchpoint"]) == {"counter"}
         # Every open week has follow-ups from the previous week.
         weeks = contacts["date"].dt.week().unique().sort().to_list()
-        assert len(weeks) == of(follow_ups, option)["date"].dt.week().n_unique()
+        assert len(weeks) == option_steps(follow_ups, option)["date"].dt.week().n_unique()
     # The period's map has no follow-up rule, so there are no follow-ups during or just after the period.
-    gap = of(follow_ups, "No machine for a while").filter(again)["date"].unique().sort()
+    gap = option_steps(follow_ups, "No machine for a while").filter(again)["date"].unique().sort()
     assert not gap.is_between(date(2027, 1, 18), date(2027, 2, 14)).any()
 
 
@@ -252,7 +253,7 @@ def test_case_belongs_to_one_customer(follow_ups: Run) -> None:
 def two_months(**leaving: Any) -> tuple[Projection, list[Month]]:
     """Simulate 2 months with follow-ups and appointments, recording steps and monthly states."""
     plan = {**CALLS_BACK, "arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
-    option = scenario_of(
+    option = make_scenario(
         plan=plan,
         market={"burn_in_months": 1, "months": 2},
         set={f"behaviour.leaving.{name}": value for name, value in leaving.items()},
@@ -260,7 +261,7 @@ def two_months(**leaving: Any) -> tuple[Projection, list[Month]]:
     ).options[0]
     assert option.market is not None
     today = MarketOption("Today", option.market, option.behaviour)
-    with watched(2) as months:
+    with record_months(2) as months:
         (found,) = project_options([today], 0, seed=5, replication=0, target_wait_min=10.0, keep_steps=True)
     return found, list(months)
 
@@ -301,7 +302,7 @@ def test_appointments_scale_with_customers() -> None:
     data = Path(__file__).parents[1] / "data"
     options = {"Today": {}, "Fewer": {"set": {"staff.tellers.attentive": 0}}}
     soon = {"behaviour.leaving.per_year": 0.95}
-    found = run(scenario_of(options, {"months": 4}, plan=plan, folder=data, set=soon), jobs=1)
+    found = run(make_scenario(options, {"months": 4}, plan=plan, folder=data, set=soon), jobs=1)
     booked = pl.col("visit_id") % (1 << 42) >= 510 << 32
     counts = dict(found.visits.filter(booked).group_by("option").len().iter_rows())
     assert 0 < counts["Fewer"] < counts["Today"]
@@ -317,7 +318,7 @@ class MachineForAll(OwnRules):
 
 
 def test_custom_rules_apply_in_the_horizon() -> None:
-    small = scenario_of(replications=1)
+    small = make_scenario(replications=1)
     ruled, plain = run(small, jobs=1, rules=MachineForAll()), run(small, jobs=1)
     served = ruled.steps.filter(pl.col("touchpoint") == "counter", pl.col("outcome") == "served")
     after = ruled.steps.filter(pl.col("touchpoint") == "machine")
@@ -351,7 +352,7 @@ def everything(tmp_path: Path) -> Scenario:
         "Opens": {"set": {"market.rivals.New.opens": "2027-02-10"}},
     }
     market = {**BRANCHES, "rivals": rivals, "network": {"file": "ties.csv"}, "heard": 0.1}
-    return scenario_of(options, market, booked, tmp_path)
+    return make_scenario(options, market, booked, tmp_path)
 
 
 @pytest.mark.slow

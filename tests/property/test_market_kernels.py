@@ -10,15 +10,15 @@ import numpy as np
 import pytest
 from hypothesis import given, settings, strategies as st
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.support.market.networks import of_pairs
+from tests.support.market.networks import build_network
 from tests.support.market.small_markets import (
+    audience_size_quantile,
     behaviour_with,
-    move_model_of,
+    make_move_model,
+    make_state,
+    make_visits,
     others,
     scored_market,
-    state_of,
-    told_quantile,
-    visits_of,
 )
 
 from journeysim.branch import RandomStreams
@@ -42,7 +42,7 @@ from journeysim.market.projection.replication import project_options
 from journeysim.market.word_of_mouth import CombinedExposures, update_reputation
 
 PEOPLE, BANKS = 60, 3
-LUCK = RandomStreams(3, 0)
+STREAMS = RandomStreams(3, 0)
 UNIT = st.floats(-1, 1)
 BANK_FIELDS = ("heard", "known", "memory")
 
@@ -51,7 +51,7 @@ BANK_FIELDS = ("heard", "known", "memory")
 def states(draw: st.DrawFn) -> State:
     """Draw a varied population from a single seed, because thousands of Hypothesis draws would be slow."""
     random = np.random.default_rng(draw(st.integers(0, 10_000)))
-    state = state_of(random.integers(0, BANKS, PEOPLE).tolist(), BANKS)
+    state = make_state(random.integers(0, BANKS, PEOPLE).tolist(), BANKS)
     extreme = draw(st.booleans())
     for name in ("satisfaction", "heard"):
         array = getattr(state, name)
@@ -69,7 +69,7 @@ def states(draw: st.DrawFn) -> State:
 
 
 @st.composite
-def heard_stories(draw: st.DrawFn) -> CombinedExposures:
+def exposures(draw: st.DrawFn) -> CombinedExposures:
     random = np.random.default_rng(draw(st.integers(0, 10_000)))
     count = draw(st.sampled_from([0, 1, 30, 2000]))
     return CombinedExposures(
@@ -100,13 +100,13 @@ def assert_equal_states(one: State, other: State) -> None:
         assert_array_equal(getattr(one, f.name), getattr(other, f.name), err_msg=f.name)
 
 
-WILD = st.one_of(st.floats(0, 1e-6), st.floats(0, 3), st.sampled_from([0.0, 50.0, 1e3, 1e6]))
+EXTREME = st.one_of(st.floats(0, 1e-6), st.floats(0, 3), st.sampled_from([0.0, 50.0, 1e3, 1e6]))
 SHARE = st.one_of(st.floats(0, 1), st.sampled_from([0.0, 1.0]))
 BELOW_ONE = st.one_of(st.floats(0, 0.999999), st.sampled_from([0.0, 0.12]))
 
 
 @settings(max_examples=60)
-@given(states(), heard_stories(), BELOW_ONE, BELOW_ONE, SHARE)
+@given(states(), exposures(), BELOW_ONE, BELOW_ONE, SHARE)
 def test_reputation_stays_within_bounds(
     state: State, heard: CombinedExposures, strong: float, weak: float, fading: float
 ) -> None:
@@ -116,7 +116,7 @@ def test_reputation_stays_within_bounds(
 
 
 @settings(max_examples=40)
-@given(states(), heard_stories(), st.randoms(use_true_random=False))
+@given(states(), exposures(), st.randoms(use_true_random=False))
 def test_exposure_order_does_not_affect_reputation(
     state: State, heard: CombinedExposures, random: Any
 ) -> None:
@@ -137,7 +137,7 @@ def test_exposure_order_does_not_affect_reputation(
 
 
 @settings(max_examples=40)
-@given(states(), heard_stories(), st.integers(0, 1999))
+@given(states(), exposures(), st.integers(0, 1999))
 def test_reputation_is_monotonic_in_exposures(state: State, heard: CombinedExposures, which: int) -> None:
     rules = behaviour_with().hearing
     if heard.first_hand_count == 0:
@@ -166,7 +166,7 @@ def test_reputation_is_monotonic_in_exposures(state: State, heard: CombinedExpos
 
 @settings(max_examples=60)
 @given(states(), st.lists(st.tuples(st.integers(0, PEOPLE - 1), UNIT, UNIT), min_size=1, max_size=80), SHARE,
-       SHARE, WILD, SHARE)  # fmt: skip
+       SHARE, EXTREME, SHARE)  # fmt: skip
 def test_satisfaction_and_memory_stay_within_bounds(
     state: State,
     lived: list[tuple[int, float, float]],
@@ -182,9 +182,9 @@ def test_satisfaction_and_memory_stay_within_bounds(
     )
     person, score, other = (list(column) for column in zip(*lived, strict=True))
     harm = np.abs([score, other, score])
-    visits = visits_of(person, score, state.bank[person].tolist(), harm)
+    visits = make_visits(person, score, state.bank[person].tolist(), harm)
     before = state.copy()
-    update_satisfaction(state, visits, behaviour, np.full(BANKS, left), LUCK)
+    update_satisfaction(state, visits, behaviour, np.full(BANKS, left), STREAMS)
     assert (np.abs(state.satisfaction) <= 1).all()
     assert ((state.memory >= 0) & (state.memory <= 1)).all()
     untouched = np.setdiff1d(np.arange(PEOPLE), person)
@@ -202,14 +202,14 @@ def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, sc
     number_now = np.argsort(order)
     person = random.integers(0, PEOPLE, PEOPLE)
     # Draws are keyed by draw id, which is unchanged, so renumbering a visitor does not change them.
-    visits = visits_of(person.tolist(), score, state.bank[person].tolist(), np.abs([score] * 3))
+    visits = make_visits(person.tolist(), score, state.bank[person].tolist(), np.abs([score] * 3))
     renamed = replace(visits, person=number_now[person])
     behaviour = behaviour_with()
     one, other = state.copy(), permuted(state, order)
     left = np.full(BANKS, 0.5)
     assert_array_equal(
-        update_satisfaction(one, visits, behaviour, left, LUCK),
-        update_satisfaction(other, renamed, behaviour, left, LUCK),
+        update_satisfaction(one, visits, behaviour, left, STREAMS),
+        update_satisfaction(other, renamed, behaviour, left, STREAMS),
     )
     assert_equal_states(permuted(one, order), other)
     listener = random.integers(0, PEOPLE, 50)
@@ -221,8 +221,10 @@ def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, sc
     assert_equal_states(permuted(one, order), other)
     ties = np.unique(np.sort(random.integers(0, PEOPLE, (80, 2)), axis=1), axis=0)
     ties = ties[ties[:, 0] != ties[:, 1]].astype(np.int32)
-    network = of_pairs(PEOPLE, ties[:, 0], ties[:, 1])
-    moved = of_pairs(PEOPLE, number_now[ties[:, 0]].astype(np.int32), number_now[ties[:, 1]].astype(np.int32))
+    network = build_network(PEOPLE, ties[:, 0], ties[:, 1])
+    moved = build_network(
+        PEOPLE, number_now[ties[:, 0]].astype(np.int32), number_now[ties[:, 1]].astype(np.int32)
+    )
     felt = compute_contagion(one, network, 9, behaviour.leaving)
     assert_allclose(compute_contagion(other, moved, 9, behaviour.leaving), felt[order], rtol=1e-12)
     usual = ChurnCalibration(np.ones(BANKS), np.ones((BANKS, 1)))
@@ -234,7 +236,16 @@ def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, sc
 
 
 @settings(max_examples=40)
-@given(states(), WILD, WILD, WILD, WILD, WILD, BELOW_ONE, st.lists(UNIT, min_size=BANKS, max_size=BANKS))
+@given(
+    states(),
+    EXTREME,
+    EXTREME,
+    EXTREME,
+    EXTREME,
+    EXTREME,
+    BELOW_ONE,
+    st.lists(UNIT, min_size=BANKS, max_size=BANKS),
+)
 def test_extreme_parameters_give_valid_probabilities(
     state: State,
     by_harm: float,
@@ -270,7 +281,7 @@ def test_extreme_parameters_give_valid_probabilities(
         assert np.isfinite(numbers).all()
         assert (numbers >= 0).all()
     assert (found.voluntary + found.involuntary <= 1 + 1e-12).all()
-    model = move_model_of(state, banks=banks, usual=usual, leaving=rules.leaving, choosing=rules.choosing)
+    model = make_move_model(state, banks=banks, usual=usual, leaving=rules.leaving, choosing=rules.choosing)
     probabilities = model.compute_probabilities()
     assert (probabilities.churn.sum(axis=0) <= 1 + 1e-12).all()
     for choice in (probabilities.switcher_choice, probabilities.newcomer_choice):
@@ -282,16 +293,16 @@ def test_extreme_parameters_give_valid_probabilities(
         assert (np.abs(constants) <= 20).all()
 
 
-@given(WILD, WILD, st.lists(st.floats(1e-9, 1 - 1e-9), min_size=1, max_size=20))
+@given(EXTREME, EXTREME, st.lists(st.floats(1e-9, 1 - 1e-9), min_size=1, max_size=20))
 def test_people_told_is_monotonic_in_the_mean(mean: float, more: float, u: list[float]) -> None:
     numbers = np.array(u)
-    fewer, many = (told_quantile(numbers, found, 0.6) for found in (mean, mean + more))
+    fewer, many = (audience_size_quantile(numbers, found, 0.6) for found in (mean, mean + more))
     assert (fewer <= many).all()
     assert ((fewer >= 0) & (many <= 1000)).all()
-    assert (np.diff(told_quantile(np.sort(numbers), mean, 0.6)) >= 0).all()
+    assert (np.diff(audience_size_quantile(np.sort(numbers), mean, 0.6)) >= 0).all()
 
 
-WILDLY: dict[str, dict[str, Any]] = {
+EXTREME_BEHAVIOURS: dict[str, dict[str, Any]] = {
     "everybody tells everybody": {"telling__probability": 1.0, "telling__told_bad": 100.0,
                                   "telling__relay": 30.0},
     "the media reach all": {"complaints__grumble": 0.0, "complaints__complain": 0.0, "complaints__media": 1.0,
@@ -306,10 +317,10 @@ WILDLY: dict[str, dict[str, Any]] = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("name", list(WILDLY))
+@pytest.mark.parametrize("name", list(EXTREME_BEHAVIOURS))
 @pytest.mark.filterwarnings("error")
 def test_projection_survives_extreme_behaviour(name: str) -> None:
-    behaviour = behaviour_with(**WILDLY[name])
+    behaviour = behaviour_with(**EXTREME_BEHAVIOURS[name])
     market = replace(
         scored_market(ScoreDistribution(0.0, 0.8), ScoreDistribution(0.2, 2.0), months=2), burn_in_months=1
     )

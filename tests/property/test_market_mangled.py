@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from tests.property.test_behaviour_mangled import NUMBERS, well_told
+from tests.property.test_behaviour_mangled import NUMBERS, assert_well_formed_error
 from tests.property.test_journey_mangled import spots
 from tests.support.market.small_markets import MARKET, SMALL
 
@@ -80,7 +80,7 @@ def test_mangled_market_is_accepted_or_rejected(data: st.DataObject) -> None:
     try:
         found = parse_scenario(to_yaml({"scenario": "S", "journey": SMALL} | value), "s.yaml")
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)
         return
     again = parse_scenario(to_yaml(dict(found.resolved)), "r.yaml")
     assert again.resolved == found.resolved
@@ -119,4 +119,4 @@ def test_any_market_path_is_set_or_rejected(path: str, value: Any, of_option: bo
     try:
         parse_scenario(to_yaml(data), "s.yaml")
     except InputError as error:
-        well_told(error)
+        assert_well_formed_error(error)

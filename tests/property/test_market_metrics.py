@@ -8,7 +8,7 @@ from itertools import pairwise
 import numpy as np
 import polars as pl
 import pytest
-from tests.support.market.small_markets import behaviour_with, scenario_of
+from tests.support.market.small_markets import behaviour_with, make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.customers.satisfaction import LOYALTY_TIERS
@@ -20,10 +20,10 @@ SET = {"behaviour.leaving.per_year": 0.5, "behaviour.money.served_share": 0}
 @pytest.fixture(scope="module")
 def found() -> Run:
     options = {"Today": {}, "Dearer": {"cost_per_year": COST}}
-    return run(scenario_of(options, {"months": 6}, set=SET, worlds="none"), jobs=1)
+    return run(make_scenario(options, {"months": 6}, set=SET, worlds="none"), jobs=1)
 
 
-def of(found: Run, metric: str, replication: int, scope: str = "all", name: str = "") -> float:
+def metric_value(found: Run, metric: str, replication: int, scope: str = "all", name: str = "") -> float:
     own = found.metrics.filter(
         pl.col("option") == "Today",
         pl.col("replication") == replication,
@@ -54,7 +54,7 @@ def test_metrics_aggregate_monthly_values(found: Run, replication: int) -> None:
         return months(found, metric, replication, scope, name)
 
     def whole(metric: str, scope: str = "all", name: str = "") -> float:
-        return of(found, metric, replication, scope, name)
+        return metric_value(found, metric, replication, scope, name)
 
     lost, customers = by_month("lost"), by_month("customers")
     at_start = by_month("customer_months")[0]
@@ -96,12 +96,12 @@ def test_monthly_visits_and_scores_match_steps(found: Run, replication: int) -> 
     )
     assert by_month["len"].to_list() == months(found, "visits", replication)
     assert by_month["score"].to_list() == pytest.approx(months(found, "score_sum", replication))
-    assert of(found, "score_mean", replication) == pytest.approx(visits["score"].mean())
+    assert metric_value(found, "score_mean", replication) == pytest.approx(visits["score"].mean())
     days = len(found.scenario.options[0].days)
-    assert of(found, "visits_per_day", replication) == pytest.approx(visits.height / days)
+    assert metric_value(found, "visits_per_day", replication) == pytest.approx(visits.height / days)
     bad = visits.filter(pl.col("score") < -0.2).height
     kinds = ("grumble", "complain", "media")
-    assert sum(of(found, "complaints", replication, "complaint", kind) for kind in kinds) == bad
+    assert sum(metric_value(found, "complaints", replication, "complaint", kind) for kind in kinds) == bad
 
 
 @pytest.mark.parametrize("replication", [0, 1])
@@ -114,14 +114,18 @@ def test_financial_metrics_match_hand_calculation(found: Run, replication: int) 
     }
     won = {name: sum(months(found, "acquired", replication, "segment", name)) for name in margin}
     acquisition = sum(rules.acquisition * rules.retention_share * margin[name] * won[name] for name in margin)
-    staff = of(found, "staff_cost_per_day", replication) * len(found.scenario.options[0].days)
+    staff = metric_value(found, "staff_cost_per_day", replication) * len(found.scenario.options[0].days)
     kept = rules.retention_share * sum(earned.values())
     half_a_year = 0.5
-    assert of(found, "margin_per_year", replication) == pytest.approx(sum(earned.values()) / half_a_year)
-    assert of(found, "acquisition_cost_per_year", replication) == pytest.approx(acquisition / half_a_year)
-    assert of(found, "staff_cost_per_year", replication) == pytest.approx(staff / half_a_year)
+    assert metric_value(found, "margin_per_year", replication) == pytest.approx(
+        sum(earned.values()) / half_a_year
+    )
+    assert metric_value(found, "acquisition_cost_per_year", replication) == pytest.approx(
+        acquisition / half_a_year
+    )
+    assert metric_value(found, "staff_cost_per_year", replication) == pytest.approx(staff / half_a_year)
     net = (sum(earned.values()) - kept - acquisition - staff) / half_a_year
-    assert of(found, "net_value_per_year", replication) == pytest.approx(net)
+    assert metric_value(found, "net_value_per_year", replication) == pytest.approx(net)
     assert acquisition > 0
 
 
@@ -149,12 +153,12 @@ def test_npv_extrapolates_final_rates_to_three_years(found: Run, replication: in
         sum((begin + timedelta(days=k)).weekday() < 2 for k in range((end - begin).days))
         for begin, end in pairwise(first)
     ]
-    staff = of(found, "staff_cost_per_year", replication) / 2
+    staff = metric_value(found, "staff_cost_per_year", replication) / 2
     today = (1 + rules.discount) ** (-np.arange(1, 37) / 12)
     overtime = staff / (240 * sum(days[:6]))
     assert 1 <= overtime < 1.2
     cash -= 240 * np.array(days) * overtime
-    assert of(found, "worth_3_years", replication) == pytest.approx((cash * today).sum(), rel=1e-4)
+    assert metric_value(found, "worth_3_years", replication) == pytest.approx((cash * today).sum(), rel=1e-4)
 
 
 def test_option_cost_affects_only_financial_metrics(found: Run) -> None:

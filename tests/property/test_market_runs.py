@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 from numpy.testing import assert_allclose
 from polars.testing import assert_frame_equal
-from tests.support.market.small_markets import MARKET, scenario_of
+from tests.support.market.small_markets import MARKET, make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.records import format_flow_name
@@ -26,7 +26,7 @@ OPTIONS: dict[str, Any] = {
 }
 
 
-def metrics_of(found: Run, *options: str) -> pl.DataFrame:
+def sorted_metrics(found: Run, *options: str) -> pl.DataFrame:
     """Return the metrics of the given options in a canonical order."""
     order = ["option", "replication", "scope", "name", "metric", "month"]
     wanted = options or tuple(option.name for option in found.options)
@@ -35,12 +35,12 @@ def metrics_of(found: Run, *options: str) -> pl.DataFrame:
 
 @pytest.fixture(scope="module")
 def plain() -> Run:
-    return run(scenario_of(OPTIONS), jobs=1)
+    return run(make_scenario(OPTIONS), jobs=1)
 
 
 def test_network_has_no_effect_without_word_of_mouth() -> None:
     tied, alone = (
-        run(scenario_of(market={"network": network}, set=SILENT), jobs=1)
+        run(make_scenario(market={"network": network}, set=SILENT), jobs=1)
         for network in ({"small_world": {"ties": 8, "rewire": 0.25}}, "none")
     )
     assert_frame_equal(tied.metrics, alone.metrics, check_exact=True)
@@ -59,27 +59,27 @@ def test_unchanged_option_differs_by_exactly_zero(plain: Run) -> None:
 
 def test_options_do_not_affect_each_other(plain: Run) -> None:
     fewer = dict(reversed(list(OPTIONS.items())[:2]))
-    found = run(scenario_of(fewer, baseline="Today"), jobs=1)
-    assert_frame_equal(metrics_of(found), metrics_of(plain, "Today", "More"), check_exact=True)
+    found = run(make_scenario(fewer, baseline="Today"), jobs=1)
+    assert_frame_equal(sorted_metrics(found), sorted_metrics(plain, "Today", "More"), check_exact=True)
 
 
 @pytest.mark.slow
 def test_number_of_jobs_does_not_affect_results(plain: Run) -> None:
-    found = run(scenario_of(OPTIONS), jobs=2)
+    found = run(make_scenario(OPTIONS), jobs=2)
     assert_frame_equal(found.metrics, plain.metrics, check_exact=True)
     assert_frame_equal(found.steps, plain.steps, check_exact=True)
 
 
 def test_rival_order_does_not_affect_results(plain: Run) -> None:
     turned = {"rivals": dict(reversed(list(MARKET["rivals"].items())))}
-    one, other = metrics_of(plain), metrics_of(run(scenario_of(OPTIONS, turned), jobs=1))
+    one, other = sorted_metrics(plain), sorted_metrics(run(make_scenario(OPTIONS, turned), jobs=1))
     keys = ["option", "replication", "scope", "name", "metric", "month"]
     assert_frame_equal(one.select(keys), other.select(keys))
     # The match is not exact: sums over banks are reordered, and the warm-up calibrates to 1e-6.
     assert_frame_equal(one, other, check_exact=False, rel_tol=1e-6, abs_tol=1e-6)
     counts = pl.col("metric").is_in(["visits", "told_bad"])
     assert_frame_equal(one.filter(counts), other.filter(counts), check_exact=True)
-    banks = [bank.name for bank in scenario_of(OPTIONS, turned).options[0].market.banks]  # type: ignore[union-attr]
+    banks = [bank.name for bank in make_scenario(OPTIONS, turned).options[0].market.banks]  # type: ignore[union-attr]
     assert banks == ["", "Rival B", "Rival A"]
 
 

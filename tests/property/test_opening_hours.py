@@ -8,7 +8,7 @@ from itertools import groupby
 import numpy as np
 from hypothesis import given, strategies as st
 from numpy.testing import assert_allclose
-from tests.support.branch.days import journey_of, one_queue
+from tests.support.branch.days import make_journey, one_queue
 
 from journeysim.branch import ExpectedVisits, plan_day
 from journeysim.units import REFERENCE_MONDAY, to_ticks
@@ -44,7 +44,7 @@ def open_every_day(hours: str) -> dict[str, object]:
 def test_met_and_missed_visits_sum_to_usual_demand(
     usual: tuple[list[bool], str], now: tuple[list[bool], str]
 ) -> None:
-    maps = [journey_of(open_every_day(hours)) for _, hours in (usual, now)]
+    maps = [make_journey(open_every_day(hours)) for _, hours in (usual, now)]
     visits = ExpectedVisits.between(maps[0], maps[1], WEEK, 0.8)
     both = np.array(usual[0]) & np.array(now[0])
     assert_allclose(visits.usual, 7 * RATES[usual[0]].sum())
@@ -58,7 +58,7 @@ def test_met_and_missed_visits_sum_to_usual_demand(
 def test_paid_time_and_arrivals_match_opening_hours(opening: tuple[list[bool], str]) -> None:
     """Staff are paid, and customers arrive, only while the branch is open."""
     is_open, hours = opening
-    plan = plan_day(journey_of(open_every_day(hours)), REFERENCE_MONDAY)
+    plan = plan_day(make_journey(open_every_day(hours)), REFERENCE_MONDAY)
     assert plan is not None
     assert plan.sum_paid_ticks(0) == 2 * to_ticks(60) * sum(is_open)
     assert_allclose(plan.cumulative_arrivals[1][-1], RATES[is_open].sum())

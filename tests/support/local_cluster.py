@@ -17,7 +17,7 @@ SCHEDULER = ("scheduler", "--host", "127.0.0.1", "--port", "0", "--no-dashboard"
 WORKER = ("worker", "--host", "127.0.0.1", "--nthreads", "1", "--no-dashboard", "--no-nanny")
 
 
-class DaskHere:
+class LocalDaskCluster:
     """Context manager that starts and stops the processes of a local cluster.
 
     Parameters
@@ -79,9 +79,9 @@ class DaskHere:
             )
 
 
-def wait_until(has_come: Callable[[], bool], seconds: float = 120) -> None:
+def wait_until(condition: Callable[[], bool], seconds: float = 120) -> None:
     """Poll a condition until it is true, failing after a timeout."""
     deadline = time.monotonic() + seconds
-    while not has_come():
+    while not condition():
         assert time.monotonic() < deadline
         time.sleep(0.02)

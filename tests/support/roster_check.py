@@ -26,7 +26,7 @@ def spans_by_name(
     return works
 
 
-def broken(journey: Journey, first: date) -> set[tuple[str, str]]:
+def find_violations(journey: Journey, first: date) -> set[tuple[str, str]]:
     """Return the rules that a week's roster violates, each with the employee or date concerned."""
     found, people, calendar = set(), journey.people, journey.calendar
     keys = min(journey.rules.keys or 1, sum(employee.keys for employee in people.values()))

@@ -145,17 +145,17 @@ def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, f
     _reach_all(data, names)
     if draw(st.integers(0, 3)):
         _drop_unused(data)
-    _accept_where_asked(data)
+    _add_acceptable_wait(data)
     if further:
         _group_lines(draw, data)
-        _start_with_people(draw, data)
-        _let_days_differ(draw, data)
+        _add_opening_queue(draw, data)
+        _add_daily_variation(draw, data)
         _occupy_servers(draw, data, segments, needs)
-        _lead_to_later_contacts(draw, data, names, segments, needs)
-        _name_outcomes(draw, data, segments, needs)
-        _let_some_come_again(draw, data, segments)
+        _add_follow_ups(draw, data, names, segments, needs)
+        _add_outcomes(draw, data, segments, needs)
+        _add_finite_population(draw, data, segments)
     if files:
-        _name_files(draw, data)
+        _add_data_files(draw, data)
     return data
 
 
@@ -385,7 +385,7 @@ def _drop_unused(data: Data) -> None:
     data["staff"] = {name: group for name, group in data["staff"].items() if group["serves"]}
 
 
-def _accept_where_asked(data: Data) -> None:
+def _add_acceptable_wait(data: Data) -> None:
     """Give a segment an acceptable wait if any queue uses balking by expected wait."""
     if any(queue.get("balk", {}).get("expected_wait") for queue in data["queues"].values()):
         first = next(iter(data["segments"].values()))
@@ -412,7 +412,7 @@ def _group_lines(draw: st.DrawFn, data: Data) -> None:
             point["queue"] = "tills"
 
 
-def _start_with_people(draw: st.DrawFn, data: Data) -> None:
+def _add_opening_queue(draw: st.DrawFn, data: Data) -> None:
     for name, queue in data["queues"].items():
         here = {name, queue.get("line_group")}
         waiting = [
@@ -425,7 +425,7 @@ def _start_with_people(draw: st.DrawFn, data: Data) -> None:
             }
 
 
-def _let_days_differ(draw: st.DrawFn, data: Data) -> None:
+def _add_daily_variation(draw: st.DrawFn, data: Data) -> None:
     if _chance(draw):
         data["arrivals"]["day_cv"] = draw(st.sampled_from([0, 0.15, 1]))
     if _chance(draw, 4):
@@ -457,7 +457,7 @@ def _occupy_servers(draw: st.DrawFn, data: Data, segments: list[str], needs: lis
                 rule["keep_server"] = True
 
 
-def _lead_to_later_contacts(
+def _add_follow_ups(
     draw: st.DrawFn, data: Data, names: list[str], segments: list[str], needs: list[str]
 ) -> None:
     """Add follow-up contacts on later days to some touchpoints."""
@@ -478,7 +478,7 @@ def _lead_to_later_contacts(
             point.setdefault("next", [{"to": "leave"}]).insert(0, rule)
 
 
-def _name_outcomes(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
+def _add_outcomes(draw: st.DrawFn, data: Data, segments: list[str], needs: list[str]) -> None:
     """Add outcomes, step costs and patience for delays to half of the maps."""
     if _chance(draw):
         return
@@ -498,7 +498,7 @@ def _name_outcomes(draw: st.DrawFn, data: Data, segments: list[str], needs: list
     data["outcomes"] = {name: outcome for name, outcome in outcomes.items() if name in {"won", *used}}
 
 
-def _let_some_come_again(draw: st.DrawFn, data: Data, segments: list[str]) -> None:
+def _add_finite_population(draw: st.DrawFn, data: Data, segments: list[str]) -> None:
     rules = [rule for point in data["touchpoints"].values() for rule in point.get("next", [])]
     if _chance(draw, 3) and not any("after" in rule for rule in rules):
         away = st.one_of(st.just({"constant": "10 min"}), families(2, 200))
@@ -510,7 +510,7 @@ def _let_some_come_again(draw: st.DrawFn, data: Data, segments: list[str]) -> No
             del data["arrivals"]["per_hour"]
 
 
-def _name_files(draw: st.DrawFn, data: Data) -> None:
+def _add_data_files(draw: st.DrawFn, data: Data) -> None:
     if _chance(draw, 4):
         # Some touchpoints take their first service time from the log.
         columns = {name: draw(st.sampled_from(["first", "second"])) for name in list(data["touchpoints"])[:3]}

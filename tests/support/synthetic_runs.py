@@ -25,11 +25,11 @@ journey:
   touchpoints:
     counter: {stage: Transact, queue: line, service: {gamma: {mean: 4 min, cv: 0.7}}}
 """
-OF_BRANCH = {
+BRANCH_METRICS = {
     "visits_per_day": 300, "wait_within_target_fraction": 0.86, "reneged_fraction": 0.04, "wait_p90_min": 12,
     "closed_fraction": 0, "good_visits_fraction": 0.8, "staff_cost_per_day": 1000, "wait_mean_min": 4,
 }  # fmt: skip
-OF_MARKET = {
+MARKET_METRICS = {
     "customers_end": 12_000, "staff_cost_per_year": 1.4e6, "worth_3_years": 43e6, "margin_per_year": 2e7,
     "satisfied_fraction": 0.8,
 }  # fmt: skip
@@ -44,7 +44,7 @@ for hour, in_time in (("09:00", 0.95), ("12:30", 0.7), ("13:00", 0.78)):
 REASONS = {"reason/indifferent_staff/lost": 900, "reason/waiting/lost": 100, "reason/moved/lost": 500}
 
 
-def made_run(
+def make_run(
     options: str,
     changes: Mapping[str, Mapping[str, tuple[float, float] | list[float]]],
     *,
@@ -66,19 +66,19 @@ def made_run(
     text = f"{MAP}{market}replications: {replications}\noptions:\n{options}"
     scenario = parse_scenario(text, "lunch.yaml")
     usual = dict.fromkeys((metric for found in changes.values() for metric in found), 0.0)
-    usual |= OF_BRANCH | PARTS | (OF_MARKET | REASONS if months else {})
+    usual |= BRANCH_METRICS | PARTS | (MARKET_METRICS | REASONS if months else {})
     rows = []
     for place, option in enumerate(scenario.options):
         for path, value in usual.items():
             change = changes.get(option.name, {}).get(path, (0.0, 0.0))
             scope, name, metric = path.split("/") if "/" in path else ("all", "", path)
             for number in range(replications):
-                luck = 0.01 * value * (number % 3 - 1)
+                noise = 0.01 * value * (number % 3 - 1)
                 up = number % 2 if place % 2 else number < replications / 2
                 own = (
                     change[number] if isinstance(change, list) else change[0] + change[1] * (1 if up else -1)
                 )
-                rows.append((option.name, number, scope, name, metric, 0, value + luck + own))
+                rows.append((option.name, number, scope, name, metric, 0, value + noise + own))
     for name, values in (worlds or {}).items():
         first = scenario.options[0].name
         rows += [

@@ -7,7 +7,13 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.branch.days import arrivals_of, batch_of, changed, journey_of, one_queue
+from tests.support.branch.days import (
+    changed,
+    make_journey,
+    one_queue,
+    simulate_arrivals,
+    simulate_single_batch,
+)
 
 from journeysim.branch import ArrivalArrays
 from journeysim.units import TICKS_PER_MINUTE
@@ -20,7 +26,7 @@ MEAN = 60
 def counts(cv: float, **changes: Any) -> tuple[np.ndarray, ArrivalArrays]:
     """Return the number of arrivals on each day and the arrivals themselves."""
     data = one_queue(**{"arrivals": {"per_hour": 30, "day_cv": cv}} | changes)
-    arrivals = arrivals_of(journey_of(data), DAYS, seed=3)
+    arrivals = simulate_arrivals(make_journey(data), DAYS, seed=3)
     return np.bincount(arrivals.day, minlength=DAYS), arrivals
 
 
@@ -80,7 +86,8 @@ def test_higher_demand_keeps_the_daily_factors() -> None:
 
 def test_zero_day_cv_leaves_arrivals_unchanged() -> None:
     plain, even = (
-        arrivals_of(journey_of(one_queue(arrivals={"per_hour": 30} | cv)), 20) for cv in ({}, {"day_cv": 0})
+        simulate_arrivals(make_journey(one_queue(arrivals={"per_hour": 30} | cv)), 20)
+        for cv in ({}, {"day_cv": 0})
     )
     assert np.array_equal(plain.tick, even.tick)
     assert np.array_equal(plain.visit_id, even.visit_id)
@@ -109,7 +116,7 @@ def broken() -> tuple[np.ndarray, np.ndarray]:
             },
         },
     )
-    batch = batch_of(journey_of(data), 1500, seed=9)
+    batch = simulate_single_batch(make_journey(data), 1500, seed=9)
     minutes = np.arange(0, 120, 0.5) + 1 / 7
     ticks = batch.plan.day.opens + (minutes * TICKS_PER_MINUTE).astype(np.int64)
     up = [

@@ -13,7 +13,7 @@ import numpy as np
 import pytest
 from scipy.linalg import expm
 from tests.conftest import ROOT
-from tests.support.branch.days import MONDAY, changed, journey_of
+from tests.support.branch.days import MONDAY, changed, make_journey
 from tests.support.branch.markov_network import PriorityClass, network_day, priority_day
 
 from journeysim.branch import list_open_days, simulate_replication
@@ -45,7 +45,7 @@ def counter(mean: str, **others: Any) -> dict[str, Any]:
 
 def assert_agrees(data: dict[str, Any], days: int, truth: Truth, precision: float = 0.01) -> None:
     """Simulate ``days`` days per replication and check each metric against its value in ``truth``."""
-    journey = journey_of(data)
+    journey = make_journey(data)
     found: dict[tuple[str, str, str], list[float]] = {key: [] for key in truth}
     for replication in range(REPLICATIONS):
         result = simulate_replication(
@@ -69,15 +69,15 @@ def assert_agrees(data: dict[str, Any], days: int, truth: Truth, precision: floa
         )
 
 
-def of_all(**metrics: float) -> Truth:
+def overall_truth(**metrics: float) -> Truth:
     """Return the expected values of metrics that cover all visits."""
     return {("all", "", name): value for name, value in metrics.items()}
 
 
-def of_day(day: QueueDay) -> Truth:
+def day_truth(day: QueueDay) -> Truth:
     """Return the expected metrics of all visits from the exact solution for a single-queue day."""
     waits = day.day
-    return of_all(
+    return overall_truth(
         wait_mean_min=waits.wait_mean_min,
         waited_fraction=waits.waited_fraction,
         queue_length_mean=waits.queue_length_mean,
@@ -92,7 +92,7 @@ def test_single_server_queue() -> None:
         staff={"tellers": {"count": 1, "serves": ["line"]}},
         touchpoints={"counter": counter("4 min")},
     )
-    assert_agrees(data, 400, of_day(day))
+    assert_agrees(data, 400, day_truth(day))
 
 
 def test_n_policy_server_starts_when_four_are_waiting() -> None:
@@ -106,7 +106,7 @@ def test_n_policy_server_starts_when_four_are_waiting() -> None:
         staff={"tellers": {"count": 1, "serves": [{"line": {"from_length": length}}]}},
         touchpoints={"counter": counter("4 min")},
     )
-    assert_agrees(data, 80, of_all(wait_mean_min=60 * wait_h, utilisation=load))
+    assert_agrees(data, 80, overall_truth(wait_mean_min=60 * wait_h, utilisation=load))
 
 
 def test_many_server_queue() -> None:
@@ -114,13 +114,13 @@ def test_many_server_queue() -> None:
     data = eight_hours(
         staff={"tellers": {"count": 5, "serves": ["line"]}}, touchpoints={"counter": counter("5 min")}
     )
-    assert_agrees(data, 120, of_day(day))
+    assert_agrees(data, 120, day_truth(day))
 
 
 def test_limited_queue() -> None:
     day = queue_day([Period(8, 40, 3)], 6.0, waiting_places=4)
     data = eight_hours(staff={"tellers": {"count": 3, "serves": ["line"]}}, queues={"line": {"capacity": 4}})
-    assert_agrees(data, 80, of_day(day) | of_all(rejected_fraction=day.day.rejected_fraction))
+    assert_agrees(data, 80, day_truth(day) | overall_truth(rejected_fraction=day.day.rejected_fraction))
 
 
 # Mean wait, probability of waiting and abandonment probability over 8 hours from an empty start, with 40
@@ -139,7 +139,7 @@ def test_erlang_a(servers: int, wait_min: float, waited: float, gave_up: float, 
         segments={"all": {"share": 1, "patience": {"exponential": {"mean": "21 min"}}}},
         staff={"tellers": {"count": servers, "serves": ["line"]}},
     )
-    truth = of_day(day) | of_all(
+    truth = day_truth(day) | overall_truth(
         reneged_fraction=day.day.reneged_fraction, wait_served_mean_min=day.day.wait_served_mean_min
     )
     assert_agrees(data, days, truth)
@@ -156,7 +156,7 @@ def test_general_service(service: dict[str, Any], cv: float) -> None:
         staff={"tellers": {"count": 1, "serves": ["line"]}},
         touchpoints={"counter": {"stage": "T", "queue": "line", "service": service}},
     )
-    truth = of_all(wait_mean_min=day.wait_mean_min, waited_fraction=day.waited_fraction)
+    truth = overall_truth(wait_mean_min=day.wait_mean_min, waited_fraction=day.waited_fraction)
     assert_agrees(data, 200 if cv == 0 else 500, truth)
 
 
@@ -189,7 +189,7 @@ def test_wrap_up_and_held_server_extend_the_service_time(
         arrivals={"per_hour": 9}, staff={"tellers": {"count": 1, "serves": ["line"]}}, touchpoints=points
     )
     day = single_server_day(8, 9, mean, cv)
-    truth = of_all(wait_mean_min=day.wait_mean_min, waited_fraction=day.waited_fraction)
+    truth = overall_truth(wait_mean_min=day.wait_mean_min, waited_fraction=day.waited_fraction)
     assert_agrees(data, days, truth)
 
 
@@ -249,7 +249,7 @@ def test_network_with_feedback() -> None:
         ("touchpoint", name, "visits_per_day"): node.steps_mean
         for name, node in zip(("counter", "adviser"), day.nodes, strict=True)
     }
-    assert_agrees(data, 140, truth | steps | of_all(wait_mean_min=day.wait_mean_min))
+    assert_agrees(data, 140, truth | steps | overall_truth(wait_mean_min=day.wait_mean_min))
 
 
 def machine_repair(machines: int, mechanics: int, hours: float) -> Truth:
@@ -260,22 +260,22 @@ def machine_repair(machines: int, mechanics: int, hours: float) -> Truth:
     queues.
     """
     broken = np.arange(machines + 1)
-    breaks, mended = (machines - broken) / 5, np.minimum(broken, mechanics)
-    rates = np.diag(breaks[:-1], 1) + np.diag(mended[1:], -1) - np.diag(breaks + mended)
+    breaks, in_repair = (machines - broken) / 5, np.minimum(broken, mechanics)
+    rates = np.diag(breaks[:-1], 1) + np.diag(in_repair[1:], -1) - np.diag(breaks + in_repair)
     if np.isinf(hours):
         share = np.linalg.lstsq(np.vstack([rates.T, np.ones_like(breaks)]), np.eye(machines + 2)[-1])[0]
     else:
         nothing = np.zeros_like(rates)
         share = expm(np.block([[rates, np.eye(machines + 1)], [nothing, nothing]]) * hours)[0, machines + 1 :]
         share /= hours
-    waiting, breaks_an_hour = share @ (broken - mended), share @ breaks
-    truth = of_all(
+    waiting, breaks_an_hour = share @ (broken - in_repair), share @ breaks
+    truth = overall_truth(
         away_fraction=share @ (machines - broken) / machines,
-        utilisation=share @ mended / mechanics,
+        utilisation=share @ in_repair / mechanics,
         queue_length_mean=waiting,
         visits_per_day=breaks_an_hour * min(hours, 24),
     )
-    return truth | (of_all(wait_mean_min=60 * waiting / breaks_an_hour) if np.isinf(hours) else {})
+    return truth | (overall_truth(wait_mean_min=60 * waiting / breaks_an_hour) if np.isinf(hours) else {})
 
 
 def workshop(machines: int, mechanics: int, **changes: Any) -> dict[str, Any]:
@@ -314,7 +314,7 @@ def test_time_varying_arrival_rates_and_rosters() -> None:
         arrivals={"per_hour": {"09:00": 24, "10:30": 60, "12:30": 30}},
         staff={"tellers": {"count": {"09:00": 3, "10:30": 5, "12:30": 3, "16:00": 0}, "serves": ["line"]}},
     )
-    truth = of_day(day) | of_all(
+    truth = day_truth(day) | overall_truth(
         reneged_fraction=day.day.reneged_fraction,
         rejected_fraction=day.day.rejected_fraction,
         visits_per_day=day.day.arrivals_mean,

@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from tests.support.market.claims import Outcome, Town, assert_share
 from tests.support.market.monthly_trace import Month
-from tests.support.market.reference_market import Pool, second_market
+from tests.support.market.reference_market import Pool, simulate_reference_market
 
 from journeysim.market import OURS
 
@@ -78,7 +78,7 @@ def watched_customers(outcome: Outcome, number: int, year: tuple[Month, ...]) ->
     return known.with_columns(risk=pl.Series(within))
 
 
-def odds_of_leaving(town: Town) -> tuple[float, float]:
+def churn_odds_ratios(town: Town) -> tuple[float, float]:
     """Return the churn odds ratios for always versus never abandoning, and per minute of mean wait.
 
     The second comes from a logistic regression that controls for the abandonment rate and the number of
@@ -101,12 +101,12 @@ def odds_of_leaving(town: Town) -> tuple[float, float]:
 
 def test_effect_of_waiting_on_churn_matches_call_centre_study(city: Town) -> None:
     """The study found odds ratios of 1.4 to 2.5 for always abandoning and 0.96 to 1.14 per minute."""
-    gave_up, minute = odds_of_leaving(city)
+    gave_up, minute = churn_odds_ratios(city)
     assert 1.4 < gave_up < 2.5
     assert 0.96 < minute < 1.14
 
 
-def pool_of(town: Town, segment: int) -> Pool:
+def build_visit_pool(town: Town, segment: int) -> Pool:
     """Return one segment's visits to our bank in the first replication."""
     of, months = town.today.projected[0].option_state.layout.segment, town.watched[0]
     visits = [(month.visits, of[month.visits.person] == segment) for month in months]
@@ -119,8 +119,8 @@ def pool_of(town: Town, segment: int) -> Pool:
 def test_independent_market_implementation_agrees(city: Town) -> None:
     """A NumPy model given the same visits has the same retention, satisfaction and word of mouth."""
     of = city.today.projected[0].option_state.layout.segment
-    pools, vip = [pool_of(city, 0), pool_of(city, 1)], float(of.mean())
-    found = second_market(pools, [1 - vip, vip], of.size, seed=3)
+    pools, vip = [build_visit_pool(city, 0), build_visit_pool(city, 1)], float(of.mean())
+    found = simulate_reference_market(pools, [1 - vip, vip], of.size, seed=3)
     today = city.today
     assert found["retained"] == pytest.approx(today.mean("retained_fraction"), abs=0.015)
     assert found["satisfied"] == pytest.approx(today.mean("satisfied_fraction"), abs=0.02)

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.support.branch.days import MONDAY, journey_of, one_queue
+from tests.support.branch.days import MONDAY, make_journey, one_queue
 
 from journeysim.branch import (
     RandomStreams,
@@ -55,7 +55,7 @@ def sums_by_day(batch: SimulatedDays) -> np.ndarray:
 
 def values_by_experiment() -> np.ndarray:
     """Return values by experiment, replication and metric; experiment d is day d of each replication."""
-    journey = journey_of(MAP)
+    journey = make_journey(MAP)
     days = list_open_days(journey, MONDAY, EXPERIMENTS, ())
     values = []
     for replication in range(REPLICATIONS):

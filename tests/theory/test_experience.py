@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from scipy.special import stdtrit
 from tests.conftest import ROOT
-from tests.support.branch.days import MONDAY, journey_of, one_queue
+from tests.support.branch.days import MONDAY, make_journey, one_queue
 from tests.support.branch.worked_visits import PLAIN, rules
 
 from journeysim.branch import list_open_days
@@ -41,9 +41,9 @@ def assert_within(found: np.ndarray, truth: float, precision: float) -> None:
     assert abs(found.mean() - truth) < half
 
 
-def at_once(**changes: Any) -> Journey:
+def branch_without_waits(**changes: Any) -> Journey:
     """Return a branch with enough tellers that no customer waits."""
-    return journey_of(one_queue(staff__tellers__count=60, arrivals__per_hour=100, **changes))
+    return make_journey(one_queue(staff__tellers__count=60, arrivals__per_hour=100, **changes))
 
 
 def shape_mean(kano: str, low: float, high: float) -> float:
@@ -58,7 +58,7 @@ def shape_mean(kano: str, low: float, high: float) -> float:
 @pytest.mark.parametrize("kano", ["linear", "attractive", "must_be"])
 @pytest.mark.parametrize("attentive", [0.0, 0.8, 1.0])
 def test_mean_score_of_an_encounter(kano: str, attentive: float) -> None:
-    journey = at_once(staff__tellers__attentive=attentive, touchpoints__counter__kano=kano)
+    journey = branch_without_waits(staff__tellers__attentive=attentive, touchpoints__counter__kano=kano)
     experience = rules(**PLAIN)
     ends = getattr(experience.encounters, kano)
     share = attentive * shape_mean(kano, *ATTENTIVE) + (1 - attentive) * shape_mean(kano, *INDIFFERENT)
@@ -69,7 +69,7 @@ def test_mean_score_of_an_encounter(kano: str, attentive: float) -> None:
 
 def test_mean_score_of_a_visit_without_a_wait() -> None:
     """The peak is the wait score, unless a bad encounter outweighs the wait."""
-    journey = at_once(staff__tellers__attentive=0.8)
+    journey = branch_without_waits(staff__tellers__attentive=0.8)
     results = replications(journey, rules(**PLAIN), 4)
     wait = math.tanh(1.0)
     assert values(results, "touchpoint", "wait_score_mean") == pytest.approx(wait, abs=1e-6)
@@ -93,13 +93,13 @@ def test_good_visit_share_and_nps_match_normal_distribution() -> None:
     def above(limit: float) -> float:
         return 0.5 * math.erfc((limit - 0.2) / 0.25 / math.sqrt(2))
 
-    results = replications(at_once(), experience, 2)
+    results = replications(branch_without_waits(), experience, 2)
     assert_within(values(results, "all", "good_visits_fraction"), above(0.0), 0.02)
     assert_within(values(results, "all", "visit_promoter_score"), above(0.3) - (1 - above(0.0)), 0.03)
 
 
 def test_attentive_encounter_rate_matches_the_map() -> None:
-    journey = at_once(staff__tellers__attentive=0.65)
+    journey = branch_without_waits(staff__tellers__attentive=0.65)
     sure = rules(
         **PLAIN,
         encounters__attentive={"low": 1.0, "high": 1.0},

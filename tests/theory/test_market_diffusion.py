@@ -10,7 +10,7 @@ from tests.support.market.diffusion import (
     independent_cascade,
     mean_cascade_size,
 )
-from tests.support.market.networks import of_pairs, random_regular, random_ties
+from tests.support.market.networks import build_network, random_regular, random_ties
 
 from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import small_world
@@ -20,14 +20,16 @@ from journeysim.market.network.graph import small_world
 def test_independent_cascade_on_a_random_10_regular_graph(probability, expected):
     """The mean cascade size is 1 + d p / (1 - p (d - 1))."""
     assert mean_cascade_size(10, probability) == pytest.approx(expected, abs=5e-4)
-    people, worlds = 60_000, 6
+    people, replications = 60_000, 6
     means = []
-    for world in range(worlds):
-        network = random_regular(people, 10, RandomStreams(13, world))
+    for replication in range(replications):
+        network = random_regular(people, 10, RandomStreams(13, replication))
         means.append(
-            cascade_sizes(network, np.arange(0, people, 4), probability, RandomStreams(13, world)).mean()
+            cascade_sizes(
+                network, np.arange(0, people, 4), probability, RandomStreams(13, replication)
+            ).mean()
         )
-    error = np.std(means, ddof=1) / np.sqrt(worlds)
+    error = np.std(means, ddof=1) / np.sqrt(replications)
     assert abs(np.mean(means) - expected) < 3.5 * error
     assert error < 0.02 * expected
 
@@ -43,12 +45,13 @@ def test_supercritical_cascades_have_infinite_mean_size():
 def test_final_size_on_poisson_graphs(reproduction, share):
     """S = 1 - exp(-R0 S) gives both the size and the probability of a large cascade."""
     assert final_size(reproduction) == pytest.approx(share, abs=5e-5)
-    people, worlds, ties = 20_000, 12, 8
+    people, replications, ties = 20_000, 12, 8
     sizes, starts = [], []
-    for world in range(worlds):
-        network = random_ties(people, ties, RandomStreams(14, world))
+    for replication in range(replications):
+        network = random_ties(people, ties, RandomStreams(14, replication))
         reached = (
-            cascade_sizes(network, np.arange(10), reproduction / ties, RandomStreams(14, world)) / people
+            cascade_sizes(network, np.arange(10), reproduction / ties, RandomStreams(14, replication))
+            / people
         )
         large = reached > 0.05
         starts.append(large.mean())
@@ -57,7 +60,7 @@ def test_final_size_on_poisson_graphs(reproduction, share):
     error = np.std(sizes, ddof=1) / np.sqrt(len(sizes))
     assert abs(np.mean(sizes) - share) < 3.5 * error
     # The seed's degree is also Poisson, so a large cascade has probability 1 - exp(-R0 S).
-    assert abs(np.mean(starts) - share) < 3.5 * np.std(starts, ddof=1) / np.sqrt(worlds)
+    assert abs(np.mean(starts) - share) < 3.5 * np.std(starts, ddof=1) / np.sqrt(replications)
 
 
 def test_final_size_below_and_near_the_threshold():
@@ -76,7 +79,7 @@ def test_relabelling_nodes_preserves_mean_cascade_size():
     owner = np.repeat(np.arange(2000), network.ties)
     once = owner < network.tie
     label = np.random.default_rng(5).permutation(2000)
-    renamed = of_pairs(2000, label[owner[once]], label[network.tie[once]])
+    renamed = build_network(2000, label[owner[once]], label[network.tie[once]])
     seeds = np.repeat(np.arange(2000), 10)
     here = cascade_sizes(network, seeds, 0.12, RandomStreams(15, 1)).reshape(2000, 10).mean(axis=1)
     there = cascade_sizes(renamed, label[seeds], 0.12, RandomStreams(15, 1)).reshape(2000, 10).mean(axis=1)

@@ -21,11 +21,11 @@ def clustering(network: Network) -> float:
     return float(np.mean(around / (degree * (degree - 1) / 2)))
 
 
-def pieces(network: Network) -> int:
+def count_components(network: Network) -> int:
     return int(sparse.csgraph.connected_components(matrix(network))[0])
 
 
-def goodness(seen: np.ndarray, chance: np.ndarray, count: int) -> float:
+def chi_square_p_value(seen: np.ndarray, chance: np.ndarray, count: int) -> float:
     """Return the chi-square p-value of observed counts, pooling the rare categories."""
     common = chance * count >= 10
     observed = np.append(seen[common], count - seen[common].sum())
@@ -44,7 +44,9 @@ def test_ring_lattice_clustering_matches_theory(ties):
 @pytest.mark.parametrize("rewire", [0.05, 0.25])
 def test_clustering_scales_with_cube_of_unrewired_share(rewire):
     """A triangle survives if none of its ties is rewired (Barrat & Weigt 2000)."""
-    found = [clustering(small_world(5000, 16, rewire, RandomStreams(1, world))) for world in range(6)]
+    found = [
+        clustering(small_world(5000, 16, rewire, RandomStreams(1, replication))) for replication in range(6)
+    ]
     ring = 3 * 14 / (4 * 15)
     error = np.std(found, ddof=1) / np.sqrt(len(found))
     # The cube law ignores the variation in degree, which causes an error of at most 1% here.
@@ -60,7 +62,7 @@ def test_small_world_degree_distribution_matches_theory(rewire):
     chance = np.convolve(kept, stats.poisson.pmf(numbers, 8 * rewire))[:52]
     seen = np.bincount(network.ties, minlength=60)[8:60]
     assert seen.sum() == PEOPLE
-    assert goodness(seen, chance, PEOPLE) > 1e-3
+    assert chi_square_p_value(seen, chance, PEOPLE) > 1e-3
     assert network.mean_ties == 16
 
 
@@ -77,8 +79,8 @@ def test_requested_share_of_ties_is_rewired():
 
 def test_small_worlds_are_connected():
     for rewire in (0, 0.25, 1.0):
-        assert pieces(small_world(PEOPLE, 16, rewire, RandomStreams(3, 0))) == 1
-    assert pieces(small_world(1000, 2, 0, RandomStreams(3, 0))) == 1
+        assert count_components(small_world(PEOPLE, 16, rewire, RandomStreams(3, 0))) == 1
+    assert count_components(small_world(1000, 2, 0, RandomStreams(3, 0))) == 1
 
 
 def test_scale_free_degree_distribution_matches_theory():
@@ -89,7 +91,7 @@ def test_scale_free_degree_distribution_matches_theory():
         chance = m * (m + 1) / (number * (number + 1))
         found = (network.ties >= number).mean()
         assert abs(found - chance) < 4 * np.sqrt(chance * (1 - chance) / PEOPLE) + 1e-9, number
-    assert pieces(network) == 1
+    assert count_components(network) == 1
     assert network.mean_ties == pytest.approx(16, abs=16**2 / (4 * PEOPLE) + 1e-3)
 
 
@@ -119,7 +121,9 @@ def test_block_model_has_requested_homophily():
         # Each person creates 8 ties and receives a Poisson number with mean 8.
         assert abs(ties.mean() - 16) < 4 * np.sqrt(8 / ties.size)
         assert (
-            goodness(np.bincount(ties, minlength=60)[8:60], stats.poisson.pmf(np.arange(52), 8), ties.size)
+            chi_square_p_value(
+                np.bincount(ties, minlength=60)[8:60], stats.poisson.pmf(np.arange(52), 8), ties.size
+            )
             > 1e-3
         )
 
@@ -132,15 +136,17 @@ def test_block_model_at_zero_and_full_homophily():
     )
     owner = np.repeat(segment, mixed.ties)
     assert abs((segment[mixed.tie] == owner).mean() - 0.25) < 4 * np.sqrt(2 * 0.25 * 0.75 / owner.size)
-    assert pieces(mixed) == 1
-    assert pieces(apart) == 4
+    assert count_components(mixed) == 1
+    assert count_components(apart) == 4
     assert np.all(segment[apart.tie] == np.repeat(segment, apart.ties))
 
 
 def test_random_network_degrees_are_poisson():
     network = random_ties(PEOPLE, 8, RandomStreams(6, 0))
     assert (
-        goodness(np.bincount(network.ties, minlength=40)[:40], stats.poisson.pmf(np.arange(40), 8), PEOPLE)
+        chi_square_p_value(
+            np.bincount(network.ties, minlength=40)[:40], stats.poisson.pmf(np.arange(40), 8), PEOPLE
+        )
         > 1e-3
     )
     assert network.mean_ties == 8
@@ -150,8 +156,8 @@ def test_regular_networks_are_sampled_uniformly():
     """In a 3-regular network of 30 people, each pair is tied with probability 3 / 29."""
     seen = np.zeros((30, 30))
     count = 400
-    for world in range(count):
-        seen += matrix(random_regular(30, 3, RandomStreams(7, world))).toarray()
+    for replication in range(count):
+        seen += matrix(random_regular(30, 3, RandomStreams(7, replication))).toarray()
     pairs = seen[np.triu_indices(30, 1)]
     spread = (pairs - count * 3 / 29) / np.sqrt(count * 3 / 29 * 26 / 29)
     assert np.abs(spread).max() < 4.5

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.support.market.claims import Town, assert_falls, interval, town_of
+from tests.support.market.claims import Town, assert_falls, interval, simulate_town
 
 pytestmark = pytest.mark.claims
 
@@ -34,10 +34,10 @@ OPTIONS: dict[str, object] = {
 @pytest.fixture(scope="module")
 def town() -> Town:
     """Simulate 4 replications of one year, which is enough with common random numbers."""
-    return town_of("city-branch.yaml", 4, customers=12000, months=12, options=OPTIONS)
+    return simulate_town("city-branch.yaml", 4, customers=12000, months=12, options=OPTIONS)
 
 
-def by_service(town: Town, option: str) -> np.ndarray:
+def staff_churn_share(town: Town, option: str) -> np.ndarray:
     """Return the share of churn that is caused by indifferent staff."""
     one = town.options[option]
     return one.values("lost", "reason", "indifferent_staff") / one.values("lost")
@@ -45,7 +45,7 @@ def by_service(town: Town, option: str) -> np.ndarray:
 
 def test_inattentive_staff_raise_churn_above_30_percent(town: Town) -> None:
     assert town.options["Nobody attentive"].mean("churn_per_year") > 0.3
-    assert (by_service(town, "Nobody attentive") > by_service(town, "Today") + 0.1).all()
+    assert (staff_churn_share(town, "Nobody attentive") > staff_churn_share(town, "Today") + 0.1).all()
 
 
 def test_effect_of_adding_or_removing_a_teller(town: Town) -> None:
@@ -62,14 +62,14 @@ def test_closing_costs_customers_and_money(town: Town, option: str) -> None:
 def test_flawless_branch_has_low_churn_and_none_from_service() -> None:
     """The flawless branch is the baseline, so no customer remembers worse service."""
     options: dict[str, object] = {"Today": {"set": FLAWLESS}}
-    today = town_of("city-branch.yaml", 1, customers=12000, months=12, options=options).today
+    today = simulate_town("city-branch.yaml", 1, customers=12000, months=12, options=options).today
     assert today.mean("churn_per_year") < 0.03
     assert today.mean("satisfied_fraction") > 0.95
     for reason in ("indifferent_staff", "waiting", "product"):
         assert today.mean("lost", "reason", reason) == 0, reason
 
 
-def leavers_more(attentive: float) -> np.ndarray:
+def relative_churn_increase(attentive: float) -> np.ndarray:
     """Return the relative increase in our churn when a better bank opens, by replication."""
     usual = {"score": {"mean": 0.27, "sd": 0.42}}
     rivals = {
@@ -82,7 +82,7 @@ def leavers_more(attentive: float) -> np.ndarray:
         "Today": {"set": served},
         "It opens": {"set": served | {"market.rivals.Better bank.opens": "2027-01-04"}},
     }
-    town = town_of("city-branch.yaml", 3, customers=12000, months=12, rivals=rivals, options=options)
+    town = simulate_town("city-branch.yaml", 3, customers=12000, months=12, rivals=rivals, options=options)
     return town.differences("It opens", "lost") / town.today.values("lost")
 
 
@@ -92,7 +92,7 @@ def test_better_rival_takes_most_from_well_served_customers() -> None:
     Where service is poor, the better bank takes our would-be new customers instead. They are the most likely
     to churn, so we lose fewer customers in total.
     """
-    used_to_good, usual, badly_served = (leavers_more(share).mean() for share in (1.0, 0.8, 0.5))
+    used_to_good, usual, badly_served = (relative_churn_increase(share).mean() for share in (1.0, 0.8, 0.5))
     assert 0.08 < used_to_good < 0.2
     assert 0.02 < usual < 0.08
     assert badly_served < 0.02

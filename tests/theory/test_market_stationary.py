@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.market.claims import town_of
+from tests.support.market.claims import simulate_town
 
 from journeysim.market.customers.satisfaction import LOYALTY_TIERS
 
@@ -15,16 +15,16 @@ DRIFTING = [
     *(("customers", "rung", rung) for rung in LOYALTY_TIERS),
     *(("customers", "segment", segment) for segment in ("regular", "vip")),
 ]
-MOST = 0.15
+MAX_RELATIVE_HALF_WIDTH = 0.15
 """The largest acceptable confidence half-width of a metric's drift, as a fraction of its level."""
-HEARD_MOVES = 0.015
+MAX_REPUTATION_DRIFT = 0.015
 """The allowed drift in reputation (scale -1 to 1), which starts at an assumed share of the mean score."""
 
 
 @pytest.mark.claims
 def test_baseline_has_no_significant_drift() -> None:
     """Compare year 1 with year 3, with each replication calibrated separately."""
-    today = town_of("city-branch.yaml", REPLICATIONS, customers=12000, months=12 * YEARS).today
+    today = simulate_town("city-branch.yaml", REPLICATIONS, customers=12000, months=12 * YEARS).today
     # A Bonferroni correction gives 99% confidence for all metrics together.
     quantile = stats.t.ppf(1 - 0.005 / len(DRIFTING), REPLICATIONS - 1)
     for key in DRIFTING:
@@ -34,6 +34,6 @@ def test_baseline_has_no_significant_drift() -> None:
         half_width = quantile * drift.std(ddof=1) / np.sqrt(REPLICATIONS)
         assert abs(drift.mean()) < half_width, key
         # The interval must also be narrow enough to be informative.
-        assert half_width < MOST * abs(by_year.mean()), key
-    heard = [today.mean("heard_mean", month=month) for month in (1, 12 * YEARS)]
-    assert abs(heard[1] - heard[0]) < HEARD_MOVES
+        assert half_width < MAX_RELATIVE_HALF_WIDTH * abs(by_year.mean()), key
+    reputation = [today.mean("heard_mean", month=month) for month in (1, 12 * YEARS)]
+    assert abs(reputation[1] - reputation[0]) < MAX_REPUTATION_DRIFT

@@ -7,8 +7,8 @@ a range, the range is what a sceptical manager would believe.
 from __future__ import annotations
 
 import pytest
-from tests.support.market.claims import Town, town_of
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.claims import Town, simulate_town
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import run
 
@@ -66,7 +66,7 @@ def town() -> Town:
     changes = {name: change for name, (change, *_) in CHANGES.items()} | MORE
     options: dict[str, object] = {"Today": {}} | {name: {"set": change} for name, change in changes.items()}
     market = {"customers": 12000, "months": 12, "rivals": rivals}
-    return town_of("city-branch.yaml", 8, options=options, worlds="spread", **market)
+    return simulate_town("city-branch.yaml", 8, options=options, worlds="spread", **market)
 
 
 @pytest.mark.parametrize("option", CHANGES)
@@ -75,7 +75,7 @@ def test_effect_on_customers_is_plausible(town: Town, option: str) -> None:
     assert least < town.differences(option, "customers_end").mean() < most
 
 
-def left_for(town: Town, option: str) -> dict[str, float]:
+def extra_churn_by_reason(town: Town, option: str) -> dict[str, float]:
     """Return the extra customers lost for each churn reason, compared with the baseline."""
     reasons = ("product", "indifferent_staff", "price", "branch")
     return {
@@ -87,10 +87,10 @@ def left_for(town: Town, option: str) -> dict[str, float]:
 
 def test_churn_reason_matches_the_change(town: Town) -> None:
     for option in ("Advisers indifferent", "Nobody attentive"):
-        more = left_for(town, option)
+        more = extra_churn_by_reason(town, option)
         assert more["indifferent_staff"] > 3 * more["product"], option
-    assert left_for(town, "Fees up by half")["price"] > 500
-    assert left_for(town, "Closed on Fridays")["branch"] > 10
+    assert extra_churn_by_reason(town, "Fees up by half")["price"] > 500
+    assert extra_churn_by_reason(town, "Closed on Fridays")["branch"] > 10
 
 
 def test_closing_a_day_costs_more_customers_than_opening_one_wins(town: Town) -> None:
@@ -127,7 +127,7 @@ def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
     }
     moved = closed | {"branches.Centre.staff.tellers.count": 8, "branches.Centre.staff.advisers.count": 4}
     branches = {"Centre": {"customers": 8000}, "Station": {"customers": 4000}}
-    town = town_of(
+    town = simulate_town(
         "city-branch.yaml",
         4,
         options={"Today": {}, "Closed": {"set": closed}, "Staff move along": {"set": moved}},
@@ -149,7 +149,7 @@ def test_closed_branch_customers_transfer_or_churn_gradually() -> None:
 def test_prices_and_hours_cost_customers_for_years() -> None:
     changes = {name: {"set": CHANGES[name][0]} for name in ("Fees up by half", "Closed on Fridays")}
     market = {"customers": 12000, "months": 36}
-    town = town_of("city-branch.yaml", 4, options={"Today": {}} | changes, worlds="spread", **market)
+    town = simulate_town("city-branch.yaml", 4, options={"Today": {}} | changes, worlds="spread", **market)
 
     def lost(option: str, month: int) -> float:
         """Return the share of baseline customers that an option has lost by the given month."""
@@ -164,7 +164,7 @@ def test_prices_and_hours_cost_customers_for_years() -> None:
 def test_entered_churn_rate_is_reproduced() -> None:
     for worlds in ("none", "spread"):
         known: dict[str, object] = {"Today": {"set": {"behaviour.leaving.per_year": 0.46}}}
-        town = town_of("city-branch.yaml", 4, options=known, worlds=worlds, customers=12000, months=12)
+        town = simulate_town("city-branch.yaml", 4, options=known, worlds=worlds, customers=12000, months=12)
         assert town.today.mean("churn_per_year") == pytest.approx(0.46, abs=0.015)
 
 
@@ -172,7 +172,7 @@ def test_good_service_lowers_the_share_of_service_churn() -> None:
     service = all_staff("attentive", 1, PEOPLE) | {"staff.tellers.count": 12, "staff.advisers.count": 6}
     more = {"staff.vip_window.count": 3, "staff.machines.count": 6, "staff.supervisor.count": 2}
     today: dict[str, object] = {"Today": {"set": service | more}}
-    town = town_of("city-branch.yaml", 2, options=today, customers=12000, months=12).today
+    town = simulate_town("city-branch.yaml", 2, options=today, customers=12000, months=12).today
     for_service = sum(town.mean("lost", "reason", reason) for reason in ("indifferent_staff", "waiting"))
     assert for_service < 0.4 * town.mean("lost")  # 34% on average; 68% with the usual staff
 
@@ -188,7 +188,7 @@ def test_npv_does_not_depend_on_the_simulated_horizon() -> None:
 
     def gains(months: int) -> list[float]:
         market = {"months": months, "customers": 600, "burn_in_months": 12}
-        found = run(scenario_of(options, market, replications=16), jobs=1, steps=False)
+        found = run(make_scenario(options, market, replications=16), jobs=1, steps=False)
         today, *others = (option.metrics["worth_3_years"].mean for option in found.options)
         return [worth - today for worth in others]
 

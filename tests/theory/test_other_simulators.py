@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import MONDAY, arrivals_of, changed, journey_of, with_log
+from tests.support.branch.days import MONDAY, changed, make_journey, simulate_arrivals, with_log
 
 from journeysim import OwnRules, VisitSoFar, formulas
 from journeysim.branch import list_open_days, simulate_replication
@@ -60,11 +60,11 @@ def waits_min(
 def test_erlang_interarrival_times() -> None:
     """Hillier & Lieberman's Best Bank, with an interarrival mean of 1 min and an SD of 0.5 min."""
     data = shop(arrivals={"per_hour": 60, "steadiness": 4})
-    tick = arrivals_of(journey_of(data), 40).tick
+    tick = simulate_arrivals(make_journey(data), 40).tick
     gaps = np.diff(tick)
     assert gaps[gaps > 0].std() / gaps[gaps > 0].mean() == pytest.approx(0.5, abs=0.02)
     assert tick.size / 40 == pytest.approx(480, abs=3 * (480 / 4 / 40) ** 0.5)
-    assert np.mean(waits_min(journey_of(data), 20, 10)) == pytest.approx(0.3218, abs=0.05)
+    assert np.mean(waits_min(make_journey(data), 20, 10)) == pytest.approx(0.3218, abs=0.05)
 
 
 def test_jockeying_between_fast_and_slow_servers() -> None:
@@ -85,7 +85,7 @@ def test_jockeying_between_fast_and_slow_servers() -> None:
             }
         },
     )
-    waits = waits_min(journey_of(data), 20, 60)
+    waits = waits_min(make_journey(data), 20, 60)
     assert np.mean(waits) == pytest.approx(0.852, abs=3.5 * np.std(waits) / len(waits) ** 0.5)
 
 
@@ -114,7 +114,7 @@ def test_shortest_queue_with_and_without_jockeying() -> None:
         touchpoints={name: {**point, "queue": name} for name in ("one", "two")},
     )
     came = [(540 + minute, "all", need) for minute, need in zip(ARRIVALS_MIN, needs, strict=True)]
-    stay = waits_min(with_log(journey_of(data), came), 1, rules=StaysInLine())
+    stay = waits_min(with_log(make_journey(data), came), 1, rules=StaysInLine())
     assert stay == [pytest.approx(0.386, abs=0.0006)]
     together = changed(
         data,
@@ -124,7 +124,7 @@ def test_shortest_queue_with_and_without_jockeying() -> None:
             "touchpoints": {"one": {**point, "queue": "tills"}},
         },
     )
-    assert waits_min(with_log(journey_of(together), came), 1) == [pytest.approx(0.300, abs=0.0006)]
+    assert waits_min(with_log(make_journey(together), came), 1) == [pytest.approx(0.300, abs=0.0006)]
 
 
 def test_non_preemptive_priorities() -> None:
@@ -144,5 +144,5 @@ def test_non_preemptive_priorities() -> None:
         [600 * share for share in shares.values()], [4 / 60] * 3, [1.0] * 3
     )
     for segment, wait_min in zip(shares, expected.wait_mean_by_class_min, strict=True):
-        waits = waits_min(journey_of(data), 3, 4, segment)
+        waits = waits_min(make_journey(data), 3, 4, segment)
         assert np.mean(waits) == pytest.approx(wait_min, rel=0.05)

@@ -20,7 +20,7 @@ MONDAY = date(2027, 1, 4)
 MAPS = ("measured-branch", "classic-bank")
 
 
-def fitted_back(journey, replication, days, path):
+def simulate_and_fit(journey, replication, days, path):
     result = simulate_replication(
         journey,
         list_open_days(journey, MONDAY, days),
@@ -34,7 +34,7 @@ def fitted_back(journey, replication, days, path):
     return fit_branch(read_own_steps([path]))
 
 
-def numbers(journey, fit):
+def iter_parameters(journey, fit):
     """Yield the name, the estimate with its confidence interval and the true value of each parameter."""
     for weekday, rates in fit.days.per_hour.items():
         known = journey.per_hour_on(MONDAY.replace(day=4 + weekday))
@@ -58,7 +58,7 @@ def numbers(journey, fit):
                     yield f"sigma at {name}, {need}, {segment}", shape, truth.params.sigma_log
         if place.route.fails is not None:
             yield f"failures at {name}", place.route.fails, point.fails
-        yield from ways(journey, name, place.route.ways)
+        yield from iter_routing_shares(journey, name, place.route.ways)
     for segment, by_need in fit.patience.items():
         truth = journey.segments[segment].patience
         for need, patience in by_need.items():
@@ -66,7 +66,7 @@ def numbers(journey, fit):
                 yield f"patience of {segment}, {need}", patience.mean_s, 60 * truth.mean_min()
 
 
-def ways(journey, name, found):
+def iter_routing_shares(journey, name, found):
     """Yield the name, estimate and true value of each routing probability of a touchpoint."""
     plan = compile_map(journey)
     number = {"leave": LEAVE} | {name: number for number, name in enumerate(plan.touchpoints)}
@@ -95,19 +95,19 @@ def ways(journey, name, found):
                 )
 
 
-def held(repetitions, folder, days=40):
+def count_coverage(repetitions, folder, days=40):
     """Return, for each parameter, the number of intervals that cover the true value and the total."""
     found = defaultdict(lambda: np.zeros(2, int))
     for name in MAPS:
         journey = load_journey(JOURNEYS / f"{name}.yaml")
         for replication in range(repetitions):
-            fit = fitted_back(journey, replication, days, folder / "steps.parquet")
-            for what, measured, truth in numbers(journey, fit):
+            fit = simulate_and_fit(journey, replication, days, folder / "steps.parquet")
+            for what, measured, truth in iter_parameters(journey, fit):
                 found[f"{name}: {what}"] += (measured.holds(truth), 1)
     return found
 
 
-def not_as_promised(counts):
+def find_bad_coverage(counts):
     """Return the parameters whose coverage is significantly below 90% or above 99%.
 
     The family-wise error rate is 1%. With 100 repetitions, a coverage of 75 or fewer is detected.
@@ -130,18 +130,18 @@ def by_kind(counts):
 
 @pytest.mark.slow
 def test_pooled_intervals_have_nominal_coverage(tmp_path):
-    found = held(6, tmp_path)
+    found = count_coverage(6, tmp_path)
     assert len(found) > 150
-    assert not not_as_promised(by_kind(found))
+    assert not find_bad_coverage(by_kind(found))
 
 
 @pytest.mark.claims
 def test_each_parameter_has_90_to_99_percent_coverage(tmp_path):
-    found = held(100, tmp_path)
+    found = count_coverage(100, tmp_path)
     # Skip parameters that appear in only a few repetitions, where a group was split by chance.
     usual = {what: count for what, count in found.items() if count[1] >= 50}
     assert len(usual) > 150
-    assert not not_as_promised(usual)
+    assert not find_bad_coverage(usual)
     kinds = {what: inside / n for what, (inside, n) in by_kind(usual).items()}
     assert len(kinds) >= 8
     assert {what: share for what, share in kinds.items() if not 0.9 <= share <= 0.99} == {}

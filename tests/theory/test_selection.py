@@ -30,10 +30,10 @@ def slippage(macro_run: int, deviations: tuple[float, ...], *, common: bool) -> 
 
     With common random numbers, each option mixes a shared noise term with an independent one.
     """
-    luck = np.random.default_rng([20260, macro_run, common])
-    own = luck.standard_normal((LONGEST, OPTIONS))
+    rng = np.random.default_rng([20260, macro_run, common])
+    own = rng.standard_normal((LONGEST, OPTIONS))
     if common:
-        shared = luck.standard_normal((LONGEST, 1))
+        shared = rng.standard_normal((LONGEST, 1))
         own = LOADINGS * shared + np.sqrt(1 - LOADINGS**2) * own
     values = own * np.array(deviations)
     values[:, 0] += LEAD
@@ -78,7 +78,7 @@ def oracle(values: np.ndarray, lead: float, alpha: float, first: int) -> tuple[i
             return max(inside, key=lambda i: sums[i]), taken
 
 
-def ours(values: np.ndarray, rule: SelectionRule) -> Selection:
+def run_selection(values: np.ndarray, rule: SelectionRule) -> Selection:
     selection = Selection(values.shape[1], rule)
     for row in values:
         selection.take(row)
@@ -94,7 +94,7 @@ def compare(macro_runs: int, deviations: tuple[float, ...], *, common: bool) -> 
     for macro_run in range(macro_runs):
         values = slippage(macro_run, deviations, common=common)
         best, taken = oracle(values, LEAD, ALPHA, FIRST)
-        found = ours(values, rule)
+        found = run_selection(values, rule)
         assert found.settled
         assert (found.best, list(found.counts)) == (best, taken), macro_run
         correct += best == 0
@@ -133,10 +133,10 @@ def test_error_rate_with_two_options_is_close_to_alpha():
     rule = SelectionRule(LEAD, 0.1, FIRST, at_most=LONGEST)
     wrong = 0
     for macro_run in range(600):
-        luck = np.random.default_rng([7, macro_run])
+        rng = np.random.default_rng([7, macro_run])
         selection = Selection(2, rule)
         while not selection.finished:
-            selection.take(luck.normal([LEAD, 0.0], [3.0, 2.0]))
+            selection.take(rng.normal([LEAD, 0.0], [3.0, 2.0]))
         wrong += selection.best != 0
     low, high = stats.binomtest(wrong, 600).proportion_ci(0.999)
     assert low <= 0.1

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.support.market.claims import Town, assert_falls, assert_rises, town_of
+from tests.support.market.claims import Town, assert_falls, assert_rises, simulate_town
 
 pytestmark = pytest.mark.claims
 
@@ -31,7 +31,7 @@ BOTH = ("retained_fraction", "satisfied_fraction")
 
 @pytest.fixture(scope="module")
 def town() -> Town:
-    return town_of("measured-branch.yaml", 4, customers=12000, months=12, options=OPTIONS)
+    return simulate_town("measured-branch.yaml", 4, customers=12000, months=12, options=OPTIONS)
 
 
 @pytest.mark.parametrize("metric", BOTH)

@@ -13,7 +13,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.support.market.claims import SURE, Town, assert_share
+from tests.support.market.claims import Z_CRITICAL, Town, assert_share
 
 from journeysim.market.customers.satisfaction import LOYALTY_TIERS
 
@@ -26,23 +26,23 @@ MARGIN = {"regular": 900.0, "vip": 9000.0}
 @pytest.mark.parametrize("word", TOLD)
 def test_bad_story_reaches_nine_people_and_good_story_half(city: Town, word: str) -> None:
     """Audiences are negative binomial with dispersion 0.6; only first-hand recipients are counted."""
-    tellers = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
+    senders = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
     told = sum(city.today.total(f"first_told_{word}", month=month) for month in range(1, 13))
-    error = math.sqrt((TOLD[word] + TOLD[word] ** 2 / 0.6) / tellers)
+    error = math.sqrt((TOLD[word] + TOLD[word] ** 2 / 0.6) / senders)
     assert error < 0.3
-    assert abs(told / tellers - TOLD[word]) < SURE * error
+    assert abs(told / senders - TOLD[word]) < Z_CRITICAL * error
 
 
 def test_bad_stories_reach_twice_as_many_as_good_ones(city: Town) -> None:
     """Test the ratio of two negative binomial means on the log scale."""
     told, variance = {}, 0.0
     for word, mean in TOLD.items():
-        tellers = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
+        senders = sum(city.today.total(f"tellers_{word}", month=month) for month in range(1, 13))
         people = sum(city.today.total(f"first_told_{word}", month=month) for month in range(1, 13))
-        told[word] = people / tellers
-        variance += (mean + mean**2 / 0.6) / mean**2 / tellers
+        told[word] = people / senders
+        variance += (mean + mean**2 / 0.6) / mean**2 / senders
     assert math.sqrt(variance) < 0.03
-    assert abs(math.log(told["bad"] / told["good"] / 2)) < SURE * math.sqrt(variance)
+    assert abs(math.log(told["bad"] / told["good"] / 2)) < Z_CRITICAL * math.sqrt(variance)
 
 
 @pytest.mark.parametrize("kind", KINDS)
@@ -87,7 +87,7 @@ def test_margin_from_existing_customers_is_cheaper(city: Town) -> None:
 def test_every_loyalty_tier_has_customers(city: Town) -> None:
     """The tiers are enthusiast, active, stable, indifferent, dormant and at risk."""
     customers = city.today.values("customers_end")
-    peopled = np.array([city.today.values("customers_end", "rung", rung) for rung in LOYALTY_TIERS])
+    peopled = np.array([city.today.values("customers_end", "rung", tier) for tier in LOYALTY_TIERS])
     assert peopled.sum(axis=0) == pytest.approx(customers, abs=1e-6)
     assert (peopled > 0.01 * customers).all()
 
@@ -117,13 +117,13 @@ def test_customer_flows_between_banks_are_zero_sum(city: Town) -> None:
         assert lost.min() > 0
         assert gained.sum(axis=0) == pytest.approx(lost.sum(axis=0), abs=1e-6)
         customers = np.array([today.values("customers", "bank", name, month) for name in BANKS])
-        assert customers.sum(axis=0) == pytest.approx([people_of(city)] * len(today.found), abs=1e-6)
+        assert customers.sum(axis=0) == pytest.approx([market_size(city)] * len(today.found), abs=1e-6)
         if month > 1:
             before = np.array([today.values("customers", "bank", name, month - 1) for name in BANKS])
             assert customers - before == pytest.approx(gained - lost, abs=1e-6)
 
 
-def people_of(city: Town) -> int:
+def market_size(city: Town) -> int:
     """Return the number of people in the market."""
     market = city.scenario.options[0].market
     assert market is not None

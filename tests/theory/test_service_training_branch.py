@@ -28,7 +28,7 @@ MACHINES = {
 }
 
 
-def half_knowing(told: float) -> dict[str, Any]:
+def partial_kiosk_awareness(told: float) -> dict[str, Any]:
     """Return changes to the city branch so that only 60% of regular customers know about the kiosk.
 
     Overall kiosk use is the same as in the map. A sign at the counter queue redirects a share ``told`` of the
@@ -86,8 +86,8 @@ LEVERS: dict[str, dict[str, Any]] = {
         "staff.advisers.attentive": 1.0,
     },
     "Uneven service": UNEVEN,
-    "Half knowing": half_knowing(0.0),
-    "A sign": half_knowing(0.5),
+    "Half knowing": partial_kiosk_awareness(0.0),
+    "A sign": partial_kiosk_awareness(0.5),
 }
 
 
@@ -261,10 +261,10 @@ def test_unaware_customers_use_the_kiosk_only_when_told(tmp_path: Any) -> None:
 def online() -> Run:
     """Run the first 15 days of scenarios/go-online.yaml without its market."""
     scenario = load_scenario(ROOT / "scenarios/go-online.yaml")
-    return _bare(scenario, days=15, replications=3)
+    return _run_without_market(scenario, days=15, replications=3)
 
 
-def _bare(scenario: Any, days: int, replications: int) -> Run:
+def _run_without_market(scenario: Any, days: int, replications: int) -> Run:
     """Run a scenario's options without the market."""
     options = tuple(replace(option, market=None, days=option.days[:days]) for option in scenario.options)
     return run(replace(scenario, options=options, replications=replications), jobs=1, steps=False)
@@ -285,7 +285,7 @@ def test_moving_business_online_shortens_waits(online: Run) -> None:
 def test_one_mortgage_takes_six_phone_calls() -> None:
     """Compare contacts per case in the six-calls map with an option that needs only one meeting."""
     scenario = load_scenario(ROOT / "scenarios/six-calls.yaml")
-    found = _bare(scenario, days=100, replications=2)
+    found = _run_without_market(scenario, days=100, replications=2)
     today = values(found, "Six contacts", "contacts_per_case")
     assert today.mean() == pytest.approx(5.8, abs=0.25)
     assert values(found, "One long talk", "contacts_per_case").max() < 2

@@ -7,13 +7,13 @@ import math
 import numpy as np
 import pytest
 from tests.support.market.claims import (
-    SURE,
+    Z_CRITICAL,
     Town,
     assert_falls,
     assert_rises,
     interval,
-    shipped_town,
-    town_of,
+    simulate_shipped_town,
+    simulate_town,
 )
 
 from journeysim.market import default_behaviour
@@ -46,7 +46,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
         "Even": {"share": 0.3, "score": {"mean": 0.2, "sd": 0.2}},
         "Uneven": {"share": 0.3, "score": {"mean": 0.2, "sd": 0.4}},
     }
-    return town_of(
+    return simulate_town(
         "city-branch.yaml" if is_city else "measured-branch.yaml",
         4 if is_city else 2,
         customers=12000 if is_city else 3600,
@@ -65,7 +65,7 @@ def test_rival_with_variable_service_has_lower_satisfaction(complaints: Town) ->
         even, uneven = (state.satisfaction[state.bank == bank] for bank in (1, 2))
         error = math.sqrt(even.var() / even.size + uneven.var() / uneven.size)
         assert even.mean() - uneven.mean() > 0.03
-        assert even.mean() - uneven.mean() > SURE * error
+        assert even.mean() - uneven.mean() > Z_CRITICAL * error
         assert (uneven < -0.3).mean() > 2 * (even < -0.3).mean()
 
 
@@ -104,7 +104,7 @@ def test_ten_bank_preference_survey_is_reproduced() -> None:
 
     The scenario gives reputations to three decimals, which determines a preference of 14% to within 0.0005.
     """
-    town = shipped_town("ten-banks.yaml", 2)
+    town = simulate_shipped_town("ten-banks.yaml", 2)
     banks = ("ours", *(bank.name for bank in town.scenario.options[0].market.banks[1:]))  # type: ignore[union-attr]
     for month in (1, 12):
         found = np.array([town.today.mean("preferred_fraction", "bank", name, month) for name in banks])
@@ -121,7 +121,7 @@ def test_greeting_quality_affects_satisfaction() -> None:
     The greeting affects satisfaction but hardly affects retention, because it delights customers without
     being expected.
     """
-    town = shipped_town("first-impression.yaml", 8)
+    town = simulate_shipped_town("first-impression.yaml", 8)
     assert_rises(town.differences("Warm greeting", "satisfaction_mean"))
     assert_falls(town.differences("Cold greeting", "satisfaction_mean"))
     cold = town.differences("Cold greeting", "satisfaction_mean")
@@ -133,7 +133,7 @@ def test_greeting_quality_affects_satisfaction() -> None:
 
 @pytest.mark.claims
 def test_six_phone_calls_cost_customers() -> None:
-    town = shipped_town("six-calls.yaml", 3)
+    town = simulate_shipped_town("six-calls.yaml", 3)
     assert town.today.mean("contacts_per_case") == pytest.approx(5.8, abs=0.25)
     assert (town.differences("One long talk", "contacts_per_case") < -3).all()
     assert (town.differences("One long talk", "satisfied_fraction") > 0.03).all()
@@ -143,7 +143,7 @@ def test_six_phone_calls_cost_customers() -> None:
 @pytest.mark.claims
 def test_unreliable_app_lowers_satisfaction_and_retention() -> None:
     """An app whose failures send customers to the branch performs worse than a reliable app."""
-    town = shipped_town("go-online.yaml", 4)
+    town = simulate_shipped_town("go-online.yaml", 4)
     assert_falls(town.differences("App", "wait_mean_min"))
     assert_falls(town.differences("Shaky app", "satisfied_fraction", less="App"))
     assert_falls(town.differences("Shaky app", "retained_fraction", less="App"))

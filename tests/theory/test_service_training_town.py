@@ -11,7 +11,7 @@ import math
 import numpy as np
 import pytest
 from scipy.special import chdtri
-from tests.support.market.claims import SURE, Town, assert_larger
+from tests.support.market.claims import Z_CRITICAL, Town, assert_larger
 from tests.support.market.monthly_trace import Choices, Month
 
 from journeysim.market import OURS, default_behaviour
@@ -21,7 +21,7 @@ RULES = default_behaviour()
 STABLE = LOYALTY_TIERS.index("stable")
 
 
-def months_of(town: Town) -> list[Month]:
+def all_months(town: Town) -> list[Month]:
     """Return the months of all replications."""
     return [month for year in town.watched for month in year]
 
@@ -44,7 +44,7 @@ def test_first_visit_changes_satisfaction_most(city: Town) -> None:
     """A first visit has twice the upward effect of a later one and nearly twice the downward effect."""
     moves: dict[bool, list[np.ndarray]] = {True: [], False: []}
     shares: dict[bool, list[np.ndarray]] = {True: [], False: []}
-    for month in months_of(city):
+    for month in all_months(city):
         person, score = single_visits(month)
         before = month.before.satisfaction[person]
         moved = month.after.satisfaction[person] - before
@@ -80,17 +80,27 @@ def test_bad_first_visit_raises_churn(city: Town) -> None:
 def test_satisfaction_comes_before_loyalty(city: Town) -> None:
     """Established customers above the stable tier were satisfied earlier; newcomers are never above it."""
     for one, year in zip(city.today.projected, city.watched, strict=True):
-        world = one.option_state
-        ours = np.flatnonzero(world.is_retained & (world.state.tenure >= 12 + RULES.leaving.newcomer_months))
-        loyal = assign_loyalty_tiers(world.state, ours, world.mean_gap_months, world.behaviour) < STABLE
+        option_state = one.option_state
+        ours = np.flatnonzero(
+            option_state.is_retained & (option_state.state.tenure >= 12 + RULES.leaving.newcomer_months)
+        )
+        loyal = (
+            assign_loyalty_tiers(
+                option_state.state, ours, option_state.mean_gap_months, option_state.behaviour
+            )
+            < STABLE
+        )
         before = year[len(year) // 2].after.satisfaction[ours]
         assert (before[loyal] >= RULES.ladder.stable).mean() > 0.95
         assert (before[~loyal] >= RULES.ladder.stable).mean() < 0.9
         new = np.flatnonzero(
-            (world.state.bank == OURS) & (world.state.tenure < RULES.leaving.newcomer_months)
+            (option_state.state.bank == OURS) & (option_state.state.tenure < RULES.leaving.newcomer_months)
         )
         assert (
-            assign_loyalty_tiers(world.state, new, world.mean_gap_months, world.behaviour) >= STABLE
+            assign_loyalty_tiers(
+                option_state.state, new, option_state.mean_gap_months, option_state.behaviour
+            )
+            >= STABLE
         ).all()
 
 
@@ -120,7 +130,7 @@ def test_variable_service_lowers_satisfaction(city: Town) -> None:
         errors.append(math.sqrt(variance))
         assert content.mean() < mean.mean() - 0.05
     error = math.sqrt(np.square(errors).sum()) / len(errors)
-    assert np.mean(slopes) + SURE * error < -0.1
+    assert np.mean(slopes) + Z_CRITICAL * error < -0.1
 
 
 def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
@@ -129,7 +139,7 @@ def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
     Each recipient passes a story on to 0.1 people on average, including people who have already heard it.
     """
     told = relayed = 0
-    for month in months_of(city):
+    for month in all_months(city):
         people = month.before.bank.size
         first_hand, stories = month.stories.told, month.stories
         told, relayed = told + first_hand, relayed + stories.relayed
@@ -155,7 +165,7 @@ def test_stories_reach_people_who_did_not_visit(city: Town) -> None:
 def test_reputation_affects_bank_choice(city: Town) -> None:
     """People who choose us have a better opinion of us than people who choose another bank."""
     ours, others = [], []
-    for month in months_of(city):
+    for month in all_months(city):
         chose = month.choices
         could = chose.own != OURS
         better = chose.thought[:, OURS] - np.delete(chose.thought, OURS, axis=1).mean(axis=1)
@@ -164,7 +174,7 @@ def test_reputation_affects_bank_choice(city: Town) -> None:
     assert_larger(np.concatenate(ours), np.concatenate(others))
 
 
-def chances(chose: Choices) -> np.ndarray:
+def choice_probabilities(chose: Choices) -> np.ndarray:
     """Return each choice's probability by reputation, strength and convenience, shape (3, movers)."""
     people = np.arange(chose.to.size)
     utility = np.zeros((3, *chose.thought.shape))
@@ -184,7 +194,7 @@ def test_choice_is_50_reputation_30_strength_20_convenience(
     A likelihood ratio test accepts the split from service training. It rejects the alternatives, such as
     choice by reputation alone or three equal shares.
     """
-    found = np.concatenate([chances(month.choices) for month in months_of(city)], axis=1)
+    found = np.concatenate([choice_probabilities(month.choices) for month in all_months(city)], axis=1)
     splits = np.array([[a, b, 100 - a - b] for a in range(101) for b in range(101 - a)]) / 100
     with np.errstate(divide="ignore"):
         likelihood = np.array([np.log(split @ found).sum() for split in splits])

@@ -63,12 +63,12 @@ def test_transient_mm1_matches_bessel_series():
 @settings(max_examples=25)
 @given(st.integers(0, 10**9), st.floats(0, 50))
 def test_evolve_is_the_matrix_exponential(seed, minutes):
-    luck = np.random.default_rng(seed)
-    rates = luck.exponential(size=(6, 6)) * (luck.random((6, 6)) < 0.5)
+    rng = np.random.default_rng(seed)
+    rates = rng.exponential(size=(6, 6)) * (rng.random((6, 6)) < 0.5)
     np.fill_diagonal(rates, 0)
     source, target = np.nonzero(rates)
     chain = build_generator(6, [ChainTransitions(source, target, rates[source, target])])
-    start = luck.random(6)
+    start = rng.random(6)
     result = evolve(chain, start, minutes)
     augmented = np.zeros((7, 7))
     augmented[:6, :6], augmented[:6, 6] = chain.toarray(), start
@@ -152,7 +152,7 @@ def test_roster_increase_serves_the_queue_immediately():
     assert result.overtime_min == pytest.approx(0, abs=1e-6)
 
 
-def _simulated_day(periods, service, patience, places, luck):
+def _simulated_day(periods, service, patience, places, rng):
     """Simulate one day event by event with a changing roster; return totals by period and overtime."""
     opens = np.concatenate(([0.0], np.cumsum([period.hours * 60 for period in periods])))
     events = [(float(opens[k]), 1, k, k) for k in range(len(periods))]
@@ -160,7 +160,7 @@ def _simulated_day(periods, service, patience, places, luck):
     for k, period in enumerate(periods):
         now = float(opens[k])
         while period.arrivals_per_hour:
-            now += luck.expovariate(period.arrivals_per_hour / 60)
+            now += rng.expovariate(period.arrivals_per_hour / 60)
             if now >= opens[k + 1]:
                 break
             serial += 1
@@ -172,7 +172,7 @@ def _simulated_day(periods, service, patience, places, luck):
     def start(customer, now):
         nonlocal serial
         serial += 1
-        heapq.heappush(events, (now + luck.expovariate(1 / service), 2, serial, None))
+        heapq.heappush(events, (now + rng.expovariate(1 / service), 2, serial, None))
         sums[customer[1]] += (0, 0, now - customer[0], now - customer[0])
 
     while events:
@@ -195,7 +195,7 @@ def _simulated_day(periods, service, patience, places, luck):
         elif kind == 4:
             line.append(what)
             serial += 1
-            heapq.heappush(events, (now + luck.expovariate(1 / patience), 3, serial, what))
+            heapq.heappush(events, (now + rng.expovariate(1 / patience), 3, serial, what))
         while line and busy < servers:
             busy += 1
             start(line.pop(0), now)
@@ -207,8 +207,8 @@ def test_changing_roster_matches_a_simple_simulation():
     """Compare rejections, abandonments and waits by period of arrival, and the total overtime."""
     periods = [Period(2, 50, 6), Period(1, 60, 2), Period(2, 30, 4), Period(1, 10, 1)]
     exact = queue_day(periods, 6, patience_mean_min=15, waiting_places=12)
-    luck = random.Random(5)
-    days = [_simulated_day(periods, 6, 15, 12, luck) for _ in range(2500)]
+    rng = random.Random(5)
+    days = [_simulated_day(periods, 6, 15, 12, rng) for _ in range(2500)]
     seen = np.array([np.append(sums.ravel(), over) for sums, over in days])
     truth = []
     for part in exact.periods:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.cli.printed_answer import format_answer, format_run_tables
 from journeysim.language import use_language
@@ -34,7 +34,7 @@ def test_duration_is_formatted_in_a_suitable_unit(minutes, english, chinese):
 @pytest.mark.parametrize(("language", "target"), [("en", "20 s"), ("zh", "20 秒")])
 def test_target_in_seconds_is_shown_in_seconds_everywhere(tmp_path, language, target):
     better = {"More": {"wait_within_target_fraction": (0.05, 0.01)}}
-    run = made_run("  Today: {}\n  More: {set: {staff.tellers.count: 4}}\n", better)
+    run = make_run("  Today: {}\n  More: {set: {staff.tellers.count: 4}}\n", better)
     run = replace(run, scenario=replace(run.scenario, target_wait_min=20 / 60))
     workbook = CalamineWorkbook.from_path(str(write_workbook(run, tmp_path / "run.xlsx", language)))
     answer = workbook.get_sheet_by_index(0).to_python()

@@ -32,7 +32,7 @@ from journeysim.units import TICKS_PER_MINUTE
 MONDAY = date(2027, 1, 4)
 
 
-def journey_of(data: dict[str, Any], folder: Path | None = None) -> Journey:
+def make_journey(data: dict[str, Any], folder: Path | None = None) -> Journey:
     """Parse and validate a map given as a dictionary."""
     return parse_journey(json.dumps(data, ensure_ascii=False), "map.yaml", folder)
 
@@ -216,7 +216,7 @@ def with_log(journey: Journey, rows: Sequence[tuple[float, str, str]]) -> Journe
     return journey
 
 
-def batches_of(
+def simulate_test_batches(
     journey: Journey,
     days: int | Sequence[OpenDay] = 1,
     seed: int = 1,
@@ -227,21 +227,21 @@ def batches_of(
 ) -> list[SimulatedDays]:
     """Simulate the given days, or the given number of open days starting on a Monday."""
     found = list_open_days(journey, MONDAY, days) if isinstance(days, int) else days
-    luck = RandomStreams(seed, replication)
-    return list(simulate_batches(journey, found, luck, engine=engine, map_plan=of_map, rules=rules))
+    streams = RandomStreams(seed, replication)
+    return list(simulate_batches(journey, found, streams, engine=engine, map_plan=of_map, rules=rules))
 
 
-def batch_of(journey: Journey, days: int = 1, **options: Any) -> SimulatedDays:
+def simulate_single_batch(journey: Journey, days: int = 1, **options: Any) -> SimulatedDays:
     """Simulate a few identical days and return their single batch."""
-    (batch,) = batches_of(journey, days, **options)
+    (batch,) = simulate_test_batches(journey, days, **options)
     return batch
 
 
-def arrivals_of(journey: Journey, days: int, seed: int = 1) -> ArrivalArrays:
+def simulate_arrivals(journey: Journey, days: int, seed: int = 1) -> ArrivalArrays:
     """Return the arrivals of several identical days, with ``day`` numbered across batches."""
     parts: list[ArrivalArrays] = []
     before = 0
-    for batch in batches_of(journey, days, seed):
+    for batch in simulate_test_batches(journey, days, seed):
         parts.append(replace(batch.arrivals, day=batch.arrivals.day + before))
         before += len(batch.days)
     return ArrivalArrays.merge(parts)
@@ -253,7 +253,7 @@ def bounds(batch: SimulatedDays) -> list[tuple[int, int]]:
     return list(pairwise(ends))
 
 
-def tied(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
+def make_tied_map(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
     """Return a copy of the map and its plan with as many simultaneous events as possible.
 
     Customers arrive on whole minutes (one a minute on average) and whenever a machine breaks down or is
@@ -261,7 +261,7 @@ def tied(journey: Journey, days: int = 1) -> tuple[Journey, BranchPlan]:
     """
     rng = np.random.default_rng(1)
     dates, day, minute = [], [], []
-    for batch in batches_of(journey, days):
+    for batch in simulate_test_batches(journey, days):
         opens, closes = (tick // TICKS_PER_MINUTE for tick in (batch.plan.day.opens, batch.plan.day.closes))
         for of_day, capacity in zip(batch.days, batch.draws.capacity, strict=True):
             changes = {tick / TICKS_PER_MINUTE for counts in capacity for tick in counts.ticks}

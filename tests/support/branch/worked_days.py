@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from journeysim.branch import NONE, StepOutcome
 from journeysim.units import TICKS_PER_MINUTE
-from tests.support.branch.days import batch_of, changed, journey_of, with_log
+from tests.support.branch.days import changed, make_journey, simulate_single_batch, with_log
 
 OPENS = 540
 
@@ -71,8 +71,8 @@ def rows(engine: str, data: dict[str, Any], *came: float | tuple[float, str]) ->
     already waiting at opening are numbered -1, -2 and so on.
     """
     log = [one if isinstance(one, tuple) else (one, "a") for one in came]
-    journey = with_log(journey_of(data), [(OPENS + minute, segment, "cash") for minute, segment in log])
-    batch = batch_of(journey, engine=engine)
+    journey = with_log(make_journey(data), [(OPENS + minute, segment, "cash") for minute, segment in log])
+    batch = simulate_single_batch(journey, engine=engine)
     plan, steps = batch.plan, batch.steps
 
     def minute(tick: int) -> float | None:

@@ -27,7 +27,7 @@ from journeysim.experience import (
 )
 from journeysim.market import default_behaviour
 from journeysim.units import FloatArray, to_ticks
-from tests.support.branch.days import changed, journey_of
+from tests.support.branch.days import changed, make_journey
 
 BRANCH: dict[str, Any] = {
     "journey": "Branch",
@@ -117,7 +117,7 @@ PLAIN: dict[str, Any] = {"visits__disposition_sd": 0.0, "visits__mood_sd": 0.0}
 
 
 @dataclass(frozen=True)
-class ByHand:
+class HandBuiltVisits:
     """Hand-written visits with the compiled plans needed to score them."""
 
     plan: BranchPlan
@@ -131,18 +131,18 @@ class ByHand:
         """Score the visits with a fixed random seed."""
         acceptable = np.broadcast_to(np.array(acceptable_min), self.arrivals.tick.shape)
         ticks = np.array([to_ticks(minutes) for minutes in acceptable])
-        luck = RandomStreams(3, 0)
-        return score(self.plan, self.experience, self.arrivals, ticks, self.steps, luck, disposition)
+        streams = RandomStreams(3, 0)
+        return score(self.plan, self.experience, self.arrivals, ticks, self.steps, streams, disposition)
 
 
-def by_hand(
+def build_visits(
     visits: Sequence[Sequence[Step]],
     experience: ExperienceRules | None = None,
     map_changes: dict[str, Any] | None = None,
     contact: int = 1,
-) -> ByHand:
+) -> HandBuiltVisits:
     """Build visits from the given steps, each starting at 10:00."""
-    journey = journey_of(changed(BRANCH, map_changes or {}))
+    journey = make_journey(changed(BRANCH, map_changes or {}))
     plan = compile_map(journey)
     compiled = compile_experience(journey, plan, experience or rules(**PLAIN))
     columns: dict[str, list[int]] = {name: [] for name in StepArrays.__dataclass_fields__}
@@ -179,4 +179,4 @@ def by_hand(
     )
     object.__setattr__(arrivals, "contact", zero + contact)
     arrays = StepArrays(**{name: np.array(values, dtype=np.int64) for name, values in columns.items()})
-    return ByHand(plan, compiled, arrivals, arrays)
+    return HandBuiltVisits(plan, compiled, arrivals, arrays)

@@ -41,7 +41,7 @@ SMALLER_FILES = {
     "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  scale: 0.1"),),
 }
 """Regular-expression replacements that scale down the copies of shipped files, by glob pattern."""
-WHOLE = ("yanglaojin.yaml",)
+UNSCALED_FILES = ("yanglaojin.yaml",)
 """Shipped files that are not scaled down, because they run in seconds and pages quote their output."""
 
 SEARCHED = {
@@ -53,7 +53,7 @@ SEARCHED = {
 """Argument substitutions that make the search commands use a branch that is open for one hour."""
 SEARCHES = ("golden", "select", "sensitivity", "staff")
 
-FEWER = {
+QUICK_OPTIONS = {
     "run": ("--jobs", "1"),
     "golden": ("--jobs", "1", "--replications", "2", "--fresh", "2"),
     "select": ("--jobs", "1", "--at-most", "20"),
@@ -89,7 +89,7 @@ def dated_counts() -> str:
 
 CUSTOMERS = "month;customers at start;accounts closed;satisfied\n2026-01;9000;90;81%\n2026-02;8990;101;80%\n"
 """A bank's monthly customer counts."""
-KEHUSHU = "月份,月初客户数,销户数,满意率\n2026-01,9000,90,81%\n2026-02,8990,101,80%\n"
+CUSTOMERS_ZH = "月份,月初客户数,销户数,满意率\n2026-01,9000,90,81%\n2026-02,8990,101,80%\n"
 """`CUSTOMERS` with Chinese column headings."""
 
 
@@ -104,7 +104,7 @@ def write_records(folder: Path) -> None:
     head, *rows = sample.splitlines()
     (folder / "tickets.csv").write_text(sample, encoding="utf-8")
     (folder / "customers.csv").write_text(CUSTOMERS, encoding="utf-8")
-    (folder / "客户数.csv").write_text(KEHUSHU, encoding="utf-8")
+    (folder / "客户数.csv").write_text(CUSTOMERS_ZH, encoding="utf-8")
     for name, recorded, month in (("january", ".03.2027", ".01.2027"), ("february", ".04.2027", ".02.2027")):
         of_month = [row.replace(recorded, month) for row in rows if recorded in row]
         of_month = [row for row in of_month if not re.search(r"(29|30)\.02", row)]
@@ -128,7 +128,7 @@ class Sandbox:
             shutil.copytree(ROOT / name, self.shipped / name)
         for pattern, replacements in SMALLER_FILES.items():
             for path in set(self.shipped.glob(pattern)) - {
-                self.shipped / "scenarios" / name for name in WHOLE
+                self.shipped / "scenarios" / name for name in UNSCALED_FILES
             }:
                 text = path.read_text(encoding="utf-8")
                 for old, new in replacements:
@@ -168,12 +168,12 @@ class Sandbox:
         """Scale down a command's arguments, except for runs of files that the page itself wrote."""
         name = arguments[0]
         shipped = [file for word in arguments[1:] if (file := examples.find_shipped_file(word))]
-        if name not in FEWER or not (shipped or name in SEARCHES):
+        if name not in QUICK_OPTIONS or not (shipped or name in SEARCHES):
             return arguments
         if name in SEARCHES:
             arguments = [self._searched(word) for word in arguments]
         bare = BARE_MAP if name == "run" and shipped[0].parent.name == "journeys" else ()
-        return [*arguments, *FEWER[name], *bare]
+        return [*arguments, *QUICK_OPTIONS[name], *bare]
 
     def _searched(self, word: str) -> str:
         """Return the small substitute for a shipped file, or for a name from that file, in a search."""

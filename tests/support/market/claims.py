@@ -20,9 +20,9 @@ from journeysim.market.projection.replication import Projection, project_options
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario, parse_scenario
 from tests.conftest import ROOT
-from tests.support.market.monthly_trace import Month, watched
+from tests.support.market.monthly_trace import Month, record_months
 
-SURE = 3.29
+Z_CRITICAL = 3.29
 """Two-sided critical value of the normal distribution at the 0.1% level."""
 
 
@@ -76,7 +76,7 @@ class Town:
         return self.options[option].values(metric) - other.values(metric)
 
 
-def town_of(
+def simulate_town(
     journey: str,
     replications: int,
     *,
@@ -99,15 +99,15 @@ def town_of(
         "behaviour": behaviour,
     }
     text = json.dumps(document, ensure_ascii=False)
-    return projected_town(parse_scenario(text, "claims.yaml", ROOT / "journeys"), worlds=worlds)
+    return simulate_scenario(parse_scenario(text, "claims.yaml", ROOT / "journeys"), worlds=worlds)
 
 
-def shipped_town(name: str, replications: int) -> Town:
+def simulate_shipped_town(name: str, replications: int) -> Town:
     """Simulate a shipped scenario with fewer replications."""
-    return projected_town(load_scenario(Path(ROOT / "scenarios" / name)), replications)
+    return simulate_scenario(load_scenario(Path(ROOT / "scenarios" / name)), replications)
 
 
-def projected_town(
+def simulate_scenario(
     scenario: Scenario, replications: int | None = None, worlds: SamplingMethod = "none"
 ) -> Town:
     """Simulate every option of a market scenario in this process."""
@@ -121,7 +121,7 @@ def projected_town(
     runs: list[list[Projection]] = []
     seen: list[tuple[Month, ...]] = []
     for number in range(replications or scenario.replications):
-        with watched(alternatives[0].market.months) if alone else nullcontext(()) as months:
+        with record_months(alternatives[0].market.months) if alone else nullcontext(()) as months:
             run = project_options(
                 apply_parameter_sample(alternatives, baseline, scenario.seed, number, worlds)[0],
                 baseline,
@@ -146,7 +146,7 @@ def projected_town(
 def assert_share(count: float, total: float, share: float) -> None:
     """Assert that a count matches a binomial proportion within sampling error."""
     assert total > 0
-    assert abs(count / total - share) < SURE * math.sqrt(share * (1 - share) / total)
+    assert abs(count / total - share) < Z_CRITICAL * math.sqrt(share * (1 - share) / total)
 
 
 def interval(values: np.ndarray, confidence: float = 0.99) -> tuple[float, float]:
@@ -168,4 +168,4 @@ def assert_falls(differences: np.ndarray, by: float = 0.0) -> None:
 def assert_larger(values: np.ndarray, others: np.ndarray, times: float = 1.0) -> None:
     """Assert that the mean of ``values`` significantly exceeds ``times`` the mean of ``others``."""
     error = math.sqrt(values.var() / values.size + times**2 * others.var() / others.size)
-    assert values.mean() - times * others.mean() > SURE * error
+    assert values.mean() - times * others.mean() > Z_CRITICAL * error

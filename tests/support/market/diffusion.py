@@ -13,7 +13,7 @@ from tests.support.market.networks import cascade
 
 
 def independent_cascade(
-    network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
+    network: Network, seeds: PersonArray | IntArray, probability: float, streams: RandomStreams
 ) -> StoryAudience:
     """Simulate one independent cascade from each seed.
 
@@ -32,18 +32,18 @@ def independent_cascade(
     ----------
     Kempe, Kleinberg & Tardos (2003), Maximizing the spread of influence through a social network.
     """
-    seeds = _some_of(network, seeds)
+    seeds = _validate_seeds(network, seeds)
     number = np.arange(seeds.size)
     begun = StoryAudience(np.ones_like(number), seeds, np.ones(seeds.size, dtype=np.bool_))
-    address = DrawId.of(number, 0, np.zeros(seeds.size, dtype=np.int64))
-    return cascade(network, begun, seeds, probability, address, luck.key("diffusion/cascade"))
+    draw_id = DrawId.of(number, 0, np.zeros(seeds.size, dtype=np.int64))
+    return cascade(network, begun, seeds, probability, draw_id, streams.key("diffusion/cascade"))
 
 
 def cascade_sizes(
-    network: Network, seeds: PersonArray | IntArray, probability: float, luck: RandomStreams
+    network: Network, seeds: PersonArray | IntArray, probability: float, streams: RandomStreams
 ) -> IntArray:
     """Return the size of each independent cascade, including its seed, shape (cascades,)."""
-    reached = independent_cascade(network, seeds, probability, luck)
+    reached = independent_cascade(network, seeds, probability, streams)
     return np.bincount(reached.story, minlength=np.size(seeds)) + 1
 
 
@@ -88,7 +88,7 @@ def final_size(reproduction: float) -> float:
     return float(size)
 
 
-def _some_of(network: Network, people: PersonArray | IntArray) -> PersonArray:
+def _validate_seeds(network: Network, people: PersonArray | IntArray) -> PersonArray:
     seeds = np.ascontiguousarray(people, dtype=np.int64)
     if seeds.size and not (seeds.min() >= 0 and seeds.max() < network.people):
         raise ValueError(f"seeds must be numbers of people, 0 to {network.people - 1}")

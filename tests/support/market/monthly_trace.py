@@ -23,7 +23,7 @@ from journeysim.market.word_of_mouth import CombinedExposures
 
 
 @dataclass(frozen=True)
-class Moment:
+class PopulationSnapshot:
     """A snapshot of the population. Arrays have shape (people,); ``heard`` is our bank's reputation."""
 
     bank: np.ndarray
@@ -34,7 +34,7 @@ class Moment:
     heard: np.ndarray
 
     @classmethod
-    def of(cls, state: State) -> Moment:
+    def of(cls, state: State) -> PopulationSnapshot:
         """Copy the state, using small integer types where possible."""
         return cls(
             state.bank.astype(np.int8),
@@ -100,10 +100,10 @@ class Month:
     ``risk`` is each person's probability of churning at the end of the month, for any reason.
     """
 
-    before: Moment
+    before: PopulationSnapshot
     visits: OurVisits
     stories: Stories
-    after: Moment
+    after: PopulationSnapshot
     risk: np.ndarray
     choices: Choices
 
@@ -116,14 +116,14 @@ class Month:
 
 
 @contextmanager
-def watched(months: int) -> Iterator[deque[Month]]:
+def record_months(months: int) -> Iterator[deque[Month]]:
     """Record the last ``months`` months of the single option simulated inside the block."""
     found: deque[Month] = deque(maxlen=months)
     now: dict[str, Any] = {}
 
     def update_satisfaction(state: State, visits: Visits, *others: Any) -> Any:
         ours = np.flatnonzero(visits.bank == OURS)
-        now["before"] = Moment.of(state)
+        now["before"] = PopulationSnapshot.of(state)
         mine = visits[ours]
         added = state.disposition[mine.person]
         visitors = np.unique(visits.person)
@@ -141,22 +141,22 @@ def watched(months: int) -> Iterator[deque[Month]]:
 
     def update_reputation(state: State, *others: Any) -> None:
         real["update_reputation"](state, *others)
-        now["after"] = Moment.of(state)
+        now["after"] = PopulationSnapshot.of(state)
 
     def build_churn_choice_model(
-        world: Any, state: State, banks: BankChoiceSet, constants: np.ndarray, *others: Any
+        option: Any, state: State, banks: BankChoiceSet, constants: np.ndarray, *others: Any
     ) -> Any:
-        model = real["build_churn_choice_model"](world, state, banks, constants, *others)
+        model = real["build_churn_choice_model"](option, state, banks, constants, *others)
         now["risk"], now["choices"] = model.compute_probabilities().churn.sum(axis=0), (banks, constants)
         return model
 
-    def apply_bank_choices(world: Any, moves: Any, *others: Any) -> None:
-        state, people, (banks, constants) = world.state, moves.person, now["choices"]
-        thought = np.where(moves.is_voluntary, compute_opinions(state)[:, people], state.heard[:, people]).T
+    def apply_bank_choices(option: Any, moves: Any, *others: Any) -> None:
+        state, people, (banks, constants) = option.state, moves.person, now["choices"]
+        opinions = np.where(moves.is_voluntary, compute_opinions(state)[:, people], state.heard[:, people]).T
         own, of_each = np.where(moves.is_voluntary, moves.origin, -1), constants[:, state.segment[people]].T
-        now["choices"] = Choices(people, own, moves.destination, thought, banks, of_each)
+        now["choices"] = Choices(people, own, moves.destination, opinions, banks, of_each)
         found.append(Month(**now))
-        real["apply_bank_choices"](world, moves, *others)
+        real["apply_bank_choices"](option, moves, *others)
 
     steps = (
         update_satisfaction,

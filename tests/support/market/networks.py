@@ -30,16 +30,16 @@ def matrix(network: Network) -> Any:
 def cascade(
     network: Network,
     begun: StoryAudience,
-    teller: np.ndarray[Any, Any],
+    sender: np.ndarray[Any, Any],
     probability: float,
     who: DrawId,
     key: Any,
 ) -> StoryAudience:
     """Return the audience of stories that each recipient relays along each tie with a given probability."""
-    return relay_stories(network, begun, teller, probability * network.mean_ties, who, key)
+    return relay_stories(network, begun, sender, probability * network.mean_ties, who, key)
 
 
-def of_pairs(people: int, one: Any, other: Any, strong: Any = None) -> Network:
+def build_network(people: int, one: Any, other: Any, strong: Any = None) -> Network:
     """Build a network with ties between ``one`` and ``other``, each listed once and strong by default."""
     strong = np.ones(len(one), dtype=np.bool_) if strong is None else strong
     return build_network_from_pairs(people, np.array(one, np.int32), np.array(other, np.int32), strong)
@@ -47,10 +47,10 @@ def of_pairs(people: int, one: Any, other: Any, strong: Any = None) -> Network:
 
 def star(leaves: int) -> Network:
     """Build a star network with person 0 at the centre."""
-    return of_pairs(leaves + 1, np.zeros(leaves), np.arange(1, leaves + 1))
+    return build_network(leaves + 1, np.zeros(leaves), np.arange(1, leaves + 1))
 
 
-def assert_proper(network: Network) -> None:
+def assert_valid_network(network: Network) -> None:
     """Assert that a network is symmetric, has sorted neighbours and has no self-loops or duplicate ties."""
     assert network.first.dtype == np.int64
     assert network.tie.dtype == np.int32
@@ -85,7 +85,7 @@ def complete(people: int) -> Network:
     )
 
 
-def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: float = 0.0) -> Network:
+def random_ties(people: int, ties: float, streams: RandomStreams, *, weak_share: float = 0.0) -> Network:
     """Build a random graph with ``people * ties / 2`` ties, whose degrees are approximately Poisson.
 
     Parameters
@@ -104,7 +104,7 @@ def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: fl
     drawn = 0
     while pairs.size < wanted:
         more = 2 * (wanted - pairs.size) + 10
-        low, high = _pairs(people, drawn, more, luck)
+        low, high = _pairs(people, drawn, more, streams)
         drawn += more
         pairs = np.concatenate([pairs, low * people + high])
         pairs = pairs[np.sort(np.unique(pairs, return_index=True)[1])]
@@ -114,7 +114,7 @@ def random_ties(people: int, ties: float, luck: RandomStreams, *, weak_share: fl
     return build_network_from_pairs(people, one, other, strong)
 
 
-def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
+def random_regular(people: int, ties: int, streams: RandomStreams) -> Network:
     """Build a random regular graph, in which everyone has the same number of ties.
 
     Parameters
@@ -130,8 +130,8 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
         raise ValueError("people times ties must be even, and ties at most a tenth of the people")
     ends = np.repeat(np.arange(people), ties)
     for attempt in range(_TRIES):
-        address = DrawId.of(np.arange(ends.size), 0, np.full(ends.size, attempt))
-        rank = luck.uniforms("network/regular", address)
+        draw_id = DrawId.of(np.arange(ends.size), 0, np.full(ends.size, attempt))
+        rank = streams.uniforms("network/regular", draw_id)
         if attempt == 0:
             ends = ends[np.argsort(rank, kind="stable")]
         one, other = ends[0::2], ends[1::2]
@@ -150,9 +150,9 @@ def random_regular(people: int, ties: int, luck: RandomStreams) -> Network:
     raise ValueError(f"no network of {people} people with {ties} ties each was found")
 
 
-def _pairs(people: int, begin: int, count: int, luck: RandomStreams) -> tuple[np.ndarray, np.ndarray]:
+def _pairs(people: int, begin: int, count: int, streams: RandomStreams) -> tuple[np.ndarray, np.ndarray]:
     """Draw random pairs of people, starting at draw ``begin``; return the lower and higher indices."""
-    replication, *key = luck.key("network/random")
+    replication, *key = streams.key("network/random")
     who = DrawId.of(np.arange(begin, begin + count), 0, np.zeros(count, dtype=np.int64))
     words = compiled.draw_words(who.low, who.high, who.day, replication, (key[0], key[1])).astype(np.uint64)
     # Map two 32-bit words to an integer below `people`.

@@ -34,7 +34,7 @@ def ring_of_ties(people: int, random: np.random.Generator) -> np.ndarray:
     return np.where(random.random((people, 16)) < 0.25, random.integers(people, size=(people, 16)), near)
 
 
-def second_market(
+def simulate_reference_market(
     pools: list[Pool], share: list[float], people: int, seed: int, burn_in: int = 24, months: int = 12
 ) -> dict[str, float]:
     """Simulate a baseline year and return retention, satisfaction, people told and churn by reason.
@@ -48,7 +48,11 @@ def second_market(
     segment = random.choice(len(pools), people, p=share)
     bank = random.choice(3, people, p=SHARES)
     disposition = random.normal(0, DISPOSITION, people)
-    content, memory, heard = np.full(people, 0.25), np.full((3, people), 0.03), np.full((3, people), 0.14)
+    satisfaction, memory, reputation = (
+        np.full(people, 0.25),
+        np.full((3, people), 0.03),
+        np.full((3, people), 0.14),
+    )
     tenure, visits = random.geometric(1 / 80, people), np.full(people, 9)
     left, left_in = np.full(people, -1), np.full(people, -99)
     constant, usual = np.zeros(3), np.zeros(3)
@@ -70,9 +74,9 @@ def second_market(
             step = np.where(visits[who] == 0, 0.6, 0.3)
             bad, good = score < -0.2, score > 0.2
             answered = np.where(bad & (random.random(who.size) < 0.1), 0.73, 1.0)
-            fall = score < content[who]
-            content[who] += np.where(fall, answered * np.minimum(1.5 * step, 1), step) * (
-                score - content[who]
+            fall = score < satisfaction[who]
+            satisfaction[who] += np.where(fall, answered * np.minimum(1.5 * step, 1), step) * (
+                score - satisfaction[who]
             )
             memory[:, who] += step * (answered * harm - memory[:, who])
             visits[who] += 1
@@ -81,39 +85,42 @@ def second_market(
             told = random.negative_binomial(0.6, 0.6 / (0.6 + mean))
             order = random.random((tells.size, 16)).argsort(axis=1)
             story, at = np.nonzero(np.arange(16) < told[:, None])
-            ear = ties[who[tells][story], order[story, at]]
+            recipient = ties[who[tells][story], order[story, at]]
             others = np.repeat(np.arange(tells.size), np.maximum(told - 16, 0))
             public = np.repeat(np.flatnonzero(bad & (random.random(who.size) < 0.03)), 40)
             strong = np.r_[np.ones(story.size, dtype=bool), np.zeros(others.size, dtype=bool)]
-            story, ear = np.r_[story, others], np.r_[ear, random.integers(people, size=others.size)]
+            story, recipient = (
+                np.r_[story, others],
+                np.r_[recipient, random.integers(people, size=others.size)],
+            )
             of, sign = bank[who[tells]], np.where(bad[tells], -1.0, 1.0)
             readers = bank[who[public]], random.integers(people, size=public.size)
             np.add.at(weight, readers, -np.log(0.96))
             np.add.at(signed, readers, np.log(0.96))
             while story.size:
                 moved = np.where(strong, -np.log(0.88), -np.log(0.96))
-                np.add.at(weight, (of[story], ear), moved)
-                np.add.at(signed, (of[story], ear), moved * sign[story])
+                np.add.at(weight, (of[story], recipient), moved)
+                np.add.at(signed, (of[story], recipient), moved * sign[story])
                 if counts:
                     found["good"] += ((of[story] == 0) & (sign[story] > 0)).sum()
                     found["bad"] += ((of[story] == 0) & (sign[story] < 0)).sum()
-                on = random.random(ear.size) < 0.1
-                story, ear = story[on], ties[ear[on], random.integers(16, size=on.sum())]
+                on = random.random(recipient.size) < 0.1
+                story, recipient = story[on], ties[recipient[on], random.integers(16, size=on.sum())]
                 strong = np.ones(story.size, dtype=bool)
         towards = np.divide(signed, weight, out=np.zeros_like(signed), where=weight > 0)
-        heard = 0.95 * (np.exp(-weight) * heard - np.expm1(-weight) * towards)
+        reputation = 0.95 * (np.exp(-weight) * reputation - np.expm1(-weight) * towards)
         everybody = np.arange(people)
         age = month - 1 - left_in[ties]
         felt = np.where((left[ties] == bank[:, None]) & (age < 5), np.exp(-np.maximum(age, 0)), 0).sum(axis=1)
-        more = -0.3 * (heard[bank, everybody] - leaving.usual_heard)
-        more -= 0.8 * (content - leaving.usual_satisfied)
+        more = -0.3 * (reputation[bank, everybody] - leaving.usual_heard)
+        more -= 0.8 * (satisfaction - leaving.usual_satisfied)
         w = np.exp(more) * 1.8**felt * np.where(tenure < 12, 2, 1) / 12
-        others_draw = np.exp(6 * heard)
+        others_draw = np.exp(6 * reputation)
         others_draw[bank, everybody] = 0
         drawn = np.log(others_draw.sum(axis=0))
         if month < burn_in:
             usual = np.bincount(bank, drawn, 3) / np.bincount(bank, minlength=3)
-        pull = np.exp(0.5 * np.maximum(1 + 2 * content, 0) * (drawn - usual[bank]))
+        pull = np.exp(0.5 * np.maximum(1 + 2 * satisfaction, 0) * (drawn - usual[bank]))
         service = w * (leaving.waiting * memory[0] + leaving.indifferent_staff * memory[1])
         product = w * leaving.product * memory[2]
         hazard = w * (leaving.other_relationships + leaving.rival * pull) + service + product
@@ -128,7 +135,9 @@ def second_market(
         move = np.flatnonzero(gone | goes)
         left[goes], left_in[goes] = bank[goes], month
         kind = random.choice(3, move.size, p=KINDS)[:, None]
-        utility = np.where(kind == 0, 6 * heard[:, move].T, np.where(kind == 1, np.log(SHARES), 0)) + constant
+        utility = (
+            np.where(kind == 0, 6 * reputation[:, move].T, np.where(kind == 1, np.log(SHARES), 0)) + constant
+        )
         utility += random.gumbel(size=utility.shape)
         utility[goes[move], bank[move][goes[move]]] = -np.inf
         new = utility.argmax(axis=1)
@@ -136,8 +145,8 @@ def second_market(
             came, went = np.bincount(new, minlength=3) + 1, np.bincount(bank[move], minlength=3) + 1
             constant += 0.25 * np.log(went / came)
         disposition[gone] = random.normal(0, DISPOSITION, gone.sum())
-        bank[move], content[move], memory[:, move] = new, heard[new, move], 0
+        bank[move], satisfaction[move], memory[:, move] = new, reputation[new, move], 0
         tenure += 1
         tenure[move] = visits[move] = 0
-    ours = content[bank == 0]
+    ours = satisfaction[bank == 0]
     return found | {"retained": stays.sum() / at_start.sum(), "satisfied": (ours >= 0).mean()}

@@ -77,7 +77,7 @@ MARKET: dict[str, Any] = {
 }
 
 
-def scenario_of(
+def make_scenario(
     options: dict[str, Any] | None = None,
     market: dict[str, Any] | None = None,
     plan: dict[str, Any] | None = None,
@@ -100,7 +100,7 @@ def scored_market(
     ours: ScoreDistribution, rival: ScoreDistribution, months: int = 3, **changes: Any
 ) -> Market:
     """Build a market in which every bank has a given score distribution; the map supplies only arrivals."""
-    found = scenario_of(market={"months": months}).options[0].market
+    found = make_scenario(market={"months": months}).options[0].market
     assert found is not None
     named = [ours, rival, rival]
     banks = tuple(replace(bank, scores=shape) for bank, shape in zip(found.banks, named, strict=True))
@@ -113,7 +113,7 @@ def behaviour_with(**values: Any) -> Behaviour:
     return load_behaviour({"preset": "rules-of-thumb", "set": changes}).behaviour
 
 
-def state_of(bank: list[int], banks: int = 2, **values: Any) -> State:
+def make_state(bank: list[int], banks: int = 2, **values: Any) -> State:
     """Build a state of neutral, long-standing customers of the given banks, overridden by ``values``."""
     people = len(bank)
     found = State(
@@ -144,7 +144,7 @@ def others(state: State) -> BankAttraction:
     return build_attraction(state, banks, behaviour_with().choosing)
 
 
-def move_model_of(
+def make_move_model(
     state: State,
     *,
     banks: BankChoiceSet | None = None,
@@ -180,7 +180,7 @@ def sample_choices(
     banks: BankChoiceSet,
     constants: FloatArray,
     rules: BankChoiceRules,
-    luck: RandomStreams,
+    streams: RandomStreams,
     *,
     newcomers: bool,
 ) -> IntArray:
@@ -192,13 +192,13 @@ def sample_choices(
         "rival": 0.0,
     }
     leaving = behaviour_with().leaving.model_copy(update=certain)
-    model = move_model_of(state, banks=banks, leaving=leaving, choosing=rules, constants=constants)
-    moves = model.sample_churn_and_choice(0, luck, DrawCache()).moves
+    model = make_move_model(state, banks=banks, leaving=leaving, choosing=rules, constants=constants)
+    moves = model.sample_churn_and_choice(0, streams, DrawCache()).moves
     assert moves.person.size == state.people
     return moves.destination
 
 
-def visits_of(
+def make_visits(
     person: list[int],
     score: list[float],
     bank: list[int] | None = None,
@@ -219,6 +219,6 @@ def visits_of(
     )
 
 
-def told_quantile(u: np.ndarray[Any, Any], mean: float, dispersion: float) -> np.ndarray[Any, Any]:
+def audience_size_quantile(u: np.ndarray[Any, Any], mean: float, dispersion: float) -> np.ndarray[Any, Any]:
     """Return the quantiles of the audience size at the probabilities ``u``."""
     return np.searchsorted(audience_size_cdf(mean, dispersion), u, side="right")

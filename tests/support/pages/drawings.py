@@ -28,10 +28,10 @@ from journeysim.report.drawing.shapes import (
 )
 from journeysim.statistics import Estimate
 
-WAYS = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
+ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
 SOLID = (PanelKind.STAGE, PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT, PanelKind.QUEUE)
 BARS = (PanelKind.PLANNED, PanelKind.SIMULATED, PanelKind.TAIL)
-HAIR = 1e-4
+TOLERANCE = 1e-4
 """Tolerance for overlaps, in inches."""
 
 NAMES = st.sampled_from(
@@ -116,31 +116,35 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
             for a, b, kind, share in pairs
         ),
         worst=touchpoints[0].name,
-        lost_visit=lost_at_the_end_of([card.name for card in visited], draw) if was_run and visited else None,
+        lost_visit=draw_lost_visit([card.name for card in visited], draw) if was_run and visited else None,
         golden=tuple(card.name for card in touchpoints[:2]),
         notes=("Worst point: " + draw(NAMES),),
     )
 
 
-def lost_at_the_end_of(names: list[str], draw: st.DrawFn) -> LostVisit:
+def draw_lost_visit(names: list[str], draw: st.DrawFn) -> LostVisit:
     """Generate a visit to these touchpoints that ends without service."""
     scores = {name: draw(st.floats(-1, 1)) for name in names}
     outcome = draw(st.sampled_from(["balked", "reneged", "rejected", "closed"]))
     return LostVisit(scores, names[-1], outcome, draw(st.floats(0, 300)), date(2027, 1, 4), 600.0, 12, 20)
 
 
-def clashes(picture: Drawing) -> list[str]:
+def find_overlaps(picture: Drawing) -> list[str]:
     """List the elements of a drawing that overlap or lie outside the page."""
     words = [shape for shape in picture.shapes if isinstance(shape, TextBlock)]
-    ways = [shape for shape in picture.shapes if isinstance(shape, Polyline) and shape.stroke in WAYS]
+    ways = [
+        shape for shape in picture.shapes if isinstance(shape, Polyline) and shape.stroke in ROUTE_STROKES
+    ]
     texts = edges([word.box for word in words])
     solid = edges(panels(picture, SOLID))
     touchpoints = edges(panels(picture, (PanelKind.TOUCHPOINT, PanelKind.BACK_TOUCHPOINT)))
     bars = edges(panels(picture, BARS))
     signs = edges([shape.box for shape in picture.shapes if isinstance(shape, Icon)])
     ends = edges([Box(x, y, 0, 0) for way in ways for x, y in way.points])
-    parts = edges([part for way in ways for part in parts_of(way)])
-    of_way = np.array([number for number, way in enumerate(ways) for _ in parts_of(way)], dtype=int)
+    parts = edges([part for way in ways for part in split_into_segments(way)])
+    of_way = np.array(
+        [number for number, way in enumerate(ways) for _ in split_into_segments(way)], dtype=int
+    )
     page = edges([Box(0, 0, picture.width, picture.height)])
     over_edge = overlapping(texts, solid) & ~within(texts, solid)
     faults = [
@@ -169,10 +173,15 @@ def panels(picture: Drawing, surfaces: tuple[PanelKind, ...]) -> list[Box]:
     return [shape.box for shape in picture.shapes if isinstance(shape, Panel) and shape.surface in surfaces]
 
 
-def parts_of(path: Polyline) -> list[Box]:
+def split_into_segments(path: Polyline) -> list[Box]:
     """Return the horizontal and vertical segments of a line as thin boxes."""
     return [
-        Box(min(x0, x1) - HAIR, min(y0, y1) - HAIR, abs(x1 - x0) + 2 * HAIR, abs(y1 - y0) + 2 * HAIR)
+        Box(
+            min(x0, x1) - TOLERANCE,
+            min(y0, y1) - TOLERANCE,
+            abs(x1 - x0) + 2 * TOLERANCE,
+            abs(y1 - y0) + 2 * TOLERANCE,
+        )
         for (x0, y0), (x1, y1) in pairwise(path.points)
     ]
 
@@ -186,11 +195,12 @@ def overlapping(some: np.ndarray, others: np.ndarray) -> np.ndarray:
     """Return a mask of the pairs of boxes that overlap, shape (some, others)."""
     low = np.maximum(some[:, None, :2], others[None, :, :2])
     high = np.minimum(some[:, None, 2:], others[None, :, 2:])
-    return ((high - low) > 1.5 * HAIR).all(axis=2)
+    return ((high - low) > 1.5 * TOLERANCE).all(axis=2)
 
 
 def within(some: np.ndarray, others: np.ndarray) -> np.ndarray:
     """Return a mask of the boxes in ``some`` that lie inside those in ``others``, shape (some, others)."""
     return (
-        (some[:, None, :2] >= others[None, :, :2] - HAIR) & (some[:, None, 2:] <= others[None, :, 2:] + HAIR)
+        (some[:, None, :2] >= others[None, :, :2] - TOLERANCE)
+        & (some[:, None, 2:] <= others[None, :, 2:] + TOLERANCE)
     ).all(axis=2)

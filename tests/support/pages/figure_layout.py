@@ -21,7 +21,7 @@ _SLACK = 1.5
 """Permitted overlap between labels, in pixels."""
 
 
-def faults(figure: Figure) -> list[str]:
+def find_layout_faults(figure: Figure) -> list[str]:
     """List labels that overlap or lie outside the figure, and legends that cover the plot.
 
     Rotated labels are only checked for lying inside the figure, because their bounding boxes are larger than
@@ -47,7 +47,7 @@ def faults(figure: Figure) -> list[str]:
     return messages + _legends(figure, renderer)
 
 
-def texts_of(figure: Figure) -> list[str]:
+def list_texts(figure: Figure) -> list[str]:
     """Return all visible text in a figure."""
     return [text.get_text() for text in _texts(figure)]
 

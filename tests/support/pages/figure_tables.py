@@ -9,7 +9,7 @@ import polars as pl
 
 from journeysim.branch import list_open_days, simulate_replication
 from journeysim.market.projection.records import format_flow_name
-from tests.support.branch.days import journey_of, one_queue
+from tests.support.branch.days import make_journey, one_queue
 
 TWO = ("Today", "More")
 LONG = (
@@ -23,7 +23,7 @@ LONG = (
 )
 """Seven options whose names are hard to fit."""
 
-RUNGS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at_risk")
+LOYALTY_TIERS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at_risk")
 REASONS = ("died", "moved", "other_relationships", "rival", "product", "indifferent_staff")
 BANKS = ("ours", "Rival A", "丙银行")
 POINTS = (
@@ -37,7 +37,7 @@ POINTS = (
     "exit",
 )
 MONTHS = 4
-WALK = journey_of(
+WALK = make_journey(
     {
         **one_queue(),
         "needs": {"one": {"share": 0.5, "start": POINTS[0]}, "two": {"share": 0.5, "start": POINTS[3]}},
@@ -64,7 +64,7 @@ def rows() -> Iterable[Row]:
 
     for metric in ("told_good", "told_bad"):
         yield from (("all", "", metric, month, following()) for month in range(1, MONTHS + 1))
-    for rung in RUNGS:
+    for rung in LOYALTY_TIERS:
         yield from (("rung", rung, "customers", month, following()) for month in range(1, MONTHS + 1))
     yield from (("reason", reason, "lost", 0, following()) for reason in REASONS)
     for bank in BANKS:
@@ -81,7 +81,7 @@ def rows() -> Iterable[Row]:
     yield "all", "", "staff_cost_per_year", 0, 250_000.0
 
 
-def summary_of(options: Sequence[str] = TWO, half: float | None = 0.05) -> pl.DataFrame:
+def make_summary(options: Sequence[str] = TWO, half: float | None = 0.05) -> pl.DataFrame:
     """Build a summary in which successive options are 1% higher; ``half`` is the relative half-width."""
     means = [
         (option, scope, name, metric, month, mean * (1 + at / 100))
@@ -96,7 +96,7 @@ def summary_of(options: Sequence[str] = TWO, half: float | None = 0.05) -> pl.Da
     return table.with_columns(*ends, n=pl.lit(1 if half is None else 5))
 
 
-def differences_of(options: Sequence[str] = TWO, half: float | None = 0.5) -> pl.DataFrame:
+def make_differences(options: Sequence[str] = TWO, half: float | None = 0.5) -> pl.DataFrame:
     """Build differences from the first option, proportional to each option's position."""
     differences = [
         (option, "all", "", metric, 0, at * factor, at % 2 == 1)
@@ -116,7 +116,7 @@ def differences_of(options: Sequence[str] = TWO, half: float | None = 0.5) -> pl
     return table.with_columns(*ends)
 
 
-def metrics_of(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame:
+def make_metrics(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame:
     """Build each option's NPV by replication: 0 for the first option, rising from a loss for the others.
 
     Each option has a loss in one more replication than the previous option.
@@ -131,7 +131,7 @@ def metrics_of(options: Sequence[str] = TWO, worlds: int = 16) -> pl.DataFrame:
     )
 
 
-def sensitivity_of(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers.count")) -> pl.DataFrame:
+def make_sensitivity(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers.count")) -> pl.DataFrame:
     """Build the input of `tornado`, with each parameter's effect smaller than the previous one."""
     moves = [
         (
@@ -150,9 +150,9 @@ def sensitivity_of(parameters: Sequence[str] = ("arrivals.scale", "staff.tellers
     )
 
 
-def steps_of(option: str, replication: int, tellers: int = 2, days: int = 5) -> pl.DataFrame:
+def simulate_steps(option: str, replication: int, tellers: int = 2, days: int = 5) -> pl.DataFrame:
     """Simulate a single-queue branch and return its steps."""
-    journey = journey_of(one_queue(staff__tellers__count=tellers))
+    journey = make_journey(one_queue(staff__tellers__count=tellers))
     simulated = simulate_replication(
         journey,
         list_open_days(journey, date(2027, 1, 4), days),

@@ -28,12 +28,12 @@ def tickets(
     seed: int = 1,
 ) -> pl.DataFrame:
     """Simulate tickets from 09:00 to 17:00 in the format of `read_log`; the roster is (hour, headcount)."""
-    luck = np.random.default_rng(seed)
+    rng = np.random.default_rng(seed)
     rows = []
     for number in range(days):
         # Skip weekends.
         day = date(2027, 3, 1) + timedelta(days=number // 5 * 7 + number % 5)
-        for row in _day(luck, per_hour, roster, PICKS[pick], service_min, patience_min):
+        for row in _day(rng, per_hour, roster, PICKS[pick], service_min, patience_min):
             moments = [
                 None if at is None else datetime.combine(day, time()) + timedelta(seconds=at)
                 for at in row[:4]
@@ -54,7 +54,7 @@ def tickets(
 
 
 def _day(
-    luck: np.random.Generator,
+    rng: np.random.Generator,
     per_hour: float,
     roster: Sequence[tuple[int, int]],
     pick: Callable[[dict[int, float]], int],
@@ -65,7 +65,7 @@ def _day(
     order = count()
     events = [(hour * 3600.0, 0, next(order), ("roster", people)) for hour, people in roster]
     now = 9 * 3600.0
-    while (now := now + luck.exponential(3600 / per_hour)) < 17 * 3600:
+    while (now := now + rng.exponential(3600 / per_hour)) < 17 * 3600:
         events.append((now, 2, next(order), ("arrival", 0)))
     heapq.heapify(events)
     free: dict[int, float] = {}
@@ -76,7 +76,7 @@ def _day(
     while events:
         now, _, _, (what, number) = heapq.heappop(events)
         if what == "arrival":
-            queue.append((now, now + luck.exponential(60 * patience_min)))
+            queue.append((now, now + rng.exponential(60 * patience_min)))
         elif what == "roster":
             wanted = number
         else:
@@ -91,7 +91,7 @@ def _day(
             del free[server]
             busy.add(server)
             # Lognormal with a standard deviation of 0.77 of its mean.
-            end = now + 60 * service_min * luck.lognormal(-0.235, 0.47**0.5)
+            end = now + 60 * service_min * rng.lognormal(-0.235, 0.47**0.5)
             rows.append((round(joined), round(now), round(end), None, f"desk {server}"))
             heapq.heappush(events, (end, 1, next(order), ("free", server)))
     rows += [(round(joined), None, None, round(until), None) for joined, until in queue]

@@ -12,7 +12,7 @@ import polars as pl
 
 from journeysim.calibration import read_log
 
-IN_VAIN = timedelta(seconds=25)
+NO_SHOW_TIMEOUT = timedelta(seconds=25)
 """How long a desk waits for a no-show."""
 
 
@@ -52,7 +52,7 @@ def visits() -> list[Visit]:
             need = "Advice" if at % 4 == 1 else "Cash"
             came = at % 9 != 8 or called - arrived < timedelta(minutes=1)
             length = timedelta(seconds=(1010 if need == "Advice" else 240) + at * 37 % 101)
-            free[server] = ended = called + (length if came else IN_VAIN)
+            free[server] = ended = called + (length if came else NO_SHOW_TIMEOUT)
             found.append(Visit(f"{need[0]}{at + 1:03}", need, server, arrived, called, ended, came))
     return sorted(found, key=lambda visit: visit.arrived)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer import Adviser, run
 
@@ -15,7 +15,7 @@ MONDAYS = {"hours.mon": "closed"}
 def adviser():
     options = {"Today": {}, "August": {"set": AUGUST}, "Mondays": {"set": MONDAYS}}
     plan = {"hours": {"mon-tue": "09:00-11:00"}}
-    scenario = scenario_of(options, {"months": 12, "customers": 200}, plan=plan, first_day="2027-01-04")
+    scenario = make_scenario(options, {"months": 12, "customers": 200}, plan=plan, first_day="2027-01-04")
     return Adviser(run(scenario, replications=2, out=None, jobs=1))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import run
 from journeysim.answer.recommendation import recommend_option
@@ -16,7 +16,7 @@ SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:3
 
 def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common: Any) -> str:
     """Return the suggested cost line for 2 tellers at 60 an hour who work Mondays and Tuesdays, 9 to 11."""
-    scenario = scenario_of({"Today": {}, "Closes": option}, market, set=common)
+    scenario = make_scenario({"Today": {}, "Closes": option}, market, set=common)
     return suggest_closure_pay_line(scenario.options[1], scenario.options[0])
 
 
@@ -70,7 +70,7 @@ def test_several_closing_options_share_one_remark():
         for tuesday in ("closed", "09:00-10:00")
     )
     options = {"Today": {}, "Closed": closed, "Shut": closed, "Half": earlier}
-    said = " ".join(recommend_option(run(scenario_of(options), jobs=1, steps=False)).sentences)
+    said = " ".join(recommend_option(run(make_scenario(options), jobs=1, steps=False)).sentences)
     assert said.count("paid") == 2
     assert (
         "The costs assume that staff are not paid while the branch is closed. If they are still paid, "
@@ -87,7 +87,7 @@ def test_one_off_closure_suggests_a_one_off_cost():
 def test_suggested_line_restores_the_baseline_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}
-    found = run(scenario_of(options, {"months": 12}, worlds="none"), jobs=1, steps=False)
+    found = run(make_scenario(options, {"months": 12}, worlds="none"), jobs=1, steps=False)
     said = " ".join(recommend_option(found).sentences)
     assert "Closed: the cost assumes that staff are not paid while the branch is closed." in said
     assert "add cost_per_year: 12480 to this option" in said

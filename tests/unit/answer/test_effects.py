@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import pytest
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 HALF = 0.7540524
 """Half-width of the 95% confidence interval of 10 replications that alternate 1 below and above the mean."""
 
 
 def between(low, high):
-    """Return the (mean, spread) pair for which `made_run` gives this confidence interval."""
+    """Return the (mean, spread) pair for which `make_run` gives this confidence interval."""
     return (low + high) / 2, (high - low) / 2 / HALF
 
 
@@ -47,7 +47,7 @@ def between(low, high):
     ],
 )
 def test_main_effect_is_reported_with_its_confidence_interval(months, changes, effect):
-    run = made_run(
+    run = make_run(
         "  Today: {}\n  Other: {set: {queues.line.capacity: 99}}\n", {"Other": changes}, months=months
     )
     assert run.answers == {"Other": effect}
@@ -56,5 +56,5 @@ def test_main_effect_is_reported_with_its_confidence_interval(months, changes, e
 
 def test_single_replication_makes_no_claim():
     changes = {"Other": {"wait_within_target_fraction": (0.1, 0)}}
-    run = made_run("  Today: {}\n  Other: {}\n", changes, replications=1)
+    run = make_run("  Today: {}\n  Other: {}\n", changes, replications=1)
     assert run.answers["Other"].endswith("from 85% to 95%, which may be random variation.")

@@ -6,7 +6,7 @@ import json
 import re
 
 import pytest
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 import journeysim
 from journeysim.answer import (
@@ -58,7 +58,7 @@ def simulate(rest, replications=4):
 @pytest.mark.parametrize("replications", [8, 32])
 def test_significant_but_small_effect_is_called_small(replications):
     change = {SATISFIED: (0.006, 0.001), IN_TIME: (0.001, 0.04)}
-    run = made_run(TODAY + COFFEE, {"Coffee": change}, replications=replications)
+    run = make_run(TODAY + COFFEE, {"Coffee": change}, replications=replications)
     assert re.fullmatch(
         r"Coffee makes only a small difference: the share of satisfied visits rises from \d\d\.\d% to "
         r"80\.\d% \(\+0\.6 percentage points\), at a cost of 10 CNY a day\.",
@@ -69,7 +69,7 @@ def test_significant_but_small_effect_is_called_small(replications):
 
 
 def test_a_small_certain_npv_is_called_small():
-    run = made_run(TODAY + "  Sign: {}\n", {"Sign": {WORTH: (900, 10)}}, months=12)
+    run = make_run(TODAY + "  Sign: {}\n", {"Sign": {WORTH: (900, 10)}}, months=12)
     assert answer(run).startswith("Sign makes only a small difference: its 3-year NPV is +900 CNY")
 
 
@@ -78,7 +78,7 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
         "Coffee": {SATISFIED: (0.005, 0.001)},
         "Friendly": {SATISFIED: (0.04, 0.001), IN_TIME: (-0.03, 0.001)},
     }
-    run = made_run(TODAY + COFFEE + FRIENDLY, changes)
+    run = make_run(TODAY + COFFEE + FRIENDLY, changes)
     first, _, last = recommend_option(run).sentences
     assert first == (
         "Friendly: the share of satisfied visits rises from 79.9% to 83.9%, but the share of customers "
@@ -93,7 +93,7 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
 )
 def test_the_larger_of_two_different_gains_is_recommended_and_the_other_named(satisfied, best, other):
     changes = {"Coffee": {IN_TIME: (0.03, 0.001)}, "Friendly": {SATISFIED: (satisfied, 0.001)}}
-    advice = recommend_option(made_run(TODAY + COFFEE + FRIENDLY, changes))
+    advice = recommend_option(make_run(TODAY + COFFEE + FRIENDLY, changes))
     assert advice.option == best
     assert [sentence.partition(":")[0] for sentence in advice.sentences] == [best, other]
 
@@ -104,7 +104,7 @@ def test_the_larger_of_two_different_gains_is_recommended_and_the_other_named(sa
 )
 def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
     gains = [1e4 * (number + 1) for number in range(count)]
-    run = made_run(TODAY + COFFEE, {"Coffee": {WORTH: gains}}, months=12, replications=count)
+    run = make_run(TODAY + COFFEE, {"Coffee": {WORTH: gains}}, months=12, replications=count)
     assert text in answer(run)
     assert heading in build_headline_table(run).head[-1]
     assert heading in build_first_page(run).changes.head
@@ -114,7 +114,7 @@ def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
 
 def test_price_change_is_averaged_and_affected_segment_is_worse_off():
     dearer = "  Dearer: {set: {segments.vip.margin_per_year: 9900}}\n"
-    run = made_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12)
+    run = make_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12)
     assert "Prices change by +1% on average over all customers (vip +10%)" in answer(run)
     assert "segments.vip.sold: 1.1" in answer(run)
     assert describe_adverse_effects(run, "Dearer") == ("prices for vip customers rise by 10%",)
@@ -123,19 +123,19 @@ def test_price_change_is_averaged_and_affected_segment_is_worse_off():
 def test_lower_arrival_scale_is_explained_but_visit_frequency_is_not():
     for key, is_explained in (("scale", True), ("visit_frequency", False)):
         options = f"{TODAY}  App: {{set: {{arrivals.{key}: 0.8}}}}\n"
-        text = answer(made_run(options, {"App": {WORTH: (-1e5, 1e3)}}, months=12))
+        text = answer(make_run(options, {"App": {WORTH: (-1e5, 1e3)}}, months=12))
         assert ("20% of the customers lose their branch" in text) == is_explained
         assert ("write arrivals.visit_frequency: 0.8" in text) == is_explained
 
 
 def test_the_inert_cells_of_a_grid_share_one_sentence():
-    run = made_run(TODAY + "grid: {behaviour.leaving.per_year: [0.05, 0.08]}\n", {}, months=12)
+    run = make_run(TODAY + "grid: {behaviour.leaving.per_year: [0.05, 0.08]}\n", {}, months=12)
     (sentence,) = recommend_option(run).sentences
     assert sentence.startswith("leaving.per_year=0.05 and leaving.per_year=0.08 cannot affect the simulation")
 
 
 def test_the_notebook_shows_the_recommendation_with_its_table():
-    run = made_run(TODAY + FRIENDLY, {"Friendly": {SATISFIED: (0.04, 0.001)}})
+    run = make_run(TODAY + FRIENDLY, {"Friendly": {SATISFIED: (0.04, 0.001)}})
     html = notebook_html(run)
     assert html.index(answer(run)) < html.index(f">{cells(run, 'one-off')['Friendly']}<")
 

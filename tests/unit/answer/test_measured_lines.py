@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from tests.support.branch.days import changed, journey_of
+from tests.support.branch.days import changed, make_journey
 from tests.support.market.small_markets import SMALL
 from tests.support.small_branch import small_scenario
 
@@ -18,9 +18,9 @@ SERVICE = "touchpoints.counter.service.gamma.mean"
 
 
 def test_wait_gap_is_explained_by_the_wrong_parameter():
-    truth = journey_of(changed(SMALL, {SERVICE: "7 min", "measured": {"counter": {"wait": "1 min"}}}))
+    truth = make_journey(changed(SMALL, {SERVICE: "7 min", "measured": {"counter": {"wait": "1 min"}}}))
     (true,) = compare_with_measurements(truth)
-    journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{true.simulated:.4f} min"}}}))
+    journey = make_journey(changed(SMALL, {"measured": {"counter": {"wait": f"{true.simulated:.4f} min"}}}))
     (beside,) = compare_with_measurements(journey)
     service, customers = beside.explanations
     assert (service.parameter, customers.parameter) == ("service", "customers")
@@ -39,7 +39,7 @@ def test_short_durations_are_shown_in_seconds():
     served = {"share": 0.8, "within": "20 s"}
     measured = {"counter": {"wait": "20 s", "served": served}}
     calls = changed(SMALL, {SERVICE: "45 s", "arrivals.per_hour": 150, "measured": measured})
-    waited, in_time = describe_measured_gaps(journey_of(calls))
+    waited, in_time = describe_measured_gaps(make_journey(calls))
     explained = (
         r"counter: the measured mean wait was 20 s, .* if the service time were \d+ s instead of 45 s or"
     )
@@ -49,7 +49,7 @@ def test_short_durations_are_shown_in_seconds():
 
 def test_gap_within_random_variation_is_not_explained():
     served = {"share": 0.6, "within": "5 min"}
-    journey = journey_of(changed(SMALL, {"measured": {"counter": {"wait": "2 min", "served": served}}}))
+    journey = make_journey(changed(SMALL, {"measured": {"counter": {"wait": "2 min", "served": served}}}))
     wait, late = compare_with_measurements(journey)
     # A higher load makes more customers miss the target.
     assert late.simulated < 0.3
@@ -57,7 +57,9 @@ def test_gap_within_random_variation_is_not_explained():
     assert describe_measured_gaps(journey)[1].startswith(
         "counter: 60% were served within 5 min, but the map predicts "
     )
-    same = journey_of(changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.simulated:.3f} min"}}}))
+    same = make_journey(
+        changed(SMALL, {"measured": {"counter": {"wait": f"{1.1 * wait.simulated:.3f} min"}}})
+    )
     (line,) = describe_measured_gaps(same)
     assert line.endswith("; the gap may be random variation")
 

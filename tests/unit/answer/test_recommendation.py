@@ -6,7 +6,7 @@ import math
 
 import pytest
 from tests.support.small_branch import SMALL_MAP, small_scenario
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.answer.caveats import describe_adverse_effects, describe_basis, describe_bottlenecks
 from journeysim.answer.finished_run import run
@@ -25,7 +25,7 @@ PAYS = {WORTH: (216_000, 20_000), COST: (32_000, 0), "customers_end": (77, 5)}
 
 
 def advice(options, changes, months=12, **more):
-    return " ".join(recommend_option(made_run(TODAY + options, changes, months=months, **more)).sentences)
+    return " ".join(recommend_option(make_run(TODAY + options, changes, months=months, **more)).sentences)
 
 
 def test_contrast_is_reported_without_its_auxiliary_options():
@@ -48,7 +48,7 @@ def test_multi_contact_cases_are_judged_by_contacts_and_days():
         return {"contacts_per_case": (contacts, 0.1), "days_to_resolution_mean": (days, 0.2)}
 
     changes = {"Today": takes(6, 30), "Trained staff": takes(4, 25), "Open window": takes(5, 20)}
-    run = made_run(TODAY + TRAINED + WINDOW, changes)
+    run = make_run(TODAY + TRAINED + WINDOW, changes)
     assert recommend_option(run).sentences == (
         (
             "Trained staff: the number of contacts per case falls from 6.0 to 4.0, and the time to close "
@@ -114,7 +114,7 @@ def test_single_replication_gives_no_verdict(months, replications):
     ],
 )
 def test_baseline_is_kept_only_if_more_replications_would_not_matter(change, answer):
-    run = made_run(TODAY + FIFTH, {"Fifth teller": change})
+    run = make_run(TODAY + FIFTH, {"Fifth teller": change})
     assert " ".join(recommend_option(run).sentences) == answer
     assert (recommend_option(run).undecided is None) == answer.startswith("Keep")
 
@@ -137,7 +137,7 @@ def test_branch_without_arrivals_is_reported():
 def test_free_option_is_listed_before_costlier_gain():
     window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (1.4, 0.01)}
     fifth = {IN_TIME: (0.08, 0.001), "staff_cost_per_day": (120, 0)}
-    run = made_run(TODAY + FIFTH + WINDOW, {"Fifth teller": fifth, "Open window": window})
+    run = make_run(TODAY + FIFTH + WINDOW, {"Fifth teller": fifth, "Open window": window})
     assert recommend_option(run).sentences == (
         (
             "Open window: the share of customers served within 10 min rises from 86% to 89%; no cost "
@@ -165,7 +165,7 @@ def test_costlier_option_with_same_service_level_is_omitted():
         option: {IN_TIME: (gain, 0.0001), "staff_cost_per_day": (cost, 0)}
         for option, (gain, cost) in gains.items()
     }
-    run = made_run(TODAY + FIFTH + WINDOW + both, changes)
+    run = make_run(TODAY + FIFTH + WINDOW + both, changes)
     (sentence,) = recommend_option(run).sentences
     assert sentence == (
         "Open window: the share of customers served within 10 min rises from 86% to 95%, at a cost "
@@ -177,7 +177,7 @@ def test_costlier_option_with_same_service_level_is_omitted():
 def test_negligible_extra_wait_is_not_an_adverse_effect(longer, named):
     """A 3-minute wait rises significantly, by less or more than half a minute."""
     window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (longer, 0.01)}
-    run = made_run(TODAY + WINDOW, {"Open window": window})
+    run = make_run(TODAY + WINDOW, {"Open window": window})
     assert bool(describe_adverse_effects(run, "Open window")) == named
 
 
@@ -189,14 +189,14 @@ def test_segment_with_lower_satisfaction_is_worse_off():
     ):
         satisfied = "segment/vip/good_visits_fraction"
         changes = {"Today": {satisfied: (0.7, 0)}, "Open window": {satisfied: (0.7 - fewer, 0.001)}}
-        assert describe_adverse_effects(made_run(TODAY + WINDOW, changes), "Open window") == lines
+        assert describe_adverse_effects(make_run(TODAY + WINDOW, changes), "Open window") == lines
 
 
 def test_time_of_day_with_lower_service_level_is_worse_off():
     """Adjacent half hours are merged. A fall of 4 percentage points is too small to report."""
     fewer = {"09:00": -0.04, "12:30": -0.1, "13:00": -0.2}
     times = {f"half_hour/{start}/{IN_TIME}": (less, 0.001) for start, less in fewer.items()}
-    run = made_run(TODAY + WINDOW, {"Open window": {IN_TIME: (0.03, 0.001), **times}})
+    run = make_run(TODAY + WINDOW, {"Open window": {IN_TIME: (0.03, 0.001), **times}})
     assert describe_adverse_effects(run, "Open window") == (
         "12:30 to 13:30: the share served within 10 min falls from 74% to 59%",
     )
@@ -211,7 +211,7 @@ def test_adverse_period_can_span_midnight():
         }
         for option, in_time in (("Today", 0.8), ("Open window", 0.6))
     }
-    run = made_run(TODAY + WINDOW, found)
+    run = make_run(TODAY + WINDOW, found)
     assert describe_adverse_effects(run, "Open window") == (
         "23:30 to 00:30: the share served within 10 min falls from 80% to 60%",
     )
@@ -225,7 +225,7 @@ def test_recommendation_mentions_extra_unserved_customers(months):
     """The unserved share of 300 daily visits rises by 1 percentage point."""
     today = {"Today": {UNSERVED: (0.94, 0)}}
     change = {IN_TIME: (0.05, 0.001), UNSERVED: (0.93, 0.001), WORTH: (2e5, 1e3)}
-    run = made_run(TODAY + WINDOW, today | {"Open window": change}, months=months)
+    run = make_run(TODAY + WINDOW, today | {"Open window": change}, months=months)
     assert recommend_option(run).option == "Open window"
     assert "3 more customers a day leave unserved" in recommend_option(run).sentences[bool(months)]
     by_chance = today | {"Open window": change | {UNSERVED: (0.93, 0.2)}}
@@ -242,7 +242,7 @@ def test_higher_unserved_share_of_fewer_visits_is_not_reported():
 def test_drawback_is_introduced_by_but_only_after_a_gain():
     for in_time, follows in ((0.05, True), (-0.05, False)):
         change = {IN_TIME: (in_time, 0.001), UNSERVED: (0.93, 0.001)}
-        run = made_run(TODAY + WINDOW, {"Today": {UNSERVED: (0.94, 0)}, "Open window": change})
+        run = make_run(TODAY + WINDOW, {"Today": {UNSERVED: (0.94, 0)}, "Open window": change})
         assert (", but 3 more customers" in describe_main_effects(run)["Open window"]) == follows
 
 
@@ -268,12 +268,12 @@ def test_answer_suggests_an_unavoidable_event_as_baseline(months):
     remedy = f"  A temp: {{set: {{{FLU}, staff.tellers.count: 4}}}}\n"
     slow, as_usual = ({IN_TIME: (less, 0.001), WORTH: (1e6 * less, 1e3)} for less in (-0.2, -0.001))
     found = {"Flu": slow, "A temp": as_usual}
-    first = recommend_option(made_run(TODAY + flu + remedy, found, months=months))
+    first = recommend_option(make_run(TODAY + flu + remedy, found, months=months))
     line = 'baseline: "Flu"'
     assert first.option is None
     assert not any(sentence.startswith("Keep") for sentence in first.sentences)
     assert first.sentences[-1].endswith(f"make it the baseline by adding this line to the scenario: {line}")
-    second = recommend_option(made_run(f"{TODAY}{flu}{remedy}{line}\n", found, months=months))
+    second = recommend_option(make_run(f"{TODAY}{flu}{remedy}{line}\n", found, months=months))
     assert second.option == "A temp"
 
 
@@ -286,7 +286,7 @@ def test_event_is_not_suggested_as_baseline_if_no_option_includes_it():
 def test_market_rejects_savings_with_more_unserved_customers():
     change = {WORTH: (2e5, 1e3), UNSERVED: (-0.02, 0.001)}
     for cost, option in ((-8e4, None), (8e4, "Fifth teller")):
-        run = made_run(TODAY + FIFTH, {"Fifth teller": change | {COST: (cost, 0)}}, months=12)
+        run = make_run(TODAY + FIFTH, {"Fifth teller": change | {COST: (cost, 0)}}, months=12)
         assert recommend_option(run).option == option
         assert (
             describe_adverse_effects(run, "Fifth teller")[0]
@@ -298,7 +298,7 @@ def test_market_rejects_savings_with_more_unserved_customers():
 def test_annual_cost_is_spread_over_all_open_days_of_the_year(days):
     """The test branch is open every day."""
     bought = "  Display: {cost_per_year: 3652.5}\n"
-    run = made_run(f"{TODAY}{bought}days: {days}\n", {})
+    run = make_run(f"{TODAY}{bought}days: {days}\n", {})
     assert build_headline_table(run).rows[1][-1] == "+10"
 
 
@@ -311,7 +311,7 @@ def test_one_off_cost_is_shown_separately_from_daily_cost():
     text = advice(both, {"Display": better}, months=0)
     assert text.startswith(f"Display: {effect}, at a cost of 10 CNY a day and 9,000 CNY up front")
     free = "  Display: {cost_once: 9000}\n  Sign: {}\n"
-    run = made_run(TODAY + free, {"Display": better, "Sign": better})
+    run = make_run(TODAY + free, {"Display": better, "Sign": better})
     assert recommend_option(run).sentences[0].startswith(f"Sign: {effect}")
     assert [row[-1] for row in build_headline_table(run).rows] == ["", "+9,000", ""]
 
@@ -337,7 +337,7 @@ def test_much_cheaper_option_with_most_of_the_gain_comes_first():
         "Open window": served(0.05, 10),
         "Trained staff": served(0.03, 9),
     }
-    assert recommend_option(made_run(TODAY + FIFTH + WINDOW + TRAINED, changes)).sentences == (
+    assert recommend_option(make_run(TODAY + FIFTH + WINDOW + TRAINED, changes)).sentences == (
         (
             "Open window: the share of customers served within 10 min rises from 86% to 91%, at a cost "
             "of 10 CNY a day."
@@ -350,7 +350,7 @@ def test_much_cheaper_option_with_most_of_the_gain_comes_first():
 
 
 def test_table_shows_target_and_marks_unclear_differences():
-    run = made_run(TODAY + FIFTH, {"Fifth teller": {**PAYS, "satisfied_fraction": (0.02, 0.03)}}, months=12)
+    run = make_run(TODAY + FIFTH, {"Fifth teller": {**PAYS, "satisfied_fraction": (0.02, 0.03)}}, months=12)
     table = build_headline_table(run)
     assert table.head[1] == "served within\n10 min"
     assert table.rows[0] == ("Today", "86%", "80%", "11,988", "1,399", "")
@@ -359,17 +359,17 @@ def test_table_shows_target_and_marks_unclear_differences():
 
 def test_sentence_uses_the_money_unit_of_the_table():
     changes = {"Fifth teller": {WORTH: (300_000, 1_000)}, "Open window": {WORTH: (-2e6, 1_000)}}
-    run = made_run(TODAY + FIFTH + WINDOW, changes, months=12)
+    run = make_run(TODAY + FIFTH + WINDOW, changes, months=12)
     assert "NPV is +0.30 million CNY" in recommend_option(run).sentences[0]
     assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
     # A small amount would round to zero in millions.
     changes["Fifth teller"] = {WORTH: (3_000, 10), COST: (-5_000, 0)}
-    less = recommend_option(made_run(TODAY + FIFTH + WINDOW, changes, months=12)).sentences[0]
+    less = recommend_option(make_run(TODAY + FIFTH + WINDOW, changes, months=12)).sentences[0]
     assert "+3,000 CNY (80% range +2,990 to +3,010)" in less
 
 
 def test_thousand_thousand_is_shown_as_a_million():
-    run = made_run(TODAY + EVENT, {"A better bank opens": {WORTH: (-999_800, 100)}}, months=12)
+    run = make_run(TODAY + EVENT, {"A better bank opens": {WORTH: (-999_800, 100)}}, months=12)
     assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
 
 
@@ -378,27 +378,27 @@ def test_second_drawback_is_not_called_a_trade_off():
     for worth, word in ((-2e6, "In addition,"), (2e6, "The trade-off:")):
         changes = {"Today": {"served_fraction": (0.98, 0)}, "Fifth teller": {WORTH: (worth, 1e3)}}
         changes["Fifth teller"]["served_fraction"] = (0.97, 0.0001)
-        run = made_run(TODAY + FIFTH, changes, months=12)
+        run = make_run(TODAY + FIFTH, changes, months=12)
         sentence = describe_main_effects(run)["Fifth teller"]
         assert sentence.endswith(f"{word} 3 more customers a day leave unserved.")
 
 
 def test_back_office_work_is_counted_in_cases(monkeypatch):
-    run = made_run(TODAY + FIFTH, {})
+    run = make_run(TODAY + FIFTH, {})
     touchpoint = run.scenario.baseline_option.journey.touchpoints["counter"]
     monkeypatch.setitem(touchpoint.__dict__, "lane", "back")
     assert describe_bottlenecks(run) == ("counter: 42 of 300 cases a day wait longer than 10 min",)
 
 
 def test_option_value_is_shown_if_baseline_value_is_missing():
-    rows = build_headline_table(made_run(TODAY + FIFTH, {"Today": {IN_TIME: (math.nan, 0)}})).rows
+    rows = build_headline_table(make_run(TODAY + FIFTH, {"Today": {IN_TIME: (math.nan, 0)}})).rows
     assert [row[1] for row in rows] == ["", "86%"]
 
 
 def test_gain_from_attentive_staff_carries_a_caveat():
     """The effect comes from service training, not measurement, however many simulations agree."""
     for option, name in ((TRAINED, "Trained staff"), (FIFTH, "Fifth teller")):
-        run = made_run(TODAY + option, {name: {WORTH: (2e6, 1e3)}}, months=12)
+        run = make_run(TODAY + option, {name: {WORTH: (2e6, 1e3)}}, months=12)
         condition = (
             ", provided that attentive staff retain customers as well as service training claims, "
             "which has not been measured."
@@ -409,7 +409,7 @@ def test_gain_from_attentive_staff_carries_a_caveat():
 def test_calibrated_behaviour_is_described_as_the_banks_own():
     name = '"Rules of thumb, with the bank\'s own counts"'
     behaviour = f"behaviour: {{preset: rules-of-thumb, set: {{behaviour: {name}}}}}\n"
-    run = made_run(TODAY + TRAINED + behaviour, {"Trained staff": {WORTH: (2e6, 1e3)}}, months=12)
+    run = make_run(TODAY + TRAINED + behaviour, {"Trained staff": {WORTH: (2e6, 1e3)}}, months=12)
     lines = describe_basis(run, "Trained staff")
     assert "retention and its value are based on rules of thumb calibrated to the bank's own figures" in lines
     assert "as well as service training claims" in recommend_option(run).sentences[0]
@@ -417,7 +417,7 @@ def test_calibrated_behaviour_is_described_as_the_banks_own():
 
 def test_permanently_closed_branch_has_empty_cells_and_is_not_recommended():
     nobody = dict.fromkeys((IN_TIME, "wait_p90_min", "reneged_fraction"), (math.nan, 0.0))
-    run = made_run(TODAY + FIFTH, {"Fifth teller": {**nobody, "staff_cost_per_day": (-900, 0)}})
+    run = make_run(TODAY + FIFTH, {"Fifth teller": {**nobody, "staff_cost_per_day": (-900, 0)}})
     assert recommend_option(run).option is None
     assert build_headline_table(run).rows[1][1:4] == ("", "", "")
 
@@ -435,7 +435,7 @@ def test_closing_early_reports_displaced_customers():
         "Close early saves 80 CNY a day; the share of customers served within 10 min falls from "
         f"86% to 84%. {missed}"
     ) in text
-    run = made_run(TODAY + closes, {"Close early": {WORTH: (30_000, 500)}}, months=12)
+    run = make_run(TODAY + closes, {"Close early": {WORTH: (30_000, 500)}}, months=12)
     assert missed in recommend_option(run).sentences
     assert describe_adverse_effects(run, "Close early") == (
         "280 customers a week find the branch closed at their usual time",
@@ -446,7 +446,7 @@ def test_closing_early_reports_displaced_customers():
 @pytest.mark.parametrize(("rise", "is_measured"), [(1.1, True), (1.5, False)])
 def test_price_rise_is_recommended_only_within_the_measured_range(rise, is_measured):
     dearer = f"  Dearer: {{set: {{segments.regular.margin_per_year: {900 * rise:.0f}}}}}\n"
-    advice = recommend_option(made_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12))
+    advice = recommend_option(make_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12))
     assert (advice.option == "Dearer") == is_measured
     text = " ".join(advice.sentences)
     assert f"write segments.regular.sold: {rise}." in text
@@ -456,14 +456,14 @@ def test_price_rise_is_recommended_only_within_the_measured_range(rise, is_measu
 
 def test_higher_sales_are_not_a_price_rise():
     more = "  They buy more: {set: {segments.regular.sold: 1.5}}\n"
-    advice = recommend_option(made_run(TODAY + more, {"They buy more": {WORTH: (2e6, 1e3)}}, months=12))
+    advice = recommend_option(make_run(TODAY + more, {"They buy more": {WORTH: (2e6, 1e3)}}, months=12))
     assert advice.option == "They buy more"
     assert not any("price" in sentence for sentence in advice.sentences)
 
 
 def test_option_with_fewer_arrivals_is_flagged():
     phone = "  Call instead: {set: {arrivals.scale: 0.8}}\n"
-    run = made_run(TODAY + phone, {"Call instead": {"visits_per_day": (-60, 1), IN_TIME: (0.08, 0.001)}})
+    run = make_run(TODAY + phone, {"Call instead": {"visits_per_day": (-60, 1), IN_TIME: (0.08, 0.001)}})
     assert recommend_option(run).sentences[-1] == "However, 60 fewer customers come a day."
     assert [row[1] for row in build_headline_table(run).rows] == ["300", "240"]
     assert (
@@ -474,7 +474,7 @@ def test_option_with_fewer_arrivals_is_flagged():
 
 def test_repeat_visits_are_not_counted_as_customers():
     again = {"contacts_per_case": (1.2, 0.01), "visits_per_day": (60, 1)}
-    run = made_run(
+    run = make_run(
         TODAY + FIFTH + WINDOW,
         {
             "Today": {"contacts_per_case": (1, 0)},
@@ -488,13 +488,13 @@ def test_repeat_visits_are_not_counted_as_customers():
 def test_closed_day_saves_one_day_of_pay():
     """The other days match the baseline, and their pay is not spread over fewer days."""
     closes = "  Close on sundays: {set: {hours.sun: closed}}\n"
-    run = made_run(TODAY + closes, {})
+    run = make_run(TODAY + closes, {})
     assert [len(option.days) for option in run.scenario.options] == [28, 24]
     assert build_headline_table(run).rows[1][-1] == "−999"
 
 
 def test_balking_customers_count_as_unserved():
-    run = made_run(
+    run = make_run(
         TODAY + FIFTH, {"Fifth teller": {"balked_fraction": (0.2, 0), "served_fraction": (0.7, 0)}}
     )
     assert build_headline_table(run).head[2] == "served\noverall"
@@ -525,12 +525,12 @@ def test_change_for_one_day_type_is_judged_on_that_day():
 @pytest.mark.parametrize("replications", [3, 10])
 def test_constant_cost_difference_is_shown_with_few_replications(replications):
     saves = {"Fifth teller": {"staff_cost_per_day": (-170, 0)}}
-    table = build_headline_table(made_run(TODAY + FIFTH, saves, replications=replications))
+    table = build_headline_table(make_run(TODAY + FIFTH, saves, replications=replications))
     assert table.rows[1][-1] == "−170"
 
 
 def test_named_days_outside_the_run_are_reported():
-    run = made_run("  Today: {set: {days.payday: 2027-05-15}}\n", {})
+    run = make_run("  Today: {set: {days.payday: 2027-05-15}}\n", {})
     assert "payday" in describe_basis(run, None)[-1]
 
 
@@ -547,13 +547,13 @@ def test_displaced_customers_are_reported_for_other_options(months):
 def test_basis_lists_unmeasured_assumptions_without_parameter_samples() -> None:
     options, line = "  Today: {}\n", "assumed, not measured"
     assert (
-        describe_basis(made_run(options, {}), None)[1]
+        describe_basis(make_run(options, {}), None)[1]
         == f"{line}: how many customers arrive and how long a service takes"
     )
     measured = "  Today: {set: {assumed: []}}\n"
-    assert line not in " ".join(describe_basis(made_run(measured, {}), None))
+    assert line not in " ".join(describe_basis(make_run(measured, {}), None))
     # In a market, each replication samples these parameters.
-    assert line not in " ".join(describe_basis(made_run(options, {}, months=12), None))
+    assert line not in " ".join(describe_basis(make_run(options, {}, months=12), None))
 
 
 def test_basis_warns_that_queues_reset_at_midnight() -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 from tests.support.small_branch import small_scenario
 
 from journeysim.answer.remarks import (
@@ -124,7 +124,7 @@ def test_classify_source(source: str, kind: SourceKind) -> None:
     ],
 )
 def test_behaviour_is_named_for_saved_scenarios(behaviour, beginning):
-    scenario = scenario_of(behaviour=behaviour)
+    scenario = make_scenario(behaviour=behaviour)
     kept = parse_scenario(to_yaml(scenario.resolved), "scenario.yaml")
     for either in (scenario, kept):
         assert describe_behaviour(either).startswith(beginning)

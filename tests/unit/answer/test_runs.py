@@ -9,7 +9,7 @@ import polars as pl
 import pytest
 from polars.testing import assert_frame_equal
 from tests.support.small_branch import SMALL_MAP, small_scenario
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.answer.finished_run import open_run, run
 from journeysim.errors import InputError, InputWarning, JourneySimError
@@ -384,7 +384,7 @@ def test_saved_run_reports_displacement_by_its_own_results_version(tmp_path):
 
 def test_option_values_table():
     lunch = "{set: {staff.tellers.count: {09:00: 3, 12:00: 4}, arrivals.scale: 1.1}}"
-    run = made_run(f"  Today: {{}}\n  Five: {{set: {{staff.tellers.count: 5}}}}\n  Lunch: {lunch}\n", {})
+    run = make_run(f"  Today: {{}}\n  Five: {{set: {{staff.tellers.count: 5}}}}\n  Lunch: {lunch}\n", {})
     assert run.option_values.rows(named=True) == [
         {"option": "Today", "staff.tellers.count": "3", "arrivals.scale": 1.0},
         {"option": "Five", "staff.tellers.count": "5", "arrivals.scale": 1.0},

@@ -6,18 +6,18 @@ from math import isnan
 from typing import Any
 
 import pytest
-from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, changed, make_journey, one_queue, simulate_single_batch, with_log
 
 from journeysim.branch import BranchTotals, GroupSum, VisitSum, compute_metrics, simulate_replication
 from journeysim.units import to_ticks
 
 
-def minutes_of(
+def simulate_arrivals(
     data: dict[str, Any], *came: float, target_min: float = 5
 ) -> tuple[BranchTotals, dict[tuple[str, str], float]]:
     """Return the totals and metrics of a Monday with arrivals at the given minutes after 09:00."""
-    journey = with_log(journey_of(data), [(540 + minute, "all", "any") for minute in came])
-    totals = batch_of(journey).compute_totals(target_min)
+    journey = with_log(make_journey(data), [(540 + minute, "all", "any") for minute in came])
+    totals = simulate_single_batch(journey).compute_totals(target_min)
     return totals, {(metric.name, metric.metric): metric.value for metric in compute_metrics(totals)}
 
 
@@ -29,7 +29,7 @@ def five_minutes(**changes: Any) -> dict[str, Any]:
 
 def test_wait_metrics() -> None:
     """Three customers arrive together at 1 teller and wait 0, 5 and 10 minutes."""
-    totals, metrics = minutes_of(five_minutes(), 0, 0, 0)
+    totals, metrics = simulate_arrivals(five_minutes(), 0, 0, 0)
     for name in ("", "all", "counter"):
         assert metrics[name, "visits_per_day"] == 3
         assert metrics[name, "served_fraction"] == 1
@@ -51,7 +51,7 @@ def test_wait_metrics() -> None:
 def test_service_during_a_midday_closure_is_overtime() -> None:
     """Two customers arrive just before a 1 hour closure at 10:00, causing 8 minutes of overtime."""
     data = five_minutes(hours={"every day": "09:00-10:00, 11:00-12:00"}, staff__tellers__cost_per_hour=60)
-    _, metrics = minutes_of(data, 0, 58, 59, 130)
+    _, metrics = simulate_arrivals(data, 0, 58, 59, 130)
     assert metrics["", "served_fraction"] == 1
     assert metrics["counter", "wait_mean_min"] == 1
     assert metrics["tellers", "utilisation"] == (20 - 8) / 120
@@ -62,7 +62,7 @@ def test_service_during_a_midday_closure_is_overtime() -> None:
 def test_queue_is_cleared_if_the_shift_ends_before_closing() -> None:
     """Three customers arrive 10 minutes before closing, and the last service ends at 11:05."""
     data = five_minutes(staff__tellers__count={"09:00": 1, "10:59": 0})
-    _, metrics = minutes_of(data, 110, 110, 110)
+    _, metrics = simulate_arrivals(data, 110, 110, 110)
     assert metrics["", "served_fraction"] == 1
     assert metrics["tellers", "overtime_min_per_day"] == 6
 
@@ -72,7 +72,7 @@ def test_waits_include_reneging_but_not_rejected_customers() -> None:
         queues__line={"capacity": 1, "patience": {"constant": "2 min"}},
     )
     # The first is served at 0, the second waits from 1 to 3 and reneges, and the third is rejected.
-    _, metrics = minutes_of(data, 0, 1, 2)
+    _, metrics = simulate_arrivals(data, 0, 1, 2)
     for name in ("", "counter"):
         assert metrics[name, "served_fraction"] == pytest.approx(1 / 3)
         assert metrics[name, "reneged_fraction"] == pytest.approx(1 / 3)
@@ -93,7 +93,7 @@ def test_visit_wait_is_summed_over_queues() -> None:
         touchpoints__counter__next=[{"to": "desk"}],
         touchpoints__desk={"stage": "T", "queue": "desk_line", "service": {"constant": "7 min"}},
     )
-    _, metrics = minutes_of(data, 0, 0, target_min=6)
+    _, metrics = simulate_arrivals(data, 0, 0, target_min=6)
     # The second waits 5 minutes at the counter and 2 at the desk.
     assert metrics["", "wait_mean_min"] == 3.5
     assert (metrics["counter", "wait_mean_min"], metrics["desk", "wait_mean_min"]) == (2.5, 1)
@@ -105,7 +105,7 @@ def test_visit_wait_is_summed_over_queues() -> None:
 
 
 def test_metrics_without_observations_are_nan() -> None:
-    _, metrics = minutes_of(five_minutes())
+    _, metrics = simulate_arrivals(five_minutes())
     observed = {name for (_, name), value in metrics.items() if not isnan(value)}
     assert observed == {"visits_per_day", "utilisation", "overtime_min_per_day", "staff_cost_per_day"}
     assert metrics["", "visits_per_day"] == 0
@@ -113,7 +113,7 @@ def test_metrics_without_observations_are_nan() -> None:
 
 def test_touchpoint_without_a_queue_has_nan_queue_metrics() -> None:
     data = five_minutes(touchpoints__counter={"stage": "T", "service": {"constant": "5 min"}})
-    _, metrics = minutes_of(data, 0)
+    _, metrics = simulate_arrivals(data, 0)
     for metric in (
         "wait_mean_min",
         "waited_fraction",
@@ -127,14 +127,14 @@ def test_touchpoint_without_a_queue_has_nan_queue_metrics() -> None:
 
 
 def test_empty_queue_has_length_0() -> None:
-    _, metrics = minutes_of(five_minutes(), 0)
+    _, metrics = simulate_arrivals(five_minutes(), 0)
     assert metrics["", "queue_length_max"] == metrics["", "queue_length_mean"] == 0
     assert metrics["", "wait_p90_min"] == 0
 
 
 def test_queue_length_counts_opening_hours_only() -> None:
     # A customer waits from 10:58 to 11:03, of which 2 minutes are before closing.
-    _, metrics = minutes_of(five_minutes(), 118, 118)
+    _, metrics = simulate_arrivals(five_minutes(), 118, 118)
     assert metrics["", "wait_mean_min"] == 2.5
     assert metrics["", "queue_length_mean"] == 2 / 120
 
@@ -143,7 +143,7 @@ class TestStaff:
     """Utilisation and overtime (rule 4)."""
 
     def test_work_after_closing_is_overtime(self) -> None:
-        totals, metrics = minutes_of(five_minutes(staff__tellers__cost_per_hour=60), 118, 118)
+        totals, metrics = simulate_arrivals(five_minutes(staff__tellers__cost_per_hour=60), 118, 118)
         assert totals.staff[0].tolist() == [to_ticks(120), to_ticks(2), to_ticks(8), 0]
         assert metrics["tellers", "utilisation"] == 2 / 120
         assert metrics["tellers", "overtime_min_per_day"] == metrics["", "overtime_min_per_day"] == 8
@@ -151,21 +151,23 @@ class TestStaff:
 
     def test_absent_staff_are_paid(self) -> None:
         group = {"staff__tellers__count": 3, "staff__tellers__cost_per_hour": 60}
-        _, all_there = minutes_of(five_minutes(**group), 0)
-        _, two = minutes_of(five_minutes(**group, staff__tellers__absent={"every day": 1}), 0)
+        _, all_there = simulate_arrivals(five_minutes(**group), 0)
+        _, two = simulate_arrivals(five_minutes(**group, staff__tellers__absent={"every day": 1}), 0)
         assert two["tellers", "staff_cost_per_day"] == all_there["tellers", "staff_cost_per_day"] == 360
 
     def test_staff_on_leave_are_paid_in_the_group_they_help(self) -> None:
         help_out = {"count": 1, "shifts": {"a": {"people": "Ben", "on": "every day"}}}
         group = {"staff__tellers": {**help_out, "serves": ["line"], "cost_per_hour": 60}}
         desk = {"people": {"Ben": {"hours": 40, "also": "tellers"}}, "count": 1, "serves": ["line"]}
-        _, there = minutes_of(five_minutes(**group, staff__desk=desk), 0)
-        _, away = minutes_of(five_minutes(**group, staff__desk=desk | {"absent": {"every day": "Ben"}}), 0)
+        _, there = simulate_arrivals(five_minutes(**group, staff__desk=desk), 0)
+        _, away = simulate_arrivals(
+            five_minutes(**group, staff__desk=desk | {"absent": {"every day": "Ben"}}), 0
+        )
         assert away["tellers", "staff_cost_per_day"] == there["tellers", "staff_cost_per_day"] == 240
 
     def test_busy_time_beyond_the_roster_is_overtime(self) -> None:
         data = five_minutes(staff__tellers__count={"09:00": 3, "09:02": 1, "09:04": 2})
-        totals, metrics = minutes_of(data, 0, 0, 0)
+        totals, metrics = simulate_arrivals(data, 0, 0, 0)
         # Busy tellers exceed the roster by 2 from minute 2 to 4, and by 1 from 4 to 5.
         assert totals.staff[0, GroupSum.OVERTIME_TICKS] == to_ticks(2 * 2 + 1)
         assert totals.staff[0, GroupSum.BUSY_TICKS] == to_ticks(15 - 5)
@@ -182,7 +184,7 @@ class TestStaff:
             touchpoints__counter__next=[{"to": "machine"}],
             touchpoints__machine={"stage": "T", "queue": "second", "service": {"constant": "9 min"}},
         )
-        _, metrics = minutes_of(data, 0, 112)
+        _, metrics = simulate_arrivals(data, 0, 112)
         assert metrics["", "utilisation"] == metrics["tellers", "utilisation"] == 10 / 120
         assert metrics["machines", "utilisation"] == pytest.approx((9 + 3) / 360)
         assert metrics["machines", "overtime_min_per_day"] == 6
@@ -190,11 +192,11 @@ class TestStaff:
         assert metrics["", "staff_cost_per_day"] == pytest.approx(60 + 36 + 0.6)
 
     def test_overall_utilisation_uses_machines_if_there_are_no_people(self) -> None:
-        _, metrics = minutes_of(five_minutes(staff__tellers__kind="machine"), 0)
+        _, metrics = simulate_arrivals(five_minutes(staff__tellers__kind="machine"), 0)
         assert metrics["", "utilisation"] == 5 / 120
 
     def test_empty_roster_has_nan_utilisation(self) -> None:
-        _, metrics = minutes_of(five_minutes(staff__tellers__count=0), 0)
+        _, metrics = simulate_arrivals(five_minutes(staff__tellers__count=0), 0)
         assert isnan(metrics["tellers", "utilisation"])
         assert metrics["", "rejected_fraction"] == 1
 
@@ -204,18 +206,18 @@ def test_percentile_above_4_hours_is_interpolated() -> None:
         hours={"open": "09:00", "close": "18:00"}, touchpoints__counter__service={"constant": "500 min"}
     )
     # Waits are 0, 500 and 999 min. The 90th percentile is 1.7 customers into the 2 who waited.
-    _, metrics = minutes_of(data, 0, 0, 1)
+    _, metrics = simulate_arrivals(data, 0, 0, 1)
     assert metrics["", "wait_p90_min"] == pytest.approx(240 + (999 - 240) * 0.85)
 
 
 def test_half_hours_wrap_around_midnight() -> None:
-    _, metrics = minutes_of(five_minutes(hours={"every day": "22:00-06:00"}), 14 * 60, 16 * 60 + 40)
+    _, metrics = simulate_arrivals(five_minutes(hours={"every day": "22:00-06:00"}), 14 * 60, 16 * 60 + 40)
     visits = {name: value for (name, metric), value in metrics.items() if metric == "visits_per_day"}
     assert visits["23:00"] == visits["01:30"] == 1
 
 
 def test_segments_sum_to_the_total() -> None:
-    totals = batch_of(journey_of(BUSY), 5).compute_totals(5)
+    totals = simulate_single_batch(make_journey(BUSY), 5).compute_totals(5)
     assert totals.sums[0].tolist() == totals.sums[1:3].sum(axis=0).tolist()
     assert totals.histogram[0].tolist() == totals.histogram[1:3].sum(axis=0).tolist()
     # Queue and service times have the same totals by visit and by step.
@@ -224,8 +226,8 @@ def test_segments_sum_to_the_total() -> None:
 
 
 def test_metrics_are_unique_and_in_map_order() -> None:
-    journey = journey_of(BUSY)
-    batch = batch_of(journey, 2)
+    journey = make_journey(BUSY)
+    batch = simulate_single_batch(journey, 2)
     result = simulate_replication(journey, batch.days, seed=1, replication=0, target_wait_min=5)
     keys = [(metric.scope, metric.name, metric.metric) for metric in result.metrics]
     assert len(set(keys)) == len(keys)
@@ -243,7 +245,7 @@ def test_map_without_staff_has_no_staff_metrics() -> None:
         one_queue(),
         {"staff": {}, "queues": {}, "touchpoints.counter": {"stage": "T", "service": {"constant": "5 min"}}},
     )
-    totals, metrics = minutes_of(data, 0)
+    totals, metrics = simulate_arrivals(data, 0)
     assert totals.staff.shape == (0, len(GroupSum))
     assert isnan(metrics["", "utilisation"])
     assert metrics["", "staff_cost_per_day"] == 0

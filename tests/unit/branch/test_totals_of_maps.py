@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pytest
 from numpy.testing import assert_array_equal
-from tests.support.branch.days import changed, journey_of
+from tests.support.branch.days import changed, make_journey
 from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import (
@@ -45,19 +45,21 @@ DEARER = changed(
     },
 )
 """A different map, with a desk instead of the machine and more expensive tellers."""
-DAYS = list_open_days(journey_of(SMALL), date(2027, 1, 4), 8, [])
+DAYS = list_open_days(make_journey(SMALL), date(2027, 1, 4), 8, [])
 
 
-def totals_of(plan: dict[str, Any]) -> BranchTotals:
-    return simulate_replication(journey_of(plan), DAYS, seed=1, replication=0, target_wait_min=10.0).totals
+def simulate_totals(plan: dict[str, Any]) -> BranchTotals:
+    return simulate_replication(make_journey(plan), DAYS, seed=1, replication=0, target_wait_min=10.0).totals
 
 
-def scores_of(plan: dict[str, Any]) -> ScoreTotals:
-    journey, luck, rules = journey_of(plan), RandomStreams(1, 0), default_behaviour()
+def simulate_scores(plan: dict[str, Any]) -> ScoreTotals:
+    journey, streams, rules = make_journey(plan), RandomStreams(1, 0), default_behaviour()
     parts = []
-    for batch in simulate_batches(journey, DAYS, luck):
+    for batch in simulate_batches(journey, DAYS, streams):
         compiled = compile_experience(journey, batch.plan, rules)
-        scores = score_visits(batch.plan, compiled, batch.arrivals, batch.acceptable_wait, batch.steps, luck)
+        scores = score_visits(
+            batch.plan, compiled, batch.arrivals, batch.acceptable_wait, batch.steps, streams
+        )
         parts.append(sum_scores(batch.plan, batch.arrivals, batch.steps, scores))
     return sum(parts[1:], start=parts[0])
 
@@ -67,7 +69,7 @@ def by_name(totals: BranchTotals) -> dict[tuple[str, str, str], float]:
 
 
 def test_totals_of_two_maps_are_merged_by_name() -> None:
-    small, dearer = totals_of(SMALL), totals_of(DEARER)
+    small, dearer = simulate_totals(SMALL), simulate_totals(DEARER)
     both = small + dearer
     assert both.touchpoints == ("counter", "machine", "desk")
     assert both.groups == ("tellers", "machines", "advisers")
@@ -85,7 +87,7 @@ def test_totals_of_two_maps_are_merged_by_name() -> None:
 
 
 def test_addition_order_affects_only_name_order() -> None:
-    small, dearer = totals_of(SMALL), totals_of(DEARER)
+    small, dearer = simulate_totals(SMALL), simulate_totals(DEARER)
     first, second = by_name(small + dearer), by_name(dearer + small)
     assert first.keys() == second.keys()
     for key, value in first.items():
@@ -93,7 +95,7 @@ def test_addition_order_affects_only_name_order() -> None:
 
 
 def test_totals_of_one_map_add_elementwise() -> None:
-    small = totals_of(SMALL)
+    small = simulate_totals(SMALL)
     both = small + small
     assert_array_equal(both.sums, 2 * small.sums)
     assert_array_equal(both.staff, 2 * small.staff)
@@ -103,7 +105,7 @@ def test_totals_of_one_map_add_elementwise() -> None:
 
 
 def test_scores_of_two_maps_are_merged_by_name() -> None:
-    small, dearer = scores_of(SMALL), scores_of(DEARER)
+    small, dearer = simulate_scores(SMALL), simulate_scores(DEARER)
     both = small + dearer
     assert both.touchpoints == ("counter", "machine", "desk")
     assert_array_equal(both.sums[0], small.sums[0] + dearer.sums[0])

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from rich.cells import cell_len
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.cli.guard import format_command
 from journeysim.cli.printed_answer import MAX_LINES, format_answer
@@ -21,7 +21,7 @@ def of_29_options():
     options = "".join(
         f"  Option {number}: {{set: {{staff.tellers.count: {number}}}}}\n" for number in range(2, 30)
     )
-    return made_run(
+    return make_run(
         f"{options}  Today: {{}}\nbaseline: Today\n",
         {"Option 29": {"worth_3_years": (216_000, 2e4)}},
         months=12,
@@ -46,7 +46,7 @@ def test_unclear_difference_is_explained_only_if_the_table_has_one(satisfied, ex
         "reneged_fraction": (-0.02, 1e-3), "good_visits_fraction": (satisfied, 0),
         "staff_cost_per_day": (120, 0),
     }  # fmt: skip
-    run = made_run("  Today: {}\n  Fifth teller: {}\n", {"Fifth teller": change})
+    run = make_run("  Today: {}\n  Fifth teller: {}\n", {"Fifth teller": change})
     assert format_answer(run).count('"same" means') == explanations
 
 
@@ -59,7 +59,7 @@ def _basis_lines(run, **more):
 def test_basis_is_short_unless_details_are_requested(months):
     worlds = {"leaving": [0.03, 0.2] * 8, "margin": [0.5, 1.5] * 8} if months else None
     options = "  Today: {}\n  Fifth teller: {}\n"
-    run = made_run(options, {}, months=months, replications=16, worlds=worlds)
+    run = make_run(options, {}, months=months, replications=16, worlds=worlds)
     short, full = (_basis_lines(run, below_tables=in_full) for in_full in (False, True))
     assert len(short) == 2
     assert '"same" means no clear difference' in short[0]
@@ -68,7 +68,7 @@ def test_basis_is_short_unless_details_are_requested(months):
 
 
 def test_caveat_takes_priority_over_assumptions():
-    few = _basis_lines(made_run("  Today: {}\n  Fifth teller: {}\n", {}, replications=3))
+    few = _basis_lines(make_run("  Today: {}\n  Fifth teller: {}\n", {}, replications=3))
     assert [line.strip() for line in few[1:]] == [
         "So few simulations can be misleading: run more with --replications."
     ]

@@ -14,7 +14,7 @@ from journeysim.units import to_ticks
 LESSONS = ("one-teller-ill", "busier", "machine-or-teller", "greeting", "complaints")
 
 
-def days_of(lesson: Lesson) -> list[PlaybackDay]:
+def simulate_days(lesson: Lesson) -> list[PlaybackDay]:
     return [
         simulate_playback_day(option.journey, option.behaviour, option.days[0], lesson.file.seed)
         for option in lesson.day.options
@@ -27,12 +27,12 @@ def followed(lesson: Lesson, days: list[PlaybackDay]) -> FollowedCustomer | None
     return choose_followed_customer("Mei", *days, lesson.file.show.pile, lesson.playback_span)
 
 
-def piles_of(found: FollowedCustomer, days: list[PlaybackDay]) -> tuple[str, ...]:
+def get_piles(found: FollowedCustomer, days: list[PlaybackDay]) -> tuple[str, ...]:
     """Return the pile in which the visit ends on each day."""
     return tuple(PILES[day.pile[visit]] for day, visit in zip(days, found.visits, strict=True))
 
 
-def doubts_about(
+def compute_ranking_criteria(
     lesson: Lesson, days: list[PlaybackDay], both: tuple[int, int]
 ) -> tuple[bool, bool, int, bool]:
     """Return the ranking criteria: indifferent staff, machine use, number of steps and atypical wait."""
@@ -58,7 +58,7 @@ def doubts_about(
 def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
     """Recompute the ranking independently, including lessons with more arrivals or a worse left side."""
     lesson = load_lesson(ROOT / "lessons" / f"{name}.yaml")
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     found = followed(lesson, days)
     assert found is not None
     assert lesson.file.show is not None
@@ -76,44 +76,46 @@ def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
             begins <= day.simulated.arrivals.tick[place] and day.departure_ticks[place] <= ends
             for day, place in zip(days, both, strict=True)
         )
-        if watched and tuple(ended) == piles_of(found, days):
+        if watched and tuple(ended) == get_piles(found, days):
             scores = [day.scores.score[place] for day, place in zip(days, both, strict=True)]
-            candidates.append((*doubts_about(lesson, days, both), -abs(scores[0] - scores[1]), both))
-    assert sorted(piles_of(found, days)) == sorted(["fine", lesson.file.show.pile])
+            candidates.append(
+                (*compute_ranking_criteria(lesson, days, both), -abs(scores[0] - scores[1]), both)
+            )
+    assert sorted(get_piles(found, days)) == sorted(["fine", lesson.file.show.pile])
     assert found.visits == min(candidates)[-1]
     assert len(candidates) > 1
 
 
 def test_good_visit_is_on_the_side_with_fewer_losses() -> None:
     lesson = load_lesson(ROOT / "lessons/machine-or-teller.yaml")
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     found = followed(lesson, days)
     assert found is not None
-    assert piles_of(found, days) == ("gave_up", "fine")
+    assert get_piles(found, days) == ("gave_up", "fine")
 
 
 def test_followed_customer_tells_a_story_in_the_story_lesson() -> None:
     lesson = load_lesson(ROOT / "lessons/bad-story.yaml")
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     found = followed(lesson, days)
     assert found is not None
     told = [day.aftermath.bad_story_recipients[visit] for day, visit in zip(days, found.visits, strict=True)]
     assert told[0] == 0 < told[1]
-    assert piles_of(found, days)[0] == "fine"
+    assert get_piles(found, days)[0] == "fine"
 
 
 def test_followed_customer_is_fine_after_service_recovery() -> None:
     lesson = load_lesson(ROOT / "lessons/complaints.yaml")
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     found = followed(lesson, days)
     assert found is not None
-    assert piles_of(found, days) == ("unhappy", "fine")
+    assert get_piles(found, days) == ("unhappy", "fine")
     assert days[1].aftermath.is_answered[found.visits[1]]
 
 
 def test_nobody_is_followed_if_both_sides_are_identical() -> None:
     lesson = small_lesson(("staff.tellers.count: 2", "staff.tellers.count: 3"))
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     assert days[0].pile.tolist() == days[1].pile.tolist()
     assert followed(lesson, days) is None
 
@@ -121,8 +123,8 @@ def test_nobody_is_followed_if_both_sides_are_identical() -> None:
 def test_greeting_is_the_only_flaw_in_the_followed_visit() -> None:
     """The visit has a short wait and an attentive teller, so the example is believable."""
     lesson = load_lesson(ROOT / "lessons/greeting.yaml")
-    days = days_of(lesson)
+    days = simulate_days(lesson)
     found = followed(lesson, days)
     assert found is not None
-    ignored, at_machine, _, is_odd = doubts_about(lesson, days, found.visits)
+    ignored, at_machine, _, is_odd = compute_ranking_criteria(lesson, days, found.visits)
     assert (ignored, at_machine, is_odd) == (False, False, False)

@@ -201,7 +201,7 @@ def test_check_confirms_a_guess_only_if_the_simulation_agrees() -> None:
         )
 
 
-NOTHING = {
+TRIVIAL_LESSONS = {
     "nobody has a patience": (
         (", patience: {exponential: {mean: 10 min}}", ""),
         "nobody ever gives up, because no segment has a patience setting, found gave_up 0 and 0",
@@ -226,14 +226,14 @@ NOTHING = {
 """Changes that make a lesson trivial, with the reason and verdict that `check` reports."""
 
 
-@pytest.mark.parametrize("name", NOTHING)
+@pytest.mark.parametrize("name", TRIVIAL_LESSONS)
 def test_check_explains_why_a_lesson_shows_no_effect(name: str) -> None:
-    change, reason, judged = NOTHING[name]
+    change, reason, judged = TRIVIAL_LESSONS[name]
     changes = [change]
     if name == "hardly anybody comes":
         changes.append(("staff.tellers.count: 2", "arrivals.scale: 0.05"))
     lesson = small_lesson(*changes)
-    (found,) = [str(doubt) for doubt in find_lesson_warnings(lesson) if doubt.path == "right"]
+    (found,) = [str(warning) for warning in find_lesson_warnings(lesson) if warning.path == "right"]
     assert reason in found
     assert ", hint: " in found
     assert describe_lesson_verdict(lesson).startswith(judged)

@@ -74,7 +74,7 @@ def headline(page: Any) -> str:
     return str(page.inner_text("#message"))
 
 
-def two_days_in(lesson: Lesson) -> tuple[LunchGame, tuple[LunchPlanResults, LunchPlanResults] | None]:
+def find_two_days(lesson: Lesson) -> tuple[LunchGame, tuple[LunchPlanResults, LunchPlanResults] | None]:
     played = LunchGame(lesson)
     return played, find_contrasting_days(played.journeys, lesson.today.days[0], "tellers")
 
@@ -85,7 +85,7 @@ THREE = {"staff__tellers__count": 3, "arrivals__scale": 0.5}
 @pytest.mark.parametrize("changes", [{}, THREE], ids=["shipped", "three tellers"])
 def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_path: Path) -> None:
     lesson = game(tmp_path, **changes)
-    played, two = two_days_in(lesson)
+    played, two = find_two_days(lesson)
     assert two is not None
     usual = simulate_lunch_plans(played.journeys, lesson.today.days[0], "tellers")
     for kind, other in (two, two[::-1]):
@@ -102,16 +102,16 @@ def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_pat
 @pytest.mark.slow
 def test_one_day_is_played_without_a_contrasting_day(tmp_path: Path, opened: Open) -> None:
     lesson = game(tmp_path, staff__tellers__count=3, arrivals__scale=1.2)
-    assert two_days_in(lesson)[1] is None
+    assert find_two_days(lesson)[1] is None
     page = opened_game(opened, tmp_path, lesson)
     begin(page, 2)
     assert headline(page).startswith("Lunch times hardly matter here:")
     page.keyboard.press("PageDown")
     assert (headline(page), planned(page)) == ("3 tellers: when does each one eat?", [[[None] * 3] * 2])
-    assert steps_of(page) == ["plan", "count", "stand", "monday"]
+    assert list_remaining_steps(page) == ["plan", "count", "stand", "monday"]
 
 
-def steps_of(page: Any) -> list[str]:
+def list_remaining_steps(page: Any) -> list[str]:
     """Advance to the last step and return the steps visited."""
     steps = [step(page)]
     while steps[-1] != "monday":
@@ -123,7 +123,7 @@ def steps_of(page: Any) -> list[str]:
 @pytest.mark.slow
 def test_audience_roles_match_simulated_customers(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
-    played, two = two_days_in(load_lesson("who-eats-at-noon"))
+    played, two = find_two_days(load_lesson("who-eats-at-noon"))
     assert two is not None
     for people, plan in ((5, [1, 1, 1, 1]), (21, [0, 1, 2, 3]), (40, [1, 1, 2, 3])):
         page.evaluate("people => { journeysim.state.room.people = people; }", people)
@@ -179,7 +179,7 @@ def test_game_is_playable_with_a_two_button_clicker(shipped: Path, opened: Open)
     begin(page, 1)
     for _ in range(3):
         page.keyboard.press("PageUp")
-    steps = steps_of(page)
+    steps = list_remaining_steps(page)
     # Tellers without a chosen hour eat at noon.
     assert planned(page)[0] == [[2, 1, 1, 1]]
     assert steps == [
@@ -318,13 +318,13 @@ def test_year_is_simulated_in_the_background_and_cached(tmp_path: Path) -> None:
     html = page.build_document().render_html()
     with PageServer(html, lunch_games=page.lunch_games) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        assert asked(server, "/year?game=other&plan=0400")[0] == 404
-        assert asked(server, "/year?game=game&plan=0500")[0] == 404
-        answers = [asked(server, "/year?game=game&plan=0400")]
+        assert request_json(server, "/year?game=other&plan=0400")[0] == 404
+        assert request_json(server, "/year?game=game&plan=0500")[0] == 404
+        answers = [request_json(server, "/year?game=game&plan=0400")]
         while "lost" not in answers[-1][1]:
             assert 0 <= answers[-1][1]["done"] <= 1
             time.sleep(0.2)
-            answers.append(asked(server, "/year?game=game&plan=0400"))
+            answers.append(request_json(server, "/year?game=game&plan=0400"))
         server.shutdown()
     lost = answers[-1][1]["lost"]
     assert lost >= 0
@@ -356,7 +356,7 @@ def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> Non
         server.shutdown()
 
 
-def asked(server: PageServer, target: str) -> tuple[int, Any]:
+def request_json(server: PageServer, target: str) -> tuple[int, Any]:
     connection = http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=60)
     connection.request("GET", target)
     response = connection.getresponse()
@@ -366,12 +366,12 @@ def asked(server: PageServer, target: str) -> tuple[int, Any]:
 @pytest.mark.slow
 def test_lunch_cover_staff_are_not_in_the_plans(tmp_path: Path) -> None:
     """The shipped city branch has four tellers with a break each, and a fifth who covers the breaks."""
-    plans = LunchGame(load_lesson_of(tmp_path, "city-branch")).plans
+    plans = LunchGame(load_lunch_lesson(tmp_path, "city-branch")).plans
     assert {len(plan) for plan in plans} == {4}
     assert {sum(map(int, plan)) for plan in plans} == {4}
 
 
-def load_lesson_of(folder: Path, journey: str) -> Lesson:
+def load_lunch_lesson(folder: Path, journey: str) -> Lesson:
     file = folder / "other.yaml"
     file.write_text(
         f"lesson: Lunch\npage: lunch\njourney: {ROOT.as_posix()}/journeys/{journey}.yaml\n", "utf-8"

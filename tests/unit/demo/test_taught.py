@@ -29,7 +29,7 @@ NUMBERS = "[...document.querySelectorAll('section canvas')].map(canvas => canvas
 """The number last drawn on each panel's canvas."""
 
 
-def a_year(_lesson: Lesson, _progress: object) -> list[YearProjection]:
+def fake_year(_lesson: Lesson, _progress: object) -> list[YearProjection]:
     """Return a year in which 11% of churn is due to indifferent staff and 29% to waiting."""
     side = {"customers": [1000.0] * 12}
     reasons = {**dict.fromkeys(BASE_REASONS, 12.0), "indifferent_staff": 11.4, "waiting": 28.6}
@@ -83,7 +83,7 @@ def test_mistake_in_a_story_lesson_is_reported_once() -> None:
 def test_taught_share_is_shown_next_to_the_simulated_share(
     opened: Open, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(lesson_page, "project_lesson_years", a_year)
+    monkeypatch.setattr(lesson_page, "project_lesson_years", fake_year)
     page = opened(saved(small_lesson(("right: 2\n", TAUGHT)), tmp_path), reduced_motion="reduce")
     page.evaluate(KEEP_NUMBERS)
     go_to(page, "year")

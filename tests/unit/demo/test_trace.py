@@ -8,7 +8,7 @@ import zlib
 import numpy as np
 import pytest
 from tests.conftest import ROOT
-from tests.support.branch.days import EVERYTHING, MONDAY, journey_of
+from tests.support.branch.days import EVERYTHING, MONDAY, make_journey
 
 from journeysim import what_if
 from journeysim.branch import list_open_days
@@ -34,7 +34,7 @@ def unpacked(data: bytes) -> dict[str, dict[str, IntArray]]:
 
 
 def test_trace_matches_the_simulated_day() -> None:
-    day = day_of(journey_of(EVERYTHING))
+    day = day_of(make_journey(EVERYTHING))
     steps = day.simulated.steps
     read = unpacked(pack_days([day]))
     assert np.array_equal(read["visits"]["pile"], day.pile)

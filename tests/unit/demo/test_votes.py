@@ -12,7 +12,7 @@ from tests.support.pages.trainer_page import go_to, ready, step
 pytestmark = pytest.mark.slow
 
 
-def hands(page: Any) -> list[int]:
+def read_votes(page: Any) -> list[int]:
     """Return the displayed vote count of each guess."""
     return [int(text or 0) for text in page.locator("#guesses em").all_inner_texts()]
 
@@ -23,15 +23,15 @@ def test_key_press_adds_a_vote_and_backspace_removes_it(opened, file) -> None:
         page.keyboard.press(key)
     # There is no third guess.
     page.keyboard.press("3")
-    assert hands(page) == [1, 3]
+    assert read_votes(page) == [1, 3]
     page.keyboard.press("Backspace")
     page.keyboard.press("Backspace")
-    assert hands(page) == [0, 2]
+    assert read_votes(page) == [0, 2]
     for _ in range(3):
         page.keyboard.press("Backspace")
-    assert hands(page) == [0, 0]
+    assert read_votes(page) == [0, 0]
     page.locator("#guesses button").first.click()
-    assert hands(page) == [1, 0]
+    assert read_votes(page) == [1, 0]
 
 
 def test_votes_survive_playback_and_reload(opened, file) -> None:
@@ -43,11 +43,11 @@ def test_votes_survive_playback_and_reload(opened, file) -> None:
     # Voting is closed once playback starts.
     page.keyboard.press("1")
     page.keyboard.press("Backspace")
-    assert hands(page) == [3, 2]
+    assert read_votes(page) == [3, 2]
     go_to(page, "reveal")
     page.reload()
     ready(page)
-    assert hands(page) == [3, 2]
+    assert read_votes(page) == [3, 2]
     assert page.locator("#guesses .right").inner_text().startswith("✓ many")
 
 
@@ -86,7 +86,7 @@ def test_tap_votes_and_advances_on_a_phone(opened, file) -> None:
     page = opened(file, 390, 844, has_touch=True, is_mobile=True)
     assert "space" not in page.locator("#aside").inner_text().lower()
     page.locator("#guesses button").last.tap()
-    assert (hands(page), step(page)) == ([0, 1], "ask")
+    assert (read_votes(page), step(page)) == ([0, 1], "ask")
     assert page.locator("#next").bounding_box()["width"] > 200
     page.locator("main section").first.tap()
     assert step(page) == "watch"

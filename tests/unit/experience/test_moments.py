@@ -6,12 +6,12 @@ import math
 
 import numpy as np
 import pytest
-from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, Step, build_visits, rules
 
 from journeysim.branch import StepOutcome
 from journeysim.experience import perceived_wait_min, wait_score
 
-SURE = rules(
+FIXED_QUALITY = rules(
     **PLAIN,
     encounters__attentive={"low": 0.8, "high": 0.8},
     encounters__indifferent={"low": 0.8, "high": 0.8},
@@ -23,15 +23,15 @@ MUST_BE = -0.9 + 1.4 * (1 - math.exp(-0.8)) * math.e / (math.e - 1)
 MACHINE = -0.8 + 1.5 * 0.7
 
 
-def of_wait(minutes: float, factor: float = 1.0) -> float:
+def score_wait(minutes: float, factor: float = 1.0) -> float:
     """Return the score of a wait, given an acceptable wait of 10 minutes."""
-    perceived = perceived_wait_min(np.array([minutes]), factor, SURE.waiting)
-    return float(wait_score(perceived, np.array([10.0]), SURE.waiting)[0])
+    perceived = perceived_wait_min(np.array([minutes]), factor, FIXED_QUALITY.waiting)
+    return float(wait_score(perceived, np.array([10.0]), FIXED_QUALITY.waiting)[0])
 
 
 def moments(*steps: Step, **changes: object) -> list[tuple[float, float]]:
     """Return the (wait, encounter) scores of each step of a visit, with NaN for a missing moment."""
-    visits = by_hand([steps], SURE, changes)
+    visits = build_visits([steps], FIXED_QUALITY, changes)
     scores = visits.scores(10.0)
     return list(zip(scores.wait_moment.tolist(), scores.encounter_moment.tolist(), strict=True))
 
@@ -42,16 +42,16 @@ def expect(moments: list[tuple[float, float]], *expected: tuple[float | None, fl
 
 
 def test_served_step_has_a_wait_and_an_encounter() -> None:
-    expect(moments(Step("counter", 4.0)), (of_wait(4.0, 0.81), LINEAR))
+    expect(moments(Step("counter", 4.0)), (score_wait(4.0, 0.81), LINEAR))
     expect(moments(Step("counter", 0.0)), (math.tanh(1.0), LINEAR))
-    expect(moments(Step("adviser", 4.0)), (of_wait(4.0), MUST_BE))
+    expect(moments(Step("adviser", 4.0)), (score_wait(4.0), MUST_BE))
 
 
 def test_short_wait_for_a_greeting_or_machine_is_ignored() -> None:
     expect(moments(Step("door", 1.0)), (None, GREETING))
-    expect(moments(Step("door", 1.01)), (of_wait(1.01), GREETING))
+    expect(moments(Step("door", 1.01)), (score_wait(1.01), GREETING))
     expect(moments(Step("machine", 0.5)), (None, MACHINE))
-    expect(moments(Step("machine", 3.0)), (of_wait(3.0), MACHINE))
+    expect(moments(Step("machine", 3.0)), (score_wait(3.0), MACHINE))
 
 
 def test_machine_replacing_a_greeter_scores_zero() -> None:
@@ -63,16 +63,16 @@ def test_machine_replacing_a_greeter_scores_zero() -> None:
 
 
 def test_failed_service_gets_the_failure_score() -> None:
-    expect(moments(Step("machine", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0), -0.8))
-    expect(moments(Step("counter", 2.0, outcome=StepOutcome.FAILED)), (of_wait(2.0, 0.81), -0.8))
+    expect(moments(Step("machine", 2.0, outcome=StepOutcome.FAILED)), (score_wait(2.0), -0.8))
+    expect(moments(Step("counter", 2.0, outcome=StepOutcome.FAILED)), (score_wait(2.0, 0.81), -0.8))
 
 
 @pytest.mark.parametrize("outcome", [StepOutcome.RENEGED, StepOutcome.CLOSED])
 def test_abandoned_wait_scores_at_most_the_abandonment_score(outcome: StepOutcome) -> None:
     expect(moments(Step("counter", 3.0, None, outcome)), (-0.6, None))
-    expect(moments(Step("counter", 20.0, None, outcome)), (of_wait(20.0, 0.81), None))
+    expect(moments(Step("counter", 20.0, None, outcome)), (score_wait(20.0, 0.81), None))
     expect(moments(Step("door", 0.5, None, outcome)), (-0.6, None))
-    assert of_wait(20.0, 0.81) < -0.9
+    assert score_wait(20.0, 0.81) < -0.9
 
 
 @pytest.mark.parametrize("outcome", [StepOutcome.BALKED, StepOutcome.REJECTED])
@@ -85,12 +85,12 @@ def test_back_office_work_is_scored_as_waiting() -> None:
     expect(
         moments(Step("counter"), Step("check", 3.0, 2.0)),
         (math.tanh(1.0), LINEAR),
-        (of_wait(5.0), None),
+        (score_wait(5.0), None),
     )
     expect(
         moments(Step("counter"), Step("check", 0.0, 2.0, StepOutcome.FAILED)),
         (math.tanh(1.0), LINEAR),
-        (of_wait(2.0), -0.8),
+        (score_wait(2.0), -0.8),
     )
 
 
@@ -99,7 +99,7 @@ def test_contact_starting_in_the_back_office_has_no_initial_wait() -> None:
         moments(Step("check", 90.0, 5.0), Step("adviser", 30.0), Step("counter", 4.0)),
         (None, None),
         (None, MUST_BE),
-        (of_wait(4.0, 0.81), LINEAR),
+        (score_wait(4.0, 0.81), LINEAR),
     )
     expect(moments(Step("check", 90.0, None, StepOutcome.CLOSED)), (None, None))
 
@@ -113,42 +113,44 @@ def test_wait_for_a_machine_or_back_office_caps_the_encounter() -> None:
     """The wait is not a separate moment, so fast back-office work cannot improve a visit's score."""
 
     def score(*steps: Step) -> float:
-        return float(by_hand([steps], SURE).scores(10.0).score[0])
+        return float(build_visits([steps], FIXED_QUALITY).scores(10.0).score[0])
 
     def step_scores(*steps: Step) -> list[float]:
-        return by_hand([steps], SURE).scores(10.0).step_score.tolist()
+        return build_visits([steps], FIXED_QUALITY).scores(10.0).step_score.tolist()
 
     alone = score(Step("machine"))
     assert alone == pytest.approx(MACHINE, abs=2e-6)
     assert score(Step("machine", 2.0)) == alone
-    assert score(Step("machine", 9.0)) == pytest.approx(of_wait(9.0), abs=2e-6)
-    assert of_wait(9.0) < 0 < MACHINE < of_wait(2.0)
+    assert score(Step("machine", 9.0)) == pytest.approx(score_wait(9.0), abs=2e-6)
+    assert score_wait(9.0) < 0 < MACHINE < score_wait(2.0)
     counter = score(Step("counter", 4.0))
     assert score(Step("counter", 4.0), Step("check", 0.0, 1.0)) == counter
-    own = of_wait(4.0, 0.81)
-    last = of_wait(12.0)
+    own = score_wait(4.0, 0.81)
+    last = score_wait(12.0)
     coloured = 0.4 * last + 0.3 * last + 0.3 * (own + last) / 2
     assert score(Step("counter", 4.0), Step("check", 7.0, 5.0)) == pytest.approx(coloured, abs=2e-6)
     assert step_scores(Step("machine", 9.0), Step("machine", 2.0), Step("counter", 4.0)) == pytest.approx(
-        [of_wait(9.0), MACHINE, (own + LINEAR) / 2], abs=2e-6
+        [score_wait(9.0), MACHINE, (own + LINEAR) / 2], abs=2e-6
     )
 
 
 def test_back_office_only_visit_is_scored_by_its_duration() -> None:
-    scores = by_hand([[Step("menu"), Step("check", 4.0, 4.0)]], SURE).scores(10.0)
-    assert scores.score[0] == pytest.approx(of_wait(8.0), abs=2e-6)
+    scores = build_visits([[Step("menu"), Step("check", 4.0, 4.0)]], FIXED_QUALITY).scores(10.0)
+    assert scores.score[0] == pytest.approx(score_wait(8.0), abs=2e-6)
 
 
 def test_harm_is_the_worst_moment_of_each_cause() -> None:
     def harm(*steps: Step, **changes: object) -> list[float]:
         """Return the harm caused by waiting, indifferent staff and the product."""
-        harm: list[float] = by_hand([steps], SURE, changes).scores(10.0).harm[:, 0].round(5).tolist()
+        harm: list[float] = (
+            build_visits([steps], FIXED_QUALITY, changes).scores(10.0).harm[:, 0].round(5).tolist()
+        )
         return harm
 
     failed = {"outcome": StepOutcome.FAILED}
     assert harm(Step("door"), Step("counter", 2.0)) == [0, 0, 0]
     assert harm(Step("counter", 15.0), Step("adviser", 30.0)) == pytest.approx(
-        [-of_wait(30.0), 0, 0], abs=2e-6
+        [-score_wait(30.0), 0, 0], abs=2e-6
     )
     assert harm(Step("counter", **failed)) == [0, 0.8, 0]
     # Even a working machine causes some staff harm, unless it is in the back office.
@@ -161,14 +163,14 @@ def test_harm_is_the_worst_moment_of_each_cause() -> None:
 
 
 def test_moment_of_truth_has_more_weight() -> None:
-    assert by_hand([[Step("door")]], SURE).scores().score[0] == pytest.approx(
+    assert build_visits([[Step("door")]], FIXED_QUALITY).scores().score[0] == pytest.approx(
         0.4 * 1.5 * GREETING + 0.6 * GREETING, abs=2e-6
     )
 
 
 def test_encounter_draws_are_keyed_by_touchpoint_and_occurrence() -> None:
-    attentive = by_hand([[Step("counter")]] * 50).scores().encounter_moment
-    two = by_hand([[Step("door"), Step("counter"), Step("counter")]] * 50).scores()
+    attentive = build_visits([[Step("counter")]] * 50).scores().encounter_moment
+    two = build_visits([[Step("door"), Step("counter"), Step("counter")]] * 50).scores()
     again = two.encounter_moment.reshape(50, 3)
     assert np.array_equal(attentive, again[:, 1])
     assert np.unique(again[:, 1:]).size == 100

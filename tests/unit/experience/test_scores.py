@@ -6,7 +6,7 @@ import math
 
 import numpy as np
 import pytest
-from tests.support.branch.worked_visits import PLAIN, ByHand, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, HandBuiltVisits, Step, build_visits, rules
 
 from journeysim.branch import RandomStreams, StepOutcome
 from journeysim.experience import (
@@ -28,7 +28,7 @@ VISITS = [
 ] * 40
 
 
-def scored_with(visits: ByHand, acceptable: int) -> np.ndarray:
+def scored_with(visits: HandBuiltVisits, acceptable: int) -> np.ndarray:
     ticks = np.full(visits.arrivals.tick.size, acceptable)
     return score_visits(
         visits.plan, visits.experience, visits.arrivals, ticks, visits.steps, RandomStreams(3, 0)
@@ -36,24 +36,24 @@ def scored_with(visits: ByHand, acceptable: int) -> np.ndarray:
 
 
 def test_acceptable_wait_defaults_to_the_experience_rules() -> None:
-    visits = by_hand([[Step("counter", 10.0)]] * 4001, rules(**PLAIN))
+    visits = build_visits([[Step("counter", 10.0)]] * 4001, rules(**PLAIN))
     of_rules = scored_with(visits, NEVER)
     assert np.unique(of_rules).size > 3900
     # The median acceptable wait is 15 minutes, and the score is monotonic in the acceptable wait.
     assert np.median(of_rules) == pytest.approx(scored_with(visits, 15 << 20)[0], abs=0.02)
-    sigma = by_hand(
+    sigma = build_visits(
         [[Step("counter", 10.0)]] * 9, rules(**PLAIN, waiting__acceptable={"median": "15 min", "sigma": 0})
     )
     assert scored_with(sigma, NEVER) == pytest.approx(scored_with(sigma, 15 << 20))
 
 
 def test_zero_acceptable_wait() -> None:
-    visits = by_hand([[Step("counter", 0.0)], [Step("counter", 0.01)]])
+    visits = build_visits([[Step("counter", 0.0)], [Step("counter", 0.01)]])
     assert scored_with(visits, 0).tolist() == [pytest.approx(math.tanh(1.0), abs=1e-6), -1.0]
 
 
 def test_scores_are_rounded_to_the_fixed_point_scale() -> None:
-    scores = by_hand(VISITS, rules()).scores()
+    scores = build_visits(VISITS, rules()).scores()
     for moments in (
         scores.score, scores.harm, scores.wait_moment, scores.encounter_moment, scores.step_score,
     ):  # fmt: skip
@@ -64,7 +64,7 @@ def test_scores_are_rounded_to_the_fixed_point_scale() -> None:
 
 def test_step_score_is_the_mean_of_its_moments() -> None:
     apart = [[step for step in visit if step.touchpoint == "counter"] or [Step("menu")] for visit in VISITS]
-    scores = by_hand(apart).scores()
+    scores = build_visits(apart).scores()
     both = np.column_stack([scores.wait_moment, scores.encounter_moment])
     with np.errstate(invalid="ignore"), pytest.warns(RuntimeWarning, match="Mean of empty slice"):
         expected = np.nanmean(both, axis=1)
@@ -72,7 +72,7 @@ def test_step_score_is_the_mean_of_its_moments() -> None:
 
 
 def test_totals_match_visit_scores() -> None:
-    visits = by_hand(VISITS, rules())
+    visits = build_visits(VISITS, rules())
     scores = visits.scores()
     totals = sum_scores(visits.plan, visits.arrivals, visits.steps, scores)
     every = totals.sums[0]

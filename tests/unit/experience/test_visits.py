@@ -6,12 +6,12 @@ from itertools import product
 
 import numpy as np
 import pytest
-from tests.support.branch.worked_visits import PLAIN, Step, by_hand, rules
+from tests.support.branch.worked_visits import PLAIN, Step, build_visits, rules
 
 from journeysim.branch import StepOutcome
 
 
-def remembered(moments: list[tuple[float, float]]) -> float:
+def peak_end_score(moments: list[tuple[float, float]]) -> float:
     """Return the score of a visit from (score, weight) moments: 40% peak, 30% end and 30% mean."""
     if not moments:
         return 0.0
@@ -33,7 +33,7 @@ def test_score_combines_peak_end_and_mean(personal: float) -> None:
         [Step("door"), Step("machine", outcome=StepOutcome.FAILED), Step("counter"), Step("adviser")]
     )
     weight = {f"segments.{name}.encounter_weight": personal for name in ("regular", "vip")}
-    scored = by_hand(visits, map_changes=weight)
+    scored = build_visits(visits, map_changes=weight)
     scores = scored.scores()
     peaks = set()
     for number, visit in enumerate(visits):
@@ -48,17 +48,17 @@ def test_score_combines_peak_end_and_mean(personal: float) -> None:
             ]
         # The third handover and the failure each add an effort penalty.
         effort = 0.02 + 0.05 if len(visit) == 4 else 0.0
-        expected = remembered(moments) - effort
+        expected = peak_end_score(moments) - effort
         if visit[0].touchpoint == "door" and not scores.indifferent[mine[0]]:
             # An attentive greeting counts only where it helps.
-            expected = max(expected, remembered(moments[1:]) - (0.05 if len(visit) == 4 else 0.0))
+            expected = max(expected, peak_end_score(moments[1:]) - (0.05 if len(visit) == 4 else 0.0))
         assert scores.score[number] == pytest.approx(expected, abs=2e-6)
         peaks.add(max(moments, key=lambda one: abs(one[0]))[0] > 0)
     assert peaks == {True, False}
 
 
 def test_visit_without_moments_is_neutral() -> None:
-    assert by_hand([[Step("menu")]]).scores().score.tolist() == [0]
+    assert build_visits([[Step("menu")]]).scores().score.tolist() == [0]
 
 
 def test_handovers_count_changes_of_server() -> None:
@@ -76,7 +76,7 @@ def test_handovers_count_changes_of_server() -> None:
     nothing = {"visits__peak": 0, "visits__end": 0, "visits__mean": 0}
     effort = {"effort__handover": 0.1, "effort__failure": 0.01}
     no_greeting = {"touchpoints.door.kano": "linear"}
-    scores = by_hand(visits, rules(**PLAIN, **nothing, **effort), no_greeting).scores()
+    scores = build_visits(visits, rules(**PLAIN, **nothing, **effort), no_greeting).scores()
     assert -scores.score == pytest.approx([0, 0, 0.1, 0.21, 0, 0, 0], abs=1e-6)
 
 
@@ -90,7 +90,7 @@ def test_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
         (visit, [*visit[:at], Step("door"), *visit[at:]]) for visit in visits for at in range(len(visit) + 1)
     ]
     without, greeted = (
-        by_hand(list(each), fixed, {"staff.greeters.attentive": 1}).scores(10.0).score
+        build_visits(list(each), fixed, {"staff.greeters.attentive": 1}).scores(10.0).score
         for each in zip(*pairs, strict=True)
     )
     assert (greeted >= without).all()
@@ -99,20 +99,22 @@ def test_attentive_greeting_without_a_wait_never_lowers_the_score() -> None:
 
 def test_effort_penalty_is_capped() -> None:
     visit = [[Step("counter")]]
-    usual = by_hand(visit).scores().score[0]
+    usual = build_visits(visit).scores().score[0]
     for contact, effort in ((2, 0.1), (3, 0.2), (9, 0.5)):
-        assert by_hand(visit, contact=contact).scores().score[0] == pytest.approx(usual - effort, abs=2e-6)
+        assert build_visits(visit, contact=contact).scores().score[0] == pytest.approx(
+            usual - effort, abs=2e-6
+        )
 
 
 def test_disposition_and_mood_are_added_and_clipped() -> None:
     visits = [[Step("counter", 2.0)]] * 3000
-    plain = by_hand(visits).scores().score
-    with_disposition = by_hand(visits).scores(disposition=np.array([0.1, 5.0, -5.0] * 1000)).score
+    plain = build_visits(visits).scores().score
+    with_disposition = build_visits(visits).scores(disposition=np.array([0.1, 5.0, -5.0] * 1000)).score
     assert with_disposition[0::3] == pytest.approx(np.minimum(plain[0::3] + 0.1, 1.0), abs=1e-6)
     assert set(with_disposition[1::3]) == {1.0}
     assert set(with_disposition[2::3]) == {-1.0}
-    wide = by_hand(visits, rules(**{**PLAIN, "visits__mood_sd": 0.1})).scores().score
-    person = by_hand(visits, rules(**{**PLAIN, "visits__disposition_sd": 0.1})).scores().score
+    wide = build_visits(visits, rules(**{**PLAIN, "visits__mood_sd": 0.1})).scores().score
+    person = build_visits(visits, rules(**{**PLAIN, "visits__disposition_sd": 0.1})).scores().score
     for moved in (wide, person):
         inside = np.abs(moved) < 1
         assert (moved - plain)[inside].std() == pytest.approx(0.1, abs=0.005)

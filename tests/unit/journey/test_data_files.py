@@ -48,7 +48,7 @@ def load(folder: Path, data: Data) -> Journey:
     return load_journey(file, "maps/map.yaml")
 
 
-def refusal(folder: Path, data: Data) -> list[str]:
+def collect_errors(folder: Path, data: Data) -> list[str]:
     with pytest.raises(InputError) as caught:
         load(folder, data)
     return [str(problem) for problem in caught.value.problems]
@@ -96,16 +96,16 @@ def test_recorded_service_times_belong_to_touchpoint(tmp_path: Path) -> None:
     changed = journey.patched(changes, ["touchpoints.counter"]).arrivals.recorded
     assert changed is not None
     assert not changed.service
-    (message,) = refusal(tmp_path, recorded_map({**LOG, "service": {"No. 3": "long"}}))
+    (message,) = collect_errors(tmp_path, recorded_map({**LOG, "service": {"No. 3": "long"}}))
     assert 'arrivals.from_log.service."No. 3": unknown touchpoint' in message
-    (message,) = refusal(tmp_path, recorded_map({**LOG, "service": {"counter": "lang"}}))
+    (message,) = collect_errors(tmp_path, recorded_map({**LOG, "service": {"counter": "lang"}}))
     assert "arrivals.from_log.service.counter: the data file has no such column" in message
 
 
 @pytest.mark.parametrize("cell", ["7.5", "0", "1", "-0.1", "long"])
 def test_recorded_service_time_must_be_quantile(cell: str, tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(LENGTHS.format(cell), encoding="utf-8")
-    (message,) = refusal(tmp_path, recorded_map({**LOG, "service": {"counter": "long"}}))
+    (message,) = collect_errors(tmp_path, recorded_map({**LOG, "service": {"counter": "long"}}))
     assert f"row 3, column long: a share above 0 and below 1 is required, found {cell}" in message
 
 
@@ -135,7 +135,7 @@ def test_recorded_arrivals_from_parquet(tmp_path: Path, form: str) -> None:
 
 def test_shares_are_required_if_log_lacks_segment_and_need(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
-    messages = refusal(tmp_path, recorded_map({"file": "log.csv", "time": "at"}))
+    messages = collect_errors(tmp_path, recorded_map({"file": "log.csv", "time": "at"}))
     assert sum("the key share is missing" in message for message in messages) == 4
     shared = recorded_map(
         {"file": "log.csv", "time": "at"},
@@ -181,7 +181,7 @@ def test_patched_map_reloads_log(tmp_path: Path) -> None:
 )
 def test_invalid_rows_are_reported(tmp_path: Path, row: str, words: str) -> None:
     (tmp_path / "log.csv").write_text(f"at,who,why\n2027-01-04 09:00,vip,cash\n{row}\n", encoding="utf-8")
-    (message,) = refusal(tmp_path, recorded_map())
+    (message,) = collect_errors(tmp_path, recorded_map())
     assert message.startswith("maps/log.csv:3:1: ")
     assert words in message
 
@@ -222,7 +222,7 @@ def test_observed_waits_and_outcomes_are_validated(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(rows, encoding="utf-8")
     log = {"file": "log.csv", "time": "at", "observed": {"wait": "wait", "outcome": "became"}}
     data = recorded_map(log, segments={"r": {"share": 1}}, needs={"n": {"share": 1, "start": "counter"}})
-    messages = refusal(tmp_path, data)
+    messages = collect_errors(tmp_path, data)
     assert [message.split(":")[1] for message in messages] == ["2", "3", "3"]
     assert "row 1, column wait: a duration of 0 minutes or more is required, found -1" in messages[0]
     assert "row 2, column became: unknown outcome, found gone, hint: known: served" in messages[1]
@@ -231,7 +231,7 @@ def test_observed_waits_and_outcomes_are_validated(tmp_path: Path) -> None:
 
 def test_ambiguous_date_requires_date_order(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text("at,who,why\n04/01/2027 09:12,vip,cash\n", encoding="utf-8")
-    (message,) = refusal(tmp_path, recorded_map())
+    (message,) = collect_errors(tmp_path, recorded_map())
     assert message.endswith(
         "found 04/01/2027 09:12, hint: specify the order with date_order: dmy or date_order: mdy"
     )
@@ -244,7 +244,7 @@ def test_ambiguous_date_requires_date_order(tmp_path: Path) -> None:
 def test_log_with_several_branches_requires_place(tmp_path: Path) -> None:
     rows = ["2027-01-04 09:12,vip,cash,North", "2027-01-04 09:14,vip,cash,South"]
     (tmp_path / "log.csv").write_text("\n".join(["at,who,why,branch", *rows]), encoding="utf-8")
-    (message,) = refusal(tmp_path, recorded_map())
+    (message,) = collect_errors(tmp_path, recorded_map())
     assert message.endswith(
         "from_log.place: the records cover several branches, so choose one, hint: one of North, South"
     )
@@ -257,7 +257,7 @@ def test_line_number_accounts_for_title_rows(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(
         f"Tickets of January\n\n{CSV}2027-01-04 09:00,nobody,cash,1,served\n", encoding="utf-8"
     )
-    assert refusal(tmp_path, recorded_map())[0].startswith(
+    assert collect_errors(tmp_path, recorded_map())[0].startswith(
         "maps/log.csv:7:1: row 4, column who: unknown segment"
     )
 
@@ -265,7 +265,7 @@ def test_line_number_accounts_for_title_rows(tmp_path: Path) -> None:
 def test_many_invalid_rows_are_summarised(tmp_path: Path) -> None:
     rows = "".join(f"2027-01-04 09:00,x{number},cash\n" for number in range(500))
     (tmp_path / "log.csv").write_text(f"at,who,why\n{rows}", encoding="utf-8")
-    messages = refusal(tmp_path, recorded_map())
+    messages = collect_errors(tmp_path, recorded_map())
     assert len(messages) == 11
     assert "and 490 more rows like these" in messages[-1]
 
@@ -274,7 +274,7 @@ def test_parquet_row_is_reported_without_line_number(tmp_path: Path) -> None:
     pl.DataFrame({"at": [datetime(2027, 1, 4, 9)], "who": ["x"], "why": ["cash"]}).write_parquet(
         tmp_path / "log.parquet"
     )
-    (message,) = refusal(tmp_path, recorded_map({**LOG, "file": "log.parquet"}))
+    (message,) = collect_errors(tmp_path, recorded_map({**LOG, "file": "log.parquet"}))
     assert message.startswith("maps/log.parquet: row 1, column who: unknown segment, found x")
 
 
@@ -294,7 +294,9 @@ def test_parquet_row_is_reported_without_line_number(tmp_path: Path) -> None:
 def test_column_of_wrong_type_is_rejected(tmp_path: Path, columns: Data, log: Data, words: str) -> None:
     pl.DataFrame(columns).write_parquet(tmp_path / "log.parquet")
     shares = {"segments": {"regular": {"share": 1}}, "needs": {"cash": {"share": 1, "start": "counter"}}}
-    (message,) = refusal(tmp_path, recorded_map({"file": "log.parquet", "time": "at", **log}, **shares))
+    (message,) = collect_errors(
+        tmp_path, recorded_map({"file": "log.parquet", "time": "at", **log}, **shares)
+    )
     assert words in message
 
 
@@ -333,7 +335,7 @@ def test_unusable_file_is_rejected(tmp_path: Path, name: str, words: str) -> Non
     pl.DataFrame({"at": [1] * 1000}).write_parquet(folder / "cut.parquet")
     (folder / "cut.parquet").write_bytes((folder / "cut.parquet").read_bytes()[:-20])
     (folder / "other.csv").write_text("art,who,why\n1,2,3\n", encoding="utf-8")
-    (message,) = refusal(folder, recorded_map({**LOG, "file": name}))
+    (message,) = collect_errors(folder, recorded_map({**LOG, "file": name}))
     assert message.startswith("maps/map.yaml:")
     assert words in message
 
@@ -348,13 +350,13 @@ def test_symlink_into_subfolder_is_accepted(tmp_path: Path) -> None:
 
 def test_file_sizes_are_limited(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("secs\n" + "1\n" * 1_000_001, encoding="utf-8")
-    assert "a distribution can have at most 1000000 values" in refusal(tmp_path, values_map())[0]
+    assert "a distribution can have at most 1000000 values" in collect_errors(tmp_path, values_map())[0]
     log = tmp_path / "log.csv"
     log.write_text("at,who,why\n" + ",,\n" * 5_000_001, encoding="utf-8")
-    assert "a data file must not have more than 5000000 rows" in refusal(tmp_path, recorded_map())[0]
+    assert "a data file must not have more than 5000000 rows" in collect_errors(tmp_path, recorded_map())[0]
     with log.open("wb") as file:
         file.truncate(500_000_001)
-    assert "a data file must not be larger than 500 MB" in refusal(tmp_path, recorded_map())[0]
+    assert "a data file must not be larger than 500 MB" in collect_errors(tmp_path, recorded_map())[0]
 
 
 def test_empirical_values_are_read_from_file(tmp_path: Path) -> None:
@@ -401,7 +403,7 @@ def test_names_match_after_unicode_normalisation(tmp_path: Path) -> None:
 
 def test_ambiguous_thousands_separator_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "values.csv").write_text("x;secs\na;1.250\nb;30\n", encoding="utf-8")
-    (message,) = refusal(tmp_path, values_map())
+    (message,) = collect_errors(tmp_path, values_map())
     assert (
         "a number is ambiguous (decimal mark or thousands separator), found 1.250, hint: write 1250, or "
         "1.2500"
@@ -411,7 +413,7 @@ def test_ambiguous_thousands_separator_is_rejected(tmp_path: Path) -> None:
 @pytest.mark.parametrize("cell", ["-5", "", "x", "nan", "inf", "1e300"])
 def test_invalid_empirical_value_is_rejected(tmp_path: Path, cell: str) -> None:
     (tmp_path / "values.csv").write_text(f"secs,x\n30,a\n{cell},b\n", encoding="utf-8")
-    (message,) = refusal(tmp_path, values_map())
+    (message,) = collect_errors(tmp_path, values_map())
     assert message.startswith("maps/values.csv:3:1: row 2, column secs: a duration between 0 and 10 years")
 
 
@@ -419,7 +421,7 @@ def test_file_and_map_errors_are_reported_together(tmp_path: Path) -> None:
     data = values_map(file="missing.csv")
     data["segments"]["regular"]["share"] = 0.5
     data["currncy"] = "CNY"
-    messages = refusal(tmp_path, data)
+    messages = collect_errors(tmp_path, data)
     assert len(messages) == 3
     assert any("this data file does not exist" in message for message in messages)
 
@@ -428,10 +430,10 @@ def test_arrivals_outside_opening_hours_warn_or_fail(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     journey = load(tmp_path, recorded_map(hours={"open": "09:15", "close": "10:00"}))
     assert ["found 2 of 3" in str(warning) for warning in journey.warnings] == [True]
-    (message,) = refusal(tmp_path, recorded_map(hours={"open": "11:00", "close": "12:00"}))
+    (message,) = collect_errors(tmp_path, recorded_map(hours={"open": "11:00", "close": "12:00"}))
     assert "arrivals.from_log: no recorded arrival is within the opening hours" in message
     closed = {"hours": {"wed": {"open": "09:00", "close": "17:00"}}}
-    assert "no recorded arrival is within" in refusal(tmp_path, recorded_map(**closed))[0]
+    assert "no recorded arrival is within" in collect_errors(tmp_path, recorded_map(**closed))[0]
 
 
 def test_rate_settings_have_no_effect_on_log(tmp_path: Path) -> None:
@@ -440,7 +442,7 @@ def test_rate_settings_have_no_effect_on_log(tmp_path: Path) -> None:
     journey = load(tmp_path, recorded_map(arrivals=arrivals))
     assert sum("has no effect on recorded arrivals" in str(warning) for warning in journey.warnings) == 2
     both = recorded_map(arrivals={"from_log": LOG, "per_hour": 5})
-    assert "either per_hour or from_log is required, found both" in refusal(tmp_path, both)[0]
+    assert "either per_hour or from_log is required, found both" in collect_errors(tmp_path, both)[0]
 
 
 def test_load_of_recorded_arrivals_is_mean_over_days(tmp_path: Path) -> None:
@@ -469,10 +471,10 @@ def test_loading_map_imports_neither_scipy_nor_matplotlib() -> None:
 def test_journey_survives_pickling(tmp_path: Path) -> None:
     (tmp_path / "log.csv").write_text(CSV, encoding="utf-8")
     journey = load(tmp_path, recorded_map(hours={"open": "09:15", "close": "10:00"}))
-    twin = pickle.loads(pickle.dumps(journey))
-    assert twin.model_dump() == journey.model_dump()
-    assert twin.warnings == journey.warnings
-    assert len(twin.warnings) == 1
-    assert twin.document.data == journey.document.data
-    assert twin.arrivals.recorded.minute.tolist() == journey.arrivals.recorded.minute.tolist()  # type: ignore[union-attr]
-    assert twin.patched({"staff.tellers.count": 1}).arrivals.recorded is not None
+    unpickled = pickle.loads(pickle.dumps(journey))
+    assert unpickled.model_dump() == journey.model_dump()
+    assert unpickled.warnings == journey.warnings
+    assert len(unpickled.warnings) == 1
+    assert unpickled.document.data == journey.document.data
+    assert unpickled.arrivals.recorded.minute.tolist() == journey.arrivals.recorded.minute.tolist()  # type: ignore[union-attr]
+    assert unpickled.patched({"staff.tellers.count": 1}).arrivals.recorded is not None

@@ -261,7 +261,7 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
 """For each hint template: the loader, an input with the mistake, and the input corrected as hinted."""
 
 
-def sentences_of(problem: Problem) -> Iterator[str]:
+def iter_hint_templates(problem: Problem) -> Iterator[str]:
     """Yield the template of a problem's hint and the templates nested in it."""
     parts: list[object] = [problem.hint]
     while parts:
@@ -283,10 +283,12 @@ def test_following_hint_fixes_problem(hint: str, tmp_path: Path) -> None:
         problems = read(folder, wrong)
     except InputError as error:
         problems = error.problems
-    assert hint in {sentence for problem in problems for sentence in sentences_of(problem)}
+    assert hint in {sentence for problem in problems for sentence in iter_hint_templates(problem)}
     folder = tmp_path / "fixed"
     folder.mkdir()
-    assert hint not in {sentence for problem in read(folder, right) for sentence in sentences_of(problem)}
+    assert hint not in {
+        sentence for problem in read(folder, right) for sentence in iter_hint_templates(problem)
+    }
 
 
 NAMED = {
@@ -297,17 +299,17 @@ NAMED = {
 """Hint templates that give a replacement for the value found, and the format of that replacement."""
 
 
-def wrong_maps() -> Iterator[str]:
+def iter_invalid_maps() -> Iterator[str]:
     """Yield the invalid maps of other test modules."""
     for name, (old, wrong, _) in test_check.REFUSED.items():
         yield changed((old, wrong), *test_check.MORE.get(name, ()))
     for sections, _ in test_days.REFUSED.values():
         yield to_text(test_days.branch(**sections))
-    for old, wrong, _ in test_hints.SLIPS.values():
+    for old, wrong, _ in test_hints.MISTAKES.values():
         yield changed((old, wrong))
 
 
-def problems_of(text: str) -> list[Problem]:
+def collect_problems(text: str) -> list[Problem]:
     try:
         parse_journey(text, "map.yaml")
     except InputError as error:
@@ -315,7 +317,7 @@ def problems_of(text: str) -> list[Problem]:
     return []
 
 
-def mended(text: str, problem: Problem, written: str) -> str:
+def apply_hint(text: str, problem: Problem, written: str) -> str:
     """Return the map with the faulty line, value or key replaced by ``written``."""
     lines = text.splitlines()
     line = lines[problem.line - 1]
@@ -334,12 +336,12 @@ def mended(text: str, problem: Problem, written: str) -> str:
 
 def test_replacement_text_in_hint_fixes_problem() -> None:
     seen = set()
-    for text in wrong_maps():
-        for problem in problems_of(text):
+    for text in iter_invalid_maps():
+        for problem in collect_problems(text):
             if isinstance(problem.hint, LazyMessage) and problem.hint.template in NAMED:
                 seen.add(problem.hint.template)
                 written = NAMED[problem.hint.template].format(*problem.hint.args)
-                after = problems_of(mended(text, problem, written))
+                after = collect_problems(apply_hint(text, problem, written))
                 same = [
                     str(other) for other in after if other.path == problem.path and other.hint == problem.hint
                 ]
@@ -348,7 +350,7 @@ def test_replacement_text_in_hint_fixes_problem() -> None:
     assert seen == set(NAMED)
 
 
-def places_of_hints(trees: Iterable[ast.Module]) -> dict[str, int]:
+def find_hint_arguments(trees: Iterable[ast.Module]) -> dict[str, int]:
     """Return the position of the ``hint`` argument of each function and class that has one."""
     places = {}
     for node in (node for tree in trees for node in ast.walk(tree)):
@@ -371,7 +373,7 @@ def places_of_hints(trees: Iterable[ast.Module]) -> dict[str, int]:
     return places
 
 
-def hints_in(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
+def iter_hints(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
     """Yield the strings passed as a hint, assigned to a hint variable or returned by a hint function."""
     for node in ast.walk(tree):
         parts: list[Any] = []
@@ -406,12 +408,12 @@ def hints_in(tree: ast.Module, places: dict[str, int]) -> Iterator[str]:
 def test_every_hint_in_package_is_tested() -> None:
     source = Path(journeysim.journey.__file__).parents[1]
     trees = {path: ast.parse(path.read_text(encoding="utf-8")) for path in source.glob("**/*.py")}
-    places = places_of_hints(trees.values())
+    places = find_hint_arguments(trees.values())
     given = {
         hint
         for path, tree in trees.items()
         if path.is_relative_to(source / "journey")
-        for hint in hints_in(tree, places)
+        for hint in iter_hints(tree, places)
     }
     assert given - set(FOLLOWED) - set(NAMED) == set(), (
         "add these hints to FOLLOWED, each with a mistake and its correction"

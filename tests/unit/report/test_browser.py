@@ -9,7 +9,7 @@ from pathlib import Path
 import pypdf
 import pytest
 from tests.conftest import BROWSER_FLAGS
-from tests.support.branch.days import changed, journey_of, one_queue
+from tests.support.branch.days import changed, make_journey, one_queue
 from tests.support.pages import report_runs
 from tests.support.small_branch import small_scenario
 
@@ -113,7 +113,7 @@ def long_journey(names: tuple[str, ...]) -> Journey:
         "segments.all.patience": {"constant": "1 min"},
         "staff.tellers.count": 1,
     }
-    return journey_of(changed(one_queue(), changes))
+    return make_journey(changed(one_queue(), changes))
 
 
 @pytest.mark.parametrize("names", [LONG_NAMES, CHINESE_NAMES], ids=["long", "Chinese"])

@@ -5,8 +5,8 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 import pytest
-from tests.support.branch.days import BUSY, journey_of
-from tests.support.pages.figure_tables import TWO, steps_of
+from tests.support.branch.days import BUSY, make_journey
+from tests.support.pages.figure_tables import TWO, simulate_steps
 
 from journeysim import Run, run
 from journeysim.report import queue_lengths_by_time, utilisation_by_hour, wait_by_time, waits_by_hour
@@ -16,14 +16,18 @@ from journeysim.report import queue_lengths_by_time, utilisation_by_hour, wait_b
 def two() -> pl.DataFrame:
     """Steps of two options, three replications each."""
     return pl.concat(
-        [steps_of(option, r, tellers) for option, tellers in zip(TWO, (2, 3), strict=True) for r in range(3)]
+        [
+            simulate_steps(option, r, tellers)
+            for option, tellers in zip(TWO, (2, 3), strict=True)
+            for r in range(3)
+        ]
     )
 
 
 @pytest.fixture(scope="module")
 def busy() -> Run:
     """Run a map with several staff groups, a varying roster and no wrap-up or held servers."""
-    return run(journey_of(BUSY), replications=2, jobs=1)
+    return run(make_journey(BUSY), replications=2, jobs=1)
 
 
 def test_figure_accepts_pandas_tables(two: pl.DataFrame) -> None:
@@ -45,7 +49,7 @@ def test_lines_show_the_mean_wait_per_slot(two: pl.DataFrame) -> None:
 
 
 def test_one_replication_has_no_band() -> None:
-    figure = wait_by_time(steps_of("Today", 0), "counter")
+    figure = wait_by_time(simulate_steps("Today", 0), "counter")
     (line,), (band,) = figure.axes[0].get_lines(), figure.axes[0].collections
     corners = {tuple(corner) for corner in band.get_paths()[0].vertices.tolist()}
     assert corners == set(zip(line.get_xdata().tolist(), line.get_ydata().tolist(), strict=True))
@@ -53,7 +57,7 @@ def test_one_replication_has_no_band() -> None:
 
 def test_touchpoint_without_waits_is_rejected() -> None:
     with pytest.raises(ValueError, match="counter_2"):
-        wait_by_time(steps_of("Today", 0), "counter_2")
+        wait_by_time(simulate_steps("Today", 0), "counter_2")
 
 
 def test_hourly_waits_show_mean_and_90th_percentile(two: pl.DataFrame) -> None:

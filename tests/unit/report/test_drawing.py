@@ -6,7 +6,7 @@ import math
 from dataclasses import replace
 
 import pytest
-from tests.support.branch.days import journey_of, one_queue
+from tests.support.branch.days import make_journey, one_queue
 
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
@@ -63,7 +63,7 @@ def branch():
             "next": [{"to": "check", "probability": 0.4}, {"to": "leave"}],
         },
     }
-    return journey_of(data)
+    return make_journey(data)
 
 
 def test_planned_flows_follow_the_routes():
@@ -93,7 +93,7 @@ def test_follow_up_contact_counts_as_a_separate_visit():
         {"to": "leave"},
     ]
     data["touchpoints"]["call"] = {"stage": "T", "service": {"constant": "1 min"}}
-    points, (later,) = compute_planned_flows(journey_of(data))
+    points, (later,) = compute_planned_flows(make_journey(data))
     assert (later.kind, later.share) == (RouteKind.LATER, pytest.approx(0.5))
     assert points["counter"].per_hundred == pytest.approx(100 / 1.5)
     assert points["call"].per_hundred == pytest.approx(50 / 1.5)
@@ -102,7 +102,7 @@ def test_follow_up_contact_counts_as_a_separate_visit():
 
 def test_overflow_staff_are_labelled_with_their_threshold():
     data = one_queue(staff__advisers={"count": 1, "serves": [{"line": {"from_length": 6}}]})
-    (card,) = build_drawing_content(journey_of(data), None).cards
+    (card,) = build_drawing_content(make_journey(data), None).cards
     assert [group.name for group in card.groups] == ["tellers", "advisers, if 6+ waiting"]
 
 
@@ -144,7 +144,7 @@ def test_routes_into_one_touchpoint_do_not_cross():
         "d": service,
         "e": service,
     }
-    content = build_drawing_content(journey_of(data), None)
+    content = build_drawing_content(make_journey(data), None)
     shapes = lay_out_drawing(content).shapes
     long = [
         shape
@@ -231,7 +231,7 @@ def test_run_of_another_map_and_unknown_option_are_rejected():
     journey = branch()
     done = run(journey, replications=1, jobs=1, steps=False)
     with pytest.raises(InputError, match=r"a run of this map is required, found hello, .* not in the map"):
-        draw_journey(journey_of(one_queue()), done)
+        draw_journey(make_journey(one_queue()), done)
     with pytest.raises(InputError, match=r"(?s)kounter.*Todya, hint: it has Today"):
         draw_journey(journey, done, option="Todya", golden=["kounter"])
 
@@ -241,7 +241,7 @@ def test_golden_points_show_without_a_run():
     assert [shape.sign for shape in shapes if isinstance(shape, Icon)].count(IconKind.GOLDEN) == 2
 
 
-def broken(text, width, most=20):
+def wrap_fixed_width(text, width, most=20):
     """Wrap text as if every character were 0.1 wide."""
     return wrap_lines(text, width, most, lambda line: 0.1 * len(line))
 
@@ -261,7 +261,7 @@ def broken(text, width, most=20):
     ],
 )
 def test_lines_wrap_at_natural_breaks(text, lines):
-    assert broken(text, 0.8) == lines
+    assert wrap_fixed_width(text, 0.8) == lines
 
 
 def test_default_option_name_is_translated():
@@ -271,8 +271,8 @@ def test_default_option_name_is_translated():
 
 
 def test_overflowing_text_ends_in_an_ellipsis():
-    assert broken("one two three four", 0.5, 2) == ("one", "two…")
-    assert broken("abcdefghij", 0.5, 1) == ("abcd…",)
+    assert wrap_fixed_width("one two three four", 0.5, 2) == ("one", "two…")
+    assert wrap_fixed_width("abcdefghij", 0.5, 1) == ("abcd…",)
 
 
 @pytest.mark.parametrize(

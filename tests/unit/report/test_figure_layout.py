@@ -11,18 +11,18 @@ import pytest
 from matplotlib import font_manager
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
-from tests.support.branch.days import BUSY, journey_of
+from tests.support.branch.days import BUSY, make_journey
 from tests.support.market.small_town import VIDEO, simulate, town
-from tests.support.pages.figure_layout import FIGURES, faults, texts_of
+from tests.support.pages.figure_layout import FIGURES, find_layout_faults, list_texts
 from tests.support.pages.figure_tables import (
     LONG,
     WALK,
-    differences_of,
-    metrics_of,
+    make_differences,
+    make_metrics,
+    make_sensitivity,
+    make_summary,
     renamed,
-    sensitivity_of,
-    steps_of,
-    summary_of,
+    simulate_steps,
 )
 
 from journeysim import Run, report, run
@@ -39,15 +39,15 @@ def small_market(names: Names, half: float | None) -> Run:
 
 
 DRAWN: dict[str, Draw] = {
-    "bank_flows": lambda names, half, _: report.bank_flows(summary_of(names, half)),
-    "churn_by_reason": lambda names, half, _: report.churn_by_reason(summary_of(names, half)),
-    "customers_by_rung": lambda names, half, _: report.customers_by_rung(summary_of(names, half)),
-    "emotion_curve": lambda names, half, _: report.emotion_curve(summary_of(names, half), WALK),
+    "bank_flows": lambda names, half, _: report.bank_flows(make_summary(names, half)),
+    "churn_by_reason": lambda names, half, _: report.churn_by_reason(make_summary(names, half)),
+    "customers_by_rung": lambda names, half, _: report.customers_by_rung(make_summary(names, half)),
+    "emotion_curve": lambda names, half, _: report.emotion_curve(make_summary(names, half), WALK),
     "gains_by_world": lambda names, half, _: report.gains_by_world(
-        metrics_of(("baseline", *names), 16 if half else 1), currency="元"
+        make_metrics(("baseline", *names), 16 if half else 1), currency="元"
     ),
     "option_differences": lambda names, half, _: report.option_differences(
-        differences_of(("baseline", *names), half), currency="元"
+        make_differences(("baseline", *names), half), currency="元"
     ),
     "outcome_flows": lambda names, _, busy: report.outcome_flows(renamed(busy.steps, names), names[-1]),
     "queue_lengths_by_time": lambda names, _, busy: report.queue_lengths_by_time(
@@ -57,10 +57,10 @@ DRAWN: dict[str, Draw] = {
     "retention_curve": lambda names, half, _: report.retention_curve(small_market(names, half)),
     "story_spread": lambda names, half, _: report.story_spread(small_market(names, half), option=names[-1]),
     "retention_against_staffing": lambda names, half, _: report.retention_against_staffing(
-        summary_of(names, half), currency="CNY"
+        make_summary(names, half), currency="CNY"
     ),
-    "told_by_month": lambda names, half, _: report.told_by_month(summary_of(names, half)),
-    "tornado": lambda names, *_: report.tornado(sensitivity_of(names), "net_value_per_year", title=LONG[1]),
+    "told_by_month": lambda names, half, _: report.told_by_month(make_summary(names, half)),
+    "tornado": lambda names, *_: report.tornado(make_sensitivity(names), "net_value_per_year", title=LONG[1]),
     "utilisation_by_hour": lambda names, _, busy: report.utilisation_by_hour(
         renamed(busy.steps, names), renamed(busy.rosters, names)
     ),
@@ -74,7 +74,7 @@ DRAWN: dict[str, Draw] = {
 
 @pytest.fixture(scope="module")
 def busy() -> Run:
-    return run(journey_of(BUSY), replications=1, jobs=1)
+    return run(make_journey(BUSY), replications=1, jobs=1)
 
 
 def test_every_public_figure_has_a_layout_test() -> None:
@@ -83,27 +83,27 @@ def test_every_public_figure_has_a_layout_test() -> None:
 
 @pytest.mark.parametrize("name", ["emotion_curve", "gains_by_world", "option_differences", "outcome_flows"])
 def test_seven_long_names_fit(name: str, busy: Run) -> None:
-    assert not faults(DRAWN[name](LONG, 0.05, busy))
+    assert not find_layout_faults(DRAWN[name](LONG, 0.05, busy))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
 @pytest.mark.parametrize("names", [LONG, LONG[1:3], LONG[:1]], ids=["seven", "two", "one"])
 def test_labels_fit_in_every_figure(name: str, names: Names, busy: Run) -> None:
-    assert not faults(DRAWN[name](names, 0.05, busy))
+    assert not find_layout_faults(DRAWN[name](names, 0.05, busy))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(DRAWN))
 def test_one_replication_is_drawn_without_intervals(name: str, busy: Run) -> None:
     figure = DRAWN[name](LONG[:2], None, busy)
-    assert not faults(figure)
-    assert not [text for text in texts_of(figure) if "nan" in text or "None" in text]
+    assert not find_layout_faults(figure)
+    assert not [text for text in list_texts(figure) if "nan" in text or "None" in text]
 
 
 def test_dollar_signs_are_not_parsed_as_maths() -> None:
-    figure = report.churn_by_reason(summary_of((LONG[3], "Today")))
-    assert not faults(figure)
+    figure = report.churn_by_reason(make_summary((LONG[3], "Today")))
+    assert not find_layout_faults(figure)
     (legend,) = figure.legends
     text = legend.get_texts()[0]
     assert (text.get_text(), text.get_parse_math()) == (LONG[3], False)
@@ -111,13 +111,13 @@ def test_dollar_signs_are_not_parsed_as_maths() -> None:
 
 def test_layout_check_detects_faults() -> None:
     """Test the check itself with one overlapping label and one outside the figure."""
-    figure = report.churn_by_reason(summary_of())
-    assert not faults(figure)
+    figure = report.churn_by_reason(make_summary())
+    assert not find_layout_faults(figure)
     (axes,) = figure.axes
     label = axes.get_yticklabels()[0].get_text()
     axes.annotate("across", (-0.08, 0.92), xycoords="axes fraction")
     axes.annotate("beyond", (3.0, 0.5), xycoords="axes fraction", in_layout=False, annotation_clip=False)
-    messages = faults(figure)
+    messages = find_layout_faults(figure)
     assert any("over one another" in fault and label in fault for fault in messages)
     assert "outside: 'beyond'" in messages
 
@@ -147,7 +147,7 @@ def test_figure_docstrings_have_standard_sections() -> None:
 def test_empty_summary_is_rejected() -> None:
     """An empty summary raises an error instead of producing an empty figure."""
     with pytest.raises(ValueError, match="no rows for score_mean"):
-        report.emotion_curve(summary_of().filter(pl.lit(value=False)), WALK)
+        report.emotion_curve(make_summary().filter(pl.lit(value=False)), WALK)
 
 
 @pytest.mark.parametrize("known", [True, False], ids=["known", "installed since"])
@@ -160,5 +160,5 @@ def test_chinese_names_have_glyphs(chinese_font, monkeypatch: pytest.MonkeyPatch
         sheet._register_new_fonts.cache_clear()
     with warnings.catch_warnings():
         warnings.simplefilter("error")
-        figure = report.wait_by_time(steps_of("午间增开一个窗口", 0), "counter", title="柜台等候时间")
+        figure = report.wait_by_time(simulate_steps("午间增开一个窗口", 0), "counter", title="柜台等候时间")
         FigureCanvasAgg(figure).draw()

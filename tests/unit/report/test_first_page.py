@@ -10,7 +10,7 @@ import html5lib
 import pypdf
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.answer import build_headline_table, describe_main_effects
 from journeysim.language import get_translations, use_language
@@ -33,7 +33,7 @@ PAYS = {
 }  # fmt: skip
 
 
-def first_of(run, language="en") -> Element:
+def render_first_page(run, language="en") -> Element:
     """Return the first page of a run's report, including the headline."""
     with pytest.MonkeyPatch.context() as patch:
         # Skip the figures of later pages, which dominate the rendering time.
@@ -51,7 +51,7 @@ def texts(page: Element, path: str) -> list[str]:
 
 @pytest.fixture(scope="module")
 def chinese() -> Element:
-    return first_of(made_run(OPTIONS, PAYS, months=12), "zh")
+    return render_first_page(make_run(OPTIONS, PAYS, months=12), "zh")
 
 
 def test_first_page_has_day_chart_and_change_table(chinese):
@@ -81,7 +81,7 @@ def test_first_page_has_day_chart_and_change_table(chinese):
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_page_table_and_summary_agree_for_a_market(language):
-    run = made_run(OPTIONS, PAYS, months=12, replications=16)
+    run = make_run(OPTIONS, PAYS, months=12, replications=16)
     with use_language(language):
         page, table = build_first_page(run), build_headline_table(run)
     assert page.headline.endswith("VIP window opened to all")
@@ -100,28 +100,30 @@ def test_page_table_and_summary_agree_for_a_market(language):
 
 
 def test_run_without_a_market_has_no_replication_dots():
-    changes = build_first_page(made_run(OPTIONS, {"Fifth teller": {"wait_p90_min": (-1, 0.1)}})).changes
+    changes = build_first_page(make_run(OPTIONS, {"Fifth teller": {"wait_p90_min": (-1, 0.1)}})).changes
     assert not changes.notes
     assert not any(row.dots for row in changes.rows)
 
 
 def test_baseline_is_kept_and_drawn_alone_if_nothing_pays_off():
-    page = first_of(
-        made_run(OPTIONS, {"Fifth teller": {"worth_3_years": (-9e4, 1e3)}}, months=12, replications=16)
+    page = render_first_page(
+        make_run(OPTIONS, {"Fifth teller": {"worth_3_years": (-9e4, 1e3)}}, months=12, replications=16)
     )
     assert texts(page, "header/h1") == ["Keep Today"]
     assert [line.get("class") for line in page.findall("figure//{*}polyline")] == ["today"]
 
 
 def test_option_names_can_contain_braces():
-    page = first_of(
-        made_run("  '{Today}': {}\n  '{Fifth}': {}\n", {"{Fifth}": {"worth_3_years": (1e5, 1)}}, months=12)
+    page = render_first_page(
+        make_run("  '{Today}': {}\n  '{Fifth}': {}\n", {"{Fifth}": {"worth_3_years": (1e5, 1)}}, months=12)
     )
     assert texts(page, "header/h1") == ["Recommended: {Fifth}"]
 
 
 def test_run_without_a_market_is_ranked_by_service_level():
-    page = first_of(made_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (0.06, 0.001)}}))
+    page = render_first_page(
+        make_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (0.06, 0.001)}})
+    )
     assert texts(page, "div/table/tbody/tr")[0].startswith("Fifth teller")
     assert texts(page, "div/table/tbody/tr/td")[1] == "+6"
 
@@ -129,7 +131,7 @@ def test_run_without_a_market_is_ranked_by_service_level():
 def test_satisfaction_only_change_is_ranked_by_satisfied_visits():
     """There is no chart of waits, because the waits do not change."""
     changes = {"Fifth teller": {"good_visits_fraction": (0.03, 0.001)}}
-    page = first_of(made_run(OPTIONS, changes))
+    page = render_first_page(make_run(OPTIONS, changes))
     assert texts(page, "header/h1") == ["Recommended: Fifth teller"]
     assert "Satisfied visits, % points" in texts(page, "div/table/thead/tr/th")
     assert texts(page, "div/table/tbody/tr/td")[1] == "+3"
@@ -139,7 +141,7 @@ def test_satisfaction_only_change_is_ranked_by_satisfied_visits():
 def test_cost_saving_shows_the_unchanged_waits():
     saves = {"worth_3_years": (270_000.0, 30_000.0), "staff_cost_per_year": (-90_000.0, 0.0)}
     for changes, lines in ((saves, ["today", "change"]), ({"worth_3_years": (270_000.0, 30_000.0)}, [])):
-        page = first_of(made_run(OPTIONS, {"VIP window opened to all": changes}, months=12))
+        page = render_first_page(make_run(OPTIONS, {"VIP window opened to all": changes}, months=12))
         assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
         assert [line.get("class") for line in page.findall("figure//{*}polyline")] == lines
 
@@ -156,8 +158,8 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
         "Fifth teller": takes(5, 0.09),
         "VIP window opened to all": takes(4, 0.05),
     }
-    run = made_run(OPTIONS, changes)
-    page = first_of(run)
+    run = make_run(OPTIONS, changes)
+    page = render_first_page(run)
     assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
     assert "Contacts per case" in texts(page, "div/table/thead/tr/th")
     assert page.find("figure") is None
@@ -205,7 +207,7 @@ def test_next_steps_are_given_without_commands(replications, number, words):
     """Readers of the report have no terminal, so only `run` prints commands."""
     drawn = [place / replications for place in range(1, replications + 1)]
     goes_with_none = [abs(place - 0.5) for place in drawn]
-    run = made_run(
+    run = make_run(
         OPTIONS,
         {"Fifth teller": {"worth_3_years": [1e6 + 1e5 * place for place in drawn]}},
         months=12,
@@ -213,13 +215,13 @@ def test_next_steps_are_given_without_commands(replications, number, words):
         worlds={"leaving": goes_with_none} | ({number: drawn} if number else {}),
     )
     for language in ("en", "zh"):
-        text = " ".join(first_of(run, language).itertext())
+        text = " ".join(render_first_page(run, language).itertext())
         assert not re.search(r"--\w|journeysim ", text)
         assert (words in text) == (language == "en")
 
 
 def test_workbook_next_steps_are_given_without_commands(tmp_path):
-    run = made_run(OPTIONS, PAYS, months=12, worlds={"leaving": [0.1] * 10})
+    run = make_run(OPTIONS, PAYS, months=12, worlds={"leaving": [0.1] * 10})
     sheet = CalamineWorkbook.from_path(write_workbook(run, tmp_path / "run.xlsx")).get_sheet_by_index(0)
     text = " ".join(str(cell) for row in sheet.to_python() for cell in row)
     assert "as behaviour.leaving.per_year under set in the scenario" in text
@@ -229,7 +231,9 @@ def test_workbook_next_steps_are_given_without_commands(tmp_path):
 @pytest.mark.parametrize("more", [1e-4, 1e-3])
 def test_negligible_difference_is_shown_as_no_change(more):
     """The difference is statistically significant but far below one percentage point."""
-    page = first_of(made_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (more, 1e-6)}}))
+    page = render_first_page(
+        make_run(OPTIONS, {"Fifth teller": {"wait_within_target_fraction": (more, 1e-6)}})
+    )
     row = texts(page, "div/table/tbody/tr")[0]
     assert row.startswith("Fifth teller")
     assert row.endswith("no change")
@@ -246,7 +250,7 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) ->
         name: {"worth_3_years": (1e5 * number, 2e4), LATE: (0.1, 0.0)}
         for number, name in enumerate(names, start=1)
     }
-    page = write_report(made_run(options, changes, months=12), tmp_path / "report.html")
+    page = write_report(make_run(options, changes, months=12), tmp_path / "report.html")
     text = page.read_text(encoding="utf-8").replace("</style>", f"@page {{ size: {paper}; }}</style>")
     page.write_text(text, encoding="utf-8")
     printed = tmp_path / "report.pdf"

@@ -6,7 +6,7 @@ import numpy as np
 import polars as pl
 import pytest
 from tests.conftest import ROOT
-from tests.support.branch.days import BUSY, changed, journey_of, one_queue
+from tests.support.branch.days import BUSY, changed, make_journey, one_queue
 from tests.support.pages import report_runs
 
 from journeysim.answer.finished_run import Run, run
@@ -34,7 +34,7 @@ def unserved(found: Run, journey: Journey) -> dict[str, list[float]]:
 
 
 def test_unserved_customers_are_counted_at_the_right_touchpoint():
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     found = run(journey, replications=2, jobs=1)
     counts = unserved(found, journey)
     assert counts["counter"][0] > counts["machine"][0] > counts["form"][0] == 0
@@ -49,7 +49,7 @@ def test_unserved_customers_are_counted_at_the_right_touchpoint():
 def test_visit_without_a_score_is_not_followed():
     """Customers do not experience back-office waits, so these steps have no score."""
     unseen = {"touchpoints.counter.lane": "back", "queues.line.capacity": 0, "staff.tellers.count": 1}
-    journey = journey_of(changed(one_queue(), unseen))
+    journey = make_journey(changed(one_queue(), unseen))
     found = run(journey, replications=1, jobs=1)
     assert found.steps.filter(pl.col("outcome") == "rejected").height > 0
     content = build_drawing_content(journey, found)
@@ -72,7 +72,7 @@ def test_reneging_customer_served_elsewhere_is_not_lost():
             "staff.machines": {"count": 9, "kind": "machine", "serves": ["machine_line"]},
         },
     )
-    journey = journey_of(data)
+    journey = make_journey(data)
     found = run(journey, replications=4, jobs=1)
     counts = unserved(found, journey)
     lost = last_steps(found.steps)
@@ -92,7 +92,7 @@ def test_reneging_customer_served_elsewhere_is_not_lost():
     ],
 )
 def test_followed_visit_comes_from_the_run(outcome, changes, ending):
-    journey = journey_of(changed(one_queue(arrivals__per_hour=45), changes))
+    journey = make_journey(changed(one_queue(arrivals__per_hour=45), changes))
     found = run(journey, replications=3, jobs=1)
     visit = build_drawing_content(journey, found).lost_visit
     assert visit is not None
@@ -111,7 +111,7 @@ def test_followed_visit_comes_from_the_run(outcome, changes, ending):
 
 
 def test_run_without_steps_follows_the_same_customer():
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     kept, lean = (run(journey, replications=2, jobs=1, steps=steps) for steps in (True, False))
     visit = build_drawing_content(journey, lean).lost_visit
     assert visit is not None
@@ -130,7 +130,7 @@ class NobodyWaits(OwnRules):
 
 
 def test_custom_rules_need_saved_steps_to_follow_a_visit():
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     kept, lean = (
         run(journey, replications=1, jobs=1, steps=steps, rules=NobodyWaits()) for steps in (True, False)
     )
@@ -151,7 +151,7 @@ def test_market_run_has_a_followed_visit(tmp_path):
 
 
 def test_lost_visit_curve_joins_its_faces_below_the_mean():
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     content = build_drawing_content(journey, run(journey, replications=2, jobs=1, steps=False))
     assert content.lost_visit is not None
     assert content.worst == content.lost_visit.touchpoint == "counter"
@@ -185,7 +185,7 @@ def test_worst_point_ranks_losses_before_scores():
 
 def test_lowest_score_is_the_worst_point_without_losses():
     patient = {f"queues.{name}": {"patience": "none"} for name in BUSY["queues"]}
-    journey = journey_of(changed(BUSY, patient))
+    journey = make_journey(changed(BUSY, patient))
     found = run(journey, replications=2, jobs=1, steps=False)
     content = build_drawing_content(journey, found)
     assert not any(map(any, unserved(found, journey).values()))
@@ -197,7 +197,7 @@ def test_lowest_score_is_the_worst_point_without_losses():
 
 def test_only_three_most_visited_moments_of_truth_are_starred():
     every = {f"touchpoints.{name}.moment_of_truth": True for name in BUSY["touchpoints"]}
-    journey = journey_of(changed(BUSY, every))
+    journey = make_journey(changed(BUSY, every))
     planned = build_drawing_content(journey, None)
     expected = sorted(planned.cards, key=lambda card: -card.planned.per_hundred)
     assert {card.name for card in planned.cards if card.has_star} == {card.name for card in expected[:3]}

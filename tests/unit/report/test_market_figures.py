@@ -7,16 +7,16 @@ import re
 import numpy as np
 import polars as pl
 import pytest
-from tests.support.pages.figure_layout import texts_of
+from tests.support.pages.figure_layout import list_texts
 from tests.support.pages.figure_tables import (
     BANKS,
+    LOYALTY_TIERS,
     REASONS,
-    RUNGS,
     TWO,
-    differences_of,
-    metrics_of,
-    sensitivity_of,
-    summary_of,
+    make_differences,
+    make_metrics,
+    make_sensitivity,
+    make_summary,
 )
 
 from journeysim.market.projection.records import format_flow_name
@@ -34,7 +34,7 @@ from journeysim.report.option_figures import compute_swarm_offsets
 
 
 def mean_of(scope: str, name: str, metric: str, option: str = "Today") -> float:
-    estimates = summary_of().filter(
+    estimates = make_summary().filter(
         (pl.col("scope") == scope)
         & (pl.col("name") == name)
         & (pl.col("metric") == metric)
@@ -46,11 +46,11 @@ def mean_of(scope: str, name: str, metric: str, option: str = "Today") -> float:
 
 def monthly(scope: str, name: str, metric: str, option: str) -> pl.DataFrame:
     wanted = (pl.col("scope") == scope) & (pl.col("name") == name) & (pl.col("metric") == metric)
-    return summary_of().filter(wanted & (pl.col("option") == option) & (pl.col("month") > 0))
+    return make_summary().filter(wanted & (pl.col("option") == option) & (pl.col("month") > 0))
 
 
 def test_word_of_mouth_is_plotted_by_month() -> None:
-    for axes, metric in zip(told_by_month(summary_of()).axes, ("told_good", "told_bad"), strict=True):
+    for axes, metric in zip(told_by_month(make_summary()).axes, ("told_good", "told_bad"), strict=True):
         for line, option in zip(axes.get_lines(), TWO, strict=True):
             estimates = monthly("all", "", metric, option)
             assert line.get_label() == option
@@ -62,15 +62,15 @@ def test_word_of_mouth_is_plotted_by_month() -> None:
 
 
 def test_each_loyalty_tier_has_a_panel() -> None:
-    figure = customers_by_rung(summary_of())
-    titles = [tier.replace("_", " ").replace("freezing", "dormant") for tier in RUNGS]
+    figure = customers_by_rung(make_summary())
+    titles = [tier.replace("_", " ").replace("freezing", "dormant") for tier in LOYALTY_TIERS]
     assert [axes.get_title(loc="left") for axes in figure.axes] == titles
     last = figure.axes[-1].get_lines()[1]
     assert last.get_ydata().tolist() == monthly("rung", "at_risk", "customers", "More")["mean"].to_list()
 
 
 def test_churn_reasons_are_sorted_by_size() -> None:
-    figure = churn_by_reason(summary_of())
+    figure = churn_by_reason(make_summary())
     (axes,) = figure.axes
     assert [label.get_text() for label in axes.get_yticklabels()] == [
         reason.replace("_", " ") for reason in reversed(REASONS)
@@ -78,11 +78,11 @@ def test_churn_reasons_are_sorted_by_size() -> None:
     today, more = axes.get_lines()[:2]
     assert today.get_xdata().tolist() == [mean_of("reason", reason, "lost") for reason in REASONS]
     assert more.get_xdata()[0] == mean_of("reason", "died", "lost", "More")
-    assert set(texts_of(figure)) >= {*TWO}
+    assert set(list_texts(figure)) >= {*TWO}
 
 
 def test_flows_are_read_from_row_to_column() -> None:
-    figure = bank_flows(summary_of())
+    figure = bank_flows(make_summary())
     shown = np.ma.filled(figure.axes[0].images[0].get_array(), np.nan)
     for row, bank in enumerate(BANKS):
         for column, other in enumerate(BANKS):
@@ -95,7 +95,7 @@ def test_flows_are_read_from_row_to_column() -> None:
 
 
 def test_differences_use_the_units_of_the_tables() -> None:
-    differences = differences_of(("Today", "More", "Most"))
+    differences = make_differences(("Today", "More", "Most"))
     figure = option_differences(differences, ["satisfied_fraction", "net_value_per_year"], currency="CNY")
     satisfied, value = figure.axes
     assert [label.get_text() for label in satisfied.get_yticklabels()] == ["More", "Most"]
@@ -110,7 +110,7 @@ def test_differences_use_the_units_of_the_tables() -> None:
 
 
 def test_money_panels_share_one_unit() -> None:
-    differences = differences_of(("Today", "More", "Most"))
+    differences = make_differences(("Today", "More", "Most"))
     money = differences.filter(pl.col("metric") == "net_value_per_year").with_columns(
         pl.col("difference", "low", "high") / 1000, metric=pl.lit("worth_3_years")
     )
@@ -127,19 +127,19 @@ def test_money_panels_share_one_unit() -> None:
 
 
 def test_single_replication_has_no_error_bars() -> None:
-    figure = option_differences(differences_of(half=None), ["lost"])
+    figure = option_differences(make_differences(half=None), ["lost"])
     markers = [line.get_marker() for line in figure.axes[0].get_lines()]
     assert sorted(markers) == ["None", "o"]  # the line at 0, and the dot
 
 
 def test_default_panels_are_the_headline_metrics() -> None:
-    figure = option_differences(differences_of())
+    figure = option_differences(make_differences())
     assert len(figure.axes) == 5
     assert figure.axes[0].get_xlabel() == "mean wait, min"
 
 
 def test_each_replication_is_a_dot_on_its_side_of_zero() -> None:
-    (axes,) = gains_by_world(metrics_of(("Today", "More", "Most")), currency="CNY").axes
+    (axes,) = gains_by_world(make_metrics(("Today", "More", "Most")), currency="CNY").axes
     assert [label.get_text() for label in axes.get_yticklabels()] == ["More", "Most"]
     assert [text.get_text() for text in axes.texts] == ["15 of 16", "14 of 16"]
     # Each option has its filled dots first, then its hollow ones.
@@ -160,28 +160,28 @@ def test_swarm_dots_do_not_overlap_if_there_is_room(places) -> None:
 
 def test_gains_need_a_baseline_another_option_and_a_market() -> None:
     with pytest.raises(ValueError, match="another option are required, found Today"):
-        gains_by_world(metrics_of(("Today",)))
+        gains_by_world(make_metrics(("Today",)))
     with pytest.raises(ValueError, match="Yesterday and another"):
-        gains_by_world(metrics_of(), baseline="Yesterday")
+        gains_by_world(make_metrics(), baseline="Yesterday")
     with pytest.raises(ValueError, match="no market"):
-        gains_by_world(metrics_of(), "customers_end")
+        gains_by_world(make_metrics(), "customers_end")
 
 
 def test_differences_need_two_options_and_a_known_metric() -> None:
     with pytest.raises(ValueError, match="two options"):
-        option_differences(differences_of(("Today",)))
+        option_differences(make_differences(("Today",)))
     with pytest.raises(ValueError, match="wait_mean not found"):
-        option_differences(differences_of(), ["wait_mean"])
+        option_differences(make_differences(), ["wait_mean"])
 
 
 def test_retention_is_plotted_against_staff_cost() -> None:
-    (axes,) = retention_against_staffing(summary_of(), currency="CNY").axes
+    (axes,) = retention_against_staffing(make_summary(), currency="CNY").axes
     dots = [line for line in axes.get_lines() if line.get_marker() in ("o", "s")]
     assert [(dot.get_xdata()[0], dot.get_ydata()[0]) for dot in dots] == [
         pytest.approx((250.0, 80.0)), pytest.approx((252.5, 80.8))
     ]  # fmt: skip
     assert axes.get_xlabel() == "annual staff cost, thousand CNY"
-    free = summary_of().with_columns(
+    free = make_summary().with_columns(
         mean=pl.when(pl.col("metric") == "staff_cost_per_year").then(0.0).otherwise("mean")
     )
     with pytest.raises(ValueError, match="cost_per_hour"):
@@ -189,7 +189,7 @@ def test_retention_is_plotted_against_staff_cost() -> None:
 
 
 def test_tornado_is_sorted_by_effect_size() -> None:
-    table = sensitivity_of(("a", "b", "c"))
+    table = make_sensitivity(("a", "b", "c"))
     (axes,) = tornado(table.reverse(), "retained_fraction").axes
     assert [label.get_text() for label in axes.get_yticklabels()] == ["a", "b", "c"]
     low, high = axes.containers
@@ -203,14 +203,14 @@ def test_tornado_is_sorted_by_effect_size() -> None:
 
 
 def test_tornado_is_translated() -> None:
-    figure = tornado(sensitivity_of(("甲", "乙")), "retained_fraction", language="zh")
+    figure = tornado(make_sensitivity(("甲", "乙")), "retained_fraction", language="zh")
     (axes,), (legend,) = figure.axes, figure.legends
     words = [figure.get_suptitle(), axes.get_xlabel(), *(text.get_text() for text in legend.get_texts())]
     assert not re.search("[a-z]", "".join(words))
 
 
 def test_tornado_rejects_invalid_tables() -> None:
-    table = sensitivity_of()
+    table = make_sensitivity()
     with pytest.raises(ValueError, match="found 'middle'"):
         tornado(table.with_columns(end=pl.lit("middle")), "lost")
     with pytest.raises(ValueError, match="at least one difference"):
@@ -221,6 +221,6 @@ def test_tornado_rejects_invalid_tables() -> None:
     "draw", [told_by_month, customers_by_rung, churn_by_reason, bank_flows, retention_against_staffing]
 )
 def test_market_figures_require_a_market(draw) -> None:
-    scores = summary_of().filter(pl.col("scope") == "touchpoint")
+    scores = make_summary().filter(pl.col("scope") == "touchpoint")
     with pytest.raises(ValueError, match="the scenario has no market"):
         draw(scores)

@@ -126,13 +126,13 @@ def section_of(page: str, heading: str) -> Element:
     return next(section for section in sections if section.get("aria-labelledby") == heading)
 
 
-def behind_the_first_page(page: str) -> Element:
+def find_answer_section(page: str) -> Element:
     return section_of(page, "answer")
 
 
 def test_report_repeats_the_answer_for_every_option(reports: Reports) -> None:
     result, page = reports("options")
-    section = behind_the_first_page(page)
+    section = find_answer_section(page)
     items = [text_of(item) for item in section.iter("li")]
     for item, sentence in zip(items, result.answers.values(), strict=False):
         # Extracting the text puts a space between the name and its colon.
@@ -191,7 +191,7 @@ def test_large_grid_tabulates_all_options_and_plots_the_extremes(reports: Report
     shown = tables(tree)
     (differences,) = (rows for caption, rows in shown.items() if caption.startswith("Difference"))
     assert len(differences) - 1 == len(result.options) - 1 == 36
-    section = text_of(behind_the_first_page(page))
+    section = text_of(find_answer_section(page))
     comparisons = [
         option.versus_baseline["wait_mean_min"] for option in result.options if option is not result.baseline
     ]
@@ -219,7 +219,7 @@ def test_huge_grid_lists_the_100_most_different_options() -> None:
     assert min(size[name] for name in listed) >= max(size[name] for name in size.keys() - listed)
 
 
-def uncertain(page: str) -> dict[str, str]:
+def read_uncertainty_remarks(page: str) -> dict[str, str]:
     """Return the page's remarks on uncertainty, keyed by subject."""
     remarks: dict[str, str] = {}
     subject = ""
@@ -232,7 +232,7 @@ def uncertain(page: str) -> dict[str, str]:
 
 
 def test_single_replication_warns_that_there_are_no_intervals(reports: Reports) -> None:
-    remarks = uncertain(reports("bare")[1])
+    remarks = read_uncertainty_remarks(reports("bare")[1])
     assert (
         remarks["Random variation"]
         == "One simulation gives no confidence intervals, so any difference may be random variation."
@@ -243,7 +243,7 @@ def test_single_replication_warns_that_there_are_no_intervals(reports: Reports) 
 
 def test_few_replications_give_a_warning(reports: Reports) -> None:
     result, page = reports("options")
-    chance = uncertain(page)["Random variation"]
+    chance = read_uncertainty_remarks(page)["Random variation"]
     assert "Only 3 simulations were run" in chance
     wait = result.baseline.metrics["wait_mean_min"]
     assert f"±{wait.half_width / wait.mean:.1%}" in chance
@@ -252,7 +252,7 @@ def test_few_replications_give_a_warning(reports: Reports) -> None:
 def test_significant_differences_are_counted(reports: Reports) -> None:
     counts = re.match(
         r"Of the (\d+) differences .*? (\d+) are clear",
-        uncertain(reports("options")[1])["Comparing several options"],
+        read_uncertainty_remarks(reports("options")[1])["Comparing several options"],
     )
     assert counts
     total, real = map(int, counts.groups())
@@ -261,14 +261,14 @@ def test_significant_differences_are_counted(reports: Reports) -> None:
 
 
 def test_market_report_describes_horizon_and_behaviour(reports: Reports) -> None:
-    remarks = uncertain(reports("market")[1])
+    remarks = read_uncertainty_remarks(reports("market")[1])
     assert "multiplied by 12/5" in remarks["The horizon"]
     assert "Behaviour: Rules of thumb, with changes. Treat customer numbers" in remarks["The model"]
 
 
 def test_log_is_compared_with_the_confidence_interval(reports: Reports) -> None:
     result, page = reports("observed")
-    remarks = uncertain(page)["Comparison with the records"]
+    remarks = read_uncertainty_remarks(page)["Comparison with the records"]
     assert "Mean wait, min: 1.17 in the log and" in remarks
     assert result.observed is not None
     wait, interval = result.observed.metrics["wait_mean_min"], result.baseline.metrics["wait_mean_min"]
@@ -280,7 +280,7 @@ def test_warnings_omit_local_file_paths(tmp_path: Path) -> None:
     crowded = small_scenario("days: 1\nreplications: 1\nset: {staff.tellers.count: 1}\n")
     (tmp_path / "crowded.yaml").write_text(crowded)
     page = report_html(run(load_scenario(tmp_path / "crowded.yaml"), jobs=1))
-    assert "touchpoints.counter" in uncertain(page)["Warnings about the input"]
+    assert "touchpoints.counter" in read_uncertainty_remarks(page)["Warnings about the input"]
     assert str(tmp_path) not in page
 
 
@@ -307,7 +307,7 @@ def test_branch_report_lists_only_experience_parameters(reports: Reports) -> Non
         guessed = sum(row[3].startswith("assumption") for row in rows) / len(rows)
         assert (
             f"{guessed:.0%} of the behaviour parameters used are assumed"
-            in uncertain(reports(kind)[1])["The model"]
+            in read_uncertainty_remarks(reports(kind)[1])["The model"]
         )
 
 

@@ -8,8 +8,8 @@ from itertools import groupby, pairwise
 import html5lib
 import pypdf
 import pytest
-from tests.support.branch.days import journey_of, one_queue
-from tests.support.pages.drawings import clashes
+from tests.support.branch.days import make_journey, one_queue
+from tests.support.pages.drawings import find_overlaps
 
 from journeysim.answer.finished_run import run
 from journeysim.report import report_html
@@ -38,7 +38,7 @@ def long_journey(count: int, of_stage: int):
     points["step 3"]["next"] = [{"to": {"step 4": 0.7, f"step {count}": 0.3}}]
     for number in range(10, min(count, 60), 10):
         points[f"step {number}"]["next"] = [{"to": {f"step {number + 1}": 0.9, "step 1": 0.1}}]
-    return journey_of(data)
+    return make_journey(data)
 
 
 def texts(picture) -> list[str]:
@@ -49,7 +49,7 @@ def texts(picture) -> list[str]:
 def test_rows_fit_the_screen_and_keep_touchpoint_order(count, of_stage):
     content = build_drawing_content(long_journey(count, of_stage), None)
     picture = lay_out_drawing(content)
-    assert clashes(picture) == []
+    assert find_overlaps(picture) == []
     assert picture.width < 1.02 * SCREEN_INCHES
     boxes = [
         shape.box

@@ -8,7 +8,7 @@ import polars as pl
 import pytest
 from matplotlib.figure import Figure
 from tests.support.market.small_town import BRANCH, VIDEO, simulate, town
-from tests.support.pages.figure_layout import texts_of
+from tests.support.pages.figure_layout import list_texts
 
 import journeysim
 from journeysim import report
@@ -38,7 +38,7 @@ def test_people_are_drawn_at_the_given_positions():
     figure = report.story_spread(run, positions={node: node for node in graph}, language="zh")
     drawn = {str((int(x), int(y))) for x, y in figure.axes[0].collections[-1].get_offsets()}
     assert drawn == set(run.stories.filter(event="Video")["recipient"])
-    assert "本月听说" in texts_of(figure)
+    assert "本月听说" in list_texts(figure)
 
 
 @pytest.mark.parametrize(

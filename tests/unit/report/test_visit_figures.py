@@ -6,9 +6,9 @@ import numpy as np
 import polars as pl
 import pytest
 from matplotlib.patches import Rectangle
-from tests.support.branch.days import BUSY, journey_of
-from tests.support.pages.figure_layout import texts_of
-from tests.support.pages.figure_tables import POINTS, TWO, WALK, renamed, summary_of
+from tests.support.branch.days import BUSY, make_journey
+from tests.support.pages.figure_layout import list_texts
+from tests.support.pages.figure_tables import POINTS, TWO, WALK, make_summary, renamed
 
 from journeysim import Run, run
 from journeysim.report import emotion_curve, outcome_flows, wait_against_score
@@ -17,14 +17,14 @@ from journeysim.report import emotion_curve, outcome_flows, wait_against_score
 @pytest.fixture(scope="module")
 def busy() -> Run:
     """Run a map with service failures, balking, reneging and rejection."""
-    return run(journey_of(BUSY), replications=2, jobs=1)
+    return run(make_journey(BUSY), replications=2, jobs=1)
 
 
 def test_emotion_curve_joins_consecutive_touchpoints() -> None:
-    figure = emotion_curve(summary_of(), WALK)
+    figure = emotion_curve(make_summary(), WALK)
     (axes,) = figure.axes
     today, more, zero = axes.get_lines()
-    summary = summary_of().filter(pl.col("metric") == "score_mean")
+    summary = make_summary().filter(pl.col("metric") == "score_mean")
     for line, option in ((today, "Today"), (more, "More")):
         means = summary.filter(pl.col("option") == option)["mean"].to_numpy()
         shown = np.asarray(line.get_ydata())
@@ -39,7 +39,7 @@ def test_emotion_curve_joins_consecutive_touchpoints() -> None:
 
 def test_touchpoint_without_a_score_is_omitted() -> None:
     known = pl.col("name") != POINTS[2]
-    summary = summary_of().with_columns(mean=pl.when(known).then("mean"))
+    summary = make_summary().with_columns(mean=pl.when(known).then("mean"))
     (axes,) = emotion_curve(summary, WALK).axes
     assert len(axes.get_xticks()) == len(POINTS) - 1
     with pytest.raises(ValueError, match="score_mean in the scope touchpoint"):
@@ -75,7 +75,7 @@ def test_boxes_show_the_share_of_visits_at_each_step(busy: Run) -> None:
     boxes = {(round(box.get_x(), 6), round(box.get_height(), 9)) for box in _rectangles(figure)}
     assert (1.0, round(machine, 9)) in boxes
     assert (0.0, 1.0) in boxes
-    assert f"machine {machine:.0%}" in texts_of(figure)
+    assert f"machine {machine:.0%}" in list_texts(figure)
 
 
 def test_exit_stubs_sum_to_all_visits(busy: Run) -> None:
@@ -90,7 +90,7 @@ def test_exit_stubs_sum_to_all_visits(busy: Run) -> None:
 
 def test_flows_show_the_selected_option(busy: Run) -> None:
     both = renamed(busy.steps, TWO)
-    assert "Routes through a visit: More" in texts_of(outcome_flows(both, "More"))
+    assert "Routes through a visit: More" in list_texts(outcome_flows(both, "More"))
     with pytest.raises(ValueError, match="the options are Today, More"):
         outcome_flows(both, "Most")
 
@@ -101,7 +101,7 @@ def test_rare_touchpoints_are_grouped() -> None:
     for room in ("one", "two"):
         rows += [("Today", 1, "desk", "served"), ("Today", 2, room, "served")]
     steps = pl.DataFrame(rows, orient="row", schema=["option", "step", "touchpoint", "outcome"])
-    texts = texts_of(outcome_flows(steps))
+    texts = list_texts(outcome_flows(steps))
     assert "others <1%" in texts
     assert not [text for text in texts if text.startswith(("one", "two"))]
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from python_calamine import CalamineWorkbook
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim import Run
 from journeysim.report import write_workbook
@@ -18,12 +18,12 @@ OPTIONS = "  Today: {}\n" + "".join(f"  '{name}': {{}}\n" for name in FORMULAS)
 
 @pytest.fixture(scope="module")
 def run() -> Run:
-    return made_run(OPTIONS, {FORMULAS[0]: {"wait_within_target_fraction": (0.05, 0.001)}})
+    return make_run(OPTIONS, {FORMULAS[0]: {"wait_within_target_fraction": (0.05, 0.001)}})
 
 
 @pytest.fixture(scope="module")
 def market() -> Run:
-    return made_run("  Today: {}\n  Trained: {}\n", {"Trained": {"worth_3_years": (1e5, 2e5)}}, months=12)
+    return make_run("  Today: {}\n  Trained: {}\n", {"Trained": {"worth_3_years": (1e5, 2e5)}}, months=12)
 
 
 def test_sheets_match_the_run(run: Run, tmp_path: Path):
@@ -55,14 +55,14 @@ def test_names_that_look_like_formulas_are_text(run: Run, tmp_path: Path):
     ("metric", "column"), [("wait_within_target_fraction", "B"), ("good_visits_fraction", "E")]
 )
 def test_chart_shows_the_metric_behind_the_recommendation(tmp_path: Path, metric, column):
-    better = made_run("  Today: {}\n  Trained: {}\n", {"Trained": {metric: (0.03, 0.001)}})
+    better = make_run("  Today: {}\n  Trained: {}\n", {"Trained": {metric: (0.03, 0.001)}})
     with zipfile.ZipFile(write_workbook(better, tmp_path / "a.xlsx")) as book:
         chart = book.read("xl/charts/chart1.xml").decode()
     assert f"<c:val><c:numRef><c:f>Answer!${column}$" in chart
 
 
 def test_first_sheet_includes_option_costs(tmp_path: Path):
-    trained = made_run(
+    trained = make_run(
         "  Today: {}\n  Trained: {cost_per_year: 36525}\n",
         {"Trained": {"good_visits_fraction": (0.03, 0.001)}},
     )
@@ -75,7 +75,7 @@ def test_chart_shows_contacts_with_one_decimal(tmp_path: Path):
     """5.8 and 5.5 contacts per case must not both be shown as 6."""
     takes = {"contacts_per_case": (5.8, 0.01), "days_to_resolution_mean": (0.0, 0.0)}
     changes = {"Today": takes, "Reminder": takes | {"contacts_per_case": (5.5, 0.01)}}
-    path = write_workbook(made_run("  Today: {}\n  Reminder: {}\n", changes), tmp_path / "a.xlsx")
+    path = write_workbook(make_run("  Today: {}\n  Reminder: {}\n", changes), tmp_path / "a.xlsx")
     with zipfile.ZipFile(path) as book:
         chart = book.read("xl/charts/chart1.xml").decode()
     assert '<c:numFmt formatCode="0.0"' in chart

@@ -65,7 +65,7 @@ class Versions:
         return dict.fromkeys(self.workers, RESULTS) | self.results
 
 
-def told(versions: Versions) -> list[str]:
+def version_mismatches(versions: Versions) -> list[str]:
     with pytest.raises(InputError) as refused:
         cluster._check_versions(versions)
     return [problem.found for problem in refused.value.problems]
@@ -78,10 +78,10 @@ def test_matching_versions_are_accepted() -> None:
 
 def test_version_mismatches_are_reported_by_worker() -> None:
     other = HERE | {"polars": "1.1", "python": "3.13.0.final.0"}
-    assert told(Versions({"tcp://a:1": HERE, "tcp://b:1": other})) == [
+    assert version_mismatches(Versions({"tcp://a:1": HERE, "tcp://b:1": other})) == [
         "worker tcp://b:1: Python 3.13 there, 3.11 here; polars 1.1 there, 1.0 here"
     ]
-    assert told(Versions({"tcp://a:1": HERE}, scheduler=HERE | {"journeysim": None})) == [
+    assert version_mismatches(Versions({"tcp://a:1": HERE}, scheduler=HERE | {"journeysim": None})) == [
         "the scheduler: journeysim missing there, 1.0 here"
     ]
 
@@ -89,14 +89,14 @@ def test_version_mismatches_are_reported_by_worker() -> None:
 def test_results_version_is_checked_when_packages_match() -> None:
     workers = {"tcp://a:1": HERE, "tcp://b:1": HERE, "tcp://c:1": HERE}
     results = {"tcp://b:1": RESULTS - 1, "tcp://c:1": ModuleNotFoundError("no such module")}
-    assert told(Versions(workers, results=results)) == [
+    assert version_mismatches(Versions(workers, results=results)) == [
         f"worker tcp://b:1: RESULTS {RESULTS - 1} there, {RESULTS} here",
         f"worker tcp://c:1: RESULTS unknown there, {RESULTS} here",
     ]
 
 
 def test_long_list_of_mismatched_workers_is_truncated() -> None:
-    lines = told(Versions({f"tcp://a:{port}": HERE | {"numpy": "2.0"} for port in range(8)}))
+    lines = version_mismatches(Versions({f"tcp://a:{port}": HERE | {"numpy": "2.0"} for port in range(8)}))
     assert len(lines) == 6
     assert lines[-1] == "and 3 more"
 

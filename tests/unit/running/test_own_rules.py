@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.support.branch.days import BUSY, journey_of
+from tests.support.branch.days import BUSY, make_journey
 
 import journeysim
 from journeysim import JourneySimError, OwnRules, VisitSoFar
@@ -36,7 +36,7 @@ class Lost(OwnRules):
 
 @pytest.fixture(scope="module")
 def scenario():
-    return scenario_from_journey(journey_of(BUSY))
+    return scenario_from_journey(make_journey(BUSY))
 
 
 @pytest.mark.slow

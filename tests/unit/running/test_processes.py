@@ -42,32 +42,32 @@ def test_replication_is_complete_when_all_options_have_it(done, tasks, complete)
 
 
 def test_chunks_cover_each_missing_replication_once():
-    cutter = ChunkScheduler([[range(3), range(5, 7)], [], [range(3, 5)]], {0: 0.07, 2: 0.001})
+    scheduler = ChunkScheduler([[range(3), range(5, 7)], [], [range(3, 5)]], {0: 0.07, 2: 0.001})
     chunks = []
-    while (chunk := cutter.next_chunk(1)) is not None:
+    while (chunk := scheduler.next_chunk(1)) is not None:
         chunks.append(chunk)
     assert sorted(chunks) == [Chunk(0, 0, 3), Chunk(0, 5, 2), Chunk(2, 3, 2)]
-    assert cutter.count_remaining() == 0
+    assert scheduler.count_remaining() == 0
 
 
 def test_chunks_are_small_before_timing_and_near_the_end():
-    cutter = ChunkScheduler([[range(100)]])
-    assert cutter.next_chunk(2) == Chunk(0, 0, 1)
-    cutter.seconds[0] = 0.1
-    assert cutter.next_chunk(2) == Chunk(0, 1, 10)
-    cutter = ChunkScheduler([[range(8)]], {0: 0.001})
-    assert cutter.next_chunk(2) == Chunk(0, 0, 2)
+    scheduler = ChunkScheduler([[range(100)]])
+    assert scheduler.next_chunk(2) == Chunk(0, 0, 1)
+    scheduler.seconds[0] = 0.1
+    assert scheduler.next_chunk(2) == Chunk(0, 1, 10)
+    scheduler = ChunkScheduler([[range(8)]], {0: 0.001})
+    assert scheduler.next_chunk(2) == Chunk(0, 0, 2)
 
 
 def test_scheduling_stops_at_the_goal():
     goal = [20]
-    cutter = ChunkScheduler([[range(500)], [range(5, 500)]], {0: 0.01, 1: 0.01}, goal=lambda: goal[0])
-    assert cutter.count_remaining() == 35
-    while cutter.next_chunk(2) is not None:
+    scheduler = ChunkScheduler([[range(500)], [range(5, 500)]], {0: 0.01, 1: 0.01}, goal=lambda: goal[0])
+    assert scheduler.count_remaining() == 35
+    while scheduler.next_chunk(2) is not None:
         pass
-    assert [gaps[0].start for gaps in cutter.missing] == [20, 20]
+    assert [gaps[0].start for gaps in scheduler.missing] == [20, 20]
     goal[0] = 30
-    assert cutter.count_remaining() == 20
+    assert scheduler.count_remaining() == 20
 
 
 class Clock:
@@ -87,29 +87,29 @@ def clock(monkeypatch):
     return clock
 
 
-def handed_out(cutter):
+def drain_chunks(scheduler):
     chunks = []
-    while (chunk := cutter.next_chunk(1)) is not None:
+    while (chunk := scheduler.next_chunk(1)) is not None:
         chunks.append(chunk)
     return chunks
 
 
 def test_no_chunk_starts_that_would_miss_the_deadline(clock):
-    cutter = ChunkScheduler([[range(20)]], {0: 10.0}, TimeLimit(16.5))
+    scheduler = ChunkScheduler([[range(20)]], {0: 10.0}, TimeLimit(16.5))
     # Replication 0 may begin at second 1, ..., 5 at second 6; at 7 there are 9.5 seconds left.
-    assert handed_out(cutter) == [Chunk(0, first, 1) for first in range(6)]
+    assert drain_chunks(scheduler) == [Chunk(0, first, 1) for first in range(6)]
 
 
 def test_chunk_shrinks_to_fit_the_remaining_time(clock):
-    cutter = ChunkScheduler([[range(20)]], {0: 0.01}, TimeLimit(1.055))
-    assert handed_out(cutter) == [Chunk(0, 0, 5)]
+    scheduler = ChunkScheduler([[range(20)]], {0: 0.01}, TimeLimit(1.055))
+    assert drain_chunks(scheduler) == [Chunk(0, 0, 5)]
 
 
 def test_every_option_gets_two_replications_despite_the_deadline(clock):
     clock.now = 1e6
-    chunks = handed_out(ChunkScheduler([[range(20)], [range(20)]], {}, TimeLimit(0.0)))
+    chunks = drain_chunks(ChunkScheduler([[range(20)], [range(20)]], {}, TimeLimit(0.0)))
     assert sorted(chunks) == [Chunk(0, 0, 1), Chunk(0, 1, 1), Chunk(1, 0, 1), Chunk(1, 1, 1)]
-    assert handed_out(ChunkScheduler([[range(7, 9)], [range(7, 9)]], {}, TimeLimit(0.0))) == []
+    assert drain_chunks(ChunkScheduler([[range(7, 9)], [range(7, 9)]], {}, TimeLimit(0.0))) == []
 
 
 @pytest.mark.parametrize("forked", [True, False])
@@ -153,12 +153,12 @@ def test_shutdown_terminates_busy_workers():
 def test_interim_results_are_reported_during_the_run(monkeypatch, tmp_path, kept):
     monkeypatch.setattr(execution, "_MIN_PREVIEW_SECONDS", 0.0)
     monkeypatch.setattr(processes, "CHUNK_SECONDS", 0.0)
-    scenario, told = parse_scenario(small_scenario("days: 1\nreplications: 16\n")), []
-    how = Execution(jobs=1, out=tmp_path if kept else None, watchers=Watchers(first_runs=told.append))
+    scenario, previews = parse_scenario(small_scenario("days: 1\nreplications: 16\n")), []
+    how = Execution(jobs=1, out=tmp_path if kept else None, watchers=Watchers(first_runs=previews.append))
     everything = simulate(scenario, how, RunData)
-    assert [run.scenario.replications for run in told] == [4, 8]
-    assert all(run.asked == 16 for run in told)
-    for run in told:
+    assert [run.scenario.replications for run in previews] == [4, 8]
+    assert all(run.asked == 16 for run in previews)
+    for run in previews:
         first = everything.metrics.filter(pl.col("replication") < run.scenario.replications)
         assert run.metrics.equals(first)
 

@@ -163,8 +163,8 @@ def test_resume_command_is_quoted_and_has_one_resume_flag():
 
 
 def test_search_stages_are_reported_in_the_watcher_language():
-    told = []
+    stages = []
     with use_language("en"):
-        Watchers(stage=told.append, language="zh").begin(lambda: _("yes"))
-        Watchers(stage=told.append).begin(lambda: _("yes"))
-    assert told == ["是", "yes"]
+        Watchers(stage=stages.append, language="zh").begin(lambda: _("yes"))
+        Watchers(stage=stages.append).begin(lambda: _("yes"))
+    assert stages == ["是", "yes"]

@@ -35,11 +35,11 @@ options:
 @pytest.fixture(scope="module")
 def scenario(tmp_path_factory):
     folder = tmp_path_factory.mktemp("recorded")
-    luck = np.random.default_rng(1)
+    rng = np.random.default_rng(1)
     rows = [
         f"2027-03-{day:02} 09:{minute:02}:00,regular"
         for day, count in enumerate(COUNTS, 1)
-        for minute in sorted(luck.integers(0, 60, count))
+        for minute in sorted(rng.integers(0, 60, count))
     ]
     (folder / "log.csv").write_text("\n".join(["arrived,segment", *rows]), encoding="utf-8")
     path = folder / "scenario.yaml"

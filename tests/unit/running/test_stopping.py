@@ -31,7 +31,7 @@ options:
 WAIT = "wait_mean_min"
 
 
-def scenario_of(text=SCENARIO, **replaced):
+def make_scenario(text=SCENARIO, **replaced):
     for old, new in replaced.items():
         text = text.replace({"half": "0.8", "ceiling": "90"}[old], str(new))
     return parse_scenario(text, "s.yaml")
@@ -45,12 +45,12 @@ def rows(values, option="Today", metric=WAIT, first=0):
     )
 
 
-def watched(values, rule, **more):
+def feed_monitor(values, rule, **more):
     """Return a stop rule monitor that has received one option's values in order."""
-    watch = StopRuleMonitor(rule, rule.at_most, 1, ["Today"], **more)
+    monitor = StopRuleMonitor(rule, rule.at_most, 1, ["Today"], **more)
     for at, value in enumerate(values):
-        watch.record_chunks([Chunk(0, at, 1)], rows([value], first=at))
-    return watch
+        monitor.record_chunks([Chunk(0, at, 1)], rows([value], first=at))
+    return monitor
 
 
 def spread(count, half):
@@ -61,10 +61,10 @@ def spread(count, half):
 
 def test_precision_is_checked_at_20_then_every_10_and_at_the_limit():
     rule = StopRule({WAIT: 1.0}, 47)
-    looks = [rule.next_look(0)]
-    while looks[-1] < 47:
-        looks.append(rule.next_look(looks[-1]))
-    assert looks == [20, 30, 40, 47]
+    checks = [rule.next_look(0)]
+    while checks[-1] < 47:
+        checks.append(rule.next_look(checks[-1]))
+    assert checks == [20, 30, 40, 47]
     assert StopRule({WAIT: 1.0}, 7).next_look(0) == 7
 
 
@@ -72,48 +72,48 @@ def test_precision_is_checked_at_20_then_every_10_and_at_the_limit():
 def test_run_stops_at_the_first_check_that_meets_the_target(factor, stops):
     values = spread(40, 0.5 * factor)
     more = np.concatenate([values, spread(60, 0.5)[:60]])
-    watch = watched(more, StopRule({WAIT: 0.5}, 100))
-    assert watch.stop.replications == stops
-    assert watch.stop.reason == "reached"
-    (precision,) = watch.stop.precisions
+    monitor = feed_monitor(more, StopRule({WAIT: 0.5}, 100))
+    assert monitor.stop.replications == stops
+    assert monitor.stop.reason == "reached"
+    (precision,) = monitor.stop.precisions
     assert precision.half_width == estimate_mean(more[:stops]).half_width <= 0.5
 
 
 def test_completion_order_does_not_affect_stopping():
     values = np.random.default_rng(5).normal(10, 1, 200)
     rule = StopRule({WAIT: 0.3}, 200)
-    in_order = watched(values, rule).stop
-    watch = StopRuleMonitor(rule, 200, 1, ["Today"])
+    in_order = feed_monitor(values, rule).stop
+    monitor = StopRuleMonitor(rule, 200, 1, ["Today"])
     for at in reversed(range(200)):
-        watch.record_chunks([Chunk(0, at, 1)], rows([values[at]], first=at))
-    assert watch.stop == in_order
+        monitor.record_chunks([Chunk(0, at, 1)], rows([values[at]], first=at))
+    assert monitor.stop == in_order
     assert 20 < in_order.replications < 200
 
 
 def test_all_options_and_metrics_must_meet_the_target():
     rule = StopRule({WAIT: 0.5, "served_fraction": 0.5}, 60)
-    watch = StopRuleMonitor(rule, 60, 2, ["Today", "More"])
+    monitor = StopRuleMonitor(rule, 60, 2, ["Today", "More"])
     data = {
         ("Today", WAIT): spread(60, 0.1), ("More", WAIT): spread(60, 0.1),
         ("Today", "served_fraction"): spread(60, 0.1), ("More", "served_fraction"): spread(60, 0.49),
     }  # fmt: skip
     for (option, metric), values in data.items():
         if option == "Today":
-            watch.record_chunks([], rows(values, option, metric))
-    watch.record_chunks([Chunk(0, 0, 60)], rows([], "Today"))
-    assert watch.stop is None
-    assert watch.goal == 20
+            monitor.record_chunks([], rows(values, option, metric))
+    monitor.record_chunks([Chunk(0, 0, 60)], rows([], "Today"))
+    assert monitor.stop is None
+    assert monitor.goal == 20
     more = [rows(values, *key) for key, values in data.items() if key[0] == "More"]
-    watch.record_chunks([Chunk(1, 0, 60)], pl.concat(more))
-    assert watch.stop.replications == 60
-    assert [precision.option for precision in watch.stop.precisions][1] == "More"
-    assert watch.stop.reason == "reached"
+    monitor.record_chunks([Chunk(1, 0, 60)], pl.concat(more))
+    assert monitor.stop.replications == 60
+    assert [precision.option for precision in monitor.stop.precisions][1] == "More"
+    assert monitor.stop.reason == "reached"
 
 
 def test_stop_at_the_limit_reports_the_missed_targets():
-    watch = watched(spread(25, 0.3), StopRule({WAIT: 0.299}, 25))
-    assert (watch.stop.replications, watch.stop.reason) == (25, "ceiling")
-    assert watch.stop.lines() == [
+    monitor = feed_monitor(spread(25, 0.3), StopRule({WAIT: 0.299}, 25))
+    assert (monitor.stop.replications, monitor.stop.reason) == (25, "ceiling")
+    assert monitor.stop.lines() == [
         (
             "Stopped at the limit of 25 replications, with confidence intervals wider than the target: "
             "wait_mean_min "
@@ -123,14 +123,16 @@ def test_stop_at_the_limit_reports_the_missed_targets():
 
 
 def test_near_miss_is_not_rounded_to_the_target():
-    assert "±0.2001 (target 0.2)" in watched(spread(20, 0.20009), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
-    assert "±0.199 (target 0.2)" in watched(spread(20, 0.199), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
+    assert (
+        "±0.2001 (target 0.2)" in feed_monitor(spread(20, 0.20009), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
+    )
+    assert "±0.199 (target 0.2)" in feed_monitor(spread(20, 0.199), StopRule({WAIT: 0.2}, 20)).stop.lines()[0]
 
 
 def test_replications_without_a_value_are_reported():
     values = spread(40, 0.1)
     values[[3, 4, 5]] = math.nan
-    stop = watched(values, StopRule({WAIT: 0.5}, 40)).stop
+    stop = feed_monitor(values, StopRule({WAIT: 0.5}, 40)).stop
     assert stop.replications == 20
     assert stop.lines()[1] == (
         "wait_mean_min has no value in 3 of 20 replications of Today; these replications are ignored"
@@ -138,24 +140,24 @@ def test_replications_without_a_value_are_reported():
 
 
 def test_metric_without_values_stops_the_run_with_a_message():
-    watch = watched([math.nan] * 20, StopRule({WAIT: 0.5}, 500))
-    assert (watch.stop.replications, watch.stop.reason) == (20, "unobserved")
-    assert watch.stop.lines() == [
+    monitor = feed_monitor([math.nan] * 20, StopRule({WAIT: 0.5}, 500))
+    assert (monitor.stop.replications, monitor.stop.reason) == (20, "unobserved")
+    assert monitor.stop.lines() == [
         "Stopped after 20 replications: wait_mean_min has no value in Today; more replications would not help"
     ]
-    document = watch.stop.document()
+    document = monitor.stop.document()
     assert document["until"][WAIT] == {
         "asked": 0.5, "half_width": None, "option": "Today", "without_value": 20, "without_value_in": "Today",
     }  # fmt: skip
 
 
 def test_limit_of_one_replication_stops_without_an_interval():
-    assert watched([4.0], StopRule({WAIT: 0.5}, 1)).stop.reason == "ceiling"
+    assert feed_monitor([4.0], StopRule({WAIT: 0.5}, 1)).stop.reason == "ceiling"
 
 
 @pytest.fixture(scope="module")
 def stopped():
-    return run(scenario_of(), jobs=1, steps=False)
+    return run(make_scenario(), jobs=1, steps=False)
 
 
 def test_run_stops_when_the_target_precision_is_reached(stopped):
@@ -167,17 +169,17 @@ def test_run_stops_when_the_target_precision_is_reached(stopped):
     halves = [option.metrics[WAIT].half_width for option in stopped.options]
     assert max(halves) == stopped.stop.precisions[0].half_width <= 0.8
     # At the previous check, the target had not been met.
-    before = run(scenario_of(), replications=count - 10, jobs=1, steps=False)
+    before = run(make_scenario(), replications=count - 10, jobs=1, steps=False)
     assert max(option.metrics[WAIT].half_width for option in before.options) > 0.8
     assert before.stop is None
-    plain = run(scenario_of(), replications=count, jobs=1, steps=False)
+    plain = run(make_scenario(), replications=count, jobs=1, steps=False)
     assert_frame_equal(plain.metrics, stopped.metrics, check_exact=True)
     assert stopped.document["stop"]["replications"] == count
 
 
 @pytest.mark.slow
 def test_stopping_point_does_not_depend_on_the_process_count(stopped):
-    two = run(scenario_of(), jobs=2, steps=False)
+    two = run(make_scenario(), jobs=2, steps=False)
     assert two.stop == stopped.stop
     assert_frame_equal(two.metrics, stopped.metrics, check_exact=True)
 
@@ -194,12 +196,12 @@ def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
             raise Killed
 
     with pytest.raises(Killed):
-        run(scenario_of(), jobs=1, steps=False, out=tmp_path, progress=progress)
+        run(make_scenario(), jobs=1, steps=False, out=tmp_path, progress=progress)
     (folder,) = tmp_path.iterdir()
     assert "until:" in (folder / "scenario.yaml").read_text()
     with pytest.raises(InputError, match="--resume"):
-        run(scenario_of(), jobs=1, steps=False, out=tmp_path)
-    again = run(scenario_of(), jobs=1, steps=False, out=tmp_path, resume=True)
+        run(make_scenario(), jobs=1, steps=False, out=tmp_path)
+    again = run(make_scenario(), jobs=1, steps=False, out=tmp_path, resume=True)
     assert again.stop == stopped.stop
     assert_frame_equal(again.metrics, stopped.metrics, check_exact=True)
     assert again.document["options"] == stopped.document["options"]
@@ -209,40 +211,40 @@ def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
 
 
 def test_finished_run_is_reused_for_tighter_and_looser_targets(tmp_path, stopped):
-    first = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
+    first = run(make_scenario(), jobs=1, steps=False, out=tmp_path)
     chunks = set((first.folder / "chunks").iterdir())
     written = (first.folder / "result.json").stat().st_mtime_ns
-    again = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
+    again = run(make_scenario(), jobs=1, steps=False, out=tmp_path)
     assert again.stop == first.stop
     assert set((first.folder / "chunks").iterdir()) == chunks
     assert (first.folder / "result.json").stat().st_mtime_ns == written
-    narrower = run(scenario_of(half=0.6), jobs=1, steps=False, out=tmp_path)
+    narrower = run(make_scenario(half=0.6), jobs=1, steps=False, out=tmp_path)
     assert narrower.folder == first.folder
     assert narrower.stop.replications > first.stop.replications
     assert_frame_equal(
-        narrower.metrics, run(scenario_of(half=0.6), jobs=1, steps=False).metrics, check_exact=True
+        narrower.metrics, run(make_scenario(half=0.6), jobs=1, steps=False).metrics, check_exact=True
     )
-    wider = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
+    wider = run(make_scenario(), jobs=1, steps=False, out=tmp_path)
     assert wider.stop == stopped.stop
     kept = (first.folder / "scenario.yaml").read_text()
     assert f"replications: {narrower.stop.replications}\n" in kept
-    number = run(scenario_of(), replications=90, jobs=1, steps=False, out=tmp_path)
+    number = run(make_scenario(), replications=90, jobs=1, steps=False, out=tmp_path)
     assert (number.options[0].replications, number.stop) == (90, None)
 
 
 def test_time_limit_can_stop_the_run_first(tmp_path):
     for out in (None, tmp_path):
-        short = run(scenario_of(), jobs=1, steps=False, within_s=1e-6, out=out)
+        short = run(make_scenario(), jobs=1, steps=False, within_s=1e-6, out=out)
         assert (short.scenario.replications, short.asked, short.stop.reason) == (2, 90, "time")
         assert "with confidence intervals wider than the target: wait_mean_min" in short.stop.lines()[0]
-    finished = run(scenario_of(), jobs=1, steps=False, out=tmp_path)
+    finished = run(make_scenario(), jobs=1, steps=False, out=tmp_path)
     assert finished.stop.reason == "reached"
-    enough = run(scenario_of(), jobs=1, steps=False, within_s=600)
+    enough = run(make_scenario(), jobs=1, steps=False, within_s=600)
     assert enough.stop == finished.stop
 
 
 def test_run_stops_at_the_replication_limit(tmp_path):
-    finished = run(scenario_of(half=0.001, ceiling=25), jobs=1, steps=False)
+    finished = run(make_scenario(half=0.001, ceiling=25), jobs=1, steps=False)
     assert (finished.stop.replications, finished.stop.reason) == (25, "ceiling")
 
 
@@ -292,7 +294,7 @@ def test_invalid_stop_rules_are_rejected(rule, said):
 
 
 def test_stop_rule_is_in_the_resolved_scenario_and_can_be_overridden(tmp_path):
-    scenario = scenario_of()
+    scenario = make_scenario()
     assert scenario.resolved["replications"] == {"until": {WAIT: 0.8}, "at_most": 90}
     assert (scenario.replications, scenario.stop_rule) == (90, StopRule({WAIT: 0.8}, 90))
     number = scenario.overridden(replications=7)

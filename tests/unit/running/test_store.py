@@ -246,10 +246,10 @@ def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     damaged = open_run(folder) if kind == "steps" else None
     with pytest.raises(InputError, match=rf"{path.name}: this file of the run is damaged, .*--resume"):
         _ = damaged.steps if damaged else open_run(folder)
-    mended = again()
-    assert [note for note in mended.notes if path.name in note]
-    assert mended.metrics.equals(undamaged.metrics)
-    assert mended.steps.equals(undamaged.steps)
+    repaired = again()
+    assert [note for note in repaired.notes if path.name in note]
+    assert repaired.metrics.equals(undamaged.metrics)
+    assert repaired.steps.equals(undamaged.steps)
     assert open_run(folder).metrics.equals(undamaged.metrics)
 
 
@@ -336,14 +336,14 @@ class Killed(BaseException):
 def kill_at_write(monkeypatch, number):
     """Raise `Killed` halfway through write `number` (from 0), and return the list of files written."""
     written = []
-    write_whole = files.write_atomically
+    write_atomically = files.write_atomically
 
     def write(path, content):
         if len(written) == number:
             path.with_name(f".{path.name}.1.tmp").write_bytes(content[: len(content) // 2])
             raise Killed
         written.append(path.name)
-        write_whole(path, content)
+        write_atomically(path, content)
 
     for module in ("files", "running.store"):
         monkeypatch.setattr(f"journeysim.{module}.write_atomically", write)
@@ -387,12 +387,12 @@ def test_run_killed_at_any_write_resumes_with_identical_results(two_options, tmp
 
 
 def test_full_disk_stops_the_run_and_saves_finished_work(two_options, tmp_path, monkeypatch):
-    write_whole = files.write_atomically
+    write_atomically = files.write_atomically
 
     def full(path, content):
         if path.name.startswith("metrics-0001"):
             raise files.make_write_error(path, OSError(28, "No space left on device"))
-        write_whole(path, content)
+        write_atomically(path, content)
 
     with monkeypatch.context() as patch:
         patch.setattr("journeysim.files.write_atomically", full)

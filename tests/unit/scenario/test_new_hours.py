@@ -12,7 +12,7 @@ from journeysim.scenario.scenario_loader import parse_scenario
 RATES = "{09:00: 10, 11:00: 18, 14:00: 12}"
 
 
-def doubts(
+def list_warnings(
     option: str, per_hour: str = RATES, hours: str = "{mon-fri: 09:00-17:00}"
 ) -> list[tuple[str, str]]:
     """Return the warnings about an option's hours, each with the setting that its hint suggests."""
@@ -60,30 +60,32 @@ def doubts(
 )
 def test_assumed_rate_is_reported_with_hint(hours: str, per_hour: str, problem: str, customers: str):
     option = f"hours.mon-fri: {hours}"
-    assert doubts(f"{{{option}}}", per_hour) == [(f"the map gives no arrivals {problem}", customers)]
-    assert not doubts(f"{{{option}, {customers}}}", per_hour), "following the hint must remove the warning"
+    assert list_warnings(f"{{{option}}}", per_hour) == [(f"the map gives no arrivals {problem}", customers)]
+    assert not list_warnings(f"{{{option}, {customers}}}", per_hour), (
+        "following the hint must remove the warning"
+    )
 
 
 def test_reopened_break_uses_preceding_rate():
     with_break = "{mon-fri: '09:00-12:00, 13:00-17:00'}"
-    ((problem, _),) = doubts("{hours.mon-fri: 09:00-17:00}", hours=with_break)
+    ((problem, _),) = list_warnings("{hours.mon-fri: 09:00-17:00}", hours=with_break)
     assert problem.endswith("from 12:00 to 13:00, so 18 per hour are assumed")
     rates = "{09:00: 10, 11:00: 18, 12:00: 25, 14:00: 12}"
-    assert not doubts("{hours.mon-fri: 09:00-17:00}", rates, with_break)
+    assert not list_warnings("{hours.mon-fri: 09:00-17:00}", rates, with_break)
 
 
 def test_new_day_uses_rates_of_other_days_by_default():
-    ((problem, customers),) = doubts("{hours.sat: 09:00-13:00}")
+    ((problem, customers),) = list_warnings("{hours.sat: 09:00-13:00}")
     assert problem == "the map gives no arrivals for sat, so the same number as on other days is assumed"
-    assert not doubts(f"{{hours.sat: 09:00-13:00, {customers}}}")
-    assert not doubts("{hours.sat: 09:00-13:00}", f"{{mon-fri: {RATES}, sat: 8}}")
+    assert not list_warnings(f"{{hours.sat: 09:00-13:00, {customers}}}")
+    assert not list_warnings("{hours.sat: 09:00-13:00}", f"{{mon-fri: {RATES}, sat: 8}}")
 
 
 @pytest.mark.parametrize(
     "option", ["{hours.mon-fri: 10:00-16:00}", "{hours.fri: closed}", "{arrivals.scale: 2}"]
 )
 def test_no_warning_without_new_hours(option: Any):
-    assert not doubts(option)
+    assert not list_warnings(option)
 
 
 def test_warning_names_branch_with_new_hours():
@@ -100,5 +102,5 @@ def test_warning_names_branch_with_new_hours():
 
 def test_closed_holiday_is_not_a_new_day():
     with_holiday = "{mon-fri: 09:00-17:00, 2027-01-06: closed}"
-    assert not doubts("{hours.mon-fri: 09:00-13:00}", "20", with_holiday)
-    assert not doubts("{hours.wed: 09:00-13:00}", "20", with_holiday)
+    assert not list_warnings("{hours.mon-fri: 09:00-13:00}", "20", with_holiday)
+    assert not list_warnings("{hours.wed: 09:00-13:00}", "20", with_holiday)

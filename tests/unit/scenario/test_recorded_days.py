@@ -171,7 +171,7 @@ def of_two_needs(path):
     return path
 
 
-def needs_of(journey):
+def compute_need_shares(journey):
     recorded = journey.arrivals.recorded
     return dict(zip(journey.needs, np.bincount(recorded.need) / recorded.need.size, strict=True))
 
@@ -183,14 +183,16 @@ def test_option_reassigns_needs_of_recorded_customers(of_two_needs, cash, coins)
     text = text.replace("share: 0.3", f"share: {cash}").replace("share: 0.2", f"share: {coins}")
     (of_two_needs.parent / "s.yaml").write_text(text)
     today, machine = load_scenario(of_two_needs.parent / "s.yaml").options
-    assert needs_of(today.journey) == pytest.approx({"cash": 0.6, "advice": 0.4})
-    assert needs_of(machine.journey) == pytest.approx({"cash": 0.4, "advice": 0.4, "coins": 0.2}, abs=0.005)
+    assert compute_need_shares(today.journey) == pytest.approx({"cash": 0.6, "advice": 0.4})
+    assert compute_need_shares(machine.journey) == pytest.approx(
+        {"cash": 0.4, "advice": 0.4, "coins": 0.2}, abs=0.005
+    )
     changes = {
         "needs.cash.share": cash,
         "needs.coins": {"share": coins, "start": "counter"},
     }
     (same,) = scenario_from_journey(load_journey(of_two_needs).patched(changes)).options
-    assert needs_of(same.journey) == needs_of(machine.journey)
+    assert compute_need_shares(same.journey) == compute_need_shares(machine.journey)
 
 
 def test_shares_not_summing_to_one_are_rejected(of_two_needs):
@@ -267,7 +269,7 @@ def test_options_share_days_and_answer_states_which(path):
     assert [day.date for day in load_scenario(path.parent / "s.yaml").options[0].days] == [MONDAY]
 
 
-def who_came(path, scale, replication=0, **hours):
+def simulate_arrivals(path, scale, replication=0, **hours):
     """Return the arrival time of each visit on both days, by visit id."""
     changes = [f"arrivals.scale={scale}", *(f"hours={{{day}: '{text}'}}" for day, text in hours.items())]
     (today,) = load_scenario(path, changes=changes).options
@@ -278,19 +280,19 @@ def who_came(path, scale, replication=0, **hours):
 
 
 def test_scaling_up_keeps_recorded_customers_and_adds_others(path):
-    came, more, most = (who_came(path, scale) for scale in (1, 1.1, 2.5))
+    came, more, most = (simulate_arrivals(path, scale) for scale in (1, 1.1, 2.5))
     assert (len(came), len(more), len(most)) == (300, 330, 750)
     assert came.items() < more.items() < most.items()
-    assert who_came(path, 1.1, replication=1).keys() == more.keys()
-    assert len(who_came(path, 0.9)) == 270
-    assert who_came(path, 0.9).items() < came.items()
+    assert simulate_arrivals(path, 1.1, replication=1).keys() == more.keys()
+    assert len(simulate_arrivals(path, 0.9)) == 270
+    assert simulate_arrivals(path, 0.9).items() < came.items()
     added = [minute for visit, minute in more.items() if visit not in came]
     assert all(minute % 1 > 0 and 540 <= minute < 720 for minute in added)
 
 
 @pytest.mark.parametrize("scale", [1, 2])
 def test_recorded_arrivals_during_new_break_are_dropped(path, scale):
-    minutes = who_came(path, scale, mon="09:00-10:00, 11:00-12:00").values()
+    minutes = simulate_arrivals(path, scale, mon="09:00-10:00, 11:00-12:00").values()
     assert len(minutes) == 90 * scale
     assert not any(600 <= minute < 660 for minute in minutes)
 

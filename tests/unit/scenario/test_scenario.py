@@ -42,7 +42,7 @@ def folder(tmp_path):
     return tmp_path
 
 
-def problems_of(text, folder):
+def collect_problems(text, folder):
     with pytest.raises(InputError) as caught:
         parse_scenario(text, "s.yaml", folder)
     return [str(problem) for problem in caught.value.problems]
@@ -123,7 +123,7 @@ def test_map_can_be_inline(folder):
     inside = "".join(f"  {line}\n" for line in MAP.splitlines())
     scenario = parse_scenario(f"scenario: S\njourney:\n{inside}", "s.yaml", folder)
     assert scenario.options[0].journey.name == "Small branch"
-    broken = problems_of(f"scenario: S\njourney:\n{inside}".replace("count: 3", "count: -3"), folder)
+    broken = collect_problems(f"scenario: S\njourney:\n{inside}".replace("count: 3", "count: -3"), folder)
     assert broken[0].startswith("s.yaml:10:28: staff.tellers.count: ")
 
 
@@ -139,7 +139,7 @@ def test_map_path_is_relative_to_scenario(folder):
 
 def test_scenario_map_and_option_errors_are_reported_together(folder):
     (folder / "map.yaml").write_text(MAP.replace("cv: 0.7", "cv: -1"))
-    problems = problems_of(
+    problems = collect_problems(
         "scenario: S\n"
         "journey: map.yaml\n"
         "seed: -1\n"
@@ -168,7 +168,7 @@ def test_scenario_map_and_option_errors_are_reported_together(folder):
 
 
 def test_map_error_caused_by_option_names_option(folder):
-    problems = problems_of(
+    problems = collect_problems(
         "scenario: S\njourney: map.yaml\noptions:\n  A: {}\n  B: {remove: [queues.line]}\n", folder
     )
     assert problems
@@ -189,7 +189,7 @@ def test_map_error_caused_by_option_names_option(folder):
     ],
 )
 def test_malformed_option_gets_hint(folder, options, hint):
-    (problem,) = problems_of(f"scenario: S\njourney: map.yaml\noptions: {options}\n", folder)
+    (problem,) = collect_problems(f"scenario: S\njourney: map.yaml\noptions: {options}\n", folder)
     assert f"hint: {hint}" in problem
 
 
@@ -231,7 +231,7 @@ def test_map_warning_is_reported_for_first_affected_option(folder):
     ],
 )
 def test_invalid_scenario_is_rejected(folder, line, expected):
-    problems = problems_of(f"scenario: S\njourney: map.yaml\n{line}\n", folder)
+    problems = collect_problems(f"scenario: S\njourney: map.yaml\n{line}\n", folder)
     assert any(problem.startswith(expected) for problem in problems), problems
 
 
@@ -252,7 +252,7 @@ def test_invalid_scenario_is_rejected(folder, line, expected):
 )
 def test_missing_or_invalid_map_is_rejected(folder, line, expected):
     (folder / "s2.yaml").write_text("scenario: T\njourney: map.yaml\n")
-    problems = problems_of(f"scenario: S\n{line}\n", folder)
+    problems = collect_problems(f"scenario: S\n{line}\n", folder)
     assert [problem for problem in problems if problem.startswith(expected)], problems
 
 
@@ -299,7 +299,7 @@ def test_similar_grid_values_get_distinct_names(folder, values, names):
 def test_duplicate_grid_value_is_rejected(folder):
     value = "{exponential: {mean: 15 min}}"
     grid = f"{{segments.regular.patience: [{value}, {value}]}}"
-    (problem,) = problems_of(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
+    (problem,) = collect_problems(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
     assert "two combinations have the same name" in problem
 
 
@@ -324,11 +324,13 @@ def test_grid_adds_every_combination(folder):
         "scenario: S\njourney: map.yaml\ngrid: {staff.tellers.count: [+1]}\n", "s.yaml", folder
     )
     assert [option.name for option in alone.options] == ["Today", "+1 tellers"]
-    wrong = problems_of("scenario: S\njourney: map.yaml\ngrid: {staff.tellers.count: [3, many]}\n", folder)
+    wrong = collect_problems(
+        "scenario: S\njourney: map.yaml\ngrid: {staff.tellers.count: [3, many]}\n", folder
+    )
     assert wrong[0].startswith("s.yaml:3:33: staff.tellers.count: ")
     many = list(range(40))
     grid = f"{{staff.tellers.count: {many}, arrivals.per_hour: {many}}}"
-    big = problems_of(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
+    big = collect_problems(f"scenario: S\njourney: map.yaml\ngrid: {grid}\n", folder)
     assert big == ["s.yaml:3:1: grid: at most 1000 combinations are allowed, found 1600"]
 
 
@@ -357,7 +359,7 @@ def test_extends_inherits_from_base_scenario(folder):
     assert scenario.options[0].journey.arrivals.per_hour == 31.0
     base = folder / "base" / "base.yaml"
     base.write_text(base.read_text().replace("arrivals.per_hour: 31", "arrivals.perhour: 31"))
-    (line,) = problems_of(text, folder)
+    (line,) = collect_problems(text, folder)
     assert line.startswith("base/base.yaml:5:7: arrivals.perhour: unknown path")
 
 
@@ -367,10 +369,10 @@ def test_market_can_be_added_to_scenario_with_days(folder):
     market = "market: {customers: 900, months: 2}\n"
     months_only = parse_scenario("scenario: S\njourney: map.yaml\n" + market, "s.yaml", folder)
     extended = parse_scenario("scenario: S\nextends: days.yaml\n" + market, "s.yaml", folder)
-    beside = parse_scenario("scenario: S\njourney: map.yaml\ndays: 3\n" + market, "s.yaml", folder)
-    assert extended.resolved == beside.resolved == months_only.resolved
+    with_days = parse_scenario("scenario: S\njourney: map.yaml\ndays: 3\n" + market, "s.yaml", folder)
+    assert extended.resolved == with_days.resolved == months_only.resolved
     assert extended.warnings == months_only.warnings
-    about_days = [str(warning) for warning in beside.warnings if "days" in str(warning)]
+    about_days = [str(warning) for warning in with_days.warnings if "days" in str(warning)]
     assert about_days == [
         (
             "s.yaml:3:1: days: ignored, because a scenario with a market is simulated in months, hint: see "
@@ -384,7 +386,7 @@ def test_circular_extends_is_rejected(folder):
     (folder / "t.yaml").write_text("scenario: T\njourney: map.yaml\nextends: s.yaml\n")
     with pytest.raises(InputError, match=r"t\.yaml:3:10: extends: a scenario cannot extend itself"):
         load_scenario(folder / "s.yaml")
-    problems = problems_of("scenario: S\njourney: map.yaml\nextends: map.yaml\n", folder)
+    problems = collect_problems("scenario: S\njourney: map.yaml\nextends: map.yaml\n", folder)
     assert problems == [
         (
             "s.yaml:3:10: extends: a scenario is required, found map.yaml, "

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 from tests.support.small_branch import ADVICE_MAP
 
 from journeysim.errors import InputError
@@ -123,7 +123,7 @@ def test_open_ended_change_is_tried_from_day_one_and_temporary_one_is_not():
     }
     helper = {"set": {"staff.tellers.count": 3}, "period": {"from": "2027-01-04", "until": "2027-02-28"}}
     faster = {"set": {"staff.tellers.time_factor": 0.9}, "cost_once": 900}
-    scenario = scenario_of({"Today": {}, "Course": course, "Helper": helper, "Faster": faster})
+    scenario = make_scenario({"Today": {}, "Course": course, "Helper": helper, "Faster": faster})
     offered = {change.name: change for change in _list_scenario_changes(scenario, {})}
     assert list(offered) == ["Course", "Faster"]
     assert not offered["Course"].fits(offered["Faster"]), "only one of the two changes decays"
@@ -140,5 +140,5 @@ def test_compare_only_rival_does_not_block_the_search():
         "New bank": {"set": opens, "compare_only": True},
         "Third teller": {"set": {"staff.tellers.count": 3}},
     }
-    spending = spend(scenario_of(options, {"months": 1}), 1e6, execution=QUICK)
+    spending = spend(make_scenario(options, {"months": 1}), 1e6, execution=QUICK)
     assert spending.tried

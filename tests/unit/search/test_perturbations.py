@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from tests.support.market.maps import MAP, SCENARIO, write_market
 from tests.support.small_branch import small_scenario
-from tests.support.synthetic_runs import made_run
+from tests.support.synthetic_runs import make_run
 
 from journeysim.answer.results import Comparison
 from journeysim.files import to_yaml
@@ -189,7 +189,7 @@ def test_ranking_is_by_return_on_cost_within_equal_certainty():
 
 def test_a_known_cost_is_not_compared_with_an_unknown_one():
     worth = {name: {"worth_3_years": (gained, 0)} for name, gained in (("a", 300), ("b", 100))}
-    run = made_run("  Today: {}\n  a: {}\n  b: {}\n", worth, months=1)
+    run = make_run("  Today: {}\n  a: {}\n  b: {}\n", worth, months=1)
 
     def ahead(first, second):
         return compute_lead_over_second(run, [gain("a", 0, 0, first).notch, gain("b", 0, 0, second).notch])
@@ -251,7 +251,7 @@ def test_only_visit_scoring_parameters_are_varied_without_a_market():
 @pytest.mark.parametrize(("metric", "has_interval"), [("customers_end", False), ("worth_3_years", True)])
 def test_identical_count_differences_are_not_significant(metric, has_interval):
     options = "  Today: {}\n  One more: {}\n  Same: {}\n"
-    run = made_run(options, {"One more": {metric: (1, 0)}}, months=1, replications=4)
+    run = make_run(options, {"One more": {metric: (1, 0)}}, months=1, replications=4)
     more, same = compare_perturbations(run, metric, ["Today"], [["One more"], ["Same"]])
     assert more.difference.difference == pytest.approx(1)
     assert math.isnan(more.difference.low) is not has_interval

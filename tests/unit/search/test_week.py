@@ -10,7 +10,7 @@ from pathlib import Path
 import polars as pl
 import pytest
 from tests.support.commands import journeysim
-from tests.support.roster_check import broken
+from tests.support.roster_check import find_violations
 
 from journeysim.answer import describe_basis, run
 from journeysim.branch import OpenDay
@@ -173,7 +173,7 @@ def test_week_is_planned_by_date_for_named_employees(staffing: Staffing) -> None
         assert len(at_opening & {"Anna", "Chiara", "Farah"}) >= 2
         assert {shift.group for name, shift in today.items()} == {"clerks", "advisers"}
     assert staffing.missed == ()
-    assert not broken(staffing.journey, MONDAY)
+    assert not find_violations(staffing.journey, MONDAY)
     text = format_staffing(staffing)
     assert text.startswith("Recommendation  Every target is met for 1 to 4 February 2027.")
     assert "Anna" in text
@@ -198,7 +198,7 @@ def test_existing_week_changes_as_little_as_possible(staffing: Staffing, tmp_pat
     changed = {key for key in {*known, *again.plan.works} if known.get(key) != again.plan.works.get(key)}
     assert len(changed) <= 1
     assert again.before is not None
-    assert not broken(again.journey, MONDAY)
+    assert not find_violations(again.journey, MONDAY)
     assert "use --anew to plan it from scratch" in " ".join(format_staffing(again).split())
 
 

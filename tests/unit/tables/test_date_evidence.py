@@ -29,9 +29,9 @@ def rows(*texts: str) -> pl.Series:
     ],
 )
 def test_mixed_date_orders_are_resolved_from_neighbouring_rows(written) -> None:
-    mended = unify_date_order(rows(*map(written, DAYS)))
-    assert mended is not None
-    assert mended.to_list() == [f"{day:%Y-%m-%d %H:%M}" for day in DAYS]
+    unified = unify_date_order(rows(*map(written, DAYS)))
+    assert unified is not None
+    assert unified.to_list() == [f"{day:%Y-%m-%d %H:%M}" for day in DAYS]
 
 
 @pytest.mark.parametrize("form", ["%d/%m/%Y", "%m/%d/%Y", "%Y-%m-%d", "%d.%m.%y %H:%M"])

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from tests.support.records.visits import IN_VAIN, Visit, measures, read, truth, visits, write
+from tests.support.records.visits import NO_SHOW_TIMEOUT, Visit, measures, read, truth, visits, write
 from xlsxwriter import Workbook
 
 from journeysim.calibration import read_log
@@ -443,7 +443,7 @@ def test_recalled_ticket_waits_until_the_last_call(tmp_path: Path) -> None:
     for v in visits():
         if not v.came:
             before = v.called - timedelta(seconds=80)
-            rows.append([v.number, v.need, v.server, v.arrived, before, before + IN_VAIN, "RECYCLE"])
+            rows.append([v.number, v.need, v.server, v.arrived, before, before + NO_SHOW_TIMEOUT, "RECYCLE"])
         rows.append(
             [v.number, v.need, v.server, v.arrived, v.called, v.ended, "NORMAL" if v.came else "NO_SHOW"]
         )

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 import pytest
-from tests.support.branch.days import MONDAY, batches_of, changed, journey_of
+from tests.support.branch.days import MONDAY, changed, make_journey, simulate_test_batches
 
 from journeysim.branch import ReplicationResult, list_open_days, list_warm_up_days, simulate_replication
 from journeysim.journey import RecordedArrivals
@@ -43,7 +43,7 @@ def calls(after: Any = "2 days", **changes: Any) -> dict[str, Any]:
 
 
 def run(data: dict[str, Any], days: int, closed: Collection[date] = (), seed: int = 1) -> ReplicationResult:
-    journey = journey_of(data)
+    journey = make_journey(data)
     opened = list_open_days(journey, MONDAY, days, closed)
     return simulate_replication(journey, opened, seed=seed, replication=0, target_wait_min=5, keep_steps=True)
 
@@ -55,7 +55,7 @@ def cases(result: ReplicationResult) -> pl.DataFrame:
     return contacts.group_by("case_id", maintain_order=True).agg("date", "touchpoint", "segment", "need")
 
 
-def told(result: ReplicationResult) -> dict[tuple[str, str], float]:
+def metrics_by_name(result: ReplicationResult) -> dict[tuple[str, str], float]:
     return {(m.name, m.metric): m.value for m in result.metrics}
 
 
@@ -65,11 +65,11 @@ def next_open(day: date, closed: Collection[date] = ()) -> date:
     return day
 
 
-class TestDaysBefore:
+class TestWarmUp:
     """Warm-up days, which let a run start with follow-ups from earlier cases."""
 
     def settled(self, data: dict[str, Any], days: int) -> ReplicationResult:
-        journey = journey_of(data)
+        journey = make_journey(data)
         opened = list_open_days(journey, MONDAY, days)
         all_days = (*list_warm_up_days(journey, opened[0]), *opened)
         return simulate_replication(
@@ -86,8 +86,8 @@ class TestDaysBefore:
         assert result.steps["day"].min() == 0
         first_week = result.steps.filter(pl.col("day") < 7)
         assert first_week.height / 5 == pytest.approx(400, rel=0.1)
-        assert told(result)["", "contacts_per_case"] == pytest.approx(2, abs=0.1)
-        assert told(result)["", "days_to_resolution_mean"] == pytest.approx(10, rel=0.1)
+        assert metrics_by_name(result)["", "contacts_per_case"] == pytest.approx(2, abs=0.1)
+        assert metrics_by_name(result)["", "days_to_resolution_mean"] == pytest.approx(10, rel=0.1)
 
     def test_warm_up_does_not_affect_first_contacts(self) -> None:
         plain, settled = run(calls(), 3).steps, self.settled(calls(), 3).steps
@@ -99,7 +99,7 @@ class TestDaysBefore:
 
     def test_no_warm_up_without_follow_ups(self) -> None:
         data = calls(touchpoints__counter__next=[{"to": "desk"}])
-        journey = journey_of(data)
+        journey = make_journey(data)
         assert list_warm_up_days(journey, list_open_days(journey, MONDAY, 1)[0]) == ()
 
 
@@ -172,7 +172,7 @@ def test_open_cases_are_excluded_from_case_metrics() -> None:
     by_case = cases(result)
     open_cases = by_case.filter(pl.col("date").list.len() == 1)
     assert 0 < open_cases.height < by_case.height
-    metrics = told(result)
+    metrics = metrics_by_name(result)
     assert metrics["", "contacts_per_case"] == 2
     assert metrics["", "days_to_resolution_mean"] == 2
     assert metrics["a", "contacts_per_case"] == metrics["b", "contacts_per_case"] == 2
@@ -183,7 +183,7 @@ def test_open_cases_are_excluded_from_case_metrics() -> None:
 
 
 def test_case_metrics_are_nan_if_all_cases_are_open() -> None:
-    metrics = told(run(calls(), 1))
+    metrics = metrics_by_name(run(calls(), 1))
     assert isnan(metrics["", "contacts_per_case"])
     assert isnan(metrics["", "days_to_resolution_mean"])
     assert metrics["", "visits_per_day"] > 0
@@ -209,7 +209,7 @@ def test_case_metrics_are_means_over_closed_cases() -> None:
     )
     closed = by_case.filter((pl.col("need") == "cash") | (pl.col("contacts") == 2))
     assert closed.height < by_case.height
-    metrics = told(result)
+    metrics = metrics_by_name(result)
     for name, mine in [("", closed), *((s, closed.filter(pl.col("segment") == s)) for s in ("a", "b"))]:
         assert metrics[name, "contacts_per_case"] == pytest.approx(mine["contacts"].mean())
         days = mine["gap"].dt.total_days().mean()
@@ -225,7 +225,7 @@ def test_case_can_have_several_follow_ups() -> None:
     result = run(data, 5)
     taken = cases(result)["touchpoint"].to_list()
     assert ["counter", "desk", "window"] in taken
-    metrics = told(result)
+    metrics = metrics_by_name(result)
     assert (metrics["", "contacts_per_case"], metrics["", "days_to_resolution_mean"]) == (3, 2)
     # The fifth day has its own arrivals and follow-ups from the previous 2 days.
     assert result.steps is not None
@@ -293,7 +293,7 @@ class TestTimeOfDay:
     ) -> None:
         hours = {"mon": {"open": "09:00", "close": "11:00"}, "tue": {"open": "09:00", "close": "11:00"}}
         hours["tue"]["open"] = f"{minutes[0] // 60:02}:00"
-        _, tuesday = batches_of(journey_of(calls("1 day", hours=hours, arrivals=changes)), 2)
+        _, tuesday = simulate_test_batches(make_journey(calls("1 day", hours=hours, arrivals=changes)), 2)
         again = tuesday.arrivals[tuesday.arrivals.contact == 2]
         numbers = tuesday.draws.streams.uniforms("follow-up/time", again.draw_id)
         expected = np.interp(numbers * contacts[-1], contacts, minutes)
@@ -301,11 +301,11 @@ class TestTimeOfDay:
         assert again.tick / TICKS_PER_MINUTE == pytest.approx(expected, abs=1e-6)
 
     def test_time_interpolates_recorded_arrivals_of_all_dates(self) -> None:
-        journey = journey_of(calls("1 day"))
+        journey = make_journey(calls("1 day"))
         dates = (MONDAY, MONDAY + timedelta(days=1))
         day, minute = np.array([0] * 99 + [1] * 4), np.array([*range(545, 644), 539, 541, 600, 650.0])
         journey.arrivals._recorded = RecordedArrivals(dates, day, minute, None, None, None, None)
-        _, tuesday = batches_of(journey, 2)
+        _, tuesday = simulate_test_batches(journey, 2)
         again = tuesday.arrivals[tuesday.arrivals.contact == 2]
         numbers = tuesday.draws.streams.uniforms("follow-up/time", again.draw_id)
         edges = [540, *sorted(minute[minute > 540]), 660]
@@ -325,7 +325,7 @@ class TestTimeOfDay:
         )
 
 
-class TestLuck:
+class TestRandomStreams:
     """A follow-up's random draws do not depend on what else is simulated."""
 
     def test_follow_ups_are_identical_across_options(self) -> None:
@@ -376,6 +376,6 @@ def test_touchpoints_have_no_case_metrics() -> None:
 def test_map_without_follow_ups_has_one_contact_per_case() -> None:
     data = calls()
     data["touchpoints"]["counter"]["next"] = [{"to": "desk"}]
-    metrics = told(run(data, 3))
+    metrics = metrics_by_name(run(data, 3))
     assert (metrics["", "contacts_per_case"], metrics["", "days_to_resolution_mean"]) == (1, 0)
     assert metrics.get(("desk", "contacts_per_case"), nan) is nan

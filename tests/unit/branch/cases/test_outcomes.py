@@ -182,13 +182,13 @@ def test_open_cases_continue_or_withdraw_after_a_map_change():
     no_signing = at_once.patched(
         {"touchpoints.talk.next": [{"to": "leave", "outcome": "signed"}]}, ["touchpoints.sign"]
     )
-    days, luck = list_open_days(before, MONDAY, 20), RandomStreams(1, 0)
+    days, streams = list_open_days(before, MONDAY, 20), RandomStreams(1, 0)
     pending = PendingContacts(days)
     began = sum(
-        batch.arrivals.tick.size for batch in simulate_batches(before, days[:5], luck, pending=pending)
+        batch.arrivals.tick.size for batch in simulate_batches(before, days[:5], streams, pending=pending)
     )
     for journey, outcome in ((at_once, "signed"), (no_signing, "withdrawn")):
-        batches = simulate_batches(journey, days[5:], luck, pending=pending.carry_over(days))
+        batches = simulate_batches(journey, days[5:], streams, pending=pending.carry_over(days))
         assert sum(batch.compute_totals(10).cases.cases_by_outcome[outcome] for batch in batches) == began > 0
 
 

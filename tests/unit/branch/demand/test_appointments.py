@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 import pytest
-from tests.support.branch.days import changed, journey_of
+from tests.support.branch.days import changed, make_journey
 from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import compare_slots, compile_plan_with_bookings
@@ -16,10 +16,10 @@ BOOKED = {"arrivals.appointments": {"every": "1 h", "taken": 0.5}}
 """Two tellers offer 4 slots each Monday and Tuesday, and 4 slots a week are booked."""
 
 
-def slots_of(changes: dict[str, Any], taken: float = 0.5):
+def compare_with_baseline(changes: dict[str, Any], taken: float = 0.5):
     """Return the baseline's slots, the option's slots and the booked share in the compiled plan."""
     usual = changed(SMALL, BOOKED | {"arrivals.appointments.taken": taken})
-    maps = journey_of(usual), journey_of(changed(usual, changes))
+    maps = make_journey(usual), make_journey(changed(usual, changes))
     slots, rule = compare_slots(*maps, WEEKS), compile_plan_with_bookings(*maps, WEEKS).appointments
     assert slots is not None
     assert rule is not None
@@ -45,23 +45,23 @@ def slots_of(changes: dict[str, Any], taken: float = 0.5):
     ],
 )
 def test_appointment_demand_matches_the_baseline(changes: dict[str, Any], taken: float, shortfall: float):
-    _usual, now, in_plan = slots_of(changes)
+    _usual, now, in_plan = compare_with_baseline(changes)
     assert in_plan == pytest.approx(taken)
     assert now.shortfall == pytest.approx(shortfall)
 
 
 def test_fully_booked_baseline_fills_extra_slots():
-    assert slots_of({"staff.tellers.count": 4}, taken=1)[-1] == 1
-    assert slots_of({"staff.tellers.count": 1}, taken=1)[1].shortfall == 4 * 4
+    assert compare_with_baseline({"staff.tellers.count": 4}, taken=1)[-1] == 1
+    assert compare_with_baseline({"staff.tellers.count": 1}, taken=1)[1].shortfall == 4 * 4
 
 
 def test_fewer_slots_increase_lead_time():
     # Lead times are 1 day from Monday and 6 from Tuesday, or 7 and 6 if Tuesday is closed.
-    usual, now, _ = slots_of({"arrivals.day_of_week.tue": 0}, taken=0.4)
+    usual, now, _ = compare_with_baseline({"arrivals.day_of_week.tue": 0}, taken=0.4)
     assert (usual.compute_lead_days(), now.compute_lead_days()) == pytest.approx((3.5, 6.5), rel=0.05)
 
 
 def test_comparison_is_none_without_slots():
-    without = journey_of(SMALL)
+    without = make_journey(SMALL)
     assert compare_slots(without, without, WEEKS) is None
-    assert compare_slots(journey_of(changed(SMALL, BOOKED)), without, WEEKS) is None
+    assert compare_slots(make_journey(changed(SMALL, BOOKED)), without, WEEKS) is None

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose
-from tests.support.branch.days import changed, journey_of, one_queue
+from tests.support.branch.days import changed, make_journey, one_queue
 from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import ExpectedVisits
@@ -25,7 +25,7 @@ def expected(
 ) -> ExpectedVisits:
     """Return the expected weekly visits after applying changes to the small map."""
     usual = changed(SMALL, baseline or {})
-    maps = journey_of(usual), journey_of(changed(usual, changes))
+    maps = make_journey(usual), make_journey(changed(usual, changes))
     return ExpectedVisits.between(*maps, WEEK, 0.8, passes=passes)
 
 
@@ -160,10 +160,12 @@ def test_temporary_appointment_shortfall_is_mostly_deferred():
 
 
 def test_walk_ins_can_replace_appointments():
-    usual = journey_of(changed(SMALL, BOOKED))
+    usual = make_journey(changed(SMALL, BOOKED))
 
     def without_any(scale: float) -> ExpectedVisits:
-        return ExpectedVisits.between(usual, journey_of(changed(SMALL, {"arrivals.scale": scale})), WEEK, 0.8)
+        return ExpectedVisits.between(
+            usual, make_journey(changed(SMALL, {"arrivals.scale": scale})), WEEK, 0.8
+        )
 
     everybody = without_any(70 / 64)
     assert_allclose(everybody.ratio, 1)
@@ -174,7 +176,7 @@ def test_walk_ins_can_replace_appointments():
 def test_listed_appointments_on_closed_days_are_displaced(tmp_path: Path):
     (tmp_path / "booked.csv").write_text("slot\n09:10\n10:20\n10:40\n")
     usual = changed(SMALL, {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}})
-    maps = (journey_of(data, tmp_path) for data in (usual, changed(usual, {"arrivals.day_of_week.tue": 0})))
+    maps = (make_journey(data, tmp_path) for data in (usual, changed(usual, {"arrivals.day_of_week.tue": 0})))
     fewer = ExpectedVisits.between(*maps, WEEK, 0.8)
     assert (fewer.booked.sum(), fewer.booked_now.sum()) == pytest.approx((6, 3))
     assert fewer.missed.sum() == pytest.approx(32 + 3)
@@ -198,7 +200,7 @@ NIGHT = one_queue(hours={"every day": "22:00-06:00"}, arrivals__per_hour={"22:00
     ],
 )
 def test_overnight_closure_displaces_arrivals(hours: dict[str, str], missed: float):
-    maps = journey_of(NIGHT), journey_of(changed(NIGHT, {"hours": hours}))
+    maps = make_journey(NIGHT), make_journey(changed(NIGHT, {"hours": hours}))
     visits = ExpectedVisits.between(*maps, WEEK, 0.8)
     assert visits.missed.sum() == pytest.approx(missed)
     assert visits.lost.sum() == pytest.approx(0.2 * missed)
@@ -214,9 +216,9 @@ def test_overnight_closure_displaces_recorded_arrivals(tmp_path: Path):
     ]
     (tmp_path / "log.csv").write_text("at\n" + "".join(f"{moment}\n" for moment in moments))
     log = {"from_log": {"file": "log.csv", "time": "at"}}
-    usual = journey_of(changed(NIGHT, {"arrivals": log}), tmp_path)
+    usual = make_journey(changed(NIGHT, {"arrivals": log}), tmp_path)
     late, break_, closed = (
-        journey_of(changed(NIGHT, {"arrivals": log, "hours": hours}), tmp_path)
+        make_journey(changed(NIGHT, {"arrivals": log, "hours": hours}), tmp_path)
         for hours in (
             {"every day": "00:00-06:00"},
             {"every day": "22:00-23:00, 00:00-06:00"},

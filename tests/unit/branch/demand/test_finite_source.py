@@ -7,7 +7,7 @@ from typing import Any
 
 import polars as pl
 import pytest
-from tests.support.branch.days import batches_of, journey_of, one_queue
+from tests.support.branch.days import make_journey, one_queue, simulate_test_batches
 
 from journeysim.branch import OwnRules, VisitSoFar, compute_metrics
 
@@ -23,7 +23,9 @@ def machines(count: int = 5, back_after: Any = "90 min", **changes: Any) -> dict
 
 def visits(data: dict[str, Any], days: int = 1, **options: Any) -> pl.DataFrame:
     """Return each visit's customer, segment, start and end, in minutes since the first midnight."""
-    steps = pl.concat([batch.to_table() for batch in batches_of(journey_of(data), days, **options)])
+    steps = pl.concat(
+        [batch.to_table() for batch in simulate_test_batches(make_journey(data), days, **options)]
+    )
     since_first = pl.col("joined_min", "ended_min") + DAY_MIN * pl.col("day")
     return steps.select("customer_id", "segment", since_first)
 
@@ -42,7 +44,7 @@ def test_members_return_after_time_away_across_midnight(engine: str, hours: dict
 def test_visit_counts_on_its_start_day() -> None:
     """The machines spend most of their time in repair, so few of the sampled visits take place."""
     data = machines(hours=ALWAYS, touchpoints__counter__service={"constant": "6 h"})
-    (batch,) = batches_of(journey_of(data), 14)
+    (batch,) = simulate_test_batches(make_journey(data), 14)
     table = batch.to_table()
     assert table["joined_min"].is_between(0, DAY_MIN, closed="left").all()
     # Each of the 2 servers repairs 4 machines a day.
@@ -74,7 +76,7 @@ def test_extra_member_does_not_affect_other_draws() -> None:
 def test_population_combines_with_walk_ins() -> None:
     data = machines()
     data["arrivals"]["per_hour"] = 20
-    (batch,) = batches_of(journey_of(data))
+    (batch,) = simulate_test_batches(make_journey(data))
     metrics = {
         metric.metric: metric.value
         for metric in compute_metrics(batch.compute_totals(5))

@@ -7,7 +7,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import batch_of, bounds, changed, journey_of
+from tests.support.branch.days import bounds, changed, make_journey, simulate_single_batch
 from tests.support.branch.worked_days import counter, rows, times
 
 from journeysim.branch import NONE, GroupSum, ServerSchedule, SimulatedDays, compute_metrics
@@ -27,7 +27,7 @@ def machines(count: Any, breakdown: dict[str, Any] = EVERY_TWENTY, **changes: An
 
 
 def capacity(data: dict[str, Any], days: int = 1, group: int = 0) -> list[ServerSchedule]:
-    return [day[group] for day in batch_of(journey_of(data), days).draws.capacity]
+    return [day[group] for day in simulate_single_batch(make_journey(data), days).draws.capacity]
 
 
 def counts(*changes: tuple[float, int]) -> ServerSchedule:
@@ -64,7 +64,7 @@ def test_uptime_and_repair_count_opening_hours_only() -> None:
 
 
 def test_breakdowns_do_not_change_the_roster() -> None:
-    batch = batch_of(journey_of(machines(2)))
+    batch = simulate_single_batch(make_journey(machines(2)))
     assert batch.plan.day.rosters == (counts((0, 2)),)
 
 
@@ -91,7 +91,7 @@ def test_breakdown_and_repair_precede_simultaneous_arrival(engine: str) -> None:
 def test_no_service_starts_on_a_broken_machine(engine: str) -> None:
     often = {"uptime": {"exponential": {"mean": "9 min"}}, "repair": {"exponential": {"mean": "9 min"}}}
     data = changed(machines(4, often), {"arrivals.per_hour": 40})
-    batch = batch_of(journey_of(data), 20, engine=engine)
+    batch = simulate_single_batch(make_journey(data), 20, engine=engine)
     begun = [[0] * 4, [0] * 4]
     for (first, last), (day,) in zip(bounds(batch), batch.draws.capacity, strict=True):
         for started, machine in zip(
@@ -147,7 +147,7 @@ def test_reduced_roster_keeps_the_first_machines() -> None:
         assert np.array_equal(at(fallen, ticks), expected)
 
 
-def luck_of(batch: SimulatedDays) -> list[list[int]]:
+def customer_draws(batch: SimulatedDays) -> list[list[int]]:
     return [batch.arrivals.tick.tolist(), batch.draws.get_step_draws(0, 0).service.tolist()]
 
 
@@ -156,7 +156,9 @@ def test_breakdown_and_customer_draws_are_independent() -> None:
     data = changed(data, {"arrivals.per_hour": 30})
     never = changed(data, {})
     del never["staff"]["machines"]["breakdown"]
-    assert luck_of(batch_of(journey_of(data), 5)) == luck_of(batch_of(journey_of(never), 5))
+    assert customer_draws(simulate_single_batch(make_journey(data), 5)) == customer_draws(
+        simulate_single_batch(make_journey(never), 5)
+    )
     more = changed(data, {"arrivals.per_hour": 90, "staff.machines.serves": ["line"]})
     more["staff"] = {"tellers": {"count": 1, "serves": ["line"]}, **more["staff"]}
     assert capacity(more, 5, group=1) == capacity(data, 5)
@@ -167,7 +169,7 @@ def test_breakdown_and_customer_draws_are_independent() -> None:
 
 def test_breakdown_affects_neither_overtime_nor_cost() -> None:
     data = changed(machines(1), {"staff.machines.cost_per_hour": 60, "arrivals.per_hour": 30})
-    batch = batch_of(journey_of(data), 20)
+    batch = simulate_single_batch(make_journey(data), 20)
     totals, steps = batch.compute_totals(5), batch.steps
     assert totals.staff[0, GroupSum.ROSTERED_TICKS] == 20 * to_ticks(60)
     # Some services continue through a breakdown.

@@ -11,7 +11,7 @@ import numpy as np
 import polars as pl
 import pytest
 from scipy import stats
-from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, make_journey, with_log
 from tests.support.branch.worked_days import OPENS, by_segment, counter, with_desk
 
 from journeysim.branch import (
@@ -25,11 +25,13 @@ from journeysim.branch import (
 from journeysim.errors import JourneySimError, RouteError, RuleError
 from journeysim.journey import Journey
 
-Asked = Callable[[VisitSoFar, str], Any]
+RuleFunction = Callable[[VisitSoFar, str], Any]
 
 
 def rules(
-    goes_to: Asked | None = None, priority: Asked | None = None, service_min: Asked | None = None
+    goes_to: RuleFunction | None = None,
+    priority: RuleFunction | None = None,
+    service_min: RuleFunction | None = None,
 ) -> OwnRules:
     """Return custom rules with the given methods overridden."""
     own_rules = OwnRules()
@@ -49,7 +51,7 @@ def simulated(journey: Journey, own: OwnRules | None, days: int = 1) -> Replicat
 
 def by_hand(data: dict[str, Any], own: OwnRules | None, *came: tuple[float, str]) -> pl.DataFrame:
     """Return the steps of a day with the given arrivals, with times in minutes after opening."""
-    journey = with_log(journey_of(data), [(OPENS + minute, segment, "cash") for minute, segment in came])
+    journey = with_log(make_journey(data), [(OPENS + minute, segment, "cash") for minute, segment in came])
     steps = simulated(journey, own).steps
     assert steps is not None
     return steps.with_columns(pl.col("joined_min", "started_min", "ended_min") - OPENS).sort(
@@ -63,7 +65,7 @@ def places(steps: pl.DataFrame) -> list[tuple[str, float | None, float]]:
 
 @pytest.mark.parametrize("at_close", ["serve", "leave"])
 def test_rules_returning_none_change_nothing(at_close: str) -> None:
-    journey = journey_of(changed(BUSY, {"hours.at_close": at_close}))
+    journey = make_journey(changed(BUSY, {"hours.at_close": at_close}))
     silent = rules(*[lambda visit, touchpoint: None] * 3)
     with_rules, without = (simulated(journey, own, 2) for own in (silent, None))
     assert with_rules.steps is not None
@@ -143,7 +145,7 @@ class TestRouting:
         assert by_hand(data, None, (0, "a"), (0, "a"))["started_min"].to_list() == [0, 5, 8, 13]
         assert by_hand(data, own, (0, "a"), (0, "a"))["started_min"].to_list() == [0, 5, 5, 10]
         later = with_desk(counter(), touchpoints__counter__next=[{"to": "desk", "after": "1 day"}])
-        journey = journey_of(changed(later, {"arrivals.per_hour": 20}))
+        journey = make_journey(changed(later, {"arrivals.per_hour": 20}))
         both = [simulated(journey, o, 3) for o in (None, rules(goes_to=lambda visit, touchpoint: "leave"))]
         touchpoints = [set(result.steps["touchpoint"]) for result in both if result.steps is not None]
         assert touchpoints == [{"counter", "desk"}, {"counter"}]
@@ -246,12 +248,12 @@ class TestServiceTime:
         assert str(caught.value) == message
 
 
-class TestWhatRulesSee:
+class TestVisibleState:
     def test_visit_history(self) -> None:
         data = with_desk(counter(touchpoints__counter__service=by_segment(a=5, b=4, c=1)))
         calls: list[tuple[str, str, VisitSoFar]] = []
 
-        def note(kind: str) -> Asked:
+        def note(kind: str) -> RuleFunction:
             return lambda visit, touchpoint: calls.append((kind, touchpoint, visit))
 
         by_hand(data, rules(note("goes_to"), note("priority"), note("service_min")), (0, "a"), (1, "b"))
@@ -300,7 +302,7 @@ class TestWhatRulesSee:
         assert calls == [(1, "b"), (7, "c")]
 
 
-class TestWhereCustomersBegin:
+class TestStartTouchpoint:
     def test_rule_overrides_the_needs_start(self) -> None:
         class ShortWays(OwnRules):
             def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:
@@ -331,7 +333,7 @@ def test_rule_overrides_the_maps_patience(minutes: float | None, starts: list[fl
     assert steps["ended_min"][1] == {3: 4, inf: 10, None: 2}[minutes]
 
 
-class TestTheBranch:
+class TestBranchState:
     def test_queue_length_and_staff_counts(self) -> None:
         seen: list[tuple[float, int, int, int]] = []
 
@@ -397,7 +399,7 @@ def test_rule_is_called_once_when_the_step_buffer_grows() -> None:
     assert steps.height == len(moments) == len(set(moments)) == 180
 
 
-class TestLuck:
+class TestRandomNumbers:
     """Named random numbers, which belong to a visit and are the same in every option."""
 
     @staticmethod
@@ -410,7 +412,7 @@ class TestLuck:
                 who = round(visit.arrived_min * 2**20)
                 by_visit.setdefault((who, name), []).append(visit.luck(name))
 
-        result = simulated(journey_of(data), rules(goes_to=goes_to), days)
+        result = simulated(make_journey(data), rules(goes_to=goes_to), days)
         assert result.steps is not None
         return by_visit
 
@@ -455,5 +457,5 @@ class TestLuck:
             assert step.started_min is not None
             pairs.append((visit.luck("service"), step.ended_min - step.started_min))
 
-        simulated(journey_of(data), rules(goes_to=goes_to), 60)
+        simulated(make_journey(data), rules(goes_to=goes_to), 60)
         assert abs(stats.spearmanr(*zip(*pairs, strict=True)).statistic) < 4 / np.sqrt(len(pairs))

@@ -6,7 +6,14 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import MONDAY, batch_of, changed, compile_plan, journey_of, with_log
+from tests.support.branch.days import (
+    MONDAY,
+    changed,
+    compile_plan,
+    make_journey,
+    simulate_single_batch,
+    with_log,
+)
 from tests.support.branch.worked_days import Row, by_segment, counter, rows, times
 
 from journeysim.branch import Rank, list_open_days, simulate_replication
@@ -222,7 +229,7 @@ class TestHeadStarts:
 
     def test_plan_ranks_include_head_starts(self) -> None:
         data = counter(segments__b__head_start="3 min", queues__line__discipline="priority")
-        plan = compile_plan(journey_of(data), MONDAY)
+        plan = compile_plan(make_journey(data), MONDAY)
         assert plan is not None
         assert plan.queue_plans[0].ranks == ((Rank(1, 0), Rank(1, 3 << 20), Rank(1, 0)),)
 
@@ -296,7 +303,7 @@ class TestStartingLines:
             arrivals__per_hour=0,
             touchpoints__counter__service={"constant": "1 s"},
         )
-        journey = journey_of(data)
+        journey = make_journey(data)
         days = list_open_days(journey, MONDAY, 200)
         steps = simulate_replication(
             journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
@@ -329,7 +336,7 @@ class TestStartingLines:
         )
         for queues in (["line", "second"], ["second", "line"]):
             in_order = {**more, "queues": {name: more["queues"][name] for name in queues}}
-            one, other = (batch_of(with_log(journey_of(d), [])) for d in (data, in_order))
+            one, other = (simulate_single_batch(with_log(make_journey(d), [])) for d in (data, in_order))
             mine = np.flatnonzero(other.arrivals.line == queues.index("line"))[:3]
             assert one.arrivals.tick.size == 3
             for name in ("segment", "need"):

@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import batch_of, changed, journey_of, with_log
+from tests.support.branch.days import changed, make_journey, simulate_single_batch, with_log
 from tests.support.branch.worked_days import OPENS, Row, broken, by_segment, counter, rows, times, with_desk
 
 from journeysim.branch import LEAVE, NONE, StepOutcome, compile_map
@@ -477,7 +477,7 @@ class TestFailureAndRoutes:
     @pytest.mark.parametrize(("engine", "steps"), [("compiled", 1000), ("compiled", 1001), ("simpy", 1000)])
     def test_visit_over_1000_steps_raises_with_the_route(self, engine: str, steps: int) -> None:
         data = counter(touchpoints__counter={"stage": "T", "service": {"constant": "1 s"}})
-        journey = with_log(journey_of(data), [(OPENS, "a", "cash")])
+        journey = with_log(make_journey(data), [(OPENS, "a", "cash")])
         plan = compile_map(journey)
         # Build the plan directly, because a map cannot have this many touchpoints.
         (point,) = plan.touchpoint_plans
@@ -486,10 +486,10 @@ class TestFailureAndRoutes:
         points = tuple(replace(point, route=replace(point.route, targets=way)) for way in ways)
         plan = replace(plan, touchpoints=names, touchpoint_plans=points)
         if steps == 1000:
-            assert batch_of(journey, engine=engine, of_map=plan).steps.visit.size == 1000
+            assert simulate_single_batch(journey, engine=engine, of_map=plan).steps.visit.size == 1000
         else:
             with pytest.raises(RouteError, match="more than 1000 steps") as caught:
-                batch_of(journey, engine=engine, of_map=plan)
+                simulate_single_batch(journey, engine=engine, of_map=plan)
             assert "place 999 -> place 1000" in str(caught.value)
 
 
@@ -544,9 +544,12 @@ class TestCourtesies:
         assert [step.outcome for step in rows(engine, data, 0)] == ["rejected"]
 
     def test_unstaffed_courtesy_gives_no_warning(self) -> None:
-        for kano, doubts in (("attractive", 0), ("linear", 1)):
+        for kano, expected_warnings in (("attractive", 0), ("linear", 1)):
             data = with_greeting(counter(), staff__greeters__count=0, touchpoints__hello__kano=kano)
-            assert sum("queues.door" in doubt.path for doubt in journey_of(data).warnings) == doubts
+            assert (
+                sum("queues.door" in warning.path for warning in make_journey(data).warnings)
+                == expected_warnings
+            )
 
     def test_loop_of_courtesies_terminates(self, engine: str) -> None:
         data = with_greeting(counter(), staff__greeters__count=0)
@@ -592,8 +595,8 @@ class TestClosing:
 
     def test_step_begun_after_closing_has_no_queue_length(self, engine: str) -> None:
         data = with_desk(counter(hours__at_close="leave"))
-        journey = with_log(journey_of(data), [(OPENS + 57, "a", "cash"), (OPENS + 58, "a", "cash")])
-        steps = batch_of(journey, engine=engine).steps
+        journey = with_log(make_journey(data), [(OPENS + 57, "a", "cash"), (OPENS + 58, "a", "cash")])
+        steps = simulate_single_batch(journey, engine=engine).steps
         assert steps.outcome.tolist() == [StepOutcome.SERVED, StepOutcome.CLOSED, StepOutcome.CLOSED]
         assert steps.queue_length_seen.tolist() == [0, NONE, 0]
 

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 import polars as pl
 import pytest
-from tests.support.branch.days import BUSY, MONDAY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import (
+    BUSY,
+    MONDAY,
+    changed,
+    make_journey,
+    one_queue,
+    simulate_single_batch,
+    with_log,
+)
 
 from journeysim.branch import OUTCOMES, STEPS_COLUMNS, list_open_days, simulate_replication, visits_from_steps
 
@@ -26,7 +34,9 @@ def by_hand() -> pl.DataFrame:
             "form": {"stage": "T", "service": {"constant": "2 min"}},
         },
     )
-    return batch_of(with_log(journey_of(data), [(541, "all", "any"), (540, "all", "any")])).to_table()
+    return simulate_single_batch(
+        with_log(make_journey(data), [(541, "all", "any"), (540, "all", "any")])
+    ).to_table()
 
 
 def test_steps_table_records_every_step() -> None:
@@ -45,8 +55,8 @@ def test_steps_table_records_every_step() -> None:
 
 
 def test_schema_is_the_same_for_empty_days() -> None:
-    full = batch_of(journey_of(BUSY), 3).to_table()
-    nothing = batch_of(journey_of(changed(BUSY, {"arrivals.scale": 0})), 3).to_table()
+    full = simulate_single_batch(make_journey(BUSY), 3).to_table()
+    nothing = simulate_single_batch(make_journey(changed(BUSY, {"arrivals.scale": 0})), 3).to_table()
     assert nothing.height == 0
     assert nothing.schema == full.schema == by_hand().schema
     assert visits_from_steps(nothing).schema == visits_from_steps(full).schema
@@ -77,7 +87,7 @@ def test_visits_keep_option_and_replication() -> None:
 
 
 def test_rows_are_sorted_by_day_arrival_and_step() -> None:
-    journey = journey_of(changed(BUSY, {"arrivals.day_of_week": {"tue": 2, "sun": 0}}))
+    journey = make_journey(changed(BUSY, {"arrivals.day_of_week": {"tue": 2, "sun": 0}}))
     days = list_open_days(journey, MONDAY, 9)
     steps = simulate_replication(
         journey, days, seed=1, replication=0, target_wait_min=5, keep_steps=True
@@ -96,12 +106,12 @@ def test_outcome_names() -> None:
 
 
 def test_unknown_engine_and_invalid_days_are_rejected() -> None:
-    journey = journey_of(BUSY)
+    journey = make_journey(BUSY)
     days = list_open_days(journey, MONDAY, 1)
     with pytest.raises(ValueError, match="simpy or auto is required, found 'fast'"):
         simulate_replication(journey, days, seed=1, replication=0, target_wait_min=5, engine="fast")
     with pytest.raises(ValueError, match="at least one open day"):
         simulate_replication(journey, [], seed=1, replication=0, target_wait_min=5)
-    shut = journey_of(changed(BUSY, {"arrivals.day_of_week": {"mon": 0}}))
+    shut = make_journey(changed(BUSY, {"arrivals.day_of_week": {"mon": 0}}))
     with pytest.raises(ValueError, match="the branch is closed on 2027-01-04"):
         simulate_replication(shut, days, seed=1, replication=0, target_wait_min=5)

@@ -8,12 +8,12 @@ from datetime import date, timedelta
 
 import numpy as np
 import pytest
-from tests.support.branch.days import BUSY, MONDAY, changed, journey_of, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, make_journey, with_log
 
 from journeysim.branch import OpenDay, is_open, list_open_days
 from journeysim.journey import Journey
 
-WEEKDAYS_ONLY = journey_of(changed(BUSY, {"arrivals.day_of_week": {"sat": 0, "sun": 0}}))
+WEEKDAYS_ONLY = make_journey(changed(BUSY, {"arrivals.day_of_week": {"sat": 0, "sun": 0}}))
 
 
 def days_after_monday(days: tuple[OpenDay, ...]) -> list[int]:
@@ -41,14 +41,14 @@ def test_closed_dates_do_not_renumber_other_days() -> None:
 
 @pytest.mark.parametrize(("factors", "weeks"), [({}, 4), ({"sat": 0, "sun": 0}, 4), ({"mon-fri": 0}, 10)])
 def test_default_horizon_is_whole_weeks(factors: dict[str, float], weeks: int) -> None:
-    journey = journey_of(changed(BUSY, {"arrivals.day_of_week": factors} if factors else {}))
+    journey = make_journey(changed(BUSY, {"arrivals.day_of_week": factors} if factors else {}))
     opened = Counter(day.date.weekday() for day in list_open_days(journey, MONDAY + timedelta(days=2)))
     assert set(opened.values()) == {weeks}
 
 
 def test_weekdays_without_hours_are_closed() -> None:
     hours = {"wed": {"open": "09:00", "close": "12:00"}}
-    journey = journey_of(changed(BUSY, {"hours": hours}))
+    journey = make_journey(changed(BUSY, {"hours": hours}))
     assert [is_open(journey, MONDAY + timedelta(days=k)) for k in range(7)] == [False] * 2 + [True] + [
         False
     ] * 4
@@ -63,7 +63,7 @@ def test_always_closed_branch_has_no_days() -> None:
 @pytest.fixture
 def logged() -> Journey:
     journey = with_log(
-        journey_of(changed(BUSY, {"arrivals.day_of_week": {"tue": 0}})), [(600, "vip", "cash")] * 3
+        make_journey(changed(BUSY, {"arrivals.day_of_week": {"tue": 0}})), [(600, "vip", "cash")] * 3
     )
     log = journey.arrivals.recorded
     assert log is not None

@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import BUSY, MONDAY, changed, compile_plan, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, MONDAY, changed, compile_plan, make_journey, one_queue, with_log
 
 from journeysim.branch import LEAVE, Rank, ServerSchedule, list_open_days, simulate_replication
 from journeysim.branch.model.routing import RENEGED_SITUATION
@@ -18,14 +18,14 @@ from journeysim.units import to_ticks
 TUESDAY, SATURDAY = date(2027, 1, 5), date(2027, 1, 9)
 
 
-def plan_of(data: dict[str, Any], day: date = MONDAY) -> Any:
-    plan = compile_plan(journey_of(data), day)
+def build_plan(data: dict[str, Any], day: date = MONDAY) -> Any:
+    plan = compile_plan(make_journey(data), day)
     assert plan is not None
     return plan
 
 
 def test_names_are_in_map_order() -> None:
-    plan = plan_of(BUSY)
+    plan = build_plan(BUSY)
     assert plan.segments == ("regular", "vip")
     assert plan.needs == ("cash", "advice")
     assert plan.touchpoints == ("door", "machine", "counter", "advice", "form")
@@ -35,17 +35,17 @@ def test_names_are_in_map_order() -> None:
 
 def test_rates_include_scale_and_weekday() -> None:
     data = changed(BUSY, {"arrivals.scale": 1.5, "arrivals.day_of_week": {"mon": 2, "sat": 0.5}})
-    assert plan_of(data).day.rates == (150, 240)
-    assert plan_of(data, SATURDAY).day.rates == (37.5, 60)
-    assert plan_of(data).day.rate_ticks == (to_ticks(540), to_ticks(630))
+    assert build_plan(data).day.rates == (150, 240)
+    assert build_plan(data, SATURDAY).day.rates == (37.5, 60)
+    assert build_plan(data).day.rate_ticks == (to_ticks(540), to_ticks(630))
 
 
 def test_weekday_without_hours_or_arrivals_is_closed() -> None:
     hours = {"mon": {"open": "09:00", "close": "12:00"}, "sat": {"open": "10:00", "close": "12:00"}}
     data = changed(BUSY, {"hours": hours, "arrivals.day_of_week": {"sat": 0}})
-    assert compile_plan(journey_of(data), MONDAY) is not None
-    assert compile_plan(journey_of(data), TUESDAY) is None
-    assert compile_plan(journey_of(data), SATURDAY) is None
+    assert compile_plan(make_journey(data), MONDAY) is not None
+    assert compile_plan(make_journey(data), TUESDAY) is None
+    assert compile_plan(make_journey(data), SATURDAY) is None
 
 
 def test_roster_is_clipped_to_opening_hours() -> None:
@@ -54,7 +54,7 @@ def test_roster_is_clipped_to_opening_hours() -> None:
         "tue": {"open": "09:00", "close": "12:00", "at_close": "leave"},
     }
     data = changed(BUSY, {"hours": hours})
-    monday, tuesday = plan_of(data).day, plan_of(data, TUESDAY).day
+    monday, tuesday = build_plan(data).day, build_plan(data, TUESDAY).day
     assert monday.rosters[2] == ServerSchedule((to_ticks(570), to_ticks(585)), (2, 3))
     assert tuesday.rosters[2] == ServerSchedule(tuple(to_ticks(m) for m in (540, 585, 660)), (2, 3, 2))
     assert (monday.serves_after_close, tuesday.serves_after_close) == (True, False)
@@ -62,7 +62,7 @@ def test_roster_is_clipped_to_opening_hours() -> None:
 
 
 def test_queues() -> None:
-    _, machine, counter, advice = plan_of(BUSY).queue_plans
+    _, machine, counter, advice = build_plan(BUSY).queue_plans
     assert (machine.capacity, machine.balk_length, machine.balk_probability) == (4, 3, 0.3)
     assert counter.balks_at_expected_wait
     assert counter.ranks[2] == (Rank(2, 0), Rank(2, 0), Rank(1, 0), Rank(1, 0))
@@ -72,14 +72,14 @@ def test_queues() -> None:
 
 
 def test_touchpoints() -> None:
-    door, machine, counter, advice, form = plan_of(BUSY).touchpoint_plans
+    door, machine, counter, advice, form = build_plan(BUSY).touchpoint_plans
     assert [point.queues for point in (door, machine, counter, advice, form)] == [(0,), (1,), (2,), (3,), ()]
     assert (machine.if_failed, machine.if_balked, machine.if_rejected) == (2, 2, 2)
     assert set(machine.route.targets[:, RENEGED_SITUATION, 0]) == {LEAVE}
 
 
 def test_queue_patience_overrides_segment_patience() -> None:
-    door, machine, _, advice, form = plan_of(BUSY).touchpoint_plans
+    door, machine, _, advice, form = build_plan(BUSY).touchpoint_plans
     assert door.patience == (None,) * 4
     assert [p is None for p in machine.patience] == [False, False, True, True]
     assert [None if p is None else p.family for p in advice.patience] == ["weibull"] * 4
@@ -100,7 +100,7 @@ def test_mean_service_is_weighted_by_expected_steps() -> None:
         },
     )
     # 25% take 8 + 2 min in two steps and the rest 4 min in one, giving 5.5 min over 1.25 steps.
-    assert plan_of(data).queue_plans[0].mean_service == to_ticks(5.5 / 1.25)
+    assert build_plan(data).queue_plans[0].mean_service == to_ticks(5.5 / 1.25)
 
 
 def test_mean_service_uses_recorded_arrivals() -> None:
@@ -110,7 +110,7 @@ def test_mean_service_uses_recorded_arrivals() -> None:
             "by_segment": {"a": {"constant": "8 min"}, "b": {"constant": "4 min"}}
         },
     )
-    journey = with_log(journey_of(data), [(600, "a", "any")] + [(601, "b", "any")] * 3)
+    journey = with_log(make_journey(data), [(600, "a", "any")] + [(601, "b", "any")] * 3)
     plan = compile_plan(journey, MONDAY)
     assert plan is not None
     assert plan.queue_plans[0].mean_service == to_ticks(5)
@@ -123,11 +123,11 @@ def test_mean_service_of_an_overflow_queue() -> None:
         touchpoints__counter__if_rejected="second",
         touchpoints__second={"stage": "T", "queue": "overflow", "service": {"constant": "7 min"}},
     )
-    assert plan_of(data).queue_plans[1].mean_service == to_ticks(7)
+    assert build_plan(data).queue_plans[1].mean_service == to_ticks(7)
 
 
 def test_shares_and_starts() -> None:
-    plan = plan_of(BUSY)
+    plan = build_plan(BUSY)
     assert plan.need_shares[0] == pytest.approx([0.7, 1.0])
     assert plan.segment_share.tolist() == [0.8, 0.2]
     assert np.array_equal(plan.start, [0, 0])
@@ -145,7 +145,7 @@ class TestRostersByDate:
         hours = {day: {"open": "09:00", "close": "11:00"} for day in ("mon", "tue")}
         service = {"constant": "10 min"}
         data = one_queue(staff__tellers__count=count, hours=hours, touchpoints__counter__service=service)
-        return journey_of(changed(data, {"arrivals.per_hour": 12}), folder)
+        return make_journey(changed(data, {"arrivals.per_hour": 12}), folder)
 
     def test_plan_uses_the_roster_of_the_date(self, tmp_path: Path) -> None:
         journey = self.dated(tmp_path)

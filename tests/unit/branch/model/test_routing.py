@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import MONDAY, changed, compile_plan, journey_of
+from tests.support.branch.days import MONDAY, changed, compile_plan, make_journey
 
 from journeysim.branch import LEAVE
 from journeysim.branch.model.routing import RENEGED_SITUATION
@@ -17,7 +17,7 @@ HUB, A, B, C = range(4)
 CLASSES = {("x", "cash"): 0, ("x", "loan"): 1, ("y", "cash"): 2, ("y", "loan"): 3}
 
 
-def route_of(rules: list[dict[str, Any]], **hub: Any) -> Any:
+def build_route(rules: list[dict[str, Any]], **hub: Any) -> Any:
     """Return the route of a hub with the given rules. All other touchpoints end the visit."""
     place = {"stage": "T", "service": {"constant": "1 min"}}
     # Make every touchpoint reachable.
@@ -32,7 +32,7 @@ def route_of(rules: list[dict[str, Any]], **hub: Any) -> Any:
         "queues": {"line": {}},
         "touchpoints": {**dict.fromkeys(NAMES, place), "hub": {**place, **hub}, "front": front},
     }
-    journey = journey_of(changed(data, {"touchpoints.hub.next": rules} if rules else {}))
+    journey = make_journey(changed(data, {"touchpoints.hub.next": rules} if rules else {}))
     plan = compile_plan(journey, MONDAY)
     assert plan is not None
     return plan.touchpoint_plans[HUB].route
@@ -47,24 +47,26 @@ def shares(route: Any, klass: tuple[str, str] = ("x", "cash"), situation: int = 
 
 
 def test_no_rules_mean_leave() -> None:
-    assert shares(route_of([])) == {LEAVE: 1}
+    assert shares(build_route([])) == {LEAVE: 1}
 
 
 def test_probability_applies_to_remaining_customers() -> None:
-    route = route_of([{"to": "a", "probability": 0.5}, {"to": "b", "probability": 0.4}, {"to": "c"}])
+    route = build_route([{"to": "a", "probability": 0.5}, {"to": "b", "probability": 0.4}, {"to": "c"}])
     assert shares(route) == pytest.approx({A: 0.5, B: 0.2, C: 0.3})
     rules = [{"to": name, "probability": 0.4} for name in ("a", "b", "c")]
-    route = route_of([*rules, {"to": "leave"}])
+    route = build_route([*rules, {"to": "leave"}])
     assert shares(route) == pytest.approx({A: 0.4, B: 0.24, C: 0.144, LEAVE: 0.216})
 
 
 def test_rule_can_split_between_targets() -> None:
-    route = route_of([{"to": {"a": 0.25, "leave": 0.75}, "probability": 0.8}, {"to": {"b": 0.5, "c": 0.5}}])
+    route = build_route(
+        [{"to": {"a": 0.25, "leave": 0.75}, "probability": 0.8}, {"to": {"b": 0.5, "c": 0.5}}]
+    )
     assert shares(route) == pytest.approx({A: 0.2, LEAVE: 0.6, B: 0.1, C: 0.1})
 
 
 def test_rule_applies_only_if_its_condition_holds() -> None:
-    route = route_of(
+    route = build_route(
         [
             {"to": "a", "when": {"segment": "y", "need": ["cash", "loan"]}},
             {"to": "b", "when": {"need": "loan"}, "probability": 0.5},
@@ -78,14 +80,14 @@ def test_rule_applies_only_if_its_condition_holds() -> None:
 
 
 def test_reneging_customers_are_routed_by_shares() -> None:
-    route = route_of([{"to": "c"}], queue="line", if_reneged={"a": 0.3, "leave": 0.7})
+    route = build_route([{"to": "c"}], queue="line", if_reneged={"a": 0.3, "leave": 0.7})
     assert shares(route, situation=RENEGED_SITUATION) == pytest.approx({A: 0.3, LEAVE: 0.7})
     assert shares(route) == {C: 1}
-    assert shares(route_of([{"to": "c"}]), situation=RENEGED_SITUATION) == {LEAVE: 1}
+    assert shares(build_route([{"to": "c"}]), situation=RENEGED_SITUATION) == {LEAVE: 1}
 
 
 def test_situations_distinguish_failures_and_waits() -> None:
-    route = route_of(
+    route = build_route(
         [
             {"to": "a", "when": {"waited_over": "10 min", "failed_before": True}},
             {"to": "b", "when": {"waited_over": "5 min"}},
@@ -105,7 +107,7 @@ def test_situations_distinguish_failures_and_waits() -> None:
 
 
 def test_failures_are_ignored_if_no_rule_uses_them() -> None:
-    route = route_of([{"to": "a", "when": {"waited_over": "5 min"}}, {"to": "leave"}])
+    route = build_route([{"to": "a", "when": {"waited_over": "5 min"}}, {"to": "leave"}])
     assert route.situations == 2
     assert (
         route.find_situation(has_failed=True, waited=0)
@@ -116,13 +118,13 @@ def test_failures_are_ignored_if_no_rule_uses_them() -> None:
 
 def test_last_share_absorbs_rounding_error() -> None:
     almost_one = np.array([np.nextafter(1.0, 0.0)])
-    route = route_of([{"to": {"a": 0.3333333, "b": 0.3333333, "c": 0.3333333}}])
+    route = build_route([{"to": {"a": 0.3333333, "b": 0.3333333, "c": 0.3333333}}])
     assert route.choose(almost_one, np.array([0]), 0).tolist() == [C]
-    route = route_of([{"to": {"a": 0.3333333, "b": 0.6666666, "c": 0}}])
+    route = build_route([{"to": {"a": 0.3333333, "b": 0.6666666, "c": 0}}])
     assert route.choose(almost_one, np.array([0]), 0).tolist() == [B]
 
 
 def test_zero_probability_target_is_never_chosen() -> None:
-    route = route_of([{"to": "a", "probability": 0}, {"to": {"b": 0, "c": 1}}])
+    route = build_route([{"to": "a", "probability": 0}, {"to": {"b": 0, "c": 1}}])
     assert route.choose(np.array([2.0**-53]), np.array([0]), 0).tolist() == [C]
     assert shares(route) == {C: 1}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.support.branch.days import batch_of, changed, journey_of, one_queue
+from tests.support.branch.days import changed, make_journey, one_queue, simulate_single_batch
 
 from journeysim.branch import GroupSum, ServerSchedule
 from journeysim.errors import InputError
@@ -20,7 +20,7 @@ DESK: dict[str, Any] = {
 
 
 def capacity(data: dict[str, Any], group: int = 0, days: int = DAYS) -> list[ServerSchedule]:
-    return [day[group] for day in batch_of(journey_of(data), days).draws.capacity]
+    return [day[group] for day in simulate_single_batch(make_journey(data), days).draws.capacity]
 
 
 def test_sickness_draws_are_common_across_options() -> None:
@@ -40,7 +40,9 @@ def test_sickness_draws_are_common_across_options() -> None:
 
 
 def test_sick_staff_are_paid() -> None:
-    batches = [batch_of(journey_of(one_queue(staff__tellers__sick=chance)), 10) for chance in (0, 0.5)]
+    batches = [
+        simulate_single_batch(make_journey(one_queue(staff__tellers__sick=chance)), 10) for chance in (0, 0.5)
+    ]
     well, ill = (batch.compute_totals(5).staff[0, GroupSum.ROSTERED_TICKS] for batch in batches)
     assert well == ill
 
@@ -54,4 +56,4 @@ def test_colleague_covers_if_a_whole_group_is_sick() -> None:
 
 def test_machines_cannot_be_sick() -> None:
     with pytest.raises(InputError, match="only staff can be off sick, found machine, hint: use breakdown"):
-        journey_of(one_queue(staff__tellers__kind="machine", staff__tellers__sick=0.05))
+        make_journey(one_queue(staff__tellers__kind="machine", staff__tellers__sick=0.05))

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue, with_log
+from tests.support.branch.days import BUSY, changed, make_journey, one_queue, simulate_single_batch, with_log
 
 from journeysim.branch import ArrivalArrays, hash_name
 from journeysim.units import TICKS_PER_MINUTE, to_ticks
@@ -20,7 +20,7 @@ def assert_in_order(arrivals: ArrivalArrays) -> None:
 
 
 def test_generated_arrivals_are_in_order_and_within_hours() -> None:
-    batch = batch_of(journey_of(BUSY), 50)
+    batch = simulate_single_batch(make_journey(BUSY), 50)
     arrivals = batch.arrivals
     assert_in_order(arrivals)
     assert arrivals.tick.min() >= batch.plan.day.opens
@@ -31,7 +31,7 @@ def test_generated_arrivals_are_in_order_and_within_hours() -> None:
 
 
 def test_draw_id_encodes_segment_hour_layer_and_index() -> None:
-    arrivals = batch_of(journey_of(BUSY), 50).arrivals
+    arrivals = simulate_single_batch(make_journey(BUSY), 50).arrivals
     assert np.unique(np.stack([arrivals.day, arrivals.order]), axis=1).shape[1] == arrivals.day.size
     assert np.array_equal(arrivals.order >> 32, arrivals.segment)
     low = arrivals.draw_id.low.astype(np.int64)
@@ -47,7 +47,7 @@ def test_draw_id_encodes_segment_hour_layer_and_index() -> None:
 
 
 def test_visit_ids_are_distinct_over_days_and_segments() -> None:
-    batch = batch_of(journey_of(BUSY), 50)
+    batch = simulate_single_batch(make_journey(BUSY), 50)
     ids = batch.arrivals.visit_id
     assert np.unique(ids).size == ids.size
     assert (ids >> 42 == np.array([day.number for day in batch.days])[batch.arrivals.day]).all()
@@ -57,18 +57,20 @@ def test_visit_ids_are_distinct_over_days_and_segments() -> None:
     "changes", [{"arrivals.per_hour": 0}, {"arrivals.scale": 0}, {"arrivals.per_hour": {"11:59": 0.0}}]
 )
 def test_no_demand_gives_no_arrivals(changes: dict[str, object]) -> None:
-    batch = batch_of(journey_of(changed(BUSY, changes)), 5)
+    batch = simulate_single_batch(make_journey(changed(BUSY, changes)), 5)
     assert batch.arrivals.tick.size == batch.steps.visit.size == 0
 
 
 def test_no_arrivals_before_the_first_rate() -> None:
-    arrivals = batch_of(journey_of(changed(BUSY, {"arrivals.per_hour": {"10:20": 60}})), 20).arrivals
+    arrivals = simulate_single_batch(
+        make_journey(changed(BUSY, {"arrivals.per_hour": {"10:20": 60}})), 20
+    ).arrivals
     assert arrivals.tick.min() >= to_ticks(620)
 
 
 def test_recorded_arrivals_match_the_log() -> None:
     rows = [(600.5, "vip", "cash"), (559.25, "regular", "advice"), (600.5, "regular", "cash")]
-    batch = batch_of(with_log(journey_of(BUSY), rows))
+    batch = simulate_single_batch(with_log(make_journey(BUSY), rows))
     arrivals = batch.arrivals
     assert (arrivals.tick / TICKS_PER_MINUTE).tolist() == [559.25, 600.5, 600.5]
     assert arrivals.order.tolist() == [1, 0, 2]
@@ -78,15 +80,15 @@ def test_recorded_arrivals_match_the_log() -> None:
 
 def test_recorded_arrivals_outside_the_hours_do_not_enter() -> None:
     rows = [(539.999, "vip", "cash"), (540, "vip", "cash"), (719.999, "vip", "cash"), (720, "vip", "cash")]
-    assert batch_of(with_log(journey_of(BUSY), rows)).arrivals.order.tolist() == [1, 2]
+    assert simulate_single_batch(with_log(make_journey(BUSY), rows)).arrivals.order.tolist() == [1, 2]
 
 
 def test_missing_log_columns_are_sampled_from_shares() -> None:
-    journey = with_log(journey_of(BUSY), [(540 + i / 100, "vip", "cash") for i in range(15_000)])
+    journey = with_log(make_journey(BUSY), [(540 + i / 100, "vip", "cash") for i in range(15_000)])
     log = journey.arrivals.recorded
     assert log is not None
     journey.arrivals._recorded = replace(log, segment=None, need=None)
-    arrivals = batch_of(journey).arrivals
+    arrivals = simulate_single_batch(journey).arrivals
     share = np.mean(arrivals.segment == 0)
     assert share == pytest.approx(0.8, abs=4 * (0.8 * 0.2 / 15_000) ** 0.5)
     for segment, cash in ((0, 0.7), (1, 0.4)):
@@ -94,13 +96,13 @@ def test_missing_log_columns_are_sampled_from_shares() -> None:
         assert np.mean(mine == 0) == pytest.approx(cash, abs=4 * (cash * (1 - cash) / mine.size) ** 0.5)
     # Recorded needs are used as they are, and segments are drawn from a separate stream.
     journey.arrivals._recorded = replace(log, segment=None)
-    with_need = batch_of(journey).arrivals
+    with_need = simulate_single_batch(journey).arrivals
     assert set(with_need.need) == {0}
     assert np.array_equal(with_need.segment, arrivals.segment)
 
 
 def test_log_rows_are_assigned_to_their_days() -> None:
-    journey = with_log(journey_of(one_queue()), [(600 + i, "all", "any") for i in range(6)])
+    journey = with_log(make_journey(one_queue()), [(600 + i, "all", "any") for i in range(6)])
     log = journey.arrivals.recorded
     assert log is not None
     journey.arrivals._recorded = replace(
@@ -108,6 +110,6 @@ def test_log_rows_are_assigned_to_their_days() -> None:
         dates=tuple(log.dates[0].replace(day=day) for day in (4, 5, 6)),
         day=np.array([2, 0, 2, 1, 0, 2]),
     )
-    batch = batch_of(journey, 3)
+    batch = simulate_single_batch(journey, 3)
     assert batch.arrivals.day.tolist() == [0, 0, 1, 2, 2, 2]
     assert batch.arrivals.order.tolist() == [1, 4, 3, 0, 2, 5]

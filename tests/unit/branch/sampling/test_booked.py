@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.branch.days import MONDAY, batch_of, changed, journey_of
+from tests.support.branch.days import MONDAY, changed, make_journey, simulate_single_batch
 from tests.support.branch.worked_days import counter
 
 from journeysim.branch import OUTCOMES, SimulatedDays, list_open_days, simulate_replication
@@ -22,7 +22,7 @@ def booked(
     (folder / "booked.csv").write_text("\n".join(["slot,date,segment,need", *lines]))
     data = counter(**({} if hours is None else {"hours": hours}))
     data["arrivals"] = {"appointments": {"file": "booked.csv", "time": "slot", **rule}}
-    return batch_of(journey_of(data, folder), days, engine=engine)
+    return simulate_single_batch(make_journey(data, folder), days, engine=engine)
 
 
 def minutes(batch: SimulatedDays) -> list[float]:
@@ -101,7 +101,7 @@ def test_patience_counts_from_the_appointment(tmp_path: Path, engine: str) -> No
         data = counter(**{f"segments__{name}__patience": {"constant": patience} for name in "abc"})
         rule = {"file": "booked.csv", "time": "slot", "lateness": late_by("-30 min")}
         data["arrivals"] = {"appointments": rule}
-        assert stays(batch_of(journey_of(data, tmp_path), engine=engine))[1][2] == outcome
+        assert stays(simulate_single_batch(make_journey(data, tmp_path), engine=engine))[1][2] == outcome
 
 
 def test_no_shows_do_not_arrive(tmp_path: Path) -> None:
@@ -146,7 +146,7 @@ def test_appointments_do_not_affect_walk_in_arrivals(tmp_path: Path) -> None:
     rule = {"file": "booked.csv", "time": "slot", "lateness": late_by("0 min", "3 min"), "no_show": 0.2}
     more = changed(data, {"arrivals.appointments": rule})
     tables = []
-    for journey in (journey_of(data), journey_of(more, tmp_path)):
+    for journey in (make_journey(data), make_journey(more, tmp_path)):
         days = list_open_days(journey, MONDAY, 20)
         result = simulate_replication(
             journey, days, seed=2, replication=0, target_wait_min=5, keep_steps=True

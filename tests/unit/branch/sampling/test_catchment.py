@@ -7,7 +7,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.branch.days import MONDAY, changed, journey_of
+from tests.support.branch.days import MONDAY, changed, make_journey
 from tests.support.market.small_markets import SMALL
 
 from journeysim.branch import ArrivalArrays, BranchCustomers, Catchment, RandomStreams, list_open_days
@@ -15,9 +15,9 @@ from journeysim.branch.sampling.catchment import DrawCache, PotentialVisits
 from journeysim.branch.simulate import split_into_batches
 from journeysim.units import to_minutes
 
-LUCK = RandomStreams(3, 1)
+STREAMS = RandomStreams(3, 1)
 PEOPLE = 600
-CROWD = Catchment("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
+CATCHMENT = Catchment("", np.arange(PEOPLE)[::-1].copy(), np.array([0, 400, PEOPLE]), np.array([2.0, 2.0]))
 """A catchment with twice as many people as the branch has customers. The first 200 are VIPs."""
 EVERYBODY = np.ones(PEOPLE, dtype=bool)
 
@@ -28,21 +28,21 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def prospects(folder: Path, memo: DrawCache, **changes: Any) -> PotentialVisits:
+def potential_visits(folder: Path, memo: DrawCache, **changes: Any) -> PotentialVisits:
     """Return the potential visits on 10 Mondays, each of which has 60 appointments."""
     booked = {"arrivals.appointments": {"file": "booked.csv", "time": "slot"}}
-    journey = journey_of(changed(SMALL, booked | changes), folder)
+    journey = make_journey(changed(SMALL, booked | changes), folder)
     days = [day for day in list_open_days(journey, MONDAY, 20) if day.date.weekday() == 0]
     ((plan, batch),) = split_into_batches(journey, days)
-    return CROWD.draw_potential_visits(plan, batch, LUCK, memo)
+    return CATCHMENT.draw_potential_visits(plan, batch, STREAMS, memo)
 
 
 def arrivals(possible: PotentialVisits, is_customer: np.ndarray[Any, Any]) -> ArrivalArrays:
-    return BranchCustomers(CROWD, is_customer).select_arrivals(possible, LUCK)
+    return BranchCustomers(CATCHMENT, is_customer).select_arrivals(possible, STREAMS)
 
 
 def test_only_customers_arrive(folder: Path) -> None:
-    possible = prospects(folder, DrawCache())
+    possible = potential_visits(folder, DrawCache())
     customers = np.arange(PEOPLE) % 2 == 0
     everybody, some = arrivals(possible, EVERYBODY), arrivals(possible, customers)
     assert customers[some.person].all()
@@ -55,12 +55,12 @@ def test_only_customers_arrive(folder: Path) -> None:
 
 
 def test_visits_are_in_order(folder: Path) -> None:
-    visits = arrivals(prospects(folder, DrawCache()), EVERYBODY)
+    visits = arrivals(potential_visits(folder, DrawCache()), EVERYBODY)
     assert np.array_equal(np.lexsort((visits.order, visits.tick, visits.day)), np.arange(visits.tick.size))
 
 
 def test_bookings_scale_with_customers_up_to_capacity(folder: Path) -> None:
-    possible = prospects(folder, DrawCache())
+    possible = potential_visits(folder, DrawCache())
     taken = [
         np.count_nonzero(arrivals(possible, np.arange(PEOPLE) % 20 < twentieths).order >> 32 == 510)
         for twentieths in (0, 5, 10, 20)
@@ -71,7 +71,7 @@ def test_bookings_scale_with_customers_up_to_capacity(folder: Path) -> None:
 
 
 def test_churn_affects_only_that_customers_visits(folder: Path) -> None:
-    possible = prospects(folder, DrawCache())
+    possible = potential_visits(folder, DrawCache())
     before = arrivals(possible, EVERYBODY)
     gone = before.person[before.order >> 32 == 510][0]
     after = arrivals(possible, np.arange(PEOPLE) != gone)
@@ -82,8 +82,8 @@ def test_churn_affects_only_that_customers_visits(folder: Path) -> None:
 
 def test_options_share_draws_unless_demand_differs(folder: Path) -> None:
     memo = DrawCache()
-    usual = prospects(folder, memo)
-    assert prospects(folder, memo, **{"staff.tellers.count": 3}) is usual
+    usual = potential_visits(folder, memo)
+    assert potential_visits(folder, memo, **{"staff.tellers.count": 3}) is usual
     for change in (
         {"arrivals.per_hour": 21},
         {
@@ -95,7 +95,7 @@ def test_options_share_draws_unless_demand_differs(folder: Path) -> None:
         {"queues.line.start_with": {"count": 2, "touchpoint": "counter"}},
         {"hours.close": "10:30"},
     ):
-        assert prospects(folder, memo, **change) is not usual
+        assert potential_visits(folder, memo, **change) is not usual
 
 
 def test_market_starts_with_the_recorded_arrivals(tmp_path: Path) -> None:
@@ -104,11 +104,11 @@ def test_market_starts_with_the_recorded_arrivals(tmp_path: Path) -> None:
     rows = "".join(f"{MONDAY} 09:{minute:02},regular,cash\n" for minute in minutes)
     (tmp_path / "log.csv").write_text(f"arrived,segment,need\n{rows}")
     log = {"file": "log.csv", "time": "arrived", "segment": "segment", "need": "need"}
-    journey = journey_of(SMALL | {"arrivals": {"from_log": log}}, tmp_path)
+    journey = make_journey(SMALL | {"arrivals": {"from_log": log}}, tmp_path)
     ((plan, batch),) = split_into_batches(journey, list_open_days(journey, MONDAY))
     customers = np.arange(PEOPLE) % 2 == 0
-    crowd = CROWD.with_recorded_customers(customers)
-    possible = crowd.draw_potential_visits(plan, batch, LUCK, DrawCache())
-    came = BranchCustomers(crowd, customers).select_arrivals(possible, LUCK)
+    crowd = CATCHMENT.with_recorded_customers(customers)
+    possible = crowd.draw_potential_visits(plan, batch, STREAMS, DrawCache())
+    came = BranchCustomers(crowd, customers).select_arrivals(possible, STREAMS)
     assert possible.arrivals.tick.size == 2 * len(minutes)
     assert to_minutes(came.tick).tolist() == [540 + minute for minute in minutes]

@@ -8,7 +8,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.branch.days import BUSY, batch_of, changed, journey_of, one_queue
+from tests.support.branch.days import BUSY, changed, make_journey, one_queue, simulate_single_batch
 
 from journeysim.branch import LEAVE, Draws, SimulatedDays, StepDraws
 from journeysim.units import MAX_DURATION_TICKS, NEVER, TICKS_PER_MINUTE, to_ticks
@@ -17,7 +17,7 @@ DOOR, MACHINE, COUNTER, ADVICE, FORM = range(5)
 
 
 def drawn(data: dict[str, Any], days: int = 5) -> tuple[SimulatedDays, Draws]:
-    batch = batch_of(journey_of(data), days)
+    batch = simulate_single_batch(make_journey(data), days)
     return batch, batch.draws
 
 

@@ -14,7 +14,7 @@ from journeysim.journey import Distribution
 @pytest.mark.parametrize("streams", [("wait", "wait"), ("wait", "other")])
 @pytest.mark.parametrize("people", [1, 256, 10_001])
 def test_bulk_durations_equal_individual_draws(people, streams):
-    table, luck = DurationTable(), RandomStreams(5, 2)
+    table, random_streams = DurationTable(), RandomStreams(5, 2)
     stream = {name: table.add_stream(name) for name in dict.fromkeys(streams)}
     shapes = {"median": "5 min", "sigma": 0.5}, {"median": "12 min", "sigma": 1.2}
     numbers = [
@@ -23,7 +23,12 @@ def test_bulk_durations_equal_individual_draws(people, streams):
     ]
     # Appending a customer without a duration forces the C library to draw each duration separately.
     number = np.append(np.resize(numbers, people), NO_DURATION)
-    who, keys = DrawId.of(np.arange(people + 1), 0, np.full(people + 1, 3)), table.make_keys(luck, [""])
-    separately = draw_table_minutes(table, number, keys, who, luck)
+    draw_ids, keys = (
+        DrawId.of(np.arange(people + 1), 0, np.full(people + 1, 3)),
+        table.make_keys(random_streams, [""]),
+    )
+    separately = draw_table_minutes(table, number, keys, draw_ids, random_streams)
     assert (separately[:-1] > 0).all()
-    assert_array_equal(draw_table_minutes(table, number[:-1], keys, who[:-1], luck), separately[:-1])
+    assert_array_equal(
+        draw_table_minutes(table, number[:-1], keys, draw_ids[:-1], random_streams), separately[:-1]
+    )

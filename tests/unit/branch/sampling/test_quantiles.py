@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 import pytest
 from scipy import stats
-from tests.support.branch.days import batch_of, journey_of, one_queue
+from tests.support.branch.days import make_journey, one_queue, simulate_single_batch
 
 from journeysim.journey import Distribution
 from journeysim.units import TICKS_PER_MINUTE, FloatArray
@@ -15,7 +15,7 @@ from journeysim.units import TICKS_PER_MINUTE, FloatArray
 
 def drawn(service: dict[str, Any]) -> tuple[FloatArray, FloatArray]:
     """Return the uniform draws of about 8,000 customers and their service times in minutes."""
-    draws = batch_of(journey_of(one_queue(touchpoints__counter__service=service)), 100).draws
+    draws = simulate_single_batch(make_journey(one_queue(touchpoints__counter__service=service)), 100).draws
     numbers = draws.streams.uniforms("service\0counter\0" + "0", draws.arrivals.draw_id)
     return numbers, draws.get_step_draws(0, 0).service / TICKS_PER_MINUTE
 

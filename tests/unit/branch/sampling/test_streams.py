@@ -14,7 +14,7 @@ from journeysim.branch import DrawId, RandomStreams, hash_name
 ALL_ONES = 0xFFFFFFFF
 
 
-def address(size: int, day: int = 0, high: int = 0) -> DrawId:
+def make_draw_ids(size: int, day: int = 0, high: int = 0) -> DrawId:
     ones = np.ones(size, dtype=np.uint32)
     return DrawId(np.arange(size, dtype=np.uint32), np.uint32(high) * ones, np.uint32(day) * ones)
 
@@ -39,7 +39,7 @@ def test_philox_matches_known_answers(counter: list[int], key: list[int], words:
 
 
 def test_numbers_lie_strictly_between_0_and_1() -> None:
-    u = RandomStreams(0, 0).uniforms("any", address(1_000_000))
+    u = RandomStreams(0, 0).uniforms("any", make_draw_ids(1_000_000))
     assert u.min() > 0
     assert u.max() < 1
     # These are the extreme values that 52 bits can produce.
@@ -49,7 +49,7 @@ def test_numbers_lie_strictly_between_0_and_1() -> None:
 
 @pytest.mark.parametrize("stream", ["service\0counter\0000", "arrivals/time", "排队"])
 def test_numbers_are_uniform(stream: str) -> None:
-    u = RandomStreams(3, 1).uniforms(stream, address(200_000))
+    u = RandomStreams(3, 1).uniforms(stream, make_draw_ids(200_000))
     assert stats.kstest(u, "uniform").pvalue > 0.001
     # The low-order bits are uniform too.
     assert stats.kstest(np.modf(u * 2.0**40)[0], "uniform").pvalue > 0.001
@@ -58,16 +58,16 @@ def test_numbers_are_uniform(stream: str) -> None:
 def test_adjacent_draws_are_independent() -> None:
     """Check adjacent streams, days, replications, seeds and customers."""
     size = 100_000
-    who = address(size)
+    draw_ids = make_draw_ids(size)
     columns = {
-        "person": RandomStreams(1, 0).uniforms("a", who),
-        "next person": np.roll(RandomStreams(1, 0).uniforms("a", who), 1),
-        "other stream": RandomStreams(1, 0).uniforms("b", who),
-        "next occurrence": RandomStreams(1, 0).uniforms("a\0001", who),
-        "next day": RandomStreams(1, 0).uniforms("a", address(size, day=1)),
-        "next replication": RandomStreams(1, 1).uniforms("a", who),
-        "next seed": RandomStreams(2, 0).uniforms("a", who),
-        "other segment": RandomStreams(1, 0).uniforms("a", address(size, high=1)),
+        "person": RandomStreams(1, 0).uniforms("a", draw_ids),
+        "next person": np.roll(RandomStreams(1, 0).uniforms("a", draw_ids), 1),
+        "other stream": RandomStreams(1, 0).uniforms("b", draw_ids),
+        "next occurrence": RandomStreams(1, 0).uniforms("a\0001", draw_ids),
+        "next day": RandomStreams(1, 0).uniforms("a", make_draw_ids(size, day=1)),
+        "next replication": RandomStreams(1, 1).uniforms("a", draw_ids),
+        "next seed": RandomStreams(2, 0).uniforms("a", draw_ids),
+        "other segment": RandomStreams(1, 0).uniforms("a", make_draw_ids(size, high=1)),
     }
     for (name, x), (other_name, y) in itertools.combinations(columns.items(), 2):
         assert abs(np.corrcoef(x, y)[0, 1]) < 4.5 / np.sqrt(size), (name, other_name)
@@ -76,23 +76,27 @@ def test_adjacent_draws_are_independent() -> None:
 
 
 def test_number_depends_only_on_its_draw_id() -> None:
-    luck = RandomStreams(5, 2)
-    everybody = luck.uniforms("any", address(1000, day=3))
+    streams = RandomStreams(5, 2)
+    everybody = streams.uniforms("any", make_draw_ids(1000, day=3))
     some = np.array([999, 3, 3, 17])
-    chosen = DrawId(*(getattr(address(1000, day=3), name)[some] for name in ("low", "high", "day")))
-    assert np.array_equal(luck.uniforms("any", chosen), everybody[some])
-    assert luck.uniforms("any", address(0)).size == 0
+    chosen = DrawId(*(getattr(make_draw_ids(1000, day=3), name)[some] for name in ("low", "high", "day")))
+    assert np.array_equal(streams.uniforms("any", chosen), everybody[some])
+    assert streams.uniforms("any", make_draw_ids(0)).size == 0
 
 
 def test_seed_and_name_concatenations_do_not_collide() -> None:
-    assert RandomStreams(1, 0).uniforms("1", address(1)) != RandomStreams(11, 0).uniforms("", address(1))
-    assert RandomStreams(2**70, 0).uniforms("1", address(1)) != RandomStreams(0, 0).uniforms("1", address(1))
+    assert RandomStreams(1, 0).uniforms("1", make_draw_ids(1)) != RandomStreams(11, 0).uniforms(
+        "", make_draw_ids(1)
+    )
+    assert RandomStreams(2**70, 0).uniforms("1", make_draw_ids(1)) != RandomStreams(0, 0).uniforms(
+        "1", make_draw_ids(1)
+    )
 
 
 def test_pairs_are_independent() -> None:
-    luck, everybody = RandomStreams(5, 2), address(20_000)
-    first, second = luck.pairs("a", everybody)
-    assert np.array_equal(first, luck.uniforms("a", everybody))
+    streams, everybody = RandomStreams(5, 2), make_draw_ids(20_000)
+    first, second = streams.pairs("a", everybody)
+    assert np.array_equal(first, streams.uniforms("a", everybody))
     assert ((second > 0) & (second < 1)).all()
     assert stats.kstest(second, "uniform").pvalue > 0.001
     assert abs(np.corrcoef(first, second)[0, 1]) < 4 / np.sqrt(20_000)
@@ -100,7 +104,9 @@ def test_pairs_are_independent() -> None:
 
 def test_draws_of_a_seed_are_frozen() -> None:
     """If these values change, so does every stored result: increment RESULTS and update results.md."""
-    u = RandomStreams(7, 3).uniforms("service\0counter\0000", address(3, day=2, high=hash_name("regular")))
+    u = RandomStreams(7, 3).uniforms(
+        "service\0counter\0000", make_draw_ids(3, day=2, high=hash_name("regular"))
+    )
     assert u.tolist() == FROZEN
     assert hash_name("regular") == FROZEN_TAG
 

@@ -20,31 +20,31 @@ NEEDS = ["cash", "cards", "advice"]
 Rule = Callable[[pl.DataFrame], pl.Expr]
 
 
-def a_branch(seed: int, days: int = 112) -> pl.DataFrame:
+def generate_tickets(seed: int, days: int = 112) -> pl.DataFrame:
     """Generate tickets of a stable branch, with 1 week of sickness and 2 weeks of leave per employee."""
-    luck = np.random.default_rng(seed)
-    per_hour, people = luck.choice([7, 15, 30]), int(luck.integers(2, 6))
+    rng = np.random.default_rng(seed)
+    per_hour, people = rng.choice([7, 15, 30]), int(rng.integers(2, 6))
     away = {
         (person, FIRST + timedelta(days=int(start) + day))
         for person in range(people)
-        for start, length in ((luck.integers(0, days), 5), (luck.integers(0, days), 14))
+        for start, length in ((rng.integers(0, days), 5), (rng.integers(0, days), 14))
         for day in range(length)
     }
     tables = []
     for day in (FIRST + timedelta(days=number) for number in range(days)):
         hours = (8, 8, 8, 8, 8, 3, 0)[day.weekday()]
-        if hours == 0 or luck.random() < 0.02:
+        if hours == 0 or rng.random() < 0.02:
             continue
-        came = luck.poisson(per_hour * hours * luck.lognormal(0, 0.1))
+        came = rng.poisson(per_hour * hours * rng.lognormal(0, 0.1))
         there = [person for person in range(people) if (person, day) not in away] or [0]
         opens = datetime.combine(day, time(9))
         tables.append(
             pl.DataFrame(
                 {
                     "date": [day] * came,
-                    "arrived": [opens + timedelta(hours=at) for at in luck.uniform(0, hours, came).tolist()],
-                    "need": luck.choice(NEEDS, came, p=[0.5, 0.35, 0.15]),
-                    "server": [f"P{one}" for one in luck.choice(there, came)],
+                    "arrived": [opens + timedelta(hours=at) for at in rng.uniform(0, hours, came).tolist()],
+                    "need": rng.choice(NEEDS, came, p=[0.5, 0.35, 0.15]),
+                    "server": [f"P{one}" for one in rng.choice(there, came)],
                 },
                 schema_overrides={"arrived": pl.Datetime("us")},
             )
@@ -52,7 +52,7 @@ def a_branch(seed: int, days: int = 112) -> pl.DataFrame:
     return pl.concat(tables).with_columns(served=pl.lit(value=True)).sort("arrived")
 
 
-def after_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:
+def drop_from_may(tickets: pl.DataFrame, gone: pl.Expr) -> pl.DataFrame:
     """Remove the tickets from 4 May onwards that match `gone`."""
     return tickets.filter(~((pl.col("date") >= SINCE) & gone))
 
@@ -75,7 +75,7 @@ CHANGES = [
 
 @pytest.mark.parametrize(("gone", "what", "weekday", "values", "text"), CHANGES)
 def test_change_is_detected_and_dated(gone, what, weekday, values, text):
-    tickets = after_may(a_branch(11), gone)
+    tickets = drop_from_may(generate_tickets(11), gone)
     (change,) = detect_changes(tickets)
     assert (change.what, change.weekday, change.text) == (what, weekday, text)
     assert SINCE <= change.since <= SINCE + timedelta(days=7)
@@ -84,17 +84,21 @@ def test_change_is_detected_and_dated(gone, what, weekday, values, text):
 
 
 def test_extended_opening_hours_are_detected():
-    (change,) = detect_changes(a_branch(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
+    (change,) = detect_changes(generate_tickets(11).filter((pl.col("date") >= SINCE) | (hour < 15)))
     assert (change.text, change.since) == ("customers arrive until 17:00", SINCE)
 
 
 @pytest.mark.slow
 def test_stable_branch_has_no_change_points():
-    told = [change for seed in range(40) for change in detect_changes(a_branch(seed, 112 + 4 * seed))]
-    assert len(told) <= 1, [change.text for change in told]
+    changes = [
+        change for seed in range(40) for change in detect_changes(generate_tickets(seed, 112 + 4 * seed))
+    ]
+    assert len(changes) <= 1, [change.text for change in changes]
 
 
 def test_one_week_after_a_change_is_too_short_for_a_stable_period():
-    tickets = after_may(a_branch(11), hour >= 15).filter(pl.col("date") < SINCE + timedelta(days=7))
+    tickets = drop_from_may(generate_tickets(11), hour >= 15).filter(
+        pl.col("date") < SINCE + timedelta(days=7)
+    )
     (change,) = detect_changes(tickets)
     assert find_stable_period_start([change.since], tickets["date"]) is None

@@ -191,7 +191,7 @@ def test_invalid_need_names_are_replaced_by_similar_valid_ones(tmp_path):
     assert predict_days(made.usual_day, [path], replications=1).came.sum() > 100
 
 
-def two_kinds(column, first, second):
+def generate_two_ticket_types(column, first, second):
     """Generate two types of ticket, each with dedicated servers."""
     one, other = tickets(5, 20, ((9, 2),)), tickets(5, 20, ((9, 2),), seed=2)
     other = other.with_columns(server=pl.lit("other ") + pl.col("server"))
@@ -202,7 +202,7 @@ def two_kinds(column, first, second):
 
 
 def test_needs_with_the_same_servers_share_a_queue():
-    apart = fit_branch(two_kinds("need", "cash", "advice"))
+    apart = fit_branch(generate_two_ticket_types("need", "cash", "advice"))
     assert sorted(apart.groups.values()) == [("advice line",), ("cash line",)]
     turns = pl.Series(["cash", "advice", "cash"] * 1000)
     together = tickets(5, 20, ((9, 2),))
@@ -224,7 +224,7 @@ def test_few_abandonments_give_exponential_patience():
 
 
 def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
-    both = two_kinds("need", "cash", "advice")
+    both = generate_two_ticket_types("need", "cash", "advice")
     patient = fit_branch(both.filter(pl.col("served") | (pl.col("need") == "cash")))
     assert fit_branch(both).never_reneges == frozenset()
     journey = load_journey(write_map(tmp_path / "map.yaml", patient, ["log"]))
@@ -235,9 +235,9 @@ def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
 
 
 def test_needs_beyond_the_limit_are_pooled(tmp_path):
-    luck = np.random.default_rng(1)
+    rng = np.random.default_rng(1)
     log = tickets(10, 25, ((9, 2),))
-    services = pl.Series("service", [f"service {number:.0f}" for number in luck.exponential(20, log.height)])
+    services = pl.Series("service", [f"service {number:.0f}" for number in rng.exponential(20, log.height)])
     assert services.n_unique() > 70
     log = log.select("arrived", "started", "ended", "left", "server", services)
     log.write_csv(tmp_path / "tickets.csv")

@@ -14,10 +14,10 @@ from journeysim.calibration.estimation.likelihoods import (
 @pytest.mark.parametrize(
     ("family", "drawn"),
     [
-        ("exponential", lambda luck: luck.exponential(300, 4000)),
-        ("lognormal", lambda luck: luck.lognormal(5, 0.6, 4000)),
-        ("gamma", lambda luck: luck.gamma(2, 150, 4000)),
-        ("weibull", lambda luck: 300 * luck.weibull(3, 4000)),
+        ("exponential", lambda rng: rng.exponential(300, 4000)),
+        ("lognormal", lambda rng: rng.lognormal(5, 0.6, 4000)),
+        ("gamma", lambda rng: rng.gamma(2, 150, 4000)),
+        ("weibull", lambda rng: 300 * rng.weibull(3, 4000)),
     ],
 )
 def test_generating_distribution_family_is_identified(family, drawn):
@@ -28,8 +28,8 @@ def test_generating_distribution_family_is_identified(family, drawn):
 
 
 def test_patience_is_recovered_from_censored_waits():
-    luck = np.random.default_rng(2)
-    patience, offered = luck.weibull(1.5, 6000) * 600, luck.exponential(300, 6000)
+    rng = np.random.default_rng(2)
+    patience, offered = rng.weibull(1.5, 6000) * 600, rng.exponential(300, 6000)
     found = fit_patience(np.minimum(patience, offered), patience < offered)
     assert found.fitted.family == "weibull"
     assert found.fitted.shape.holds(1.5)
@@ -37,8 +37,8 @@ def test_patience_is_recovered_from_censored_waits():
 
 
 def test_empirical_curve_is_used_when_no_family_fits():
-    luck = np.random.default_rng(5)
-    patience = np.where(luck.random(6000) < 0.4, luck.normal(60, 3, 6000), 600.0)
+    rng = np.random.default_rng(5)
+    patience = np.where(rng.random(6000) < 0.4, rng.normal(60, 3, 6000), 600.0)
     found = fit_patience(patience, np.ones(6000, bool))
     assert found.fitted is None
     assert np.mean(found.curve_s < 100) == pytest.approx(0.4, abs=0.03)

@@ -18,14 +18,14 @@ SLOWER = 1.4
 @pytest.fixture(scope="module")
 def tickets() -> pl.DataFrame:
     """Generate 20 days at three desks, where services at desk C take 40% longer."""
-    luck, rows = np.random.default_rng(7), []
+    rng, rows = np.random.default_rng(7), []
     for number in range(20):
         opening = datetime(2027, 3, 1, 9) + timedelta(days=number // 5 * 7 + number % 5)  # noqa: DTZ001
         arrived, free = 0.0, dict.fromkeys("ABC", 0.0)
-        while (arrived := arrived + luck.exponential(150)) < 8 * 3600:
+        while (arrived := arrived + rng.exponential(150)) < 8 * 3600:
             server = min(free, key=free.__getitem__)
             started = max(arrived, free[server])
-            free[server] = started + luck.gamma(4, 75) * (SLOWER if server == "C" else 1)
+            free[server] = started + rng.gamma(4, 75) * (SLOWER if server == "C" else 1)
             moments = [opening + timedelta(seconds=round(at)) for at in (arrived, started, free[server])]
             rows.append([*moments, server])
     return pl.DataFrame(rows, schema=["arrived", "started", "ended", "counter"], orient="row")
@@ -56,12 +56,12 @@ def test_slower_servers_get_their_own_group_only_on_request(log, tmp_path):
 
 
 def test_random_speed_differences_are_not_reported(tickets):
-    luck = np.random.default_rng(1)
+    rng = np.random.default_rng(1)
     steps = tickets.select(
         date=pl.col("arrived").dt.date(),
         need=pl.lit("any"),
         server="counter",
-        service_s=pl.Series(luck.gamma(4, 75, tickets.height)),
+        service_s=pl.Series(rng.gamma(4, 75, tickets.height)),
     )
     assert not compare_server_speeds(steps).slower
 
@@ -69,15 +69,15 @@ def test_random_speed_differences_are_not_reported(tickets):
 @pytest.mark.parametrize(("slow", "factor"), [(set(), 1.0), ({"teller 2"}, 1.5), ({"adviser 2"}, 1.5)])
 def test_server_speed_is_compared_within_each_touchpoint(slow, factor):
     """Advisers take twice as long as tellers for the same need because they perform a different step."""
-    luck, count = np.random.default_rng(3), 4000
-    place = pl.Series(luck.choice(["counter", "desk"], count, p=[0.8, 0.2]))
-    steps = pl.DataFrame({"place": place, "number": luck.integers(1, 3, count)}).with_columns(
+    rng, count = np.random.default_rng(3), 4000
+    place = pl.Series(rng.choice(["counter", "desk"], count, p=[0.8, 0.2]))
+    steps = pl.DataFrame({"place": place, "number": rng.integers(1, 3, count)}).with_columns(
         date=pl.lit(datetime(2027, 3, 1).date()),  # noqa: DTZ001
         need=pl.lit("cash"),
         server=pl.format(
             "{} {}", pl.col("place").replace({"counter": "teller", "desk": "adviser"}), "number"
         ),
-        service_s=pl.Series(luck.gamma(4, 75, count)) * pl.when(place == "desk").then(2.0).otherwise(1.0),
+        service_s=pl.Series(rng.gamma(4, 75, count)) * pl.when(place == "desk").then(2.0).otherwise(1.0),
     )
     of_slow = pl.when(pl.col("server").is_in(list(slow))).then(factor).otherwise(1.0)
     found = compare_server_speeds(steps.with_columns(pl.col("service_s") * of_slow))

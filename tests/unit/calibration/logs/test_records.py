@@ -22,7 +22,7 @@ TIMES = (2, 3, 4)
 Rows = list[list[Any]]
 
 
-def forty(first: datetime = datetime(2027, 3, 1, 9, 0, 58)) -> Rows:  # noqa: DTZ001 (the branch's own clock)
+def make_tickets(first: datetime = datetime(2027, 3, 1, 9, 0, 58)) -> Rows:  # noqa: DTZ001 (the branch's own clock)
     """Generate 40 tickets with distinct times, at two desks over two days."""
     rows: Rows = []
     free = [first, first]
@@ -61,7 +61,7 @@ def rules(log: Log) -> dict[str, int]:
     return {found.rule: found.rows for found in log.quality}
 
 
-def refusal(*args: Any, **more: Any) -> str:
+def error_message(*args: Any, **more: Any) -> str:
     with pytest.raises(InputError) as caught:
         read_log(*args, **more)
     return str(caught.value)
@@ -69,7 +69,7 @@ def refusal(*args: Any, **more: Any) -> str:
 
 @pytest.fixture
 def clean(tmp_path: Path) -> pl.DataFrame:
-    log = read_log([write(tmp_path / "clean.csv", forty())])
+    log = read_log([write(tmp_path / "clean.csv", make_tickets())])
     assert log.quality == ()
     return log.tickets
 
@@ -79,10 +79,10 @@ def test_clean_log_is_read_unchanged(clean: pl.DataFrame) -> None:
     assert clean["served"].all()
     assert clean["usual_day"].all()
     assert clean["date"].unique().sort().to_list() == [date(2027, 3, 1), date(2027, 3, 2)]
-    expected = [(row[3] - row[2]).total_seconds() for row in forty()]
+    expected = [(row[3] - row[2]).total_seconds() for row in make_tickets()]
     assert clean["wait_s"].to_list() == expected
     assert max(expected) > 60
-    assert clean["service_s"].to_list() == [(row[4] - row[3]).total_seconds() for row in forty()]
+    assert clean["service_s"].to_list() == [(row[4] - row[3]).total_seconds() for row in make_tickets()]
     assert clean["server"].unique().sort().to_list() == ["desk 1", "desk 2"]
 
 
@@ -134,7 +134,7 @@ def _epoch(moment: datetime) -> str:
 def test_all_common_formats_give_the_same_tickets(
     tmp_path: Path, clean: pl.DataFrame, form: Any, more: dict[str, Any], said: str
 ) -> None:
-    log = read(tmp_path, forty(), form, **more)
+    log = read(tmp_path, make_tickets(), form, **more)
     assert log.tickets.equals(clean)
     assert said in "\n".join(log.reading)
 
@@ -150,7 +150,7 @@ def test_chinese_noon_marker_covers_both_sides_of_twelve(tmp_path: Path) -> None
     rows = [
         [*row[:2], *(at + timedelta(hours=hours, days=hours) for at in row[2:5]), row[5]]
         for hours in range(0, 14, 2)
-        for row in forty()
+        for row in make_tickets()
     ]
     expected = read(tmp_path, rows).tickets
     assert expected["arrived"].dt.hour().n_unique() > 6
@@ -161,28 +161,28 @@ def test_excel_and_parquet_give_the_same_tickets(tmp_path: Path, clean: pl.DataF
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         sheet = book.add_worksheet("Export")
         sheet.write_row(0, 0, ["Branch 12, March"])
-        for number, row in enumerate([HEAD, *forty()]):
+        for number, row in enumerate([HEAD, *make_tickets()]):
             sheet.write_row(number + 2, 0, row)
     assert read_log([tmp_path / "log.xlsx"]).tickets.equals(clean)
-    frame = pl.DataFrame(forty(), schema=HEAD, orient="row")
+    frame = pl.DataFrame(make_tickets(), schema=HEAD, orient="row")
     frame.with_columns(pl.col("need", "counter").cast(pl.Categorical)).write_parquet(tmp_path / "log.parquet")
     assert read_log([tmp_path / "log.parquet"]).tickets.equals(clean)
 
 
 def test_log_can_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
     """Polars and pandas frames are accepted, with datetime or text columns or a named index."""
-    frame = pl.DataFrame(forty(), schema=HEAD, orient="row")
-    texts = pd.read_csv(write(tmp_path / "log.csv", forty()))
+    frame = pl.DataFrame(make_tickets(), schema=HEAD, orient="row")
+    texts = pd.read_csv(write(tmp_path / "log.csv", make_tickets()))
     mixed = frame.to_pandas().assign(counter=[1, *frame["counter"][1:]], remark=None)
     for log in (frame, frame.to_pandas(), frame.to_pandas().set_index("arrived"), texts):
         assert read_log(log).tickets.equals(clean)
     assert read_log(mixed).tickets["server"].to_list() == ["1", *clean["server"][1:]]
     assert read_log(frame).reading[0] == "DataFrame: 40 rows"
-    assert "--place: no column seems to hold the branch" in refusal(frame, place="North")
+    assert "--place: no column seems to hold the branch" in error_message(frame, place="North")
 
 
 def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = forty()
+    rows = make_tickets()
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         for name, part in (("March", rows[:25]), ("April", rows[25:]), ("Next", [])):
             sheet = book.add_worksheet(name)
@@ -202,17 +202,17 @@ def test_header_can_span_two_rows(tmp_path: Path, clean: pl.DataFrame, ending: s
     ]
     path = tmp_path / f"log.{ending}"
     if ending == "csv":
-        write(path, [heads[1], *forty()], head=heads[0])
+        write(path, [heads[1], *make_tickets()], head=heads[0])
     else:
         with Workbook(path, {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
             sheet = book.add_worksheet()
-            for number, row in enumerate([*heads, *forty()]):
+            for number, row in enumerate([*heads, *make_tickets()]):
                 sheet.write_row(number, 0, row)
     assert read_log(path).tickets.equals(clean)
 
 
 def test_sheets_can_differ_in_extra_columns_and_header_case(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = forty()
+    rows = make_tickets()
     with Workbook(tmp_path / "log.xlsx", {"default_date_format": "yyyy-mm-dd hh:mm:ss"}) as book:
         april = [*map(str.upper, HEAD[:-1]), f"{HEAD[-1]} ", "remark"]
         for name, head, part in (("March", HEAD, rows[:15]), ("April", april, rows[15:])):
@@ -242,7 +242,7 @@ XML = """\
 def test_text_html_and_xml_files_can_have_an_xls_extension(
     tmp_path: Path, clean: pl.DataFrame, form: str, between: str, row: str
 ) -> None:
-    rows = [[str(cell) for cell in cells] for cells in forty()]
+    rows = [[str(cell) for cell in cells] for cells in make_tickets()]
     body = [row.format(*cells) if row.count("{}") > 1 else row.format(between.join(cells)) for cells in rows]
     (tmp_path / "log.xls").write_text(form.format(between.join(HEAD), "".join(body)), encoding="utf-8")
     assert read_log([tmp_path / "log.xls"]).tickets.equals(clean)
@@ -259,47 +259,49 @@ def test_column_names_are_recognised_in_other_languages_or_assigned(
         ["Ticket No.", "Service Type", "Arrival Time", "CalledAt", "finish_time", "Teller"],
     ):
         head = [name.replace("finish_time", "End Time") for name in head]
-        assert read(tmp_path, forty(), head=head).tickets.equals(clean)
-    odd = write(tmp_path / "odd.csv", [row[:4] for row in forty()], head=["a", "b", "c", "d"])
-    message = refusal([odd])
+        assert read(tmp_path, make_tickets(), head=head).tickets.equals(clean)
+    odd = write(tmp_path / "odd.csv", [row[:4] for row in make_tickets()], head=["a", "b", "c", "d"])
+    message = error_message([odd])
     assert "no column seems to hold the arrival time, found columns a, b, c" in message
     assert "the values suggest --column arrived=c --column ended=d" in message
-    odd = write(tmp_path / "odd.csv", forty(), head=["a", "b", "c", "d", "e", "f"])
+    odd = write(tmp_path / "odd.csv", make_tickets(), head=["a", "b", "c", "d", "e", "f"])
     named = dict(zip(("id", "need", "arrived", "started", "ended", "server"), "abcdef", strict=True))
     assert read_log([odd], columns=named).tickets.equals(clean)
 
 
 def test_ambiguous_date_order_is_never_guessed(tmp_path: Path, clean: pl.DataFrame) -> None:
-    log = write(tmp_path / "log.csv", forty(), "%d/%m/%Y %H:%M:%S")
-    message = refusal([log])
+    log = write(tmp_path / "log.csv", make_tickets(), "%d/%m/%Y %H:%M:%S")
+    message = error_message([log])
     assert "arrived: the order of day and month is ambiguous, found 01/03/2027 09:00:58" in message
     assert "add --date-order dmy if" in message
     assert read_log([log], date_order="dmy").tickets.equals(clean)
-    assert "found Mon 01/03/2027" in refusal([write(tmp_path / "days.csv", forty(), "%a %d/%m/%Y %H:%M:%S")])
+    assert "found Mon 01/03/2027" in error_message(
+        [write(tmp_path / "days.csv", make_tickets(), "%a %d/%m/%Y %H:%M:%S")]
+    )
     # Another file from the same machine can contain an unambiguous date.
-    later = write(tmp_path / "later.csv", forty(datetime(2027, 3, 13, 9)), "%d/%m/%Y %H:%M:%S")  # noqa: DTZ001
+    later = write(tmp_path / "later.csv", make_tickets(datetime(2027, 3, 13, 9)), "%d/%m/%Y %H:%M:%S")  # noqa: DTZ001
     assert read_log([log, later]).tickets.head(40).equals(clean)
-    assert "omit the date order" in refusal([later], date_order="mdy")
+    assert "omit the date order" in error_message([later], date_order="mdy")
 
 
 def test_date_order_is_inferred_from_another_column(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = forty()
+    rows = make_tickets()
     for row in rows:
         row[2] = row[2].strftime("%d/%m/%Y %H:%M:%S")
     assert read(tmp_path, rows).tickets.equals(clean)
-    for row, right in zip(rows[20:], forty()[20:], strict=True):
+    for row, right in zip(rows[20:], make_tickets()[20:], strict=True):
         row[2] = right[2].strftime("%m/%d/%Y %H:%M:%S")
-    message = refusal([write(tmp_path / "log.csv", rows)])
+    message = error_message([write(tmp_path / "log.csv", rows)])
     assert "some dates have the day first and others the month first" in message
     assert "ask for a new export" in message
 
 
 def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = [[*row, row[2].strftime("%d%m%Y")] for row in forty()]
+    rows = [[*row, row[2].strftime("%d%m%Y")] for row in make_tickets()]
     for row in rows:
         row[2:5] = [str(int(moment.strftime("%H%M"))) for moment in row[2:5]]
     log = write(tmp_path / "log.csv", rows, head=[*HEAD, "day"])
-    assert "--date-order dmy" in refusal([log])
+    assert "--date-order dmy" in error_message([log])
     read = read_log([log], date_order="dmy")
     assert read.tickets["arrived"].equals(clean["arrived"].dt.truncate("1m"))
     assert rules(read) == {"times recorded in whole minutes": 40}
@@ -309,13 +311,13 @@ def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.
 def test_times_of_day_without_colons(
     tmp_path: Path, clean: pl.DataFrame, form: str, *, is_whole: bool
 ) -> None:
-    rows = [[*row, row[2].strftime("%d.%m.%Y")] for row in forty()]
+    rows = [[*row, row[2].strftime("%d.%m.%Y")] for row in make_tickets()]
     arrived = read(tmp_path, rows, form, head=[*HEAD, "day"]).tickets["arrived"]
     assert arrived.equals(clean["arrived"].dt.truncate("1m") if is_whole else clean["arrived"])
 
 
 def test_coarse_time_resolution_is_reported(tmp_path: Path) -> None:
-    rows = forty(datetime(2027, 3, 1, 9))  # noqa: DTZ001
+    rows = make_tickets(datetime(2027, 3, 1, 9))  # noqa: DTZ001
     for row in rows:
         row[2:5] = [moment.replace(second=moment.second // 30 * 30) for moment in row[2:5]]
     assert rules(read(tmp_path, rows)) == {"times recorded in steps of 30 s": 40}
@@ -323,7 +325,7 @@ def test_coarse_time_resolution_is_reported(tmp_path: Path) -> None:
 
 def test_a_time_past_midnight_belongs_to_the_next_day(tmp_path: Path) -> None:
     evening = datetime(2027, 3, 1, 23, 25, 5)  # noqa: DTZ001
-    rows = [[*row, row[2].date()] for row in forty(evening) if row[2].hour == 23]
+    rows = [[*row, row[2].date()] for row in make_tickets(evening) if row[2].hour == 23]
     expected = [(row[4] - row[3]).total_seconds() for row in rows]
     late = sum(row[4].date() > row[2].date() for row in rows)
     assert late > 0
@@ -382,7 +384,7 @@ def _fault(number: int, **cells: Any) -> Callable[[Rows], None]:
 def test_each_fault_is_reported_with_count_and_example(
     tmp_path: Path, clean: pl.DataFrame, change: Callable[[Rows], None], rule: str, rows: int, left: int
 ) -> None:
-    tickets = forty()
+    tickets = make_tickets()
     change(tickets)
     log = read(tmp_path, tickets)
     (found,) = [found for found in log.quality if found.rule.startswith(rule)]
@@ -398,24 +400,25 @@ def test_each_fault_is_reported_with_count_and_example(
 
 
 def test_identical_rows_without_a_ticket_number_are_not_duplicates(tmp_path: Path) -> None:
-    rows = [row[1:] for row in forty()]
+    rows = [row[1:] for row in make_tickets()]
     assert read(tmp_path, [*rows, rows[5]], head=HEAD[1:]).tickets.height == 41
 
 
 @pytest.mark.parametrize("head", ["Filiale", "branch_id", "网点", "Hospital_Name", "门店", "Zone"])
 def test_branches_in_one_file_are_never_merged(tmp_path: Path, clean: pl.DataFrame, head: str) -> None:
     """The branch column is detected by its name, or because desk 1 would serve two customers at once."""
-    rows = [[*row, place] for place in ("North", "South") for row in forty()]
+    rows = [[*row, place] for place in ("North", "South") for row in make_tickets()]
     path = write(tmp_path / "log.csv", rows, head=[*HEAD, head])
-    assert "--place: the records cover several branches, so choose one, hint: one of North, South" in refusal(
-        [path]
+    assert (
+        "--place: the records cover several branches, so choose one, hint: one of North, South"
+        in error_message([path])
     )
-    assert "there is no such branch in the records, found East" in refusal([path], place="East")
+    assert "there is no such branch in the records, found East" in error_message([path], place="East")
     assert read_log([path], place="South").tickets.equals(clean)
 
 
 def test_selecting_a_branch_requires_a_branch_column(tmp_path: Path) -> None:
-    message = refusal([write(tmp_path / "log.csv", forty())], place="North")
+    message = error_message([write(tmp_path / "log.csv", make_tickets())], place="North")
     assert (
         "no column seems to hold the branch, found North, hint: "
         "if a column has the branch, add --column place=NAME" in message
@@ -423,7 +426,7 @@ def test_selecting_a_branch_requires_a_branch_column(tmp_path: Path) -> None:
 
 
 def test_abandoned_tickets_have_a_recorded_or_estimated_wait(tmp_path: Path) -> None:
-    rows = [[*row, ""] for row in forty()]
+    rows = [[*row, ""] for row in make_tickets()]
     for row in rows[:3]:
         row[3:7] = ["", "", "", row[2] + timedelta(seconds=75)]
     rows[3][3:6] = ["", "", ""]
@@ -435,7 +438,7 @@ def test_abandoned_tickets_have_a_recorded_or_estimated_wait(tmp_path: Path) -> 
 
 
 def test_call_time_of_a_no_show_is_preserved(tmp_path: Path) -> None:
-    rows = [[*row, "no show" if at % 7 == 3 else "served"] for at, row in enumerate(forty())]
+    rows = [[*row, "no show" if at % 7 == 3 else "served"] for at, row in enumerate(make_tickets())]
     log = read(tmp_path, rows, head=[*HEAD, "status"]).tickets
     assert log["called"].to_list() == [row[3] for row in rows]
     assert log.filter(~pl.col("served"))["started"].null_count() == sum(row[6] == "no show" for row in rows)
@@ -445,7 +448,7 @@ def test_call_time_of_a_no_show_is_preserved(tmp_path: Path) -> None:
     ("head", "word"), [("Status", "No-show"), ("Ergebnis", "nicht erschienen"), ("状态", "过号")]
 )
 def test_no_show_is_not_counted_as_served(tmp_path: Path, head: str, word: str) -> None:
-    rows = [[*row, "served"] for row in forty()]
+    rows = [[*row, "served"] for row in make_tickets()]
     late = max(range(20), key=lambda number: rows[number][3] - rows[number][2])
     for number in (0, late):
         rows[number][4:] = [rows[number][3] + timedelta(seconds=30), "desk 1", word]
@@ -459,7 +462,7 @@ def test_no_show_is_not_counted_as_served(tmp_path: Path, head: str, word: str) 
 
 
 def test_transferred_ticket_waits_from_the_time_of_transfer(tmp_path: Path) -> None:
-    rows = forty()
+    rows = make_tickets()
     _, _, taken, _, finished, _ = rows[5]
     called = finished + timedelta(seconds=90)
     rows.append(["B005", "loan", taken, called, called + timedelta(minutes=9), "desk 9"])
@@ -469,7 +472,7 @@ def test_transferred_ticket_waits_from_the_time_of_transfer(tmp_path: Path) -> N
 
 
 def test_late_non_ascii_text_and_placeholder_server_names(tmp_path: Path) -> None:
-    times = forty()[0][2:5]
+    times = make_tickets()[0][2:5]
     rows = [["A1", "cash", *times, " N/A "]] * 20_000
     rows.append(["A2", "Überweisung", *times, "desk 1"])
     log = read(tmp_path, rows, encoding="cp1252")
@@ -491,18 +494,18 @@ def test_late_non_ascii_text_and_placeholder_server_names(tmp_path: Path) -> Non
 def test_names_are_decoded_correctly_or_rejected(
     tmp_path: Path, need: str, encoding: str, shown: str | None
 ) -> None:
-    path = write(tmp_path / "log.csv", [["A1", need, *forty()[0][2:]]], encoding=encoding)
+    path = write(tmp_path / "log.csv", [["A1", need, *make_tickets()[0][2:]]], encoding=encoding)
     if shown is None:
         assert read_log([path]).tickets["need"].to_list() == [need]
     else:
         words = f"the encoding of the data file cannot be recognised, found {shown}, hint: save it as UTF-8"
-        assert refusal([path]) == f"{path}: {words}"
+        assert error_message([path]) == f"{path}: {words}"
         with pytest.raises(InputError, match="cannot be recognised"):
             kind_of_log([path])
 
 
 def test_name_truncated_within_a_character_is_read(tmp_path: Path) -> None:
-    times = forty()[0][2:5]
+    times = make_tickets()[0][2:5]
     path = write(tmp_path / "log.csv", [["A1", "Geschäft", *times, ""], ["A2", "Kredit für", *times, ""]])
     path.write_bytes(path.read_bytes() + "A3,Überweisungsgebü".encode()[:-1] + b",2027-03-01 09:05:00,,,\n")
     log = read_log([path])
@@ -511,7 +514,7 @@ def test_name_truncated_within_a_character_is_read(tmp_path: Path) -> None:
 
 
 def test_needs_that_differ_only_in_case_are_merged(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = forty()
+    rows = make_tickets()
     for at, need in ((3, "CASH"), (5, "cash."), (7, "ｃａｓｈ")):
         rows[at][1] = need if rows[at][1] == "cash" else rows[at][1]
     assert {row[1] for row in rows} > {"cash", "advice"}
@@ -519,14 +522,18 @@ def test_needs_that_differ_only_in_case_are_merged(tmp_path: Path, clean: pl.Dat
 
 
 def test_misspelt_column_gets_a_suggestion_despite_a_title_row(tmp_path: Path) -> None:
-    path = write(tmp_path / "log.csv", forty())
+    path = write(tmp_path / "log.csv", make_tickets())
     path.write_text("Export\n\n" + path.read_text())
-    assert "found called at, hint: did you mean called?" in refusal([path], columns={"started": "called at"})
-    assert "one of dmy, mdy, ymd is required, found dd.mm" in refusal([path], date_order="dd.mm")
+    assert "found called at, hint: did you mean called?" in error_message(
+        [path], columns={"started": "called at"}
+    )
+    assert "one of dmy, mdy, ymd is required, found dd.mm" in error_message([path], date_order="dd.mm")
 
 
 def test_title_row_and_overlong_row_are_skipped(tmp_path: Path, clean: pl.DataFrame) -> None:
-    path = write(tmp_path / "log.csv", [*forty()[:20], [*forty()[0], "x"], *forty()[20:]])
+    path = write(
+        tmp_path / "log.csv", [*make_tickets()[:20], [*make_tickets()[0], "x"], *make_tickets()[20:]]
+    )
     path.write_text("Export\n\n" + path.read_text())
     log = read_log([path])
     assert log.tickets.equals(clean)
@@ -534,24 +541,24 @@ def test_title_row_and_overlong_row_are_skipped(tmp_path: Path, clean: pl.DataFr
 
 
 def test_stray_quotes_and_excel_text_formulas_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = [[f'="{row[0]}"', *row[1:5], f'{row[5]} 12"'] for row in forty()]
+    rows = [[f'="{row[0]}"', *row[1:5], f'{row[5]} 12"'] for row in make_tickets()]
     tickets = read(tmp_path, rows, head=[f'"{name}"' for name in HEAD]).tickets
     assert tickets.with_columns(pl.col("server").str.strip_suffix(' 12"')).equals(clean)
 
 
 def test_date_on_the_first_row_of_each_day_is_filled_down(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = [[*row, "" if number % 20 else row[2].date()] for number, row in enumerate(forty())]
+    rows = [[*row, "" if number % 20 else row[2].date()] for number, row in enumerate(make_tickets())]
     assert read(tmp_path, rows, "%H:%M:%S", head=[*HEAD, "day"]).tickets.equals(clean)
 
 
 def test_carriage_return_line_endings_are_read(tmp_path: Path, clean: pl.DataFrame) -> None:
-    path = write(tmp_path / "log.csv", forty())
+    path = write(tmp_path / "log.csv", make_tickets())
     path.write_bytes(path.read_bytes().replace(b"\r\n", b"\n").replace(b"\n", b"\r"))
     assert read_log([path]).tickets.equals(clean)
 
 
 def test_midnight_placeholder_is_read_as_missing(tmp_path: Path) -> None:
-    rows = [[*row, "00:00:00", row[2].date()] for row in forty()]
+    rows = [[*row, "00:00:00", row[2].date()] for row in make_tickets()]
     for row in rows[:3]:
         row[3], row[4], row[5], row[6] = "00:00:00", "00:00:00", "", row[2] + timedelta(seconds=40)
     log = read(tmp_path, rows, "%H:%M:%S", head=[*HEAD, "left", "date"])
@@ -571,7 +578,7 @@ def test_a_service_may_end_at_midnight(tmp_path: Path) -> None:
 def test_durations_replace_times(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[0], row[1], row[2], (row[3] - row[2]).total_seconds(), (row[4] - row[3]).total_seconds(), row[5]]
-        for row in forty()
+        for row in make_tickets()
     ]
     head = ["ticket", "need", "arrived", "wait_s", "service time (sec)", "counter"]
     assert read(tmp_path, rows, head=head).tickets.equals(clean)
@@ -594,7 +601,7 @@ def test_durations_replace_times(tmp_path: Path, clean: pl.DataFrame) -> None:
 def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[1], row[2], (row[3] - row[2]).total_seconds() / 60, (row[4] - row[3]).total_seconds() / 60]
-        for row in forty()
+        for row in make_tickets()
     ]
     head = ["type", "arrived", "wait_min", "service_min"]
     log = read(tmp_path, rows, head=head)
@@ -607,7 +614,7 @@ def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) ->
     assert log.tickets["wait_s"].null_count() == 1
     for row in rows:
         row[2] = f"about {row[2]}"
-    (first, *_) = refusal([write(tmp_path / "log.csv", rows, head=head)]).splitlines()
+    (first, *_) = error_message([write(tmp_path / "log.csv", rows, head=head)]).splitlines()
     assert (
         "log.csv:2:1: row 1, column wait_min: a number is required, found about 0.0, hint: "
         "write a plain number such as 2.5" in first
@@ -619,7 +626,7 @@ def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) ->
 )
 def test_durations_can_include_units(tmp_path: Path, clean: pl.DataFrame, form: str) -> None:
     rows: Rows = []
-    for row in forty():
+    for row in make_tickets():
         lengths = [int((row[at] - row[at - 1]).total_seconds()) for at in (3, 4)]
         rows.append([*row[:3], row[5], *(form.format(one, one // 60, one % 60, one) for one in lengths)])
     head = ["ticket", "need", "arrived", "counter", "waiting time", "service time"]
@@ -629,7 +636,7 @@ def test_durations_can_include_units(tmp_path: Path, clean: pl.DataFrame, form: 
 def test_log_can_have_one_row_per_ticket_event(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[at], row[0], event, row[1], row[5] if at > 2 else ""]
-        for row in forty()
+        for row in make_tickets()
         for at, event in ((4, "Finished"), (3, "Called"), (2, "Ticket issued"))
     ]
     log = read(tmp_path, rows, head=["time", "ticket", "event", "service", "counter"])
@@ -638,7 +645,7 @@ def test_log_can_have_one_row_per_ticket_event(tmp_path: Path, clean: pl.DataFra
 
 
 def test_recorded_wait_is_checked_against_the_timestamps(tmp_path: Path, clean: pl.DataFrame) -> None:
-    rows = [[*row, f"{(row[3] - row[2]).total_seconds() / 60:.3f}"] for row in forty()]
+    rows = [[*row, f"{(row[3] - row[2]).total_seconds() / 60:.3f}"] for row in make_tickets()]
     rows[7][6] = "55"
     log = read(tmp_path, rows, head=[*HEAD, "waiting time"])
     assert log.tickets.equals(clean)
@@ -659,7 +666,7 @@ def test_daylight_saving_change_does_not_affect_waits(tmp_path: Path) -> None:
     assert log.tickets["arrived"].min() == datetime(2027, 10, 31, 2, 3)  # noqa: DTZ001
     assert log.tickets["wait_s"].unique().to_list() == [61]
     assert rules(log)["the clocks changed between two timestamps"] >= 1
-    assert "there is no such time zone, found Berlin" in refusal([path], zone="Berlin")
+    assert "there is no such time zone, found Berlin" in error_message([path], zone="Berlin")
 
 
 def test_unusual_days_and_surges_are_reported_and_flagged(tmp_path: Path) -> None:
@@ -679,31 +686,34 @@ def test_unusual_days_and_surges_are_reported_and_flagged(tmp_path: Path) -> Non
 
 
 def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
-    good = write(tmp_path / "log.csv", forty())
+    good = write(tmp_path / "log.csv", make_tickets())
     notes = write(tmp_path / "notes.md", [])
-    open_dates = write(tmp_path / "open.csv", forty(), "%d/%m/%Y %H:%M")
-    unnamed = write(tmp_path / "unnamed.csv", [row[:4] for row in forty()], head=list("abcd"))
+    open_dates = write(tmp_path / "open.csv", make_tickets(), "%d/%m/%Y %H:%M")
+    unnamed = write(tmp_path / "unnamed.csv", [row[:4] for row in make_tickets()], head=list("abcd"))
     missing = tmp_path / "none.csv"
-    message = refusal([open_dates, missing, good, unnamed, notes], zone="Mars")
+    message = error_message([open_dates, missing, good, unnamed, notes], zone="Mars")
     wrong = [missing, notes, "--zone", open_dates, unnamed]
     assert [line.split(":")[0] for line in message.splitlines()] == list(map(str, wrong))
 
 
 def test_log_paths_and_arguments_are_validated(tmp_path: Path, clean: pl.DataFrame) -> None:
-    path = write(tmp_path / "log.csv", forty())
+    path = write(tmp_path / "log.csv", make_tickets())
     for named in (path, str(path), tmp_path.glob("log.*")):
         assert read_log(named).tickets.equals(clean)
     assert read_log(path, until="2027-03-01").tickets.height == 20
     for wrong in ([clean], []):
-        assert "the name of a log file is required" in refusal(wrong)
+        assert "the name of a log file is required" in error_message(wrong)
     assert (
-        refusal(path, until="March") == "until: a date is required, found March, hint: for example 2027-05-31"
+        error_message(path, until="March")
+        == "until: a date is required, found March, hint: for example 2027-05-31"
     )
-    assert "columns.arived: this is not a known column role" in refusal(path, columns={"arived": "taken"})
+    assert "columns.arived: this is not a known column role" in error_message(
+        path, columns={"arived": "taken"}
+    )
 
 
 def test_rows_after_the_until_date_are_ignored(tmp_path: Path) -> None:
-    log = read_log([write(tmp_path / "log.csv", forty())], until=date(2027, 3, 1))
+    log = read_log([write(tmp_path / "log.csv", make_tickets())], until=date(2027, 3, 1))
     assert log.tickets.height == 20
     assert "up to 2027-03-01: 20 later rows were not used" in log.reading
 

@@ -41,7 +41,7 @@ touchpoints:
 """
 
 
-def exported(text, days, path):
+def export_steps(text, days, path):
     """Simulate some days and write their steps in the format of `journeysim export`."""
     journey = parse_journey(text)
     days = list_open_days(journey, datetime(2027, 1, 4).date(), days)  # noqa: DTZ001
@@ -51,7 +51,7 @@ def exported(text, days, path):
 
 
 def test_exported_steps_reproduce_the_map(tmp_path):
-    made = maps_from_log([exported(MAP, 40, tmp_path / "steps.csv")], tmp_path / "back.yaml")
+    made = maps_from_log([export_steps(MAP, 40, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     fit = made.fit
     counter = fit.places["counter"].route
     assert counter.fails.holds(0.2)
@@ -69,19 +69,19 @@ def test_exported_steps_reproduce_the_map(tmp_path):
 
 
 def test_exported_steps_respect_the_until_date(tmp_path):
-    log = exported(MAP, 10, tmp_path / "steps.csv")
+    log = export_steps(MAP, 10, tmp_path / "steps.csv")
     tickets = read_cases([log], until=date(2027, 1, 8)).tickets
     assert tickets["date"].unique().sort().to_list() == [date(2027, 1, day) for day in range(4, 9)]
 
 
 def test_customers_with_an_appointment_are_counted(tmp_path):
     text = MAP.replace("{per_hour: 30}", "{per_hour: 30, appointments: {every: 1 h}}")
-    made = maps_from_log([exported(text, 5, tmp_path / "steps.csv")], tmp_path / "back.yaml")
+    made = maps_from_log([export_steps(text, 5, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert "40 customers had an appointment; the map treats them like all other customers" in made.log.reading
 
 
 def test_steps_of_a_case_on_one_day_form_a_visit(tmp_path):
-    luck = np.random.default_rng(1)
+    rng = np.random.default_rng(1)
     rows = []
     for case in range(200):
         at = datetime(2027, 3, 1 + case % 20, 9)  # noqa: DTZ001
@@ -89,7 +89,7 @@ def test_steps_of_a_case_on_one_day_form_a_visit(tmp_path):
         for activity, later in (("call" if case % 2 else "mail", 0), ("check", 1), ("check", 34)):
             start = at + timedelta(hours=later)
             rows.append(
-                (str(case), activity, "Ann", start, start + timedelta(seconds=float(luck.gamma(2, 200))))
+                (str(case), activity, "Ann", start, start + timedelta(seconds=float(rng.gamma(2, 200))))
             )
     steps = pl.DataFrame(rows, schema=["case", "activity", "resource", "start", "end"], orient="row")
     steps.write_csv(tmp_path / "cases.csv", datetime_format="%Y-%m-%d %H:%M:%S")
@@ -111,7 +111,7 @@ def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
         "{to: counter, probability: 0.25, after: 2 days}", "{to: sign, probability: 0.5, keep_server: true}"
     )
     text += "  sign: {stage: Serve, lane: back, service: {constant: 2 min}}\n"
-    made = maps_from_log([exported(text, 10, tmp_path / "steps.csv")], tmp_path / "back.yaml")
+    made = maps_from_log([export_steps(text, 10, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert made.fit.turned["line"].share.holds(0.4)
     back = load_journey(made.usual_day)
     assert back.queues["line"].capacity == 6
@@ -123,7 +123,7 @@ def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
 
 
 def test_records_too_short_for_return_visits_are_flagged(tmp_path):
-    made = maps_from_log([exported(MAP, 4, tmp_path / "steps.csv")], tmp_path / "back.yaml")
+    made = maps_from_log([export_steps(MAP, 4, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert "ASSUMED: no customers return after the records end" in made.usual_day.read_text()
 
 

@@ -21,14 +21,14 @@ CALLS = TICKETS.replace("取号时间,叫号时间,办结时间,窗口", "进线
 def test_chinese_maps_use_branch_or_call_centre_terms(tmp_path: Path, log: str, gave_up: str) -> None:
     assert log.count("窗口") + log.count("坐席") == 1
     (tmp_path / "log.csv").write_text(log, encoding="utf-8")
-    said: list[str] = []
+    messages: list[str] = []
     made = maps_from_log(
-        tmp_path / "log.csv", tmp_path / "map.yaml", until="2027-03-19", language=None, say=said.append
+        tmp_path / "log.csv", tmp_path / "map.yaml", until="2027-03-19", language=None, say=messages.append
     )
     text = made.path.read_text(encoding="utf-8")
     assert f"人{gave_up}" in text
     assert "中途离开" not in text
     assert "; " not in text
-    assert said[0] == "读取并清理记录"
+    assert messages[0] == "读取并清理记录"
     spoken = load_journey(made.path).spoken()
     assert get_translations(spoken).gettext("gave up") == gave_up

@@ -134,11 +134,11 @@ LATER = (
 )
 
 
-def data_of(text):
+def parse_map(text):
     return parse_document(text, "map.yaml").data
 
 
-def called(text, place, line, group):
+def rename_cash(text, place, line, group):
     """Rename the Cash touchpoint, queue and staff group in a map."""
     for old, new in (
         ("Cash line", line),
@@ -151,9 +151,9 @@ def called(text, place, line, group):
 
 
 def test_user_renames_apply_to_the_refitted_map():
-    typed = called(BRANCH, "desk", "the line", "tellers").replace("  Wires:", "  Transfers:")
+    typed = rename_cash(BRANCH, "desk", "the line", "tellers").replace("  Wires:", "  Transfers:")
     again = merge_map(BRANCH, typed, LATER)
-    data = data_of(again.text)
+    data = parse_map(again.text)
     assert data["needs"]["Transfers"] == {"share": 0.4, "start": "desk"}
     assert data["staff"]["tellers"] == {"count": 3, "serves": ["the line"]}
     assert data["touchpoints"]["desk"]["queue"] == "the line"
@@ -167,7 +167,7 @@ def test_user_renames_apply_to_the_refitted_map():
 
 @pytest.mark.parametrize("written", [BRANCH, None])
 def test_existing_names_override_names_from_the_new_fit(written):
-    named_after_wires = called(LATER, "Wires", "Wires line", "Wires")
+    named_after_wires = rename_cash(LATER, "Wires", "Wires line", "Wires")
     assert merge_map(written, BRANCH, named_after_wires).text == LATER
 
 
@@ -178,7 +178,7 @@ def test_other_entry_keeps_referring_to_the_same_need():
         "other:\n          constant: 3.2", "other:    # Wires\n          constant: 5.2"
     )
     first = merge_map(was, was, now)
-    by_need = data_of(first.text)["touchpoints"]["Cash"]["service"]["by_need"]
+    by_need = parse_map(first.text)["touchpoints"]["Cash"]["service"]["by_need"]
     assert by_need == {"Wires": {"constant": "5.2 min"}, "other": {"constant": "3.2 min"}}
     second = merge_map(first.written, first.text, now.replace("5.2 min", "5.4 min"))
     assert second.kept == []  # there are no manual edits
@@ -187,19 +187,19 @@ def test_other_entry_keeps_referring_to_the_same_need():
 
 def test_edited_share_is_kept_and_the_others_are_rescaled():
     typed = BRANCH.replace("0.5 ", "0.6 ").replace("0.3 ", "0.2 ")
-    needs = data_of(merge_map(BRANCH, typed, LATER).text)["needs"]
+    needs = parse_map(merge_map(BRANCH, typed, LATER).text)["needs"]
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.2]
     new = LATER.replace("0.2 ", "0.1 ").replace(
         "arrivals:", "  Coins:\n    share: 0.1\n    start: Cash\narrivals:"
     )
-    needs = data_of(merge_map(BRANCH, typed, new).text)["needs"]
+    needs = parse_map(merge_map(BRANCH, typed, new).text)["needs"]
     assert [need["share"] for need in needs.values()] == [0.6, 0.2, 0.1, 0.1]
 
 
 def test_deleted_need_stays_deleted_and_reduces_arrivals():
     advice = BRANCH[BRANCH.index("  Advice:\n    share") : BRANCH.index("arrivals:")]
     again = merge_map(BRANCH, BRANCH.replace(advice, ""), LATER)
-    data = data_of(again.text)
+    data = parse_map(again.text)
     assert {name: need["share"] for name, need in data["needs"].items()} == {"Cash": 0.5, "Wires": 0.5}
     assert data["arrivals"]["per_hour"]["mon"] == {"09:00": 24, "10:00": 16}
     assert again.left_out == ["needs.Advice"]
@@ -212,7 +212,7 @@ def test_entries_missing_from_the_records_are_removed_unless_edited():
     assert merge_map(BRANCH, BRANCH, together).text == together
     paid = BRANCH.replace("    serves: [Advice line]", "    serves: [Advice line]\n    cost_per_hour: 30")
     again = merge_map(BRANCH, paid, together)
-    assert data_of(again.text)["staff"]["Advice"] == {
+    assert parse_map(again.text)["staff"]["Advice"] == {
         "count": 0,
         "serves": ["Advice line"],
         "cost_per_hour": 30,
@@ -223,11 +223,11 @@ def test_entries_missing_from_the_records_are_removed_unless_edited():
 def test_edited_entries_keep_the_entries_they_refer_to():
     other = LATER.replace("Cash", "Money").replace("Wires", "Abroad").replace("Advice", "Talks")
     paid = BRANCH.replace("    serves: [Cash line]", "    serves: [Cash line]\n    cost_per_hour: 30")
-    data = data_of(merge_map(BRANCH, paid, other).text)
+    data = parse_map(merge_map(BRANCH, paid, other).text)
     assert data["staff"]["Cash"] == {"count": 0, "serves": ["Cash line"], "cost_per_hour": 30}
     assert [*data["queues"]] == ["Money line", "Talks line", "Cash line"]
     first = BRANCH.replace("    start: Advice", "    start: Advice\n    priority: 2")
-    data = data_of(merge_map(BRANCH, first, other).text)
+    data = parse_map(merge_map(BRANCH, first, other).text)
     assert data["needs"]["Advice"] == {"share": 0, "start": "Advice", "priority": 2}
     assert data["touchpoints"]["Advice"]["queue"] == "Advice line"
     assert data["staff"]["Advice"] == {"count": 0, "serves": ["Advice line"]}
@@ -235,7 +235,7 @@ def test_edited_entries_keep_the_entries_they_refer_to():
 
 def test_bank_wages_apply_unless_overridden():
     def wages(again):
-        return [group.get("cost_per_hour") for group in data_of(again.text)["staff"].values()]
+        return [group.get("cost_per_hour") for group in parse_map(again.text)["staff"].values()]
 
     first = merge_map(BRANCH, BRANCH, LATER, wages={"Cash": 22, "Advice": 30.5})
     assert wages(first) == [22, 30.5]
@@ -271,7 +271,7 @@ def test_manually_added_machine_is_preserved():
         .replace("touchpoints:\n", "touchpoints:\n  machine: {queue: coins line, service: {constant: 9 s}}\n")
     )  # fmt: skip
     for written in (BRANCH, None):
-        before, data = data_of(machine), data_of(merge_map(written, machine, LATER).text)
+        before, data = parse_map(machine), parse_map(merge_map(written, machine, LATER).text)
         assert data["staff"] == before["staff"]
         assert data["touchpoints"]["machine"] == before["touchpoints"]["machine"]
         assert sum(need["share"] for need in data["needs"].values()) == pytest.approx(1)
@@ -298,9 +298,9 @@ def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     made = maps_from_log(both, path)
     assert made.before.read_text() == typed
     assert "    cost_per_hour: 24    # the office\n" in path.read_text()
-    said = " ".join(format_fit(made).split())
-    assert "manual edits kept: staff.people.cost_per_hour refitted to the records:" in said
-    assert f"previous map saved as: {made.before}" in said
+    output = " ".join(format_fit(made).split())
+    assert "manual edits kept: staff.people.cost_per_hour refitted to the records:" in output
+    assert f"previous map saved as: {made.before}" in output
     assert read_document(path).data["staff"]["people"]["cost_per_hour"] == 24
     (tmp_path / "branch-fitted.yaml").unlink()
     made = maps_from_log(both, path)

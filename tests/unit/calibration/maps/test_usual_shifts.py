@@ -16,7 +16,7 @@ from journeysim.calibration.maps.usual_rosters import build_typical_rosters, inf
 NINE_TO_FIVE = 16
 
 
-def told(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, int]]]:
+def infer_shift_tuples(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, int]]]:
     return [
         (shift.people, shift.span, shift.break_length, shift.break_window)
         for shift in infer_shifts(np.array(counts))
@@ -40,7 +40,7 @@ def told(counts: list[int]) -> list[tuple[int, tuple[int, int], int, tuple[int, 
     ],
 )  # fmt: skip
 def test_staffing_levels_become_the_fewest_feasible_shifts(counts, shifts):
-    assert told(counts) == shifts
+    assert infer_shift_tuples(counts) == shifts
 
 
 def test_shortfall_on_individual_dates_becomes_absence():

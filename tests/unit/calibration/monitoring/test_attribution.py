@@ -19,7 +19,7 @@ LATER = pl.col("date") >= SINCE
 
 
 @cache
-def a_branch(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
+def generate_tickets(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
     """Generate tickets with times in minutes, by default for March and April."""
     log = tickets(days, per_hour, ((9, people),), seed=seed)
     return to_minute_columns(log.with_columns(called=pl.coalesce("started", "left")))
@@ -28,68 +28,68 @@ def a_branch(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 
 def changed(other: pl.DataFrame, until: date = date.max) -> pl.DataFrame:
     """Return a log that switches to the tickets of `other` on 8 April."""
     is_other = LATER & (pl.col("date") <= until)
-    return pl.concat([a_branch().filter(~is_other), other.filter(is_other)]).sort("date", "arrived")
+    return pl.concat([generate_tickets().filter(~is_other), other.filter(is_other)]).sort("date", "arrived")
 
 
-def lost_a_day(other: pl.DataFrame) -> float:
+def true_daily_loss(other: pl.DataFrame) -> float:
     """Return the true daily loss in customers served within 10 minutes, compared with the base log."""
     in_time = pl.col("served") & (pl.col("wait") <= 10)
-    shares = [log.select(in_time.mean()).item() for log in (a_branch(), other)]
+    shares = [log.select(in_time.mean()).item() for log in (generate_tickets(), other)]
     return (shares[0] - shares[1]) * other.height / other["date"].n_unique()
 
 
 def diagnosis(log: pl.DataFrame, month: ReviewMonth = APRIL, since: date = date.min) -> Diagnosis:
-    told = diagnose_month(log, month, since=since)
-    assert told is not None
-    return told
+    result = diagnose_month(log, month, since=since)
+    assert result is not None
+    return result
 
 
 @pytest.mark.parametrize(
     ("other", "kind", "size"),
     [
-        (a_branch(people=2), CauseKind.PEOPLE, (-1, -1)),
-        (a_branch(per_hour=34), CauseKind.CUSTOMERS, (0.25, 0.6)),
+        (generate_tickets(people=2), CauseKind.PEOPLE, (-1, -1)),
+        (generate_tickets(per_hour=34), CauseKind.CUSTOMERS, (0.25, 0.6)),
     ],
 )
 def test_cause_and_its_impact_are_identified(other, kind, size):
-    told = diagnosis(changed(other))
-    cost = told.find_main_impact()
+    result = diagnosis(changed(other))
+    cost = result.find_main_impact()
     assert cost is not None
     assert cost.cause.kind is kind
     assert abs((cost.cause.since - SINCE).days) <= 4
     assert size[0] <= cost.cause.size <= size[1]
-    truth = lost_a_day(other)
+    truth = true_daily_loss(other)
     assert truth > 10
     assert cost.lost_per_day == pytest.approx(truth, abs=max(2.5 * cost.error, 8))
-    assert told.ongoing_cause_dates == [cost.cause.since]
+    assert result.ongoing_cause_dates == [cost.cause.since]
 
 
 def test_extra_server_recovers_the_loss():
-    told = diagnosis(changed(a_branch(people=2)))
-    cost = told.find_main_impact()
+    result = diagnosis(changed(generate_tickets(people=2)))
+    cost = result.find_main_impact()
     assert cost is not None
-    assert told.extra_server_gain == pytest.approx(cost.lost_per_day, rel=0.2)
+    assert result.extra_server_gain == pytest.approx(cost.lost_per_day, rel=0.2)
     assert len(cost.cause.servers) == 1
 
 
 def test_temporary_absence_is_reported_but_not_ongoing():
-    told = diagnosis(changed(a_branch(people=2), until=OVER))
-    cost = told.find_main_impact()
+    result = diagnosis(changed(generate_tickets(people=2), until=OVER))
+    cost = result.find_main_impact()
     assert cost is not None
     assert (cost.cause.kind, cost.is_over) == (CauseKind.PEOPLE, True)
-    assert not told.ongoing_cause_dates
+    assert not result.ongoing_cause_dates
 
 
 def test_uneventful_month_has_no_cause():
     for seed in range(2, 8):
-        told = diagnosis(a_branch(seed=seed))
-        assert (told.find_main_impact(), told.find_main_impact(-1)) == (None, None), seed
+        result = diagnosis(generate_tickets(seed=seed))
+        assert (result.find_main_impact(), result.find_main_impact(-1)) == (None, None), seed
 
 
 def test_improvement_is_detected_with_the_same_thresholds():
-    told = diagnosis(changed(a_branch(people=4)))
-    gain = told.find_main_impact(-1)
-    assert told.find_main_impact() is None
+    result = diagnosis(changed(generate_tickets(people=4)))
+    gain = result.find_main_impact(-1)
+    assert result.find_main_impact() is None
     assert gain is not None
     assert gain.cause.kind is CauseKind.PEOPLE
     assert gain.cause.size == 1
@@ -97,29 +97,31 @@ def test_improvement_is_detected_with_the_same_thresholds():
 
 def test_reported_change_becomes_the_new_baseline():
     may, middle = ReviewMonth(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
-    log = pl.concat([a_branch(days=65).filter(middle), a_branch(people=2, days=65).filter(~middle)])
-    told = diagnosis(log, may).find_main_impact()
-    assert told is not None
-    assert told.cause.since == date(2027, 4, 15)
-    assert diagnosis(log, may, since=told.cause.since).find_main_impact() is None
+    log = pl.concat(
+        [generate_tickets(days=65).filter(middle), generate_tickets(people=2, days=65).filter(~middle)]
+    )
+    result = diagnosis(log, may).find_main_impact()
+    assert result is not None
+    assert result.cause.since == date(2027, 4, 15)
+    assert diagnosis(log, may, since=result.cause.since).find_main_impact() is None
 
 
 def test_service_level_uses_the_target_wait_of_the_bank():
     strict = ReviewMonth(APRIL.first, APRIL.last, target_min=3)
-    log = changed(a_branch(people=2))
+    log = changed(generate_tickets(people=2))
     shares = [diagnosis(log, month).service_level.share for month in (strict, APRIL)]
     assert shares[0] < shares[1] - 0.1
 
 
 def test_new_employee_is_compared_with_the_predecessor():
-    slow = a_branch().with_columns(
+    slow = generate_tickets().with_columns(
         service=pl.when(pl.col("server") == "desk 0").then(1.6 * pl.col("service")).otherwise("service")
     )
-    told = diagnosis(changed(slow.with_columns(pl.col("server").replace({"desk 0": "new"}))))
-    (cause,) = [cost.cause for cost in told.impacts]
+    result = diagnosis(changed(slow.with_columns(pl.col("server").replace({"desk 0": "new"}))))
+    (cause,) = [cost.cause for cost in result.impacts]
     assert (cause.kind, cause.servers, cause.is_new) == (CauseKind.PACE, ("new",), True)
     assert 0.4 < cause.size < 0.8
 
 
 def test_no_diagnosis_without_earlier_days():
-    assert diagnose_month(a_branch().filter(pl.col("date") >= APRIL.first), APRIL) is None
+    assert diagnose_month(generate_tickets().filter(pl.col("date") >= APRIL.first), APRIL) is None

@@ -16,7 +16,7 @@ from journeysim.journey import load_journey
 TARGET_MIN = 5.0
 
 
-def served_in_time(log) -> float:
+def service_level(log) -> float:
     return log.select((pl.col("served") & (pl.col("wait_s") <= 60 * TARGET_MIN)).mean()).item()
 
 
@@ -44,14 +44,14 @@ def maps(tmp_path_factory):
 @pytest.mark.parametrize("count", ["+1", 3])
 def test_estimated_effect_of_an_extra_server_matches_the_long_run(maps, count):
     before, now = maps
-    truth = served_in_time(tickets(100, 25, ((9, 3),), seed=3)) - served_in_time(
+    truth = service_level(tickets(100, 25, ((9, 3),), seed=3)) - service_level(
         tickets(100, 25, ((9, 2),), seed=3)
     )
     effect = estimate_realised_effect(now, before, {"staff.people.count": count}, TARGET_MIN)
     assert truth > 0.15
     assert effect.low - 0.03 < truth < effect.high + 0.03
     assert effect.recorded == pytest.approx(
-        served_in_time(later(tickets(15, 25, ((9, 3),), seed=2), 21)), abs=0.002
+        service_level(later(tickets(15, 25, ((9, 3),), seed=2), 21)), abs=0.002
     )
 
 

@@ -52,14 +52,14 @@ def log() -> pl.DataFrame:
     return tickets(30, 25, ROSTER)
 
 
-def simulated_again(log: pl.DataFrame, text: str = MAP) -> BackTest:
+def run_back_test(log: pl.DataFrame, text: str = MAP) -> BackTest:
     return back_test(parse_journey(text), log, None, Replay(FIRST, replications=4))
 
 
 @pytest.fixture(scope="module")
 def true_map(log: pl.DataFrame) -> BackTest:
     """Back-test the map that generated the log."""
-    return simulated_again(log)
+    return run_back_test(log)
 
 
 def test_true_map_reproduces_the_records(log: pl.DataFrame, true_map: BackTest) -> None:
@@ -78,7 +78,7 @@ def test_true_map_reproduces_the_records(log: pl.DataFrame, true_map: BackTest) 
 
 
 def test_overestimated_service_times_are_detected_and_explained(log: pl.DataFrame) -> None:
-    test = simulated_again(log, MAP.replace("mean: 6 min", "mean: 9 min"))
+    test = run_back_test(log, MAP.replace("mean: 6 min", "mean: 9 min"))
     verdict = Verdict(test)
     assert str(verdict.verdict) == "what-ifs once made again"
     assert "once you refit it with these days: services took 33% less time" in verdict.sentence
@@ -99,7 +99,7 @@ def test_waits_with_idle_servers_are_reported(log: pl.DataFrame, true_map: BackT
         wait_s=waited.cast(pl.Float64),
         server=pl.Series(random.integers(8, size=calls.height).astype(str)),
     )
-    verdict = Verdict(simulated_again(calls))
+    verdict = Verdict(run_back_test(calls))
     assert verdict.test.free > 0.4
     assert str(verdict.verdict) == "no what-ifs"
     assert "customers waited just as long when a server was free" in verdict.sentence
@@ -111,7 +111,7 @@ def test_needs_missing_from_the_map_are_rejected(log: pl.DataFrame) -> None:
         "needs: {any: {share: 1", "needs: {loans: {share: 0.5, start: counter}, cash: {share: 0.5"
     )
     with pytest.raises(InputError, match="most customers have a need that is not in the map, found any"):
-        simulated_again(log, text)
+        run_back_test(log, text)
 
 
 def test_verdicts_are_saved_by_month(tmp_path: Path) -> None:

@@ -88,13 +88,13 @@ def test_activities_missing_from_the_map_are_rejected(exported):
 
 
 def test_a_log_of_another_system_is_validated_from_the_command_line(tmp_path):
-    luck = np.random.default_rng(1)
+    rng = np.random.default_rng(1)
     rows = []
     for case in range(1500):
         start = np.datetime64("2027-03-01T09:00:00") + np.timedelta64(case * 1200 % 28800, "s")
         start += np.timedelta64(case // 24, "D")
-        for activity in ("check", "check", "decide")[int(luck.random() < 0.5) :]:
-            end = start + np.timedelta64(int(luck.gamma(2, 100)) + 1, "s")
+        for activity in ("check", "check", "decide")[int(rng.random() < 0.5) :]:
+            end = start + np.timedelta64(int(rng.gamma(2, 100)) + 1, "s")
             rows.append(f"{case},{activity},Ann,{start},{end}")
             start = end
     (tmp_path / "steps.csv").write_text("\n".join(["case,activity,resource,start,end", *rows]))

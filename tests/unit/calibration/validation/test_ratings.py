@@ -84,11 +84,11 @@ def test_ratings_generated_by_the_model_agree_with_it(tmp_path: Path):
     # The answer explains which customers each figure covers.
     own = everybody.recorded.value
     assert made.journey.rating == pytest.approx(own, abs=1e-4)
-    said = [
+    lines = [
         line
         for line in summarise_basis(run(made.journey, replications=1, jobs=1))
         if "who abandoned the queue" in line
     ]
-    assert said[0].endswith(
+    assert lines[0].endswith(
         f"the branch's own rating ({own:.0%}) covers only customers who were served and gave a rating"
     )

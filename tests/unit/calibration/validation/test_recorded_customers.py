@@ -25,8 +25,8 @@ ROSTER = ((9, 2), (12, 3))
 @pytest.fixture(scope="module")
 def log() -> pl.DataFrame:
     """Generate 5 days with abandonment, in which 10% of services take only 2 seconds."""
-    found, luck = tickets(5, 22, ROSTER), np.random.default_rng(1)
-    at_once = pl.Series(luck.random(found.height) < 0.1) & found["served"]
+    found, rng = tickets(5, 22, ROSTER), np.random.default_rng(1)
+    at_once = pl.Series(rng.random(found.height) < 0.1) & found["served"]
     ended = pl.when(at_once).then(pl.col("started") + pl.duration(seconds=2)).otherwise("ended")
     seconds = pl.when(at_once).then(2.0).otherwise("service_s")
     return found.with_columns(ended=ended, service_s=seconds)
@@ -56,7 +56,7 @@ def services(journey: Journey, replication: int = 0) -> pl.DataFrame:
     )
 
 
-def both(one: Journey, other: Journey) -> tuple[np.ndarray, np.ndarray]:
+def paired_service_times(one: Journey, other: Journey) -> tuple[np.ndarray, np.ndarray]:
     """Return the paired service times of customers who are served under both maps."""
     lengths = services(one).join(services(other), on="visit_id")
     assert lengths.height > 500
@@ -89,12 +89,14 @@ def test_option_transforms_each_recorded_service_time(days):
     before = days.patched(usual)
     mean_min = before.touchpoints["counter"].service.mean_min("customer", "any")
     shorter: dict[str, Any] = {family: numbers | {"mean": f"{0.9 * mean_min} min"}}
-    one, other = both(before, days.patched({"touchpoints.counter.service": shorter}))
+    one, other = paired_service_times(before, days.patched({"touchpoints.counter.service": shorter}))
     np.testing.assert_allclose(other, 0.9 * one, rtol=1e-3)
     # A different distribution family also applies.
-    _one, constant = both(days, days.patched({"touchpoints.counter.service": {"constant": "4 min"}}))
+    _one, constant = paired_service_times(
+        days, days.patched({"touchpoints.counter.service": {"constant": "4 min"}})
+    )
     np.testing.assert_allclose(constant, 4)
-    one, slower = both(days, days.patched({"staff.people.time_factor": 1.5}))
+    one, slower = paired_service_times(days, days.patched({"staff.people.time_factor": 1.5}))
     np.testing.assert_allclose(slower, 1.5 * one, rtol=1e-4)
 
 

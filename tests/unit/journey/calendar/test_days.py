@@ -243,8 +243,8 @@ def test_shifts_add_to_count() -> None:
 
 def test_absence_also_removes_the_break() -> None:
     """If one of two tellers with consecutive breaks is absent, the counter is unstaffed for only 1 h."""
-    eats = {"break": "1 h", "between": "12:00-14:00"}
-    all_day = {"people": 2, "on": "mon-fri", "hours": "09:00-17:00", **eats}
+    lunch_break = {"break": "1 h", "between": "12:00-14:00"}
+    all_day = {"people": 2, "on": "mon-fri", "hours": "09:00-17:00", **lunch_break}
     journey = read({"shifts": {"all day": all_day}, "absent": {"2027-01-05": 1}, "more": {"wed": -1}})
     assert journey.roster_on("tellers", MONDAY) == ((540, 2), (720, 1), (840, 2), (1020, 0))
     alone = ((540, 1), (720, 0), (780, 1), (1020, 0))
@@ -342,11 +342,11 @@ def test_unstaffed_queue_warns_except_during_sole_server_break() -> None:
     shift = {"people": 1, "on": "mon-fri", "hours": "09:00-17:00"}
     alone = {"a": {**shift, "break": "30 min", "between": "12:00-12:30"}}
     halves = {"a": {**shift, "hours": "09:00-12:00"}, "b": {**shift, "hours": "12:30-17:00"}}
-    doubts = [
+    found_warnings = [
         warnings(tellers={"shifts": shifts}, hours={"mon-fri": "09:00-17:00"}, arrivals={"per_hour": 0.1})
         for shifts in (alone, halves)
     ]
-    assert doubts == [[], ["queues.line: this queue is unstaffed on mon-fri from 12:00 to 12:30"]]
+    assert found_warnings == [[], ["queues.line: this queue is unstaffed on mon-fri from 12:00 to 12:30"]]
 
 
 @pytest.mark.parametrize("pension_day", ["10th", "10th or before"])

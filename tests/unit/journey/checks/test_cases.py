@@ -217,13 +217,13 @@ def test_machine_capacity_accounts_for_downtime() -> None:
     assert warnings(data) == [overload_warning("kiosk", "1.25")]
 
 
-KEPT = (
+DEADLOCK_WARNING = (
     "possible deadlock: staff are held here for customers whom only the same staff can serve, so service "
     "stops once all of them are held"
 )
 
 
-def kept_map(staff: dict[str, list[str]]) -> Data:
+def make_held_server_map(staff: dict[str, list[str]]) -> Data:
     """Return a map in which desk holds its server for an approval, which holds its own server for head."""
     points = {
         "desk": point("line", to("approval", keep_server=True), minutes=0.01),
@@ -253,8 +253,8 @@ def kept_map(staff: dict[str, list[str]]) -> Data:
 def test_possible_deadlock_of_held_servers_warns(
     staff: dict[str, list[str]], rules: list[str], names: str
 ) -> None:
-    expected = [f"touchpoints.{name}.next[1].keep_server: {KEPT}, {names}" for name in rules]
-    assert warnings(kept_map(staff)) == expected
+    expected = [f"touchpoints.{name}.next[1].keep_server: {DEADLOCK_WARNING}, {names}" for name in rules]
+    assert warnings(make_held_server_map(staff)) == expected
 
 
 def test_holding_server_for_unqueued_step_cannot_deadlock() -> None:

@@ -22,7 +22,7 @@ def changed(*changes: tuple[str, str]) -> str:
     return text
 
 
-def problems_of(text: str) -> tuple[Problem, ...]:
+def collect_problems(text: str) -> tuple[Problem, ...]:
     with pytest.raises(InputError) as caught:
         parse_journey(text, "map.yaml")
     return caught.value.problems
@@ -186,7 +186,7 @@ MORE = {
 def test_invalid_map_gives_one_error_with_position(name: str) -> None:
     old, new, words = REFUSED[name]
     text = changed((old, new), *MORE.get(name, ()))
-    (problem,) = problems_of(text)
+    (problem,) = collect_problems(text)
     assert words in f"{problem.path}: {problem}" if not problem.path else str(problem).split(": ", 1)[1]
     assert problem.file == "map.yaml"
     assert problem.line >= 1
@@ -210,7 +210,7 @@ def test_invalid_map_gives_one_error_with_position(name: str) -> None:
 def test_error_position_points_at_mistake(name: str, written: str) -> None:
     old, new, _ = REFUSED[name]
     text = changed((old, new))
-    (problem,) = problems_of(text)
+    (problem,) = collect_problems(text)
     rest = text.splitlines()[problem.line - 1][problem.column - 1 :]
     assert written.strip() in rest
     assert problem.column == len(text.splitlines()[problem.line - 1]) - len(rest) + 1
@@ -227,7 +227,7 @@ def test_all_errors_are_reported_in_file_order() -> None:
         ("cost_per_hour: 60", "cost_per_hour: ~"),
         ("- {to: leave}", "- {to: leave, after: 1 day}"),
     )
-    problems = problems_of(text)
+    problems = collect_problems(text)
     texts = [(problem.path, problem.problem) for problem in problems]
     assert texts == [
         ("segments", "the segment shares must sum to 1"),
@@ -255,14 +255,16 @@ def test_all_errors_are_reported_in_file_order() -> None:
     ],
 )  # fmt: skip
 def test_similar_errors_are_reported_together(changes: list[tuple[str, str]], places: int) -> None:
-    assert len({(problem.line, problem.column) for problem in problems_of(changed(*changes))}) == places
+    assert len({(problem.line, problem.column) for problem in collect_problems(changed(*changes))}) == places
 
 
 def test_all_missing_entries_are_reported_together() -> None:
-    (by_day,) = problems_of(changed(("{09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}", "{tue: 30, fri: 40}")))
+    (by_day,) = collect_problems(
+        changed(("{09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}", "{tue: 30, fri: 40}"))
+    )
     assert by_day.hint == "add mon: 0, wed: 0, thu: 0, sat: 0"
     others = "{cash: {gamma: {mean: 5 min, cv: 0.7}}, other: {gamma: {mean: 9 min, cv: 0.7}}}"
-    problems = problems_of(changed((others, "{loan: {constant: 1 min}}")))
+    problems = collect_problems(changed((others, "{loan: {constant: 1 min}}")))
     assert problems[0].problem == "no distribution for need cash, advice"
 
 
@@ -273,7 +275,7 @@ def test_misspelt_key_causes_no_follow_on_errors() -> None:
         ("next:\n      - {to: vip", "nxt:\n      - {to: vip"),
         ("\n  per_hour", "\n  per_huor"),
     ]:
-        (problem,) = problems_of(changed((old, new)))
+        (problem,) = collect_problems(changed((old, new)))
         assert problem.problem == "unknown key"
 
 
@@ -284,7 +286,7 @@ def test_invalid_value_causes_no_follow_on_errors() -> None:
         ("  kiosk:\n", "  leave:\n"),
         ("  welcome:\n", "  welcome: 5\n  w2:\n"),
     ]:
-        problems = problems_of(changed((old, new)))
+        problems = collect_problems(changed((old, new)))
         assert len([problem for problem in problems if "unknown" not in problem.problem]) == 1, problems
 
 
@@ -374,7 +376,7 @@ def test_sequential_probabilities_summing_to_one_get_share_hint() -> None:
         ("- {to: adviser, when: {need: advice}, probability: 0.5}", "- {to: adviser, probability: 0.3}"),
         ("- {to: leave}", "- {to: leave, probability: 0.7}"),
     )
-    (problem,) = problems_of(text)
+    (problem,) = collect_problems(text)
     assert problem.problem == "the last rule must apply to all remaining customers"
     assert "write {to: {a: 0.3, b: 0.7}}" in problem.hint
 
@@ -382,7 +384,7 @@ def test_sequential_probabilities_summing_to_one_get_share_hint() -> None:
 def test_expected_wait_requires_acceptable_wait() -> None:
     old = "balk: {at_length: 6, probability: 0.5}"
     parse_journey(changed((old, "balk: {expected_wait: true}")), "map.yaml")
-    (problem,) = problems_of(
+    (problem,) = collect_problems(
         changed(
             (old, "balk: {expected_wait: true}"),
             ("    acceptable_wait: {lognormal: {median: 15 min, sigma: 0.4}}\n", ""),
@@ -397,7 +399,7 @@ def test_duplicate_rule_names_are_rejected() -> None:
         ("- {to: adviser,", "- {name: on, to: adviser,"),
         ("- {to: leave}", "- {name: on, to: leave}"),
     )
-    problems = problems_of(text)
+    problems = collect_problems(text)
     assert [problem.problem for problem in problems] == ["two rules have the same name"] * 2
 
 

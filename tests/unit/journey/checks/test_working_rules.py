@@ -25,9 +25,9 @@ def read(shifts: dict[str, str], people: dict[str, Any], **more: Any) -> Journey
     return parse_journey(to_text(branch(group, hours={"mon-fri": "07:00-22:00"}) | more), "map.yaml")
 
 
-def said(journey: Journey, dates: list[date] = WEEK, week_from: date | None = None) -> list[str]:
-    lacks = find_roster_violations(journey, dates, week_from)
-    return [*describe_violations(journey, lacks, lambda day: f"{day:%a}")]
+def list_violations(journey: Journey, dates: list[date] = WEEK, week_from: date | None = None) -> list[str]:
+    violations = find_roster_violations(journey, dates, week_from)
+    return [*describe_violations(journey, violations, lambda day: f"{day:%a}")]
 
 
 def all_day(*people: str) -> dict[str, str]:
@@ -39,8 +39,8 @@ def test_short_rest_between_shifts_is_reported() -> None:
     duties = {"Anna tue": "14:00-22:00", "Anna wed": "07:00-15:00"}
     both = {f"{name} {day}": "07:00-22:00" for name, day in (("Ben", "mon"), ("Cleo", "tue"))}
     journey = read(duties | both, people)
-    assert "Anna: only 9 h of rest before Wed." in said(journey)
-    assert not [text for text in said(journey.patched({"rules.rest": "9 h"})) if "rest" in text]
+    assert "Anna: only 9 h of rest before Wed." in list_violations(journey)
+    assert not [text for text in list_violations(journey.patched({"rules.rest": "9 h"})) if "rest" in text]
 
 
 def test_rest_check_includes_adjacent_days() -> None:
@@ -51,8 +51,8 @@ def test_rest_check_includes_adjacent_days() -> None:
         "Ben 2027-02-03": "07:00-15:00",
     }
     journey = read(duties, {"Anna": 40, "Ben": 40}, hours={"every day": "07:00-22:00"})
-    assert "Anna: only 9 h of rest before Mon." in said(journey, [MONDAY])
-    assert "Ben: only 9 h of rest before Wed." in said(journey, [MONDAY + timedelta(days=1)])
+    assert "Anna: only 9 h of rest before Mon." in list_violations(journey, [MONDAY])
+    assert "Ben: only 9 h of rest before Wed." in list_violations(journey, [MONDAY + timedelta(days=1)])
 
 
 @pytest.mark.parametrize(
@@ -71,8 +71,8 @@ def test_closing_requires_keyholder(keys: str, rules: dict[str, int], text: str 
         "Anna fri": "07:00-22:00",
     }
     people = {name: {"hours": 40, "keys": name[0] in keys} for name in ("Anna", "Ben", "Cleo")}
-    of_keys = [line for line in said(read(duties, people, rules=rules)) if "safe" in line]
-    assert of_keys == ([text] if text else [])
+    key_violations = [line for line in list_violations(read(duties, people, rules=rules)) if "safe" in line]
+    assert key_violations == ([text] if text else [])
 
 
 def test_shift_outside_availability_is_reported() -> None:
@@ -82,12 +82,12 @@ def test_shift_outside_availability_is_reported() -> None:
         {"Anna": 75, "Cleo": 75, "Ben": ben},
     )
     journey = journey.patched({"rules.rest": "9 h"})
-    assert said(journey) == ["Ben: rostered on Tue outside their available hours."]
+    assert list_violations(journey) == ["Ben: rostered on Tue outside their available hours."]
 
 
 def test_opening_and_closing_require_two_employees() -> None:
     journey = read(all_day("Anna"), {"Anna": 75, "Ben": 40}, rules={"rest": "9 h"})
-    assert said(journey, WEEK[:1]) == [
+    assert list_violations(journey, WEEK[:1]) == [
         "Mon at 07:00-07:30, 21:30-22:00: opening and closing need 2 employees, and too few are on duty."
     ]
 
@@ -98,13 +98,15 @@ def test_contract_hours_are_balanced_over_month() -> None:
     before = {f"{name} 2027-01-2{day}": "08:00-16:00" for name in people for day in range(5, 10)}
     before["Ben 2027-01-29"] = "08:00-20:00"
     week = {f"{name} 2027-02-0{day}": "08:00-16:00" for name in people for day in range(1, 5)}
-    lacking = [
-        text for text in said(read(before | week, people), week_from=MONDAY) if "hours" in text.lower()
+    shortfalls = [
+        text
+        for text in list_violations(read(before | week, people), week_from=MONDAY)
+        if "hours" in text.lower()
     ]
-    assert lacking == ["Hours short of contract: Ben 4, Anna 8."]
+    assert shortfalls == ["Hours short of contract: Ben 4, Anna 8."]
     absent = {"staff": {"absent": {"2027-02-05": ["Anna", "Ben"]}}}
     assert not [
         text
-        for text in said(read(before | week, people, **absent), week_from=MONDAY)
+        for text in list_violations(read(before | week, people, **absent), week_from=MONDAY)
         if "hours" in text.lower()
     ]

@@ -17,7 +17,7 @@ def make(data: dict[str, Any]) -> Distribution:
     return Distribution.model_validate(data)
 
 
-def faults(data: Any) -> str:
+def collect_errors(data: Any) -> str:
     with pytest.raises(ValidationError) as caught:
         make(data)
     return "; ".join(f"{error['loc']}: {error['msg']}" for error in caught.value.errors())
@@ -70,13 +70,13 @@ def frozen(dist: Distribution) -> Any:
 )
 def test_family_has_requested_mean_and_cv(data: Any, mean: float | None, cv: float | None) -> None:
     dist = make(data)
-    twin = frozen(dist)
+    reference = frozen(dist)
     assert dist.family == next(iter(data))
-    assert dist.mean_min() == pytest.approx(twin.mean(), rel=1e-9)
+    assert dist.mean_min() == pytest.approx(reference.mean(), rel=1e-9)
     if mean is not None:
         assert dist.mean_min() == pytest.approx(mean, rel=1e-9)
     if cv is not None:
-        assert twin.std() / twin.mean() == pytest.approx(cv, rel=1e-6)
+        assert reference.std() / reference.mean() == pytest.approx(cv, rel=1e-6)
 
 
 def test_constant_and_empirical() -> None:
@@ -198,10 +198,10 @@ def test_lateness_can_be_negative() -> None:
     ids=str,
 )  # fmt: skip
 def test_invalid_distribution_is_rejected(data: Any, words: str) -> None:
-    assert words in faults(data)
+    assert words in collect_errors(data)
 
 
-MEANT: list[tuple[Any, str]] = [
+FAMILY_HINTS: list[tuple[Any, str]] = [
     ("10 min", "write {constant: 10 min}"),
     ("10m", "write {constant: 10m}"),
     ("2,5 min", "write {constant: 2.5 min}"),
@@ -216,7 +216,7 @@ MEANT: list[tuple[Any, str]] = [
 ]
 
 
-@pytest.mark.parametrize(("data", "hint"), MEANT, ids=str)
+@pytest.mark.parametrize(("data", "hint"), FAMILY_HINTS, ids=str)
 def test_missing_family_is_suggested(data: Any, hint: str) -> None:
     for form in (data, {"by_need": {"other": data}}):
         with pytest.raises(ValidationError) as caught:

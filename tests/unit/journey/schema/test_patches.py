@@ -35,7 +35,7 @@ def city() -> Journey:
     return parse_journey(EXAMPLE, "map.yaml")
 
 
-def refusal(journey: Journey, patches: dict[str, Any], remove: list[str] | None = None) -> str:
+def get_error_message(journey: Journey, patches: dict[str, Any], remove: list[str] | None = None) -> str:
     with pytest.raises(InputError) as caught:
         journey.patched(patches, remove or [])
     return str(caught.value)
@@ -130,7 +130,7 @@ def test_value_can_change_by_percentage(city: Journey) -> None:
     )
     assert [rate for _, rate in after.per_hour_on(date(2027, 1, 4))] == pytest.approx([22 * 1.2, 44 * 1.2])
     assert after.touchpoints["vip_counter"].service.mean_min() == pytest.approx(6.3)
-    assert "a percentage change needs an existing number" in refusal(
+    assert "a percentage change needs an existing number" in get_error_message(
         city, {"touchpoints.counter.service": "-10%"}
     )
 
@@ -139,7 +139,9 @@ def test_relative_change_of_omitted_number_uses_default(city: Journey) -> None:
     without = city.patched({}, ["arrivals.scale"] if "scale" in city.arrivals.model_fields_set else [])
     assert without.patched({"arrivals.scale": "+10%"}).arrivals.scale == pytest.approx(1.1)
     assert without.patched({"arrivals.scale": "+0.5"}).arrivals.scale == 1.5
-    assert "a percentage change needs an existing number" in refusal(city, {"arrivals.day_cv": "+10%"})
+    assert "a percentage change needs an existing number" in get_error_message(
+        city, {"arrivals.day_cv": "+10%"}
+    )
 
 
 def test_tuples_and_numpy_numbers_are_accepted(city: Journey) -> None:
@@ -191,7 +193,7 @@ def test_series_and_arrays_become_lists(column) -> None:
     ],
 )
 def test_invalid_path_is_rejected(city: Journey, path: str, words: str) -> None:
-    message = refusal(city, {path: 1})
+    message = get_error_message(city, {path: 1})
     assert words in message
     assert message.startswith(f"patch: {path}" if path else "patch: ")
 
@@ -200,7 +202,7 @@ def test_rules_with_same_target_need_names(city: Journey) -> None:
     twice = city.patched(
         {"touchpoints.kiosk.next": [{"to": "counter", "probability": 0.1}, {"to": "counter"}]}
     )
-    assert "several rules match, found counter, hint: give the rule a name" in refusal(
+    assert "several rules match, found counter, hint: give the rule a name" in get_error_message(
         twice, {"touchpoints.kiosk.next.counter.probability": 1}
     )
 
@@ -232,7 +234,7 @@ def nested(depth: int) -> list[Any]:
     ids=repr,
 )  # fmt: skip
 def test_invalid_value_is_rejected(city: Journey, value: Any, words: str) -> None:
-    message = refusal(city, {"staff.tellers.count": value})
+    message = get_error_message(city, {"staff.tellers.count": value})
     assert words in message
     assert message.startswith("patch: staff.tellers.count")
 
@@ -240,28 +242,32 @@ def test_invalid_value_is_rejected(city: Journey, value: Any, words: str) -> Non
 def test_recursive_value_is_rejected(city: Journey) -> None:
     value: list[Any] = []
     value.append(value)
-    assert "nested more than" in refusal(city, {"staff.tellers.serves": value})
+    assert "nested more than" in get_error_message(city, {"staff.tellers.serves": value})
 
 
 def test_removing_missing_key_is_rejected(city: Journey) -> None:
-    assert "there is nothing to remove" in refusal(city, {}, ["queues.door.capacity"])
-    assert "there is nothing to remove" in refusal(city, {}, ["queues.door.balk.at_length"])
-    assert "unknown path, found dor" in refusal(city, {}, ["queues.dor.capacity"])
-    assert "there is nothing to remove" in refusal(city, {}, ["queues.dor"])
+    assert "there is nothing to remove" in get_error_message(city, {}, ["queues.door.capacity"])
+    assert "there is nothing to remove" in get_error_message(city, {}, ["queues.door.balk.at_length"])
+    assert "unknown path, found dor" in get_error_message(city, {}, ["queues.dor.capacity"])
+    assert "there is nothing to remove" in get_error_message(city, {}, ["queues.dor"])
 
 
 def test_all_invalid_patches_are_reported_together(city: Journey) -> None:
-    message = refusal(city, {"staf": 1, "queus": 1, "staff.tellers.cost_per_hour": -1})
+    message = get_error_message(city, {"staf": 1, "queus": 1, "staff.tellers.cost_per_hour": -1})
     assert len(message.splitlines()) == 2
     assert (
-        len(refusal(city, {"staff.tellers.cost_per_hour": -1, "touchpoints.kiosk.fails": 3}).splitlines())
+        len(
+            get_error_message(
+                city, {"staff.tellers.cost_per_hour": -1, "touchpoints.kiosk.fails": 3}
+            ).splitlines()
+        )
         == 2
     )
 
 
 def test_patched_map_is_validated(city: Journey) -> None:
-    assert "no staff group serves this queue" in refusal(city, {"staff.advisers.serves": ["door"]})
-    assert "the key count is missing" in refusal(city, {"staff.new": {"serves": ["door"]}})
+    assert "no staff group serves this queue" in get_error_message(city, {"staff.advisers.serves": ["door"]})
+    assert "the key count is missing" in get_error_message(city, {"staff.new": {"serves": ["door"]}})
 
 
 SCENARIO = """\

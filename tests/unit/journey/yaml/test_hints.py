@@ -22,7 +22,7 @@ from journeysim.journey import parse_document, parse_journey, read_document
 SHIPPED = sorted((ROOT / "journeys").glob("*.yaml"))
 
 HOURS = "hours: {open: 09:00, close: 17:00, at_close: serve}"
-SLIPS = {
+MISTAKES = {
     "percent": ("fails: 0.08", "fails: 8%", "touchpoints.kiosk.fails: a number is required, found 8%, hint: write 0.08"),
     "decimal comma": ("fails: 0.08", "fails: 0,08", "a number is required, found 0,08, hint: write 0.08"),
     "decimal comma in braces": ("{share: {regular: 0.7, vip: 0.4}", "{share: {regular: 0,7, vip: 0.4}", "needs.cash.share.regular: inside { } a comma ends the entry, found 0,7, hint: write 0.7"),
@@ -64,9 +64,9 @@ SLIPS = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("name", SLIPS)
+@pytest.mark.parametrize("name", MISTAKES)
 def test_mistake_is_reported_with_correction(name: str) -> None:
-    old, new, words = SLIPS[name]
+    old, new, words = MISTAKES[name]
     assert EXAMPLE.count(old) == 1
     with pytest.raises(InputError) as caught:
         parse_journey(EXAMPLE.replace(old, new), "map.yaml")
@@ -138,18 +138,18 @@ def test_all_tabs_are_found_and_long_list_is_truncated() -> None:
         parse_journey(EXAMPLE.replace("\n  ", "\n\t"), "map.yaml")
     indented = [number for number, line in enumerate(EXAMPLE.splitlines(), 1) if line.startswith("  ")]
     assert [problem.line for problem in caught.value.problems] == indented
-    *told, last = caught.value.in_language("zh").splitlines()
-    assert len(told) == 10
+    *listed, last = caught.value.in_language("zh").splitlines()
+    assert len(listed) == 10
     assert last == f"map.yaml:{indented[10]}:1: 缩进用了制表符，从这里起还有 {len(indented) - 10} 处"
 
 
-def kinds_of_keys(data: Any, loc: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
+def iter_key_locations(data: Any, loc: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
     """Yield the location of every key in nested data."""
     entries = data.items() if isinstance(data, dict) else enumerate(data) if isinstance(data, list) else ()
     for key, value in entries:
         if not isinstance(key, int):
             yield (*loc, key)
-        yield from kinds_of_keys(value, (*loc, key))
+        yield from iter_key_locations(value, (*loc, key))
 
 
 def blanked(data: Any, loc: tuple[Any, ...]) -> str:
@@ -162,7 +162,7 @@ def blanked(data: Any, loc: tuple[Any, ...]) -> str:
     return json.dumps(data, ensure_ascii=False, indent=1).replace('"BLANK"', "")
 
 
-def assert_refused_at(data: Any, loc: tuple[Any, ...], folder: Path) -> None:
+def assert_rejected_at(data: Any, loc: tuple[Any, ...], folder: Path) -> None:
     with pytest.raises(InputError) as caught:
         parse_journey(blanked(data, loc), "map.yaml", folder)
     assert any("this key has no value" in problem.problem for problem in caught.value.problems), loc
@@ -177,12 +177,12 @@ def test_blank_value_is_rejected_for_each_kind_of_key(file: Path, tmp_path: Path
         name for key in ("segments", "needs", "staff", "queues", "touchpoints") for name in data.get(key, ())
     }
     kinds = {}
-    for loc in kinds_of_keys(data):
+    for loc in iter_key_locations(data):
         # Times of day and dates also count as one kind.
         alike = ("*" if part in own_names or str(part)[0].isdigit() else part for part in loc)
         kinds.setdefault(tuple(alike), loc)
     for loc in kinds.values():
-        assert_refused_at(data, loc, tmp_path)
+        assert_rejected_at(data, loc, tmp_path)
 
 
 def test_early_closing_bracket_is_not_reported_as_indentation() -> None:
@@ -205,5 +205,5 @@ def test_blank_value_is_rejected_for_every_key(file: Path, tmp_path: Path) -> No
         with source.open(encoding="utf-8") as lines:
             copy.write_text("".join(islice(lines, 30)), encoding="utf-8")
     data = read_document(file).data
-    for loc in kinds_of_keys(data):
-        assert_refused_at(data, loc, tmp_path)
+    for loc in iter_key_locations(data):
+        assert_rejected_at(data, loc, tmp_path)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from tests.support.market.small_markets import behaviour_with, scenario_of, scored_market
+from tests.support.market.small_markets import behaviour_with, make_scenario, scored_market
 
 from journeysim.market import OURS, MarketOption, ScoreDistribution
 from journeysim.market.projection.replication import Projection, project_options
@@ -55,7 +55,7 @@ def test_attribution_is_the_same_for_an_option_run_alone():
 
 @pytest.mark.parametrize("change", [{"arrivals.scale": 0}, {"hours": {"mon": "09:00-10:00"}}])
 def test_attribution_works_for_closed_branches(change):
-    scenario = scenario_of({"Today": {}, "Closed": {"set": change}})
+    scenario = make_scenario({"Today": {}, "Closed": {"set": change}})
     options = [MarketOption(option.name, option.market, option.behaviour) for option in scenario.options]
     today, closed = project_options(options, 0, seed=5, replication=0, target_wait_min=10.0)
     assert by_word_of_mouth(today) == 0

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.support.market.small_markets import behaviour_with, move_model_of, sample_choices, state_of
+from tests.support.market.small_markets import behaviour_with, make_move_model, make_state, sample_choices
 
 from journeysim.branch import RandomStreams, hash_name
 from journeysim.compiled.market_loops import compute_rival_pull
@@ -22,13 +22,13 @@ from journeysim.units import FloatArray
 
 RULES = behaviour_with()
 CHOOSING = RULES.choosing
-LUCK = RandomStreams(3, 0)
+STREAMS = RandomStreams(3, 0)
 NAMES = ("", "Rival A", "Rival B")
 PEOPLE, SHARES = 6000, np.array([0.35, 0.4, 0.25])
 BANKS = BankChoiceSet.from_shares(NAMES, SHARES, np.ones(3, dtype=bool), np.array([0.1, 0.0, -0.2]))
 
 
-def banks_of(
+def make_banks(
     shares: list[float], image: list[float] | None = None, is_open: list[bool] | None = None
 ) -> BankChoiceSet:
     count = len(shares)
@@ -38,10 +38,10 @@ def banks_of(
     )
 
 
-def crowd() -> State:
+def make_population() -> State:
     """Return people in two segments; the second rates our bank lower and remembers more harm."""
     random = np.random.default_rng(1)
-    state = state_of(random.choice(3, PEOPLE, p=SHARES).tolist(), banks=3)
+    state = make_state(random.choice(3, PEOPLE, p=SHARES).tolist(), banks=3)
     state.segment[:] = random.random(PEOPLE) < 0.2
     state.memory[:] = random.uniform(0, 0.2, PEOPLE) * (1 + state.segment)
     state.heard[:] = random.uniform(-0.3, 0.3, (3, PEOPLE))
@@ -49,7 +49,7 @@ def crowd() -> State:
     return state
 
 
-def chances(
+def choice_probabilities(
     state: State, people: np.ndarray, own: np.ndarray, banks: BankChoiceSet, constants: FloatArray
 ) -> FloatArray:
     """Return choice probabilities of shape (people, banks) from the full mixed logit formula."""
@@ -66,11 +66,11 @@ def chances(
     return total
 
 
-def coming(state: State, left: ChurnProbabilities, constants: FloatArray) -> FloatArray:
+def expected_joiners(state: State, left: ChurnProbabilities, constants: FloatArray) -> FloatArray:
     """Return the expected number of people who join each bank, shape (banks, segments)."""
     everybody, nobody = np.arange(state.people), np.full(state.people, -1)
-    each = left.voluntary[:, None] * chances(state, everybody, state.bank, BANKS, constants)
-    each += left.involuntary[:, None] * chances(state, everybody, nobody, BANKS, constants)
+    each = left.voluntary[:, None] * choice_probabilities(state, everybody, state.bank, BANKS, constants)
+    each += left.involuntary[:, None] * choice_probabilities(state, everybody, nobody, BANKS, constants)
     return np.stack([each[state.segment == segment].sum(axis=0) for segment in (0, 1)], axis=1)
 
 
@@ -89,82 +89,88 @@ def pull(state: State, banks: BankChoiceSet) -> FloatArray:
 
 
 def test_opinion_averages_reputation_and_past_experience():
-    state = state_of([0, 0])
+    state = make_state([0, 0])
     state.heard[:] = [[0.2, 0.4], [0.6, -0.2]]
     state.known[1, 1] = 0.8
     assert_allclose(compute_opinions(state), [[0.2, 0.4], [0.6, 0.3]])
 
 
 def test_choices_by_hand():
-    state = state_of([0, 1])
+    state = make_state([0, 1])
     state.heard[1] = np.log(3) / CHOOSING.reputation
-    probabilities = chances(state, np.arange(2), np.array([-1, 1]), banks_of([0.8, 0.2]), np.zeros((2, 1)))
+    probabilities = choice_probabilities(
+        state, np.arange(2), np.array([-1, 1]), make_banks([0.8, 0.2]), np.zeros((2, 1))
+    )
     # The odds are 1:3 by reputation, 4:1 by strength and 1:1 by convenience. A customer who leaves bank 1 can
     # only choose bank 0.
     assert_allclose(probabilities, [[0.5 / 4 + 0.3 * 0.8 + 0.1, 0.5 * 3 / 4 + 0.3 * 0.2 + 0.1], [1, 0]])
 
 
 def test_choice_probabilities_are_a_mixture_of_three_logits():
-    state, constants = crowd(), np.array([[0.2, -0.3], [-0.1, 0.4], [0.0, 0.1]])
+    state, constants = make_population(), np.array([[0.2, -0.3], [-0.1, 0.4], [0.0, 0.1]])
     state.known[0, ::3], state.known[2, ::5] = -0.7, 0.5
     everybody = np.arange(PEOPLE)
-    found = move_model_of(state, banks=BANKS, constants=constants).compute_probabilities()
-    assert_allclose(found.switcher_choice.T, chances(state, everybody, state.bank, BANKS, constants))
+    found = make_move_model(state, banks=BANKS, constants=constants).compute_probabilities()
+    assert_allclose(
+        found.switcher_choice.T, choice_probabilities(state, everybody, state.bank, BANKS, constants)
+    )
     state.known[:] = np.nan
-    assert_allclose(found.newcomer_choice.T, chances(state, everybody, np.full(PEOPLE, -1), BANKS, constants))
+    assert_allclose(
+        found.newcomer_choice.T, choice_probabilities(state, everybody, np.full(PEOPLE, -1), BANKS, constants)
+    )
 
 
 def test_distance_affects_choice_by_convenience():
-    state, distance = state_of([1, 1, 1, 0], banks=3), np.array([0.0, -1.0, 1.0, -1.0])
-    found = move_model_of(state, distance=distance).compute_probabilities()
+    state, distance = make_state([1, 1, 1, 0], banks=3), np.array([0.0, -1.0, 1.0, -1.0])
+    found = make_move_model(state, distance=distance).compute_probabilities()
     assert_allclose(found.switcher_choice[0], [1 / 2, 0.8 / 2 + 0.2, 0.8 / 2, 0])
     assert_allclose(found.newcomer_choice[0], [1 / 3, 0.8 / 3 + 0.2, 0.8 / 3, 0.8 / 3 + 0.2])
     assert_allclose(found.switcher_choice.sum(axis=0), 1)
-    closed = move_model_of(state, distance=distance, has_closed=True).compute_probabilities()
+    closed = make_move_model(state, distance=distance, has_closed=True).compute_probabilities()
     assert closed.switcher_choice[0, 2] == closed.newcomer_choice[0, 2] == 0
 
 
 def test_sampled_choices_match_their_probabilities():
     people = 60_000
-    state = state_of([1] * people, banks=3)
+    state = make_state([1] * people, banks=3)
     state.heard[:] = np.array([[0.1], [0.3], [-0.1]])
-    banks, constants = banks_of([0.35, 0.4, 0.25], image=[0.0, -0.1, 0.2]), np.array([[0.2], [-0.1], [0.0]])
+    banks, constants = make_banks([0.35, 0.4, 0.25], image=[0.0, -0.1, 0.2]), np.array([[0.2], [-0.1], [0.0]])
     for bank in (-1, 1):
         left = np.full(people, bank)
-        to = sample_choices(state, banks, constants, CHOOSING, LUCK, newcomers=bank < 0)
-        expected = chances(state, np.arange(1), left[:1], banks, constants)[0]
+        to = sample_choices(state, banks, constants, CHOOSING, STREAMS, newcomers=bank < 0)
+        expected = choice_probabilities(state, np.arange(1), left[:1], banks, constants)[0]
         shares = np.bincount(to, minlength=3) / people
         assert (np.abs(shares - expected) <= 4 * np.sqrt(expected * (1 - expected) / people)).all()
 
 
 def test_unopened_bank_is_not_chosen_and_has_no_pull():
-    state = state_of([0] * 1000, banks=3)
+    state = make_state([0] * 1000, banks=3)
     state.heard[2] = 1.0
-    shut = banks_of([0.6, 0.4, 0.0], is_open=[True, True, False])
-    to = sample_choices(state, shut, np.zeros((3, 1)), CHOOSING, LUCK, newcomers=True)
+    shut = make_banks([0.6, 0.4, 0.0], is_open=[True, True, False])
+    to = sample_choices(state, shut, np.zeros((3, 1)), CHOOSING, STREAMS, newcomers=True)
     assert set(to.tolist()) == {0, 1}
-    two = state_of([0] * 1000)
-    assert_allclose(pull(state, shut), pull(two, banks_of([0.6, 0.4])))
+    two = make_state([0] * 1000)
+    assert_allclose(pull(state, shut), pull(two, make_banks([0.6, 0.4])))
 
 
 def test_rival_pull_by_hand():
-    state = state_of([0, 1], banks=3)
+    state = make_state([0, 1], banks=3)
     state.heard[:] = np.array([[0.1], [0.2], [0.0]])
-    pulls = pull(state, banks_of([0.5, 0.3, 0.2], image=[0, 0, 0.1]))
+    pulls = pull(state, make_banks([0.5, 0.3, 0.2], image=[0, 0, 0.1]))
     assert_allclose(pulls, np.log([np.exp(1.2) + np.exp(0.6), np.exp(0.6) + np.exp(0.6)]))
-    alone = state_of([0], banks=1)
-    assert pull(alone, banks_of([1.0])) == -np.inf
+    alone = make_state([0], banks=1)
+    assert pull(alone, make_banks([1.0])) == -np.inf
 
 
 def test_calibration_balances_flows_in_every_segment():
-    state = crowd()
+    state = make_population()
     left = expected_losses(state)
     this_month, for_good = calibrate_choice_constants(
         state, left, state.bank, BANKS, np.zeros((3, 2)), CHOOSING
     )
     cell = state.bank * 2 + state.segment
     out = np.bincount(cell, left.voluntary + left.involuntary, minlength=6).reshape(3, 2)
-    assert_allclose(coming(state, left, this_month), out, rtol=1e-4)
+    assert_allclose(expected_joiners(state, left, this_month), out, rtol=1e-4)
     assert_allclose(for_good, this_month, atol=1e-4)
     # The segments rate the banks differently, so each segment needs its own constants.
     assert np.abs(for_good[:, 0] - for_good[:, 1]).max() > 0.05
@@ -173,20 +179,20 @@ def test_calibration_balances_flows_in_every_segment():
 
 
 def test_calibration_temporarily_corrects_random_losses():
-    state = crowd()
+    state = make_population()
     at_start = state.bank.copy()
     at_start[np.flatnonzero(state.bank == 1)[:300]] = 0
     left = expected_losses(state)
     this_month, for_good = calibrate_choice_constants(
         state, left, at_start, BANKS, np.zeros((3, 2)), CHOOSING
     )
-    back, kept = (coming(state, left, constants)[0].sum() for constants in (this_month, for_good))
+    back, kept = (expected_joiners(state, left, constants)[0].sum() for constants in (this_month, for_good))
     # The correction is capped at 25% of the customers who leave.
     assert 1.1 * kept < back < 1.3 * kept
 
 
 def test_preference_shares_match_entered_reputations():
-    state = crowd()
+    state = make_population()
     named = np.array([0.3, -0.1, 0.1])
     is_open = np.ones(3, dtype=bool)
     image = fit_images(state, named, np.zeros(3), is_open, CHOOSING)
@@ -195,7 +201,7 @@ def test_preference_shares_match_entered_reputations():
         compute_preference_shares(state, image, is_open, CHOOSING), weight / (1 + weight.sum()), rtol=1e-5
     )
     # A bank that has not opened yet does not need a reputation.
-    four = state_of([0] * 10, banks=4)
+    four = make_state([0] * 10, banks=4)
     absent = np.array([True, True, True, False])
     with_absent = fit_images(four, np.append(named, np.nan), np.zeros(4), absent, CHOOSING)
     assert_allclose(
@@ -207,7 +213,7 @@ def test_preference_shares_match_entered_reputations():
 
 
 def test_partly_entered_reputations_set_mean_opinions():
-    state = crowd()
+    state = make_population()
     named = np.array([0.3, np.nan, -0.2])
     image = fit_images(state, named, np.zeros(3), np.ones(3, dtype=bool), CHOOSING)
     thought = compute_opinions(state).mean(axis=1)

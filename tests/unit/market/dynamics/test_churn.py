@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.support.market.small_markets import behaviour_with, move_model_of, others, state_of
+from tests.support.market.small_markets import behaviour_with, make_move_model, make_state, others
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import State
@@ -24,15 +24,17 @@ from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.units import IntArray
 
 LEAVING, CHOOSING = behaviour_with().leaving, behaviour_with().choosing
-LUCK = RandomStreams(3, 0)
+STREAMS = RandomStreams(3, 0)
 STAYS = -1
 
 
-def leavers(state: State, usual: ChurnCalibration, month: int = 0, rules: ChurnRules = LEAVING) -> IntArray:
+def sample_churn_reasons(
+    state: State, usual: ChurnCalibration, month: int = 0, rules: ChurnRules = LEAVING
+) -> IntArray:
     """Sample each person's churn reason, or `STAYS`, without churn contagion."""
     moves = (
-        move_model_of(state, usual=usual, leaving=rules)
-        .sample_churn_and_choice(month, LUCK, DrawCache())
+        make_move_model(state, usual=usual, leaving=rules)
+        .sample_churn_and_choice(month, STREAMS, DrawCache())
         .moves
     )
     reason = np.full(state.people, STAYS)
@@ -40,16 +42,16 @@ def leavers(state: State, usual: ChurnCalibration, month: int = 0, rules: ChurnR
     return reason
 
 
-def tied(people: int, person: list[int], other: list[int]) -> Network:
+def make_network(people: int, person: list[int], other: list[int]) -> Network:
     return build_network_from_pairs(
         people, np.array(person, np.int32), np.array(other, np.int32), np.ones(len(person), bool)
     )
 
 
-def crowd(people: int = 30_000) -> State:
+def make_population(people: int = 30_000) -> State:
     """Return a varied population with three banks and two segments."""
     random = np.random.default_rng(1)
-    state = state_of(random.choice(3, people, p=[0.35, 0.4, 0.25]).tolist(), banks=3)
+    state = make_state(random.choice(3, people, p=[0.35, 0.4, 0.25]).tolist(), banks=3)
     state.segment[:] = random.random(people) < 0.3
     state.satisfaction[:] = random.uniform(-1, 1, people)
     state.memory[:] = random.uniform(0, 0.6, (3, people)) * (1 + state.bank)
@@ -61,8 +63,8 @@ def crowd(people: int = 30_000) -> State:
 def test_contagion_weights_friends_who_left_by_recency():
     # Person 0 knows 1, 2 and 3, and person 4 knows nobody. Person 1 left bank 0 last month, person 2 left it
     # two months earlier, and person 3 left another bank.
-    network = tied(5, [0, 0, 0], [1, 2, 3])
-    state = state_of([0, 1, 1, 1, 0])
+    network = make_network(5, [0, 0, 0], [1, 2, 3])
+    state = make_state([0, 1, 1, 1, 0])
     state.left_bank[1:4] = [0, 0, 1]
     state.left_month[1:4] = [9, 7, 9]
     felt = compute_contagion(state, network, 10, behaviour_with(leaving__contagion_months=2.0).leaving)
@@ -75,8 +77,8 @@ def test_contagion_weights_friends_who_left_by_recency():
 
 
 def test_contagion_expires():
-    network = tied(2, [0], [1])
-    state = state_of([0, 1])
+    network = make_network(2, [0], [1])
+    state = make_state([0, 1])
     state.left_bank[1] = 0
     felt = [compute_contagion(state, network, month, LEAVING)[0] for month in range(1, 8)]
     assert_allclose(felt[:5], np.log(1.8) * np.exp(-np.arange(5)))
@@ -91,7 +93,7 @@ def test_hazards_by_hand():
         leaving__pull=0.5, leaving__pull_if_satisfied=2.0,
         leaving__satisfied=0.6, leaving__usual_satisfied=0.1,
     ).leaving  # fmt: skip
-    state = state_of([0, 0, 1], satisfaction=[0.5, 0, -0.6])
+    state = make_state([0, 0, 1], satisfaction=[0.5, 0, -0.6])
     state.memory[:] = [[0.1, 0, 0], [0.2, 0, 0.5], [0.3, 0, 0]]
     state.heard[0] = [0.4, 0.1, 0]
     state.heard[1] = 0.1
@@ -115,7 +117,7 @@ def test_hazards_by_hand():
 
 
 def test_satisfaction_lowers_churn():
-    state = state_of([0, 0], satisfaction=[0.7, 0.2])
+    state = make_state([0, 0], satisfaction=[0.7, 0.2])
     state.memory[:] = 0.1
     hazard = compute_hazards(
         state, np.zeros(2), others(state), ChurnCalibration(np.zeros(2), np.ones((2, 1))), LEAVING
@@ -126,7 +128,7 @@ def test_satisfaction_lowers_churn():
 
 
 def test_calibration_gives_rivals_our_churn_by_segment():
-    state = crowd()
+    state = make_population()
     nobody = np.zeros(state.people)
     usual = calibrate_churn(state, nobody, others(state), LEAVING, 2)
     lost = ChurnProbabilities.from_hazards(
@@ -139,7 +141,7 @@ def test_calibration_gives_rivals_our_churn_by_segment():
 
 
 def test_calibration_matches_entered_annual_churn():
-    state = crowd()
+    state = make_population()
     rules = behaviour_with(leaving__per_year=0.4).leaving
     nobody = np.zeros(state.people)
     usual = calibrate_churn(state, nobody, others(state), rules, 2)
@@ -150,7 +152,7 @@ def test_calibration_matches_entered_annual_churn():
 
 @pytest.mark.parametrize("per_year", ["unknown", 0.4])
 def test_calibration_matches_entered_service_churn_share(per_year):
-    state, nobody = crowd(), np.zeros(30_000)
+    state, nobody = make_population(), np.zeros(30_000)
     ours = state.bank == 0
 
     def reasons(for_service):
@@ -167,10 +169,10 @@ def test_calibration_matches_entered_service_churn_share(per_year):
 
 
 def test_extra_churn_is_attributed_to_the_option():
-    state = state_of([0, 0, 0])
+    state = make_state([0, 0, 0])
     penalties = np.array([[np.log(2), np.log(2), 0.0], [np.log(3), 0.0, -1.0]])
     plain, churn = (
-        move_model_of(state, penalties=each).compute_probabilities().churn for each in (None, penalties)
+        make_move_model(state, penalties=each).compute_probabilities().churn for each in (None, penalties)
     )
     assert_allclose(churn.sum(axis=0), plain.sum(axis=0))
     assert_allclose(churn[:FIRST_VOLUNTARY], plain[:FIRST_VOLUNTARY])
@@ -181,7 +183,7 @@ def test_extra_churn_is_attributed_to_the_option():
 
 
 def test_sampled_churn_matches_its_probabilities():
-    state, months = crowd(), 20
+    state, months = make_population(), 20
     count, expected = np.zeros(len(BASE_REASONS)), np.zeros(len(BASE_REASONS))
     usual = ChurnCalibration(np.ones(3), np.full((3, 2), 3.0))
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
@@ -189,25 +191,26 @@ def test_sampled_churn_matches_its_probabilities():
     losses = ChurnProbabilities.from_hazards(hazard)
     assert_allclose(losses.voluntary + losses.involuntary, 1 - np.exp(-total))
     for month in range(months):
-        reason = leavers(state, usual, month)
+        reason = sample_churn_reasons(state, usual, month)
         count += np.bincount(reason[reason != STAYS], minlength=len(BASE_REASONS))
         expected += (hazard / total * (1 - np.exp(-total))).sum(axis=1)
     assert (np.abs(count - expected) < 4 * np.sqrt(expected)).all()
 
 
 def test_churn_probabilities_follow_competing_risks():
-    state = crowd()
+    state = make_population()
     usual = ChurnCalibration(np.ones(3), np.full((3, 2), 10.0))
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, LEAVING)
     total = hazard.sum(axis=0)
-    churn = move_model_of(state, usual=usual).compute_probabilities().churn
+    churn = make_move_model(state, usual=usual).compute_probabilities().churn
     assert_allclose(churn[: len(BASE_REASONS)], hazard / total * -np.expm1(-total), rtol=1e-10)
 
 
 def test_involuntary_churn_is_independent_of_other_hazards():
-    state = crowd()
+    state = make_population()
     now, fewer = (
-        leavers(state, ChurnCalibration(np.ones(3), np.full((3, 2), scale))) for scale in (1.0, 0.01)
+        sample_churn_reasons(state, ChurnCalibration(np.ones(3), np.full((3, 2), scale)))
+        for scale in (1.0, 0.01)
     )
     gone = (now >= 0) & (now < FIRST_VOLUNTARY)
     assert gone.sum() > 5
@@ -216,9 +219,9 @@ def test_involuntary_churn_is_independent_of_other_hazards():
 
 
 def test_no_voluntary_churn_without_rivals():
-    state = state_of([0] * 20_000, banks=1, satisfaction=-1.0, memory=1.0)
+    state = make_state([0] * 20_000, banks=1, satisfaction=-1.0, memory=1.0)
     rules = behaviour_with(leaving__died=0.2, leaving__moved=0.2).leaving
     usual = ChurnCalibration(np.zeros(1), np.ones((1, 1)))
-    assert set(np.unique(leavers(state, usual, rules=rules))) == {STAYS, 0, 1}
+    assert set(np.unique(sample_churn_reasons(state, usual, rules=rules))) == {STAYS, 0, 1}
     hazard = compute_hazards(state, np.zeros(state.people), others(state), usual, rules)
     assert ChurnProbabilities.from_hazards(hazard).voluntary.max() == 0

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose
-from tests.support.market.small_markets import move_model_of, scenario_of, state_of
+from tests.support.market.small_markets import make_move_model, make_scenario, make_state
 
 from journeysim.branch import DrawCache, RandomStreams
 from journeysim.market import OURS, MarketOption
@@ -20,7 +20,7 @@ PEOPLE = 1500
 
 def varied_people():
     random = np.random.default_rng(1)
-    state = state_of(random.choice(3, PEOPLE, p=[0.35, 0.4, 0.25]).tolist(), banks=3)
+    state = make_state(random.choice(3, PEOPLE, p=[0.35, 0.4, 0.25]).tolist(), banks=3)
     state.segment[:] = random.random(PEOPLE) < 0.3
     state.satisfaction[:] = random.uniform(-1, 1, PEOPLE)
     state.memory[:] = random.uniform(0, 0.6, (3, PEOPLE))
@@ -49,7 +49,7 @@ def influences(name, state):
 )
 def test_expected_flows_equal_the_mean_of_sampled_flows(name):
     state, months = varied_people(), 300
-    model = move_model_of(
+    model = make_move_model(
         state, usual=ChurnCalibration(np.ones(3), np.ones((3, 2))), **influences(name, state)
     )
     ends = [model.sample_churn_and_choice(month, RandomStreams(3, 0), DrawCache()) for month in range(months)]
@@ -62,8 +62,8 @@ def test_expected_flows_equal_the_mean_of_sampled_flows(name):
 
 
 def test_programmes_by_hand():
-    state = state_of([0, 1])
-    plain = move_model_of(state).compute_probabilities()
+    state = make_state([0, 1])
+    plain = make_move_model(state).compute_probabilities()
     treatment = ProgrammeEffects(
         np.ones(2),
         np.array([0.2, 0]),
@@ -71,7 +71,7 @@ def test_programmes_by_hand():
         {"call": state.bank == OURS},
         {"reward": state.bank == 1},
     )
-    model = move_model_of(state, effects=treatment)
+    model = make_move_model(state, effects=treatment)
     treated = model.compute_probabilities()
     gone, switches = plain.churn[:2].sum(axis=0), plain.churn[2:].sum(axis=0)
     joins = 0.9 * switches[1] + 0.1 * (1 - gone[1])
@@ -115,7 +115,7 @@ CASES = {
 
 def simulate(name, seed):
     option, market, rules = CASES[name]
-    scenario = scenario_of({"Today": {}, "Option": option}, market | {"months": 5}, set=CHURN)
+    scenario = make_scenario({"Today": {}, "Option": option}, market | {"months": 5}, set=CHURN)
     options = [
         MarketOption(each.name, each.market, each.behaviour, rules=rules, new_customers=each.new_customers)
         for each in scenario.options
@@ -157,9 +157,9 @@ def test_reported_counts_are_unbiased(name):
 def test_programme_costs_match_sampled_counts(name, monkeypatch):
     rewarded = []
 
-    def count_rewards(world, treated, joiners, *others):
+    def count_rewards(option_state, treated, joiners, *others):
         rewarded.append(sum(referred[joiners].sum() for referred in treated.referred.values()))
-        mark_referred(world, treated, joiners, *others)
+        mark_referred(option_state, treated, joiners, *others)
 
     monkeypatch.setattr("journeysim.market.projection.month.mark_referred", count_rewards)
     paid, counted = [], []

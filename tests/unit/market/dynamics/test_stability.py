@@ -14,13 +14,13 @@ from journeysim.market.network.graph import Network, scale_free, small_world
 from journeysim.market.projection.metrics import ReproductionNumbers, reproduction
 
 
-def leavers(network: Network, share: float, hazard: float, contagion: float, months: float) -> float:
+def contagion_number(network: Network, share: float, hazard: float, contagion: float, months: float) -> float:
     """Return the expected number of customers who churn because one friend did."""
     rule = {"share": share, "hazard_per_month": hazard, "contagion": contagion, "contagion_months": months}
     return reproduction(network, **rule, relay=0).contagion
 
 
-def hearers(network: Network, relay: float) -> float:
+def relay_number(network: Network, relay: float) -> float:
     """Return the expected number of people to whom a recipient passes a story on."""
     rule = {"share": 0, "hazard_per_month": 0, "contagion": 0, "contagion_months": 1}
     return reproduction(network, **rule, relay=relay).relay
@@ -30,27 +30,27 @@ def test_contagion_by_hand():
     # A customer who churns has 15 ties other than the one that carried the contagion.
     ring = small_world(100, 16, 0, RandomStreams(1, 0))
     months = sum(math.exp(-age / 1.0) for age in range(60))
-    assert leavers(ring, 0.35, 0.0135, 0.8, 1.0) == pytest.approx(15 * 0.35 * 0.0135 * 0.8 * months)
+    assert contagion_number(ring, 0.35, 0.0135, 0.8, 1.0) == pytest.approx(15 * 0.35 * 0.0135 * 0.8 * months)
     # With a very short memory, only the first month counts.
-    assert leavers(ring, 0.5, 0.01, 0.8, 0.01) == pytest.approx(0.06)
-    assert leavers(ring, 0.35, 0.0135, 0.0, 1.0) == 0
+    assert contagion_number(ring, 0.5, 0.01, 0.8, 0.01) == pytest.approx(0.06)
+    assert contagion_number(ring, 0.35, 0.0135, 0.0, 1.0) == 0
 
 
 def test_relay_number_is_higher_in_networks_with_hubs():
-    luck = RandomStreams(1, 0)
-    poisson = random_ties(100_000, 16, luck)
-    assert hearers(poisson, 0.1) == pytest.approx(0.1, rel=0.01)
-    hubs = scale_free(100_000, 16, luck)
-    assert hearers(hubs, 0.1) == pytest.approx(0.1 * hubs.onward_ties / hubs.mean_ties)
-    assert hearers(hubs, 0.1) > 0.25
-    assert hearers(Network.without_ties(5), 0.5) == 0
+    streams = RandomStreams(1, 0)
+    poisson = random_ties(100_000, 16, streams)
+    assert relay_number(poisson, 0.1) == pytest.approx(0.1, rel=0.01)
+    hubs = scale_free(100_000, 16, streams)
+    assert relay_number(hubs, 0.1) == pytest.approx(0.1 * hubs.onward_ties / hubs.mean_ties)
+    assert relay_number(hubs, 0.1) > 0.25
+    assert relay_number(Network.without_ties(5), 0.5) == 0
     # The number is capped by the number of ties.
-    assert hearers(star(9), 1000) == star(9).onward_ties
+    assert relay_number(star(9), 1000) == star(9).onward_ties
 
 
 def test_relay_number_predicts_cascade_size():
     network = random_ties(50_000, 16, RandomStreams(2, 0))
-    number = hearers(network, 0.5)
+    number = relay_number(network, 0.5)
     sizes = cascade_sizes(network, np.arange(50_000), 0.5 / network.mean_ties, RandomStreams(2, 1))
     expected = 1 + 0.5 / (1 - number)
     assert abs(sizes.mean() - expected) < 3.5 * sizes.std() / np.sqrt(sizes.size)

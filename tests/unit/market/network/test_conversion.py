@@ -29,13 +29,13 @@ def with_banks(graph, *counts):
     return graph
 
 
-def market_of(scenario):
+def get_market(scenario):
     return scenario.baseline_option.market
 
 
 def read_ties(scenario):
     """Return whether each tie is strong, by the ids of its ends."""
-    network = market_of(scenario).network
+    network = get_market(scenario).network
     ids = dict(zip(network.nodes.person.tolist(), list(network.nodes.ids), strict=True))
     owner = np.repeat(np.arange(network.people), network.ties)
     rows = zip(owner.tolist(), network.tie.tolist(), network.strong.tolist(), strict=True)
@@ -62,7 +62,7 @@ def test_self_loops_are_dropped_and_parallel_edges_add_up():
     graph.add_edge(3, 4, weight=np.float32(5))
     scenario = town(network=graph)
     assert read_ties(scenario) == {(1, 2): True, (2, 3): False, (3, 4): True}
-    assert market_of(scenario).network.weight.tolist() == [3, 1, 5]
+    assert get_market(scenario).network.weight.tolist() == [3, 1, 5]
     assert sum(read_ties(town(network={"graph": graph, "strong_from": 4})).values()) == 1
 
 
@@ -104,14 +104,14 @@ def test_hint_for_an_oversized_network_works():
     crowded = with_banks(named_graph(), ("ours", 150))
     with pytest.raises(InputError, match=r"ours has more nodes than customers.* to 150 or more"):
         town(network=crowded)
-    assert market_of(town(network=crowded, customers=150)).people == 429
+    assert get_market(town(network=crowded, customers=150)).people == 429
 
 
 def test_our_nodes_are_shared_among_the_branches():
     graph = with_banks(named_graph(), ("ours", 140))
     branches = {"Centre": {"customers": 100}, "Station": {"customers": 40}}
     places = assign_population(
-        market_of(town(network=graph, customers=None, branches=branches)), RandomStreams(1, 0)
+        get_market(town(network=graph, customers=None, branches=branches)), RandomStreams(1, 0)
     )
     assert np.bincount(places.nearest_branch[places.bank == 0]).tolist() == [100, 40]
     with pytest.raises(InputError, match="give the branches at least 140 customers"):
@@ -126,7 +126,7 @@ def test_partial_coverage_is_reported():
 
 
 def test_network_sets_market_size_when_customers_is_omitted():
-    assert market_of(town(network=named_graph(), customers=None)).people == 400
+    assert get_market(town(network=named_graph(), customers=None)).people == 400
 
 
 def test_banks_are_counted_from_a_fully_labelled_network():
@@ -143,7 +143,7 @@ def test_banks_are_counted_from_a_fully_labelled_network():
 def test_node_attributes_are_kept_and_others_fill_the_shares():
     graph = with_banks(nx.cycle_graph(300), ("ours", 90), ("Rival B", 100))
     nx.set_node_attributes(graph, dict.fromkeys(range(50, 200), "young"), "segment")
-    places = assign_population(market_of(town(network=graph)), RandomStreams(1, 0))
+    places = assign_population(get_market(town(network=graph)), RandomStreams(1, 0))
     assert (places.bank[:90] == 0).all()
     assert (places.bank[90:190] == 2).all()
     assert (places.segment[50:200] == 0).all()
@@ -179,7 +179,7 @@ def test_scenario_file_can_name_a_node_table(tmp_path):
     text = to_yaml({"scenario": "S", "journey": BRANCH, "market": {"customers": 140, "network": network}})
     (tmp_path / "s.yaml").write_text(text, encoding="utf-8")
     scenario = journeysim.load_scenario(tmp_path / "s.yaml")
-    nodes = market_of(scenario).network.nodes
+    nodes = get_market(scenario).network.nodes
     assert {bank: [nodes.ids[person] for person in people] for bank, people in nodes.banks.items()} == {
         "": ["王"],
         "Rival A": ["张"],

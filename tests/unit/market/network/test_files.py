@@ -7,7 +7,7 @@ from pathlib import Path
 import numpy as np
 import polars as pl
 import pytest
-from tests.support.market.networks import assert_proper
+from tests.support.market.networks import assert_valid_network
 
 from journeysim.journey import parse_document
 from journeysim.market import NetworkForm
@@ -15,13 +15,13 @@ from journeysim.market.network.files import read_edge_list
 from journeysim.market.network.graph import Network
 
 
-def written(folder: Path, text: str) -> Path:
+def write_ties(folder: Path, text: str) -> Path:
     path = folder / "ties.csv"
     path.write_text(text, encoding="utf-8")
     return path
 
 
-def ties_of(network: Network) -> list[tuple[int, int, bool]]:
+def list_ties(network: Network) -> list[tuple[int, int, bool]]:
     owner = np.repeat(np.arange(network.people), network.ties)
     once = owner < network.tie
     rows = zip(owner[once].tolist(), network.tie[once].tolist(), network.strong[once].tolist(), strict=True)
@@ -51,50 +51,50 @@ def problems(path: Path, people: int = 100, **columns: str) -> list[str]:
 
 
 def test_integer_ids_are_person_numbers(tmp_path):
-    network = from_file(written(tmp_path, "from,to\n4,0\n2,4\n"), 6)
-    assert_proper(network)
+    network = from_file(write_ties(tmp_path, "from,to\n4,0\n2,4\n"), 6)
+    assert_valid_network(network)
     assert network.people == 6
-    assert ties_of(network) == [(0, 4, True), (2, 4, True)]
+    assert list_ties(network) == [(0, 4, True), (2, 4, True)]
 
 
 def test_text_ids_are_numbered_in_ascending_order(tmp_path):
-    path = written(tmp_path, "from,to\nWang,李\nAdam,Wang\n")
+    path = write_ties(tmp_path, "from,to\nWang,李\nAdam,Wang\n")
     network = from_file(path, 10)
-    assert ties_of(network) == [(0, 1, True), (1, 2, True)]
+    assert list_ties(network) == [(0, 1, True), (1, 2, True)]
     assert network.people == 10
 
 
 def test_ids_above_market_size_are_numbered_in_numeric_order(tmp_path):
-    path = written(tmp_path, "from,to\n100,20\n20,3\n")
-    assert ties_of(from_file(path, 3)) == [(0, 1, True), (1, 2, True)]
-    assert ties_of(from_file(path, 101)) == [(3, 20, True), (20, 100, True)]
+    path = write_ties(tmp_path, "from,to\n100,20\n20,3\n")
+    assert list_ties(from_file(path, 3)) == [(0, 1, True), (1, 2, True)]
+    assert list_ties(from_file(path, 101)) == [(3, 20, True), (20, 100, True)]
 
 
 def test_leading_zeros_make_distinct_ids(tmp_path):
-    path = written(tmp_path, "from,to\n007,7\n7,8\n")
-    assert ties_of(from_file(path, 10)) == [(0, 1, True), (1, 2, True)]
+    path = write_ties(tmp_path, "from,to\n007,7\n7,8\n")
+    assert list_ties(from_file(path, 10)) == [(0, 1, True), (1, 2, True)]
 
 
 def test_ids_written_as_floats(tmp_path):
-    path = written(tmp_path, "from,to\n10.0,2\n2,3.0\n")
-    assert ties_of(from_file(path, 11)) == [(2, 3, True), (2, 10, True)]
-    assert problems(written(tmp_path, "from,to\n1.2E+11,2\nNaN,2\n")) == [
+    path = write_ties(tmp_path, "from,to\n10.0,2\n2,3.0\n")
+    assert list_ties(from_file(path, 11)) == [(2, 3, True), (2, 10, True)]
+    assert problems(write_ties(tmp_path, "from,to\n1.2E+11,2\nNaN,2\n")) == [
         ":2:1: row 1, column from: a person id is required, found 1.2E+11",
         ":3:1: row 2, column from: a person id is required, found NaN",
     ]
 
 
 def test_strengths_and_columns_by_name(tmp_path):
-    path = written(tmp_path, "kind,b,a\nweak,1,0\n strong ,2,1\n")
+    path = write_ties(tmp_path, "kind,b,a\nweak,1,0\n strong ,2,1\n")
     ends = {"from": "a", "to": "b"}
     network = from_file(path, 3, **ends, strength="kind")
-    assert ties_of(network) == [(0, 1, False), (1, 2, True)]
+    assert list_ties(network) == [(0, 1, False), (1, 2, True)]
     assert from_file(path, 3, **ends).strong.all()
 
 
 def test_tie_can_be_listed_in_both_directions(tmp_path):
-    path = written(tmp_path, "from,to,s\n0,1,weak\n1,2,strong\n1,0,weak\n")
-    assert ties_of(from_file(path, 3, strength="s")) == [(0, 1, False), (1, 2, True)]
+    path = write_ties(tmp_path, "from,to,s\n0,1,weak\n1,2,strong\n1,0,weak\n")
+    assert list_ties(from_file(path, 3, strength="s")) == [(0, 1, False), (1, 2, True)]
 
 
 @pytest.mark.parametrize("kind", [pl.Int64, pl.UInt8, pl.String, pl.Categorical])
@@ -103,11 +103,11 @@ def test_parquet(tmp_path, kind):
     ends = pl.DataFrame({"from": ["0", "1"], "to": ["3", "2"]})
     through = pl.col("from", "to").cast(pl.String if kind == pl.Categorical else kind).cast(kind)
     ends.select(through).write_parquet(path)
-    assert ties_of(from_file(path, 4)) == [(0, 3, True), (1, 2, True)]
+    assert list_ties(from_file(path, 4)) == [(0, 3, True), (1, 2, True)]
 
 
 def test_all_invalid_rows_are_reported(tmp_path):
-    path = written(tmp_path, "from,to,s\na,,weak\n  ,b,strong\nb,c,middling\n")
+    path = write_ties(tmp_path, "from,to,s\na,,weak\n  ,b,strong\nb,c,middling\n")
     assert problems(path, strength="s") == [
         ":3:1: row 2, column from: a person id is required, found nothing",
         ":2:1: row 1, column to: a person id is required, found nothing",
@@ -116,7 +116,7 @@ def test_all_invalid_rows_are_reported(tmp_path):
 
 
 def test_self_loops_duplicates_and_conflicts_are_reported(tmp_path):
-    path = written(tmp_path, "from,to,s\na,b,weak\nb,b,weak\na,b,weak\nb,a,strong\n")
+    path = write_ties(tmp_path, "from,to,s\na,b,weak\nb,b,weak\na,b,weak\nb,a,strong\n")
     assert problems(path, strength="s") == [
         ":3:1: row 2, column to: a person cannot be tied to themselves, found b",
         ":4:1: row 3, column to: this tie is already listed in an earlier row, found b",
@@ -125,7 +125,7 @@ def test_self_loops_duplicates_and_conflicts_are_reported(tmp_path):
 
 
 def test_many_bad_rows_are_counted(tmp_path):
-    path = written(tmp_path, "from,to\n" + "1,1\n" * 50)
+    path = write_ties(tmp_path, "from,to\n" + "1,1\n" * 50)
     lines = problems(path)
     assert lines[10] == ":12:1: column to: and 40 more rows like these"
     assert len(lines) == 22
@@ -139,7 +139,7 @@ def test_many_bad_rows_are_counted(tmp_path):
     ],
 )
 def test_unusable_files_are_rejected(tmp_path, text, problem):
-    (refusal,) = problems(written(tmp_path, text), 3)
+    (refusal,) = problems(write_ties(tmp_path, text), 3)
     assert problem in refusal
 
 
@@ -153,7 +153,7 @@ def test_missing_or_unsupported_file_is_rejected(tmp_path):
 
 
 def test_file_is_resolved_in_the_scenario_folder(tmp_path):
-    written(tmp_path, "a,b\n0,1\n")
+    write_ties(tmp_path, "a,b\n0,1\n")
     document = parse_document(
         "market:\n  network:\n    file: ties.csv\n    from: a\n    to: c\n", "s.yaml", tmp_path
     )
@@ -162,7 +162,7 @@ def test_file_is_resolved_in_the_scenario_folder(tmp_path):
     edges, faults = read_edge_list(form, document, loc)
     assert edges is not None
     assert not faults
-    assert ties_of(edges.to_network(2)) == [(0, 1, True)]
+    assert list_ties(edges.to_network(2)) == [(0, 1, True)]
     nothing, faults = read_edge_list(
         NetworkForm.model_validate({"file": "ties.csv", "from": "a", "to": "c"}), document, loc
     )
@@ -175,20 +175,20 @@ def test_file_is_resolved_in_the_scenario_folder(tmp_path):
 
 
 def test_ties_of_at_least_the_mean_weight_are_strong(tmp_path):
-    path = written(tmp_path, "from,to,calls\n2,3,9\n0,1,1\n1,2,0.5\n1,0,2.5\n")
+    path = write_ties(tmp_path, "from,to,calls\n2,3,9\n0,1,1\n1,2,0.5\n1,0,2.5\n")
     network = from_file(path, 4, strength="calls")
-    assert ties_of(network) == [(0, 1, False), (1, 2, False), (2, 3, True)]
+    assert list_ties(network) == [(0, 1, False), (1, 2, False), (2, 3, True)]
     assert network.weight.tolist() == [2.5, 0.5, 9]
-    assert [tie[2] for tie in ties_of(from_file(path, 4, strength="calls", strong_from=2))] == [1, 0, 1]
+    assert [tie[2] for tie in list_ties(from_file(path, 4, strength="calls", strong_from=2))] == [1, 0, 1]
 
 
 def test_equal_weights_are_all_strong(tmp_path):
-    path = written(tmp_path, "from,to,w\n0,1,0.1\n1,2,0.1\n2,3,0.1\n")
+    path = write_ties(tmp_path, "from,to,w\n0,1,0.1\n1,2,0.1\n2,3,0.1\n")
     assert from_file(path, 4, strength="w").strong.all()
 
 
 def test_invalid_weights_are_reported(tmp_path):
-    path = written(tmp_path, "from,to,w\n0,1,-1\n1,2,often\n2,3,4\n")
+    path = write_ties(tmp_path, "from,to,w\n0,1,-1\n1,2,often\n2,3,4\n")
     assert problems(path, strength="w") == [
         ":2:1: row 1, column w: a weight of 0 or more is required, found -1",
         ":3:1: row 2, column w: a weight of 0 or more is required, found often",

@@ -9,21 +9,21 @@ import jsonschema
 import numpy as np
 import pytest
 from pydantic import ValidationError
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.branch import RandomStreams
 from journeysim.journey import to_json_schema
 from journeysim.market import MarketFile, generate_network
 from journeysim.market.network.graph import Network, generate_block_network, scale_free, small_world
 
-LUCK = RandomStreams(7, 3)
+STREAMS = RandomStreams(7, 3)
 
 
 def read(data: Any) -> Any:
     return MarketFile.model_validate({"network": data}).network
 
 
-def faults(data: Any) -> list[tuple[str, str]]:
+def validation_errors(data: Any) -> list[tuple[str, str]]:
     with pytest.raises(ValidationError) as caught:
         read(data)
     return [(error["msg"], error.get("ctx", {}).get("hint", "")) for error in caught.value.errors()]
@@ -42,21 +42,21 @@ SEGMENT = np.arange(300) % 3
     ("data", "network"),
     [
         ("none", Network.without_ties(300)),
-        ({"small_world": {"ties": 16, "rewire": 0.25}}, small_world(300, 16, 0.25, LUCK)),
+        ({"small_world": {"ties": 16, "rewire": 0.25}}, small_world(300, 16, 0.25, STREAMS)),
         (
             {"small_world": {"ties": 4, "rewire": 0.1, "weak": "rewired", "weak_share": 0.2}},
-            small_world(300, 4, 0.1, LUCK, weak_share=0.2, rewired_are_weak=True),
+            small_world(300, 4, 0.1, STREAMS, weak_share=0.2, rewired_are_weak=True),
         ),
-        ({"scale_free": {"ties": 8, "weak_share": 0.5}}, scale_free(300, 8, LUCK, weak_share=0.5)),
+        ({"scale_free": {"ties": 8, "weak_share": 0.5}}, scale_free(300, 8, STREAMS, weak_share=0.5)),
         (
             {"blocks": {"ties": 8, "within": 0.8, "weak_share": 0.1}},
-            generate_block_network(SEGMENT, 8, 0.8, LUCK, weak_share=0.1),
+            generate_block_network(SEGMENT, 8, 0.8, STREAMS, weak_share=0.1),
         ),
     ],
     ids=["none", "small world", "small world with weak ties", "scale free", "blocks"],
 )
 def test_each_form_generates_its_network(data, network):
-    assert same(generate_network(read(data), 300, SEGMENT, LUCK), network)
+    assert same(generate_network(read(data), 300, SEGMENT, STREAMS), network)
 
 
 def test_file_with_its_columns():
@@ -66,15 +66,15 @@ def test_file_with_its_columns():
     assert read({"file": "ties.csv"}).columns == {"from": "from", "to": "to", "strength": None}
     assert form.fewest_people == 1
     with pytest.raises(ValueError, match="a network from a file cannot be generated"):
-        generate_network(form, 300, SEGMENT, LUCK)
+        generate_network(form, 300, SEGMENT, STREAMS)
 
 
 def test_minimum_market_size():
     form = read({"small_world": {"ties": 16, "rewire": 0.25}})
     assert form.fewest_people == 17
-    assert generate_network(form, 17, SEGMENT[:17], LUCK).people == 17
+    assert generate_network(form, 17, SEGMENT[:17], STREAMS).people == 17
     with pytest.raises(ValueError, match="16 ties per person require more than 16 people"):
-        generate_network(form, 16, SEGMENT[:16], LUCK)
+        generate_network(form, 16, SEGMENT[:16], STREAMS)
 
 
 @pytest.mark.parametrize(
@@ -106,7 +106,7 @@ def test_minimum_market_size():
     ids=str,
 )
 def test_invalid_forms_are_rejected(data, problem, hint):
-    assert faults(data) == [(problem, hint)]
+    assert validation_errors(data) == [(problem, hint)]
 
 
 @pytest.mark.parametrize(
@@ -119,11 +119,13 @@ def test_invalid_forms_are_rejected(data, problem, hint):
     ],
 )
 def test_predicted_reproduction_number_matches_the_network(data: Any) -> None:
-    scenario = scenario_of(market={"network": data, "customers": 1750}, set={"behaviour.telling.relay": 0.9})
+    scenario = make_scenario(
+        market={"network": data, "customers": 1750}, set={"behaviour.telling.relay": 0.9}
+    )
     (number,) = re.findall(
         r"passing on of stories: each case causes about ([\d.]+) more", "\n".join(map(str, scenario.warnings))
     )
-    network = generate_network(read(data), 5000, np.arange(5000) % 3, LUCK)
+    network = generate_network(read(data), 5000, np.arange(5000) % 3, STREAMS)
     assert float(number) == pytest.approx(
         0.9 * network.onward_ties / network.mean_ties, rel=0.1 if "scale_free" in data else 0.01
     )
@@ -147,7 +149,7 @@ def test_predicted_reproduction_number_matches_the_network(data: Any) -> None:
     ids=str,
 )
 def test_out_of_range_values_and_unknown_keys_are_rejected(data):
-    assert len(faults(data)) == 1
+    assert len(validation_errors(data)) == 1
 
 
 def test_json_schema_agrees_with_the_models():

@@ -46,20 +46,20 @@ def leaves(data: Any, path: str = "") -> list[str]:
 def test_every_preset_parameter_has_a_source(name: str) -> None:
     preset = load_preset(name)
     listed = list_parameters(preset.behaviour, find_parameter_sources(preset))
-    without = [constant.path for constant in listed if not SOURCE.search(constant.source)]
+    without = [parameter.path for parameter in listed if not SOURCE.search(parameter.source)]
     assert not without
-    assert [constant.path for constant in listed if not constant.meaning] == []
+    assert [parameter.path for parameter in listed if not parameter.meaning] == []
 
 
 @pytest.mark.parametrize("name", PRESETS)
 def test_list_is_complete_and_matches_the_preset(name: str) -> None:
     preset = load_preset(name)
     listed = list_parameters(preset.behaviour)
-    assert [constant.path for constant in listed] == [
+    assert [parameter.path for parameter in listed] == [
         path for path in leaves(preset.data) if path not in ("behaviour", "description")
     ]
-    assert [constant.value for constant in listed] == [
-        get_nested(preset.data, constant.path.split(".")) for constant in listed
+    assert [parameter.value for parameter in listed] == [
+        get_nested(preset.data, parameter.path.split(".")) for parameter in listed
     ]
 
 
@@ -71,7 +71,7 @@ def test_values_set_by_the_scenario_are_marked(folder: Path) -> None:
         "    set: {behaviour.complaints.recovery: fast, behaviour.telling.told_bad: 12}\n"
     )
     assumptions = collect_assumptions(parse_scenario(text, "s.yaml", folder))
-    by_path = {constant.path: constant for constant in assumptions.parameters}
+    by_path = {parameter.path: parameter for parameter in assumptions.parameters}
     assert assumptions.name == "Evidence"
     assert by_path["telling.told_bad"].value == 12
     assert by_path["telling.told_bad"].source == "set by the scenario, in place of 9.0"
@@ -103,8 +103,8 @@ def test_sources_are_read_from_end_of_line_comments(folder: Path) -> None:
     )
     (folder / "own.yaml").write_text("\ufeff" + text)
     sources = {
-        constant.path: constant.source
-        for constant in collect_assumptions(load_behaviour("own.yaml", folder)).parameters
+        parameter.path: parameter.source
+        for parameter in collect_assumptions(load_behaviour("own.yaml", folder)).parameters
     }
     assert sources["telling.told_bad"] == "branch survey # 2026"
     assert sources["telling.told_good"] == "no source given"
@@ -116,7 +116,7 @@ def test_resolved_scenario_keeps_inherited_sources(folder: Path) -> None:
     text = HEAD + "behaviour: {preset: evidence, set: {telling.told_bad: 12}}\n"
     resolved = parse_scenario(text, "s.yaml", folder).resolved
     again = parse_scenario(to_yaml(dict(resolved)), "r.yaml", folder)
-    sources = {constant.path: constant.source for constant in collect_assumptions(again).parameters}
+    sources = {parameter.path: parameter.source for parameter in collect_assumptions(again).parameters}
     assert sources["telling.told_bad"] == "set in this scenario; 9.0 in the preset evidence"
     assert sources["telling.dispersion"].startswith("TARP")
 

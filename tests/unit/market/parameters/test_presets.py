@@ -36,7 +36,7 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def problems_of(value: Any, folder: Path | None = None) -> list[str]:
+def behaviour_problems(value: Any, folder: Path | None = None) -> list[str]:
     with pytest.raises(InputError) as caught:
         load_behaviour(value, folder)
     return [str(problem) for problem in caught.value.problems]
@@ -282,7 +282,7 @@ SUMS = [
 
 @pytest.mark.parametrize(("section", "name"), SUMS)
 def test_shares_must_sum_to_one(section: str, name: str) -> None:
-    (line,) = problems_of({"set": {f"{section}.{name}": 0.5}})
+    (line,) = behaviour_problems({"set": {f"{section}.{name}": 0.5}})
     # The error points to the changed value, not to a line of the preset, which users cannot edit.
     assert line.startswith(f"behaviour: behaviour.{section}.{name}: ")
     assert "must sum to 1, found 1." in line
@@ -309,7 +309,7 @@ def test_ordering_constraints_between_parameters(path: str, word: str, limit: st
     if path == "encounters.attentive.low":
         # The upper quality bound is already 1, so lower that bound instead.
         path, word, limit, bound, beyond = limit, "at least", path, 0.6, 0.599
-    (line,) = problems_of({"set": {path: beyond}})
+    (line,) = behaviour_problems({"set": {path: beyond}})
     assert line.startswith(
         f"behaviour: behaviour.{path}: the value must be {word} {limit} ({bound}), found {beyond}"
     )
@@ -318,14 +318,14 @@ def test_ordering_constraints_between_parameters(path: str, word: str, limit: st
 @pytest.mark.parametrize("path", ["hearing.strong", "hearing.weak", "leaving.per_year"])
 def test_shares_that_must_be_below_one(path: str) -> None:
     assert get_nested(load_behaviour({"set": {path: 0.999}}).data, path.split(".")) == 0.999
-    (line,) = problems_of({"set": {path: 1}})
+    (line,) = behaviour_problems({"set": {path: 1}})
     assert line.startswith(f"behaviour: behaviour.{path}: a number below 1 is required, found 1")
 
 
 def test_sum_error_in_a_file_points_to_its_section(folder: Path) -> None:
     text = load_preset("evidence").text.replace("  media: 0.03 ", "  media: 0.04 ")
     (folder / "bad.yaml").write_text(text)
-    (line,) = problems_of("bad.yaml", folder)
+    (line,) = behaviour_problems("bad.yaml", folder)
     number = next(n for n, row in enumerate(text.splitlines(), 1) if row.startswith("complaints:"))
     assert line.startswith(f"bad.yaml:{number}:1: complaints: grumble, complain, media ")
 
@@ -341,7 +341,7 @@ def test_missing_parameters_are_taken_from_the_preset() -> None:
     assert "taken from the current preset evidence: waiting.overestimation" in warning.problem
     named = load_behaviour({"behaviour": "Ours", "preset": "evidence", "telling": {"told_bad": 3}})
     assert (named.behaviour.leaving, named.warnings) == (evidence.leaving, ())
-    assert problems_of({"behaviour": "Ours", "preset": "evidenc"}) == [
+    assert behaviour_problems({"behaviour": "Ours", "preset": "evidenc"}) == [
         "behaviour: behaviour.preset: unknown preset, found evidenc, hint: did you mean evidence?"
     ]
 

@@ -28,30 +28,30 @@ def alternatives(tmp_path):
     return made
 
 
-def drawn(alternatives, seed=1, worlds=16, drawing="spread"):
-    return [apply_parameter_sample(alternatives, 0, seed, number, drawing)[1] for number in range(worlds)]
+def draw_samples(alternatives, seed=1, samples=16, drawing="spread"):
+    return [apply_parameter_sample(alternatives, 0, seed, number, drawing)[1] for number in range(samples)]
 
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_sixteen_samples_are_stratified_and_uncorrelated(alternatives, seed):
-    worlds = drawn(alternatives(), seed)
-    places = np.array([[world[name] for name in worlds[0]] for world in worlds])
+    samples = draw_samples(alternatives(), seed)
+    places = np.array([[sample[name] for name in samples[0]] for sample in samples])
     ranks = places.argsort(axis=0).argsort(axis=0)
     assert (np.sort(ranks, axis=0) == np.arange(16)[:, None]).all()
     assert np.abs(np.corrcoef(ranks.T) - np.eye(ranks.shape[1])).max() < 0.05
 
 
 def test_next_sixteen_samples_are_antithetic(alternatives):
-    worlds = drawn(alternatives(), worlds=32)
-    heard = np.array([world["word_of_mouth"] for world in worlds])
+    samples = draw_samples(alternatives(), samples=32)
+    heard = np.array([sample["word_of_mouth"] for sample in samples])
     np.testing.assert_allclose(heard[:16] + heard[16:], 0.6)
 
 
 def test_samples_depend_on_the_seed(alternatives):
-    one, other = (drawn(alternatives(), seed) for seed in (1, 2))
+    one, other = (draw_samples(alternatives(), seed) for seed in (1, 2))
     assert one != other
-    assert drawn(alternatives(), 1) == one
-    assert drawn(alternatives(), 1, drawing="random") != one
+    assert draw_samples(alternatives(), 1) == one
+    assert draw_samples(alternatives(), 1, drawing="random") != one
 
 
 def test_all_options_share_the_parameter_sample(alternatives):
@@ -73,9 +73,9 @@ def test_sampling_none_keeps_preset_values(alternatives):
     ],
 )
 def test_entered_values_are_not_sampled(alternatives, changes):
-    assert "leaving" in {unknown.name for unknown in list_uncertain_parameters(alternatives()[0])}
+    assert "leaving" in {parameter.name for parameter in list_uncertain_parameters(alternatives()[0])}
     entered = alternatives(changes)
-    assert "leaving" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
+    assert "leaving" not in {parameter.name for parameter in list_uncertain_parameters(entered[0])}
     moved, _ = apply_parameter_sample(entered, 0, 1, 3, "spread")
     assert moved[0].behaviour.leaving.per_year == 0.05
 
@@ -83,37 +83,39 @@ def test_entered_values_are_not_sampled(alternatives, changes):
 def test_preset_value_is_fixed_if_set_but_sampled_if_copied(alternatives):
     entered = alternatives("set: {behaviour.money.acquisition: 6}\n")
     copied = alternatives("behaviour: {behaviour: Own, money: {acquisition: 6.0}}\n")
-    assert "acquisition" not in {unknown.name for unknown in list_uncertain_parameters(entered[0])}
-    assert "acquisition" in {unknown.name for unknown in list_uncertain_parameters(copied[0])}
+    assert "acquisition" not in {parameter.name for parameter in list_uncertain_parameters(entered[0])}
+    assert "acquisition" in {parameter.name for parameter in list_uncertain_parameters(copied[0])}
 
 
 def test_fixing_one_parameter_leaves_other_samples_unchanged(alternatives):
     before, after = (
-        drawn(alternatives())[5],
-        drawn(alternatives("set: {behaviour.leaving.per_year: 0.05}\n"))[5],
+        draw_samples(alternatives())[5],
+        draw_samples(alternatives("set: {behaviour.leaving.per_year: 0.05}\n"))[5],
     )
     assert before == after | {"leaving": before["leaving"]}
 
 
 def test_map_parameters_are_sampled_only_if_assumed(alternatives):
-    (one, _), world = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")
+    (one, _), sample = apply_parameter_sample(alternatives(), 0, 1, 3, "spread")
     journey, before = one.market.banks[0].branches[0].journey, alternatives()[0].market.banks[0].branches[0]
-    assert journey.arrivals.scale == pytest.approx(world["arrivals"])
+    assert journey.arrivals.scale == pytest.approx(sample["arrivals"])
     point = next(iter(journey.touchpoints))
     ratio = (
         journey.touchpoints[point].service.mean_min() / before.journey.touchpoints[point].service.mean_min()
     )
-    assert ratio == pytest.approx(world["service"])
+    assert ratio == pytest.approx(sample["service"])
     counted = alternatives("set: {assumed: []}\n")
-    assert not {"arrivals", "service"} & {unknown.name for unknown in list_uncertain_parameters(counted[0])}
+    assert not {"arrivals", "service"} & {
+        parameter.name for parameter in list_uncertain_parameters(counted[0])
+    }
 
 
 @pytest.mark.parametrize("preset", PRESETS)
 def test_sampled_map_factors_average_one(alternatives, preset):
     assumed = "set: {assumed: [arrivals, service, margin_per_year]}\n"
-    worlds = drawn(alternatives(f"behaviour: {preset}\n{assumed}"))
+    samples = draw_samples(alternatives(f"behaviour: {preset}\n{assumed}"))
     for name in ("arrivals", "service", "margin"):
-        assert np.mean([world[name] for world in worlds]) == pytest.approx(1, abs=0.001)
+        assert np.mean([sample[name] for sample in samples]) == pytest.approx(1, abs=0.001)
 
 
 @pytest.mark.parametrize(
@@ -121,12 +123,12 @@ def test_sampled_map_factors_average_one(alternatives, preset):
     [(0.3, 1.5, 1), (1.5, 0.3, 1), (0.5, 2, 1), (0.2, 5, 1), (0.5, 1.5, 1), (1, 1.5, 1.25), (0.4, 0.8, 0.6)],
 )
 def test_factor_has_mean_one_if_its_range_surrounds_one(low, high, mean):
-    unknown = UncertainParameter("own", 0, {"map.margin_per_year": (low, high)})
+    parameter = UncertainParameter("own", 0, {"map.margin_per_year": (low, high)})
     (factors,) = zip(
-        *(unknown.compute_values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
+        *(parameter.compute_values(place).values() for place in (np.arange(1000) + 0.5) / 1000), strict=True
     )
     assert np.mean(factors) == pytest.approx(mean, rel=1e-3)
-    assert [*unknown.compute_values(0).values(), *unknown.compute_values(1).values()] == pytest.approx(
+    assert [*parameter.compute_values(0).values(), *parameter.compute_values(1).values()] == pytest.approx(
         [low, high]
     )
 
@@ -141,9 +143,11 @@ def test_parameter_fixed_in_one_option_is_sampled_in_others(alternatives):
 
 def test_margins_are_sampled_only_if_assumed_and_not_set(alternatives):
     assumed = "set: {assumed: [margin_per_year]}\n"
-    assert "margin" in {unknown.name for unknown in list_uncertain_parameters(alternatives(assumed)[0])}
+    assert "margin" in {parameter.name for parameter in list_uncertain_parameters(alternatives(assumed)[0])}
     entered = "set: {assumed: [margin_per_year], segments.regular.margin_per_year: 700}\n"
-    assert "margin" not in {unknown.name for unknown in list_uncertain_parameters(alternatives(entered)[0])}
+    assert "margin" not in {
+        parameter.name for parameter in list_uncertain_parameters(alternatives(entered)[0])
+    }
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ WEEKLY = {"hours": {"mon": "09:00-17:00"}, "arrivals.per_hour": 3, "staff.advise
 NO_CHURN = {"behaviour.leaving.per_year": 0, "behaviour.leaving.died": 0, "behaviour.leaving.moved": 0}
 
 
-def options_of(options, changes=None, months=12, burn_in_months=1, customers=300):
+def build_options(options, changes=None, months=12, burn_in_months=1, customers=300):
     data = {
         "scenario": "Mortgages",
         "first_day": "2027-01-04",
@@ -74,7 +74,9 @@ def npv_gain(result):
 @pytest.mark.slow
 def test_npv_of_fewer_drop_outs_matches_added_sales():
     changes = NO_CHURN | {f"{DECISION}.patience": {"exponential": {"mean": "60 days"}}}
-    options = options_of({"Fewer": {"touchpoints.talk.next.drops.probability": 0.1}}, changes, customers=2000)
+    options = build_options(
+        {"Fewer": {"touchpoints.talk.next.drops.probability": 0.1}}, changes, customers=2000
+    )
     gains = [npv_gain(simulate(options, replication)[1]) for replication in range(4)]
     annuity = compute_discount_factors(options[0].behaviour.money).sum() / 12
     by_hand = 12 * 0.2 * np.exp(-14 / 60) * 261 * 1800 * annuity
@@ -84,7 +86,7 @@ def test_npv_of_fewer_drop_outs_matches_added_sales():
 
 def test_value_and_step_costs_enter_npv_once_with_open_cases():
     dearer = {"touchpoints.sign.cost": 100}
-    options = options_of({"Value": {"outcomes.signed.value": 1900}, "Cost": dearer}, WEEKLY | NO_CHURN, 36)
+    options = build_options({"Value": {"outcomes.signed.value": 1900}, "Cost": dearer}, WEEKLY | NO_CHURN, 36)
     today, value, cost = simulate(options)
     signed = np.array([month.successes for month in today.option_state.get_our_branches()[0].cases.values()])
     discount = compute_discount_factors(options[0].behaviour.money)
@@ -99,7 +101,7 @@ def test_value_and_step_costs_enter_npv_once_with_open_cases():
 
 def test_a_faster_decision_brings_sales_forward_but_creates_none():
     changes = WEEKLY | NO_CHURN | {f"{DECISION}.after": "56 days", "behaviour.money.discount": 0}
-    today, faster = simulate(options_of({"Faster": {f"{DECISION}.after": "7 days"}}, changes))
+    today, faster = simulate(build_options({"Faster": {f"{DECISION}.after": "7 days"}}, changes))
     brought_forward = 7 * 24 * 0.7 * 1800
     assert totals(faster)["net_value_per_year"] - totals(today)["net_value_per_year"] > 0.7 * brought_forward
     assert abs(npv_gain(faster)) < 0.5 * brought_forward
@@ -108,19 +110,19 @@ def test_a_faster_decision_brings_sales_forward_but_creates_none():
 def test_short_horizon_has_unsettled_cases():
     faster, slow = {"Faster": {f"{DECISION}.after": "7 days"}}, {f"{DECISION}.after": "56 days"}
     for months, expected in ((4, True), (12, False)):
-        today, option = options_of(faster, slow, months)
+        today, option = build_options(faster, slow, months)
         assert has_unsettled_cases(option.market, today.market) == expected
         assert not has_unsettled_cases(today.market, today.market)
 
 
 def test_the_warm_up_covers_the_slowest_need():
-    (today,) = simulate(options_of({}, WEEKLY | NO_CHURN | {f"{DECISION}.after": "98 days"}, months=1))
+    (today,) = simulate(build_options({}, WEEKLY | NO_CHURN | {f"{DECISION}.after": "98 days"}, months=1))
     assert totals(today)["successes_per_day"] == pytest.approx(24 * 0.7, rel=0.3)
 
 
 def test_a_need_with_a_value_earns_no_served_share():
     impatient = WEEKLY | NO_CHURN | {"segments.regular.patience": {"constant": "10 min"}}
-    options = options_of({"One adviser": {"staff.advisers.count": 1}}, impatient, months=2)
+    options = build_options({"One adviser": {"staff.advisers.count": 1}}, impatient, months=2)
     today, fewer = simulate(options)
     assert totals(fewer)["successes_per_day"] < totals(today)["successes_per_day"]
     assert totals(fewer)["margin_per_year"] == totals(today)["margin_per_year"] == pytest.approx(300 * 900)
@@ -128,7 +130,7 @@ def test_a_need_with_a_value_earns_no_served_share():
 
 
 def test_withdrawal_is_a_bad_experience_but_not_a_visit():
-    options = options_of({"Impatient": {f"{DECISION}.patience": {"constant": "3 days"}}}, WEEKLY, months=3)
+    options = build_options({"Impatient": {f"{DECISION}.patience": {"constant": "3 days"}}}, WEEKLY, months=3)
     today, impatient = simulate(options)
 
     def waiting_remembered(result):
@@ -144,8 +146,8 @@ def test_withdrawal_is_a_bad_experience_but_not_a_visit():
 
 def test_applicants_who_leave_the_bank_count_as_withdrawn():
     changes = WEEKLY | {f"{DECISION}.after": "56 days"}
-    (loyal,) = simulate(options_of({}, changes | NO_CHURN, months=4))
-    (fickle,) = simulate(options_of({}, changes | {"behaviour.leaving.per_year": 0.7}, months=4))
+    (loyal,) = simulate(build_options({}, changes | NO_CHURN, months=4))
+    (fickle,) = simulate(build_options({}, changes | {"behaviour.leaving.per_year": 0.7}, months=4))
     assert totals(loyal, "outcome", "withdrawn")["cases_per_day"] == 0
     # The delay spans about 1.8 month ends, and 9.5% of customers churn at each one.
     assert totals(fickle, "outcome", "withdrawn")["cases_per_day"] == pytest.approx(24 * 0.7 * 0.17, rel=0.5)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from tests.support.market.small_markets import SMALL, scenario_of
+from tests.support.market.small_markets import SMALL, make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
@@ -14,12 +14,12 @@ from journeysim.scenario.resolved import to_yaml
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search.ranking import build_perturbed_option
 
-NOBODY_ELSE = {"rivals": {}}
+NO_RIVALS = {"rivals": {}}
 
 
-def compared(market: dict[str, Any] | None = None, **options: dict[str, Any]) -> Run:
+def run_options(market: dict[str, Any] | None = None, **options: dict[str, Any]) -> Run:
     """Run the given options together with a baseline called Today."""
-    return run(scenario_of({"Today": {}, **options}, market, worlds="none"), jobs=1, steps=False)
+    return run(make_scenario({"Today": {}, **options}, market, worlds="none"), jobs=1, steps=False)
 
 
 def values(found: Run, metric: str) -> list[float]:
@@ -27,38 +27,38 @@ def values(found: Run, metric: str) -> list[float]:
     return [option.metrics[metric].mean for option in found.options]
 
 
-def left_for(found: Run, reason: str) -> list[float]:
+def lost_by_reason(found: Run, reason: str) -> list[float]:
     """Return the number of customers that each option loses for the given reason."""
     return [option.by("reason")[reason]["lost"].mean for option in found.options]
 
 
 def test_new_customers_add_visits_and_value():
-    found = compared(Joined={"new_customers": 150}, More={"new_customers": 250})
+    found = run_options(Joined={"new_customers": 150}, More={"new_customers": 250})
     today, joined, more = values(found, "customers_end")
     assert today + 100 < joined < more < today + 250
     visits = values(found, "visits_per_day")
     assert visits[1] / visits[0] == pytest.approx(1.5, abs=0.15)
-    worth = values(found, "worth_3_years")
-    assert min(worth) == worth[0]
+    npv = values(found, "worth_3_years")
+    assert min(npv) == npv[0]
     # Existing customers churn more only because the queues are longer.
     retained = values(found, "retained_fraction")
     assert retained[0] - 0.1 < retained[2] < 1
 
 
 def test_new_customers_incur_the_usual_acquisition_cost():
-    costs = values(compared(Joined={"new_customers": 150}), "acquisition_cost_per_year")
+    costs = values(run_options(Joined={"new_customers": 150}), "acquisition_cost_per_year")
     # The cost is 6 x 5% of the margin of 120 regular customers and 30 VIPs, annualised from one quarter.
     assert costs[1] - costs[0] == pytest.approx(4 * 0.3 * (120 * 900 + 30 * 9000), rel=0.25)
 
 
 def test_extra_visits_by_existing_customers_add_no_margin():
-    margins = values(compared(Busier={"set": {"arrivals.scale": 1.5}}), "margin_per_year")
+    margins = values(run_options(Busier={"set": {"arrivals.scale": 1.5}}), "margin_per_year")
     assert margins[1] < 1.01 * margins[0]
 
 
 def test_segment_margin_is_capped_at_baseline_cases():
     shares = {"segments.vip.share": 1, "segments.regular.share": 0}
-    found = compared(**{"All VIP": {"set": shares}})
+    found = run_options(**{"All VIP": {"set": shares}})
     assert values(found, "margin_per_year")[1] < 0.95 * values(found, "margin_per_year")[0]
     assert values(found, "worth_3_years")[1] < values(found, "worth_3_years")[0]
 
@@ -66,33 +66,33 @@ def test_segment_margin_is_capped_at_baseline_cases():
 def test_serving_customers_who_abandoned_adds_margin():
     today = {"staff.tellers.count": 1}
     options = {"Today": {"set": today}, "Two tellers": {"set": {"staff.tellers.count": 2}}}
-    margins = values(run(scenario_of(options, worlds="none"), jobs=1, steps=False), "margin_per_year")
+    margins = values(run(make_scenario(options, worlds="none"), jobs=1, steps=False), "margin_per_year")
     assert margins[1] > 1.05 * margins[0]
 
 
 @pytest.mark.parametrize("scale", [0.9, 0.5])
 def test_customers_who_stop_visiting_churn_gradually(scale: float):
-    found = compared(Fewer={"set": {"arrivals.scale": scale}})
+    found = run_options(Fewer={"set": {"arrivals.scale": scale}})
     visits = values(found, "visits_per_day")
     assert visits[1] / visits[0] == pytest.approx(scale, abs=0.06)
     today, fewer = values(found, "customers_end")
     assert (1 + scale) / 2 < fewer / today < 1
-    assert left_for(found, "branch")[0] == 0 < left_for(found, "branch")[1]
+    assert lost_by_reason(found, "branch")[0] == 0 < lost_by_reason(found, "branch")[1]
     assert values(found, "worth_3_years")[1] < values(found, "worth_3_years")[0]
 
 
 def test_customers_without_an_appointment_slot_stay_away():
     slots = {"arrivals.appointments": {"every": "15 min"}}
     options = {"Today": {"set": slots}, "One teller": {"set": slots | {"staff.tellers.count": 1}}}
-    found = run(scenario_of(options, worlds="none"), jobs=1, steps=False)
+    found = run(make_scenario(options, worlds="none"), jobs=1, steps=False)
     today, fewer = values(found, "visits_per_day")
     # Two tellers offer 16 slots a day, in addition to 32 walk-in customers.
     assert fewer / today == pytest.approx(1 - 8 / 48, abs=0.06)
-    assert left_for(found, "branch")[1] > 0
+    assert lost_by_reason(found, "branch")[1] > 0
 
 
 def test_permanent_closure_loses_customers_gradually():
-    found = compared(Closed={"set": {"arrivals.scale": 0}})
+    found = run_options(Closed={"set": {"arrivals.scale": 0}})
     today, closed = values(found, "customers_end")
     assert values(found, "visits_per_day")[1] == 0
     assert 0.4 * today < closed < 0.7 * today
@@ -103,7 +103,7 @@ def test_permanent_closure_loses_customers_gradually():
 def test_customers_of_a_closed_branch_use_the_nearest_one():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     closed = {"set": {"branches.Station.arrivals.scale": 0}}
-    found = compared({"customers": 300, "branches": places}, Closed=closed)
+    found = run_options({"customers": 300, "branches": places}, Closed=closed)
     usual, now = ([o.by("branch")[name]["visits_per_day"].mean for name in places] for o in found.options)
     assert now[1] == 0
     assert now[0] == pytest.approx(usual[0] + 0.8 * usual[1], rel=0.1)
@@ -118,7 +118,7 @@ def test_customers_of_a_closed_branch_use_the_nearest_one():
 def test_customers_of_an_unstaffed_branch_switch_branches():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     nobody = {"set": {"branches.Station.staff.tellers.count": 0, "branches.Station.staff.machines.count": 0}}
-    found = compared({"customers": 300, "branches": places}, Nobody=nobody)
+    found = run_options({"customers": 300, "branches": places}, Nobody=nobody)
     today, visits = values(found, "visits_per_day")
     assert 0.85 * today < visits < 1.02 * today
 
@@ -127,19 +127,19 @@ def test_newcomers_near_a_closed_branch_join_us_without_rivals():
     market = {"customers": 300, "branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     many = {"behaviour.leaving.moved": 0.9}
     options = {"Today": {"set": many}, "Closed": {"set": many | {"branches.Station.arrivals.scale": 0}}}
-    found = run(scenario_of(options, market | NOBODY_ELSE, worlds="none"), jobs=1, steps=False)
+    found = run(make_scenario(options, market | NO_RIVALS, worlds="none"), jobs=1, steps=False)
     assert values(found, "customers_end") == [300, 300]
 
 
 def test_without_rivals_customers_stay_but_margin_falls():
-    found = compared(NOBODY_ELSE, Fewer={"set": {"arrivals.scale": 0.5}})
+    found = run_options(NO_RIVALS, Fewer={"set": {"arrivals.scale": 0.5}})
     today, fewer = values(found, "customers_end")
     assert today == fewer
     assert values(found, "margin_per_year")[1] < 0.95 * values(found, "margin_per_year")[0]
 
 
 def test_shorter_hours_shift_some_visits_and_lose_others():
-    found = compared(**{"Close early": {"set": {"hours.close": "10:30"}}})
+    found = run_options(**{"Close early": {"set": {"hours.close": "10:30"}}})
     visits = values(found, "visits_per_day")
     # The last half hour had 6 of the 32 visits, and 20% of those are lost.
     assert visits[1] / visits[0] == pytest.approx(1 - 0.2 * 6 / 32, abs=0.03)
@@ -150,9 +150,9 @@ def test_shorter_hours_shift_some_visits_and_lose_others():
 def test_unserved_customers_are_turned_away_only_once():
     """Cash is available from the machine, but a loan requires the counter."""
     options = {"Today": {}, "No counter": {"set": {"staff.tellers.count": 0}}}
-    scenario = scenario_of(options, plan={"needs.cash.start": "machine"}, worlds="none")
+    scenario = make_scenario(options, plan={"needs.cash.start": "machine"}, worlds="none")
     found = run(scenario, jobs=1, steps=False)
-    assert any("counts as lost to the bank" in doubt.problem for doubt in scenario.warnings)
+    assert any("counts as lost to the bank" in issue.problem for issue in scenario.warnings)
     by_month = [option.by_month()["visits"] for option in found.options]
     ratio = [after.mean / before.mean for before, after in zip(*by_month, strict=True)]
     # Loans account for 20% of regular visits and 50% of VIP visits. Customers only learn of the closure when
@@ -164,13 +164,13 @@ def test_unserved_customers_are_turned_away_only_once():
 
 
 def test_visits_shift_to_days_when_the_counter_is_staffed():
-    found = compared(Tuesdays={"set": {"staff.tellers.absent": {"mon": 2}}})
+    found = run_options(Tuesdays={"set": {"staff.tellers.absent": {"mon": 2}}})
     before, after = (option.by_month()["visits"][-1].mean for option in found.options)
     assert after / before == pytest.approx(0.9, abs=0.08)
 
 
 def test_unstaffed_counter_causes_churn_and_bad_stories():
-    found = compared(**{"No counter": {"set": {"staff.tellers.count": 0}}})
+    found = run_options(**{"No counter": {"set": {"staff.tellers.count": 0}}})
     today, left = values(found, "customers_end")
     assert left < 0.4 * today
     assert values(found, "told_bad")[1] > 2 * values(found, "told_bad")[0]
@@ -178,7 +178,7 @@ def test_unstaffed_counter_causes_churn_and_bad_stories():
 
 
 def test_changed_hours_affect_convenience():
-    scenario = scenario_of(
+    scenario = make_scenario(
         {
             "Today": {},
             "Later": {"set": {"hours.close": "12:00"}},
@@ -190,24 +190,24 @@ def test_changed_hours_affect_convenience():
         for option in scenario.options
         if option.market is not None
     ]
-    worlds = [
+    states = [
         done.option_state
         for done in project_options(alternatives, 0, seed=1, replication=0, target_wait_min=10)
     ]
     # The baseline has 32 visits until 11:00. The extra hour adds 12 visits, and closing early affects 6. In
     # both cases, 80% of these customers would visit at any time.
-    nearer, further = ([(world.distance == sign).mean() for world in worlds] for sign in (-1, 1))
+    nearer, further = ([(state.distance == sign).mean() for state in states] for sign in (-1, 1))
     assert nearer == pytest.approx([0, 0.2 * 12 / 32, 0], abs=0.005)
     assert further == pytest.approx([0, 0, 0.2 * 6 / 32], abs=0.005)
-    burdens = [world.compute_churn_penalties() for world in worlds]
-    assert [each is not None and each[1].min() < 0 for each in burdens] == [False, True, False]
+    penalties = [state.compute_churn_penalties() for state in states]
+    assert [each is not None and each[1].min() < 0 for each in penalties] == [False, True, False]
 
 
 def test_each_branch_has_its_own_customers():
     places = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     market = {"customers": 300, "branches": places}
     half = {"set": {"branches.Station.arrivals.scale": 0.5}}
-    found = compared(market, **{"Half at the station": half, "Joined": {"new_customers": 150}})
+    found = run_options(market, **{"Half at the station": half, "Joined": {"new_customers": 150}})
     today, fewer, _ = values(found, "customers_end")
     assert 0 < today - fewer < 25
     visits = [
@@ -219,7 +219,7 @@ def test_each_branch_has_its_own_customers():
 
 
 def test_perturbed_option_keeps_its_new_customers():
-    scenario = scenario_of({"Today": {}, "Joined": {"new_customers": 150}})
+    scenario = make_scenario({"Today": {}, "Joined": {"new_customers": 150}})
     written = build_perturbed_option(scenario, "Joined", {"staff.tellers.count": 3})
     assert written == {"set": {"staff.tellers.count": 3}, "new_customers": 150}
 
@@ -227,17 +227,17 @@ def test_perturbed_option_keeps_its_new_customers():
 def test_new_customers_are_limited_to_rivals_customers():
     def problem(**parts: Any) -> str:
         with pytest.raises(InputError) as error:
-            scenario_of({"Today": {}, "Joined": {"new_customers": 600}}, **parts)
+            make_scenario({"Today": {}, "Joined": {"new_customers": 600}}, **parts)
         return str(error.value)
 
     assert "options.Joined.new_customers: new_customers must be at most 557" in problem()
-    assert "at most 0" in problem(market=NOBODY_ELSE)
+    assert "at most 0" in problem(market=NO_RIVALS)
 
 
 def test_check_suggests_the_equivalent_new_customers():
     more = {"set": {"arrivals.scale": 1.5}}
-    found = compared(Busier=more, Joined={"new_customers": 150})
-    (warning,) = (doubt for doubt in found.scenario.warnings if doubt.path.startswith("options"))
+    found = run_options(Busier=more, Joined={"new_customers": 150})
+    (warning,) = (issue for issue in found.scenario.warnings if issue.path.startswith("options"))
     assert (warning.path, warning.found) == ("options.Busier", "50% more visits")
     assert warning.problem == "the same 300 customers visit more often, which earns no extra margin"
     assert (
@@ -250,7 +250,7 @@ def test_check_suggests_the_equivalent_new_customers():
 
 def test_check_warns_that_customers_do_not_change_segment():
     shares = {"segments.vip.share": 0.5, "segments.regular.share": 0.5}
-    (warning,) = scenario_of({"Today": {}, "More VIPs": {"set": shares}}).warnings
+    (warning,) = make_scenario({"Today": {}, "More VIPs": {"set": shares}}).warnings
     assert warning.problem == "regular customers stay away, and vip customers visit more often"
     assert warning.hint == (
         "to treat regular customers like vip customers, change the settings under segments.regular instead "
@@ -260,18 +260,18 @@ def test_check_warns_that_customers_do_not_change_segment():
 
 def test_check_warns_about_a_new_day_without_arrivals():
     opened = {"hours": {"mon-tue": "09:00-11:00", "sat": "09:00-11:00"}}
-    (warning,) = scenario_of({"Today": {}, "Saturdays": {"set": opened}}).warnings
+    (warning,) = make_scenario({"Today": {}, "Saturdays": {"set": opened}}).warnings
     assert warning.problem == "the branch stays closed on sat, because the map has no arrivals then"
     assert warning.hint == "specify the arrivals, for example arrivals.day_of_week: {sat: 0.5}"
-    there = scenario_of({"Today": {}, "Saturdays": {"set": opened | {"arrivals.day_of_week.sat": 0.5}}})
-    assert not [doubt for doubt in there.warnings if "stays closed" in doubt.problem]
+    there = make_scenario({"Today": {}, "Saturdays": {"set": opened | {"arrivals.day_of_week.sat": 0.5}}})
+    assert not [issue for issue in there.warnings if "stays closed" in issue.problem]
 
 
 def test_hint_explains_how_to_close_a_branch():
     hours = {"every day": "09:00-11:00", "2027-01-01..2027-06-30": "closed"}
     with pytest.raises(InputError, match=r"hint: to close a branch permanently, set arrivals\.scale: 0"):
-        scenario_of({"Today": {}, "Closed": {"set": {"hours": hours}}})
-    closed = scenario_of({"Today": {}, "Closed": {"set": {"arrivals.scale": 0}}})
+        make_scenario({"Today": {}, "Closed": {"set": {"hours": hours}}})
+    closed = make_scenario({"Today": {}, "Closed": {"set": {"arrivals.scale": 0}}})
     assert "no customers ever arrive" not in [warning.problem for warning in closed.warnings]
 
 

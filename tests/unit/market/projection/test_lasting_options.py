@@ -6,7 +6,7 @@ from datetime import date
 from typing import Any
 
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
@@ -20,7 +20,7 @@ TRAINED = {"staff.tellers.attentive": 0.9, "staff.tellers.time_factor": 0.8}
 
 
 def market_run(options: dict[str, Any], engine: str = "auto", **market: Any) -> Run:
-    scenario = scenario_of({"Today": {}, **options}, market, worlds="none")
+    scenario = make_scenario({"Today": {}, **options}, market, worlds="none")
     return run(scenario, jobs=1, steps=False, engine=engine)
 
 
@@ -38,7 +38,7 @@ def map_on(option: Option, day: str) -> Journey:
 
 def test_training_effect_decays_with_its_half_life():
     taught = {"set": TRAINED, "period": {"from": "2027-02-10"}, "half_life_months": 6}
-    option = scenario_of({"Today": {}, "Taught": taught}, {"months": 12}).options[1]
+    option = make_scenario({"Today": {}, "Taught": taught}, {"months": 12}).options[1]
 
     def skills(day: str) -> tuple[float, float]:
         tellers = map_on(option, day).staff["tellers"]
@@ -136,7 +136,7 @@ def test_branch_unused_in_the_baseline_can_open_later():
     opens = {"set": {"branches.Station.arrivals.scale": 1}, "period": {"from": "2027-02-04"}}
     closed = {"branches.Station.arrivals.scale": 0}
     market = {"months": 2, "customers": 300, "branches": places}
-    scenario = scenario_of({"Today": {}, "Opens": opens}, market, set=closed, worlds="none")
+    scenario = make_scenario({"Today": {}, "Opens": opens}, market, set=closed, worlds="none")
     found = run(scenario, jobs=1, steps=False)
     today, later = (by_month(found, name, "visits") for name in ("Today", "Opens"))
     assert later[0] == today[0]
@@ -165,7 +165,7 @@ def test_price_and_sales_changes_start_with_their_period():
 def test_satisfied_customers_buy_more():
     options = {"They buy more": {"set": {"segments.regular.sold_if_satisfied": 1.2}}}
     served_share = {"behaviour.money.served_share": 0}
-    scenario = scenario_of({"Today": {}, **options}, {"months": 6}, set=served_share, worlds="none")
+    scenario = make_scenario({"Today": {}, **options}, {"months": 6}, set=served_share, worlds="none")
     found = run(scenario, jobs=1, steps=False)
     customers, satisfied = (
         by_month(found, "Today", metric, "regular") for metric in ("customers", "satisfied_fraction")
@@ -180,7 +180,7 @@ def test_satisfied_customers_buy_more():
 def test_baseline_extra_sales_keep_the_mean_margin():
     def margin(sold: float) -> float:
         plan = {"segments.regular.sold_if_satisfied": sold}
-        scenario = scenario_of({"Today": {}}, {"months": 6}, set=plan, worlds="none")
+        scenario = make_scenario({"Today": {}}, {"months": 6}, set=plan, worlds="none")
         return run(scenario, jobs=1, steps=False).baseline.metrics["margin_per_year"].mean
 
     assert margin(1.5) == pytest.approx(margin(1), rel=0.01)
@@ -201,4 +201,4 @@ def test_baseline_extra_sales_keep_the_mean_margin():
 )
 def test_invalid_options_are_rejected(option: dict[str, Any], problem: str):
     with pytest.raises(InputError, match=problem):
-        scenario_of({"Today": {}, "Odd": option})
+        make_scenario({"Today": {}, "Odd": option})

@@ -6,7 +6,7 @@ from typing import Any
 
 import numpy as np
 import pytest
-from tests.support.market.small_markets import scenario_of
+from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import Run, run
 from journeysim.market.projection.money import extrapolate_rates, smooth_perception
@@ -14,13 +14,13 @@ from journeysim.market.projection.months_ahead import OptionOutlook
 from journeysim.running.tasks import _build_alternatives
 
 TELLERS = "staff.tellers.count"
-TODAY = 1.1 ** (-np.arange(1, 37) / 12)
+DISCOUNT = 1.1 ** (-np.arange(1, 37) / 12)
 """The discount factor at the end of each month."""
 
 
-def months_of(months: int = 12, **options: dict[str, Any]) -> dict[str, OptionOutlook]:
+def build_outlooks(months: int = 12, **options: dict[str, Any]) -> dict[str, OptionOutlook]:
     """Return each option's outlook for the small branch (2 tellers, 2 hours a day, 60 per hour)."""
-    scenario = scenario_of({"Today": {}, **options}, {"months": months})
+    scenario = make_scenario({"Today": {}, **options}, {"months": months})
     baseline, *others = _build_alternatives(scenario.options, None, "auto")
     return {option.name: OptionOutlook.from_option(option, baseline) for option in (baseline, *others)}
 
@@ -35,7 +35,7 @@ def period(first: str, last: str, **changes: Any) -> dict[str, Any]:
 def test_temporary_staff_are_paid_only_during_their_period():
     helper = period("2027-01-04", "2027-06-30", staff__tellers__count=3)
     dated = {"set": {TELLERS: {"every day": 2, "2027-01-04..2027-06-30": 3}}}
-    found = months_of(Helper=helper, Dated=dated)
+    found = build_outlooks(Helper=helper, Dated=dated)
     # From Monday 4 January to 30 June there are 26 Mondays and 26 Tuesdays, each with 2 hours at 60.
     more = found["Helper"].roster_cost - found["Today"].roster_cost
     assert more.sum() == pytest.approx(52 * 2 * 60)
@@ -49,7 +49,7 @@ def test_temporary_staff_are_paid_only_during_their_period():
 
 
 def test_pay_change_does_not_affect_customers():
-    found = months_of(Dearer={"set": {"staff.tellers.cost_per_hour": 120}}, Third={"set": {TELLERS: 3}})
+    found = build_outlooks(Dearer={"set": {"staff.tellers.cost_per_hour": 120}}, Third={"set": {TELLERS: 3}})
     assert found["Dearer"].roster_cost == pytest.approx(2 * found["Today"].roster_cost)
     assert not found["Dearer"].changed_share.any()
     assert found["Third"].changed_share.all()
@@ -57,14 +57,14 @@ def test_pay_change_does_not_affect_customers():
 
 def test_temporary_staff_group_has_no_effect_after_it_ends():
     helper = {"serves": ["line"], "count": {"every day": 0, "2027-02-01..2027-02-28": 1}, "cost_per_hour": 30}
-    found = months_of(Helper={"set": {"staff.helper": helper}})
+    found = build_outlooks(Helper={"set": {"staff.helper": helper}})
     assert (found["Helper"].roster_cost - found["Today"].roster_cost).sum() == pytest.approx(8 * 2 * 30)
     assert np.flatnonzero(found["Helper"].changed_share).tolist() == [0, 1]
 
 
 def test_roster_that_ends_with_the_horizon_is_repeated():
     dates = {"set": {TELLERS: {"every day": 0, "2027-01-01..2028-01-03": 2}}}
-    found = months_of(Dated=dates)
+    found = build_outlooks(Dated=dates)
     assert found["Dated"].roster_cost[:12] == pytest.approx(found["Today"].roster_cost[:12])
     assert found["Dated"].roster_cost[12:].tolist() == [
         *found["Dated"].roster_cost[:12],
@@ -74,12 +74,12 @@ def test_roster_that_ends_with_the_horizon_is_repeated():
 
 def test_double_pay_in_one_month_is_paid_in_that_month():
     dearer = period("2027-02-04", "2027-03-03", staff__tellers__cost_per_hour=120)
-    scenario = scenario_of({"Today": {}, "Double pay": dearer}, {"months": 3}, worlds="none")
+    scenario = make_scenario({"Today": {}, "Double pay": dearer}, {"months": 3}, worlds="none")
     found: Run = run(scenario, jobs=1, steps=False)
     today, double = (option.metrics for option in found.options)
     paid = (double["staff_cost_per_year"].mean - today["staff_cost_per_year"].mean) / 4
     assert paid == pytest.approx(8 * 2 * 2 * 60, rel=0.1)
-    assert double["worth_3_years"].mean - today["worth_3_years"].mean == pytest.approx(-paid * TODAY[1])
+    assert double["worth_3_years"].mean - today["worth_3_years"].mean == pytest.approx(-paid * DISCOUNT[1])
 
 
 def test_one_off_cost_is_paid_in_the_starting_month():
@@ -89,13 +89,13 @@ def test_one_off_cost_is_paid_in_the_starting_month():
         "Display": {"cost_once": 1000},
         "Later": {"cost_once": 1000, "set": {"staff.tellers.cost_per_hour": 60.0}, "period": march},
     }
-    found = run(scenario_of(options, {"months": 3}, worlds="none"), jobs=1, steps=False)
-    worth, net, once = (
+    found = run(make_scenario(options, {"months": 3}, worlds="none"), jobs=1, steps=False)
+    npv, net, once = (
         [option.metrics[metric].mean for option in found.options]
         for metric in ("worth_3_years", "net_value_per_year", "option_cost_once")
     )
-    assert worth[1] - worth[0] == pytest.approx(-1000 * TODAY[0])
-    assert worth[2] - worth[0] == pytest.approx(-1000 * TODAY[2])
+    assert npv[1] - npv[0] == pytest.approx(-1000 * DISCOUNT[0])
+    assert npv[2] - npv[0] == pytest.approx(-1000 * DISCOUNT[2])
     assert net[0] == net[1] == net[2]
     assert once == [0, 1000, 1000]
 

@@ -11,7 +11,7 @@ import pytest
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.branch.days import changed
 from tests.support.market.maps import SCENARIO, write_market
-from tests.support.market.small_markets import SMALL, others, scenario_of
+from tests.support.market.small_markets import SMALL, make_scenario, others
 
 from journeysim import load_scenario, run
 from journeysim.branch import RandomStreams
@@ -23,12 +23,12 @@ from journeysim.market.projection.replication import Projection, build_initial_s
 
 
 def baseline(**changes: Any) -> MarketOption:
-    option = scenario_of(**changes).options[0]
+    option = make_scenario(**changes).options[0]
     assert option.market is not None
     return MarketOption("Today", option.market, option.behaviour)
 
 
-def begun(seed: int = 5, **changes: Any) -> OptionState:
+def initial_state(seed: int = 5, **changes: Any) -> OptionState:
     alternative = baseline(**changes)
     timeline = Timeline.of(alternative.market, alternative.market.burn_in_months)
     return build_initial_state(alternative, timeline, RandomStreams(seed, 0), 10.0)
@@ -40,7 +40,7 @@ def projected(**changes: Any) -> Projection:
 
 @pytest.fixture(scope="module")
 def world() -> OptionState:
-    return begun()
+    return initial_state()
 
 
 def test_visit_history_matches_tenure(world):
@@ -65,7 +65,7 @@ def test_case_counts_once_for_gap_but_each_contact_for_history(world):
         {"to": "machine", "when": {"need": "cash"}, "probability": 0.4},
         {"to": "leave"},
     ]
-    world = begun(plan={"touchpoints.counter.next": again}, market={"months": 12})
+    world = initial_state(plan={"touchpoints.counter.next": again}, market={"months": 12})
     assert_allclose(np.unique(world.mean_gap_months), 300 / (32 * 9), rtol=0.35)
     often = world.state.visits.sum() / (world.state.tenure / world.mean_gap_months).sum()
     assert 1.3 < often < 2.1
@@ -73,13 +73,13 @@ def test_case_counts_once_for_gap_but_each_contact_for_history(world):
 
 def test_visit_history_is_sampled_from_an_open_month():
     closed = [str(date(2027, 1, 4) + timedelta(days=day)) for day in range(60)]
-    world = begun(market={"months": 6}, first_day="2027-01-04", closed=closed)
+    world = initial_state(market={"months": 6}, first_day="2027-01-04", closed=closed)
     assert world.state.memory.max() > 0
 
 
 def test_rival_with_a_map_has_its_own_visit_history():
     careless = {"share": 0.4, "journey": changed(SMALL, {"staff.tellers.attentive": 0.0})}
-    state = begun(market={"rivals.Rival A": careless}).state
+    state = initial_state(market={"rivals.Rival A": careless}).state
     ours, theirs = (state.memory[1, (state.bank == bank) & (state.visits > 5)].mean() for bank in (0, 1))
     assert theirs > 2 * ours
 

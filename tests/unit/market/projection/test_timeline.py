@@ -8,7 +8,7 @@ from datetime import date, timedelta
 import numpy as np
 import pytest
 from numpy.testing import assert_allclose, assert_array_equal
-from tests.support.market.small_markets import MARKET, SMALL, changed, scenario_of
+from tests.support.market.small_markets import MARKET, SMALL, changed, make_scenario
 
 from journeysim.branch import RandomStreams
 from journeysim.market import OURS, DateRange, Market, MarketBranch, Timeline, add_months
@@ -16,7 +16,7 @@ from journeysim.market.dynamics.people import apportion, assign_population
 
 
 def small(**changes) -> Market:
-    market = scenario_of().options[0].market
+    market = make_scenario().options[0].market
     assert market is not None
     return replace(market, **changes)
 
@@ -70,7 +70,7 @@ def test_open_days_exclude_closures_and_days_without_arrivals():
 
 
 def test_period_includes_both_end_dates():
-    usual, other = scenario_of(), scenario_of(plan={"staff.tellers.count": 1})
+    usual, other = make_scenario(), make_scenario(plan={"staff.tellers.count": 1})
     branch = MarketBranch(
         "",
         1,
@@ -90,7 +90,7 @@ def test_apportion_rounds_to_an_exact_total():
 
 def test_population_matches_bank_segment_and_branch_shares():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
-    market = scenario_of(market={"branches": branches}).options[0].market
+    market = make_scenario(market={"branches": branches}).options[0].market
     assert market is not None
     places = assign_population(market, RandomStreams(1, 0))
     assert market.people == 857
@@ -109,7 +109,9 @@ def test_population_matches_bank_segment_and_branch_shares():
 
 def test_population_is_independent_of_rival_order():
     rivals = dict(reversed(list(MARKET["rivals"].items())))
-    market, other = (scenario_of(market={"rivals": r}).options[0].market for r in (MARKET["rivals"], rivals))
+    market, other = (
+        make_scenario(market={"rivals": r}).options[0].market for r in (MARKET["rivals"], rivals)
+    )
     assert market is not None
     assert other is not None
     places, other_places = (
@@ -123,18 +125,18 @@ def test_population_is_independent_of_rival_order():
 def test_catchment_size_is_proportional_to_branch_customers():
     branches = {"Centre": {"customers": 200}, "Station": {"customers": 100}}
     rivals = {"Simulated": {"share": 0.4, "journey": SMALL}, "Other": {"share": 0.25}}
-    market = scenario_of(market={"branches": branches, "rivals": rivals}).options[0].market
+    market = make_scenario(market={"branches": branches, "rivals": rivals}).options[0].market
     assert market is not None
     places = assign_population(market, RandomStreams(1, 0))
-    crowds = [places.build_catchment(market.banks[OURS], OURS, k, 2) for k in (0, 1)]
+    catchments = [places.build_catchment(market.banks[OURS], OURS, k, 2) for k in (0, 1)]
     rival = places.build_catchment(market.banks[1], 1, 0, 2)
-    assert {crowd.branch_name for crowd in crowds} == {"\0Centre\0", "\0Station\0"}
+    assert {catchment.branch_name for catchment in catchments} == {"\0Centre\0", "\0Station\0"}
     assert rival.branch_name == "Simulated\0\0"
-    for number, (crowd, customers) in enumerate(zip(crowds, (200, 100), strict=True)):
-        near = crowd.members
+    for number, (catchment, customers) in enumerate(zip(catchments, (200, 100), strict=True)):
+        near = catchment.members
         assert (places.nearest_branch[near] == number).all()
         # The catchment includes customers of all banks, so it is this many times the branch's own customers.
-        assert_allclose(crowd.members_per_customer, len(near) / customers, rtol=0.02)
+        assert_allclose(catchment.members_per_customer, len(near) / customers, rtol=0.02)
     assert_array_equal(np.sort(rival.members), np.arange(market.people))
     assert_allclose(rival.members_per_customer, market.people / 343, rtol=0.01)
 
@@ -142,6 +144,6 @@ def test_catchment_size_is_proportional_to_branch_customers():
 def test_margins_come_from_the_map():
     assert_allclose(small().margins(), [900, 9000])
     silent = changed(SMALL, {"segments.vip": {"share": 0.2}})
-    market = scenario_of(journey=silent).options[0].market
+    market = make_scenario(journey=silent).options[0].market
     assert market is not None
     assert_allclose(market.margins(), [900, 0])

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from tests.support.market.networks import of_pairs, star
-from tests.support.market.small_markets import behaviour_with, state_of, visits_of
+from tests.support.market.networks import build_network, star
+from tests.support.market.small_markets import behaviour_with, make_state, make_visits
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.market.dynamics.churn import compute_contagion
@@ -24,11 +24,11 @@ from journeysim.market.word_of_mouth import (
     sample_stories,
 )
 
-LUCK = RandomStreams(7, 3)
+STREAMS = RandomStreams(7, 3)
 BEHAVIOUR = behaviour_with()
 
 
-def month_of(network, senders, audience, *, sign=-1, bank=0, number=0, **changes):
+def make_month(network, senders, audience, *, sign=-1, bank=0, number=0, **changes):
     """Return a month in which the senders tell one story each."""
     zero = np.zeros(len(senders), dtype=np.int64)
     stories = StoryBatch(
@@ -41,8 +41,10 @@ def month_of(network, senders, audience, *, sign=-1, bank=0, number=0, **changes
         origin=zero,
         event=zero - 1,
     )
-    people = state_of([0] * network.people)
-    month = MarketMonth(number, number + 1, stories, visits_of([], []), network, people, BEHAVIOUR, {}, LUCK)
+    people = make_state([0] * network.people)
+    month = MarketMonth(
+        number, number + 1, stories, make_visits([], []), network, people, BEHAVIOUR, {}, STREAMS
+    )
     return replace(month, **changes)
 
 
@@ -50,18 +52,18 @@ def month_of(network, senders, audience, *, sign=-1, bank=0, number=0, **changes
 @pytest.mark.parametrize(
     "network",
     [
-        small_world(40, 6, 0.3, LUCK, weak_share=0.4),
-        scale_free(60, 8, LUCK),
+        small_world(40, 6, 0.3, STREAMS, weak_share=0.4),
+        scale_free(60, 8, STREAMS),
         star(20),
         Network.without_ties(9),
     ],
     ids=["small world", "scale-free", "star", "no ties"],
 )
 def test_python_cascade_equals_the_compiled_one(network, relay):
-    month = month_of(
+    month = make_month(
         network, [0, 3, 3, 8, 5], np.array([2, 0, 7, 70, 1]), behaviour=behaviour_with(telling__relay=relay)
     )
-    expected = sorted(run_reference_cascade(month.stories, network, relay, LUCK))
+    expected = sorted(run_reference_cascade(month.stories, network, relay, STREAMS))
     traced, quick = CascadeModel().spread(replace(month, trace=True)), CascadeModel().spread(month)
     assert (
         sorted(zip(traced.story, traced.sender, traced.recipient, traced.strong, traced.hops, strict=True))
@@ -74,14 +76,16 @@ def test_python_cascade_equals_the_compiled_one(network, relay):
 
 @pytest.mark.parametrize("model", [CascadeModel(), ThresholdModel(), WellMixedModel()])
 def test_a_month_without_stories_has_no_exposures(model):
-    assert model.spread(month_of(star(4), [], 0)).recipient.size == 0
+    assert model.spread(make_month(star(4), [], 0)).recipient.size == 0
 
 
 def counted(history, leaves=4, **form):
     """Return how many stories count for the centre of a star in each month of (senders, arguments)."""
     model, memory = ThresholdModel(ThresholdForm(**form)), {}
     return [
-        model.spread(month_of(star(leaves), senders, 1, number=number, memory=memory, **arguments)).story.size
+        model.spread(
+            make_month(star(leaves), senders, 1, number=number, memory=memory, **arguments)
+        ).story.size
         for number, (senders, arguments) in enumerate(history)
     ]
 
@@ -105,15 +109,15 @@ def test_threshold_as_a_share_of_ties():
 def test_only_the_newly_convinced_retell():
     model, memory = ThresholdModel(ThresholdForm(retold=1)), {}
     retells = [
-        model.spread(month_of(star(4), [sender], 1, number=sender, memory=memory)).retells.tolist()
+        model.spread(make_month(star(4), [sender], 1, number=sender, memory=memory)).retells.tolist()
         for sender in (1, 2, 3)
     ]
     assert retells == [[], [True], [False]]
 
 
 def test_well_mixed_has_the_volume_of_the_cascade_and_ignores_ties():
-    network = small_world(5000, 16, 0.25, LUCK, weak_share=0.3)
-    month = month_of(network, range(5000), np.arange(5000) % 25, trace=True)
+    network = small_world(5000, 16, 0.25, STREAMS, weak_share=0.3)
+    month = make_month(network, range(5000), np.arange(5000) % 25, trace=True)
     mixed, cascade = WellMixedModel().spread(month), CascadeModel().spread(month)
     assert mixed.story.size == pytest.approx(cascade.story.size, rel=0.04)
     assert mixed.strong.mean() == pytest.approx(cascade.strong.mean(), abs=0.02)
@@ -128,15 +132,15 @@ def test_well_mixed_has_the_volume_of_the_cascade_and_ignores_ties():
 )
 def test_stronger_experiences_are_told_more_often(intensity, shares):
     size = 8000
-    visits = visits_of(list(range(5 * size)), np.repeat([-1, -0.3, 0.1, 0.5, 0.8], size).tolist())
-    stories = sample_stories(visits, behaviour_with(telling__intensity=intensity).telling, LUCK)
+    visits = make_visits(list(range(5 * size)), np.repeat([-1, -0.3, 0.1, 0.5, 0.8], size).tolist())
+    stories = sample_stories(visits, behaviour_with(telling__intensity=intensity).telling, STREAMS)
     assert np.bincount(stories.visit // size, minlength=5) / size == pytest.approx(shares, abs=0.02)
 
 
 @pytest.mark.parametrize(("ratio", "weights"), [(1, [1, 1, 1]), (2, [1.5, 0.75, 0.75])])
 def test_strong_ties_weigh_more_in_contagion_with_the_same_mean(ratio, weights):
-    network = of_pairs(4, [0, 0, 0], [1, 2, 3], np.array([True, False, False]))
-    state = state_of([1, 0, 0, 0])
+    network = build_network(4, [0, 0, 0], [1, 2, 3], np.array([True, False, False]))
+    state = make_state([1, 0, 0, 0])
     state.left_bank[0], state.left_month[0] = 0, 4
     felt = compute_contagion(state, network, 5, behaviour_with(leaving__contagion_strong=ratio).leaving)
     assert felt[1:] == pytest.approx(np.log(1.8) * np.array(weights))
@@ -145,10 +149,10 @@ def test_strong_ties_weigh_more_in_contagion_with_the_same_mean(ratio, weights):
 def ratings(scores, **form):
     """Return our rating and its public effect in each month after the first, which is the warm-up."""
     model, memory, found = ReviewModel(ReviewsForm(**form)), {}, []
-    network = of_pairs(400, [0], [1])
+    network = build_network(400, [0], [1])
     for number, score in enumerate(scores):
-        visits = visits_of(list(range(400)), [score] * 400, day=number)
-        month = month_of(network, [], 0, number=number, horizon_month=number, memory=memory, visits=visits)
+        visits = make_visits(list(range(400)), [score] * 400, day=number)
+        month = make_month(network, [], 0, number=number, horizon_month=number, memory=memory, visits=visits)
         public = model.spread(month).public
         if number:
             found.append((memory["rating"][0], public[0]))

@@ -77,8 +77,8 @@ def test_npv_of_events_and_programmes_uses_36_months_with_a_note():
         assert npv(short, option) == pytest.approx(npv(long, option))
         assert abs(npv(short, option)) > 10
     assert short.months["month"].max() == 12
-    said = "Video, Late call: the NPV is based on 36 simulated months"
-    assert said in json.dumps(short.document["recommendation"]["notes"])
+    note = "Video, Late call: the NPV is based on 36 simulated months"
+    assert note in json.dumps(short.document["recommendation"]["notes"])
     assert "the NPV is based on" not in long.to_json()
     without = simulate(town({"Today": {}, "Slower": SLOWER}, months=12))
     for option in ("Today", "Slower"):
@@ -95,7 +95,7 @@ def test_an_event_on_the_baseline_lengthens_every_option():
         assert values(short, "worth_3_years", option) == values(long, "worth_3_years", option)
 
 
-def alternative_of(scenario):
+def baseline_market_option(scenario):
     option = scenario.baseline_option
     return MarketOption(option.name, option.market, option.behaviour)
 
@@ -106,14 +106,14 @@ def test_the_long_horizon_repeats_the_last_year_of_a_roster_that_ends():
     count = {"mon-fri": 0} | {str(day): 1 for day in dates[np.is_busday(dates)]}
     branch = journeysim.load_journey(BRANCH | {"staff": {"tellers": {"count": count, "serves": ["line"]}}})
     scenario = journeysim.what_if(branch, {"Today": {}}, market={"customers": 140}, first_day="2027-01-01")
-    (longer,) = extend_horizon([alternative_of(scenario)], 0)
+    (longer,) = extend_horizon([baseline_market_option(scenario)], 0)
     months = longer.market.timeline.months[-36:]
     assert [month.days[0][1].isoformat() for month in months] == [f"2027-{n:02}-01" for n in range(1, 13)] * 3
 
 
 def sampled(word_of_mouth, **settings):
     """Return the baseline of four replications with their sampled parameters."""
-    baseline = alternative_of(town(word_of_mouth=word_of_mouth, settings=settings))
+    baseline = baseline_market_option(town(word_of_mouth=word_of_mouth, settings=settings))
     return [apply_parameter_sample([baseline], 0, 1, replication, "spread")[0][0] for replication in range(4)]
 
 
