@@ -238,7 +238,7 @@ def training() -> Rows:
 
     test = importlib.import_module("tests.theory.test_service_training")
     claims = importlib.import_module("tests.support.market.claims")
-    today = claims.town_of("city-branch.yaml", 5, customers=12000, months=12).today
+    today = claims.simulate_town("city-branch.yaml", 5, customers=12000, months=12).today
     kinds = {kind: today.values("complaints", "complaint", kind) for kind in test.KINDS}
     bad = sum(kinds.values())
     audience_sizes = {word: today.values(f"told_per_{word}_story") for word in test.TOLD}

@@ -83,7 +83,8 @@ def test_corrupt_file_is_rejected(cli, name, start):
         (
             ["arrived"],
             (
-                "--column started=NAME if a column already has them; if you only know the number of arrivals, "
+                "--column started=NAME if a column already has them; "
+                "if you only know the number of arrivals, "
                 "count them by date and half hour"
             ),
         ),

@@ -224,7 +224,8 @@ def test_words_of_ours_in_place_of_a_value_that_was_found_are_filled():
 
 def test_sentences_of_errors_are_found_without_marks():
     source = (
-        'hint = "add one" if x else f"add {n} of them"\nDataFileError("a name is required", f"{n} min", ("a b",))'
+        'hint = "add one" if x else f"add {n} of them"\n'
+        'DataFileError("a name is required", f"{n} min", ("a b",))'
     )
     assert of_errors_in(source) == [
         ("add one", False), ("add {} of them", True), ("a name is required", False),
