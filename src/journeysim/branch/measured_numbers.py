@@ -40,7 +40,10 @@ _MAX_STAFF_CHANGE, _STAFF_FIT_TOLERANCE = 3, 0.25
 
 
 class MeasuredQuantity(StrEnum):
-    """Queue statistics that can be measured, each defined so that it increases with the workload."""
+    """Queue statistics that a user can measure in a real branch.
+
+    Each is defined so that it increases with the workload.
+    """
 
     WAIT = "wait_mean_min"
     ABANDONED = "reneged_fraction"
@@ -59,7 +62,7 @@ class TouchpointMeasurement:
 
 @dataclass(frozen=True)
 class GapExplanation:
-    """A change to one map parameter that would explain the gap to a measured value."""
+    """A journey map change that would make a simulated queue statistic match the measured one."""
 
     parameter: str  # ``service`` in minutes, ``customers`` as a factor, or ``people`` in a staff group
     # before, after: the map's value and the required value; for ``people``, the change in head count
@@ -179,7 +182,7 @@ def _simulate_months(
 
 
 def _solve_factor(evaluate: Callable[[float], float], baseline: float, measured: float) -> float | None:
-    """Find the factor on a map parameter that reproduces the measured value.
+    """Find the multiplier on a journey map parameter that reproduces a measured queue statistic.
 
     Return None if no plausible factor does.
 
@@ -219,7 +222,7 @@ def _scale_arrivals(journey: Journey, factor: float) -> Journey:
 def _explain_by_staffing(
     journey: Journey, touchpoint: str, evaluate: Callable[[Journey], float], baseline: float, measured: float
 ) -> GapExplanation | None:
-    """Find the change in head count that best reproduces the measured value, or return None.
+    """Find the staffing change that best reproduces a measured queue statistic, or return None.
 
     Only the first staff group that serves the touchpoint is changed.
     """

@@ -127,7 +127,9 @@ def draw_minutes(
     draw_id: tuple[WordArray, WordArray, WordArray],
     replication: int,
 ) -> FloatArray:
-    """Draw one duration in minutes per draw id from the distribution with index ``number``.
+    """Draw random durations, in minutes, from a table of distributions.
+
+    One duration is drawn per draw id, from the distribution with index ``number``.
 
     The result is NaN where the index is -1.
     """
@@ -140,7 +142,10 @@ def draw_minutes(
 def look_up_minutes(
     u: FloatArray, distributions: StructArray, values: FloatArray, number: IntArray
 ) -> FloatArray:
-    """Return the ``u`` quantiles, in minutes, of the distributions with the indices ``number``."""
+    """Return quantiles, in minutes, of selected duration distributions.
+
+    ``u`` holds the probabilities, and ``number`` the indices of the distributions.
+    """
     out = np.empty(u.size)
     quantile_levels, indices = np.ascontiguousarray(u, np.float64), np.ascontiguousarray(number, np.int64)
     call("fill_quantile_minutes", out, quantile_levels, distributions, values, indices, u.size)
@@ -195,7 +200,9 @@ class EngineProgress(NamedTuple):
 
 
 def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EngineProgress:
-    """Simulate branch days in C, from day ``first`` until all are done or the engine has to stop.
+    """Simulate a batch of branch days in C.
+
+    The engine runs from day ``first`` until all days are done or it has to stop.
 
     Parameters
     ----------
@@ -296,19 +303,25 @@ def sum_steps(totals: TotalsArgs) -> None:
 
 
 def replay_queue(days: ReplayArgs) -> None:
-    """Replay recorded customers first come, first served, and fill ``days.within_target``."""
+    """Replay recorded customers through a first-come-first-served queue.
+
+    The results are written to ``days.within_target``.
+    """
     call("replay_queue", days)
 
 
 def score_waits(perceived_min: FloatArray, acceptable_min: FloatArray, rules: FloatArray) -> FloatArray:
-    """Return the score of each wait, given the flattened `WaitingRules` parameters."""
+    """Return the customer's experience score for each wait.
+
+    The parameters are a flattened `WaitingRules`.
+    """
     score = np.empty(perceived_min.size)
     call("score_waits", score, perceived_min, acceptable_min, rules, score.size)
     return score
 
 
 def score_encounters(quality: FloatArray, kano: int, rules: FloatArray) -> FloatArray:
-    """Return the customer's score for each service encounter.
+    """Return the customer's experience score for each contact with staff or a machine.
 
     The encounters share one Kano category, and the parameters are flattened `EncounterRules`.
     """
@@ -318,7 +331,10 @@ def score_encounters(quality: FloatArray, kano: int, rules: FloatArray) -> Float
 
 
 def score_visits(scoring: ScoringArgs) -> None:
-    """Score visits whose steps are contiguous, filling the output arrays of ``scoring``."""
+    """Compute the customer experience score of each visit.
+
+    A visit's steps must be contiguous. The results fill the output arrays of ``scoring``.
+    """
     call("score_visits", scoring)
 
 

@@ -90,7 +90,9 @@ KANO_CATEGORIES: tuple[Kano, ...] = ("linear", "attractive", "must_be")
 
 
 def encounter_score(quality: FloatArray, kano: Kano, rules: EncounterRules) -> FloatArray:
-    """Score successful service encounters from their quality and Kano category.
+    """Score customers' successful contacts with staff or machines.
+
+    The score depends on the quality of the service and on its Kano category.
 
     Parameters
     ----------
@@ -116,7 +118,7 @@ SELF_SERVICE_CHANNELS = frozenset({"self-service", "app"})
 
 
 class EncounterSubject(IntEnum):
-    """Whether a customer attributes an encounter to the staff or to the product."""
+    """Whether a customer credits a service experience to the staff or to the product."""
 
     STAFF = 0
     PRODUCT = 1

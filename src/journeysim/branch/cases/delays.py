@@ -30,7 +30,7 @@ DELAY_RATIO_SCALE = 1 << 20
 
 @dataclass(frozen=True)
 class FollowUpDelays(ColumnArrays):
-    """Delays until the next contact of a set of cases, as arrays of shape (cases,)."""
+    """Delays until each customer's next follow-up contact, as arrays of shape (cases,)."""
 
     days: IntArray  # calendar days until the contact is due
     withdrawal_days: IntArray  # calendar days until the customer withdraws; 0 if they do not
@@ -46,7 +46,7 @@ def draw_delays(
     contacts: PendingContacts,
     streams: RandomStreams,
 ) -> FollowUpDelays:
-    """Draw the delay until each visit's follow-up, and whether the customer withdraws before then.
+    """Draw the delay until each visit's follow-up, and whether the customer drops out first.
 
     A delay is rounded up to whole days and lasts at least 1 day. Patience and the acceptable wait are
     compared
@@ -134,6 +134,6 @@ def _list_working_day_offsets(key: IdentityKey, today: date, count: int) -> IntA
 
 
 def _count_days_to_opening(journey: Journey, today: date, days: int) -> int:
-    """Return the days until the first open day that is at least ``days`` after today."""
+    """Return the days until the branch next opens, after a given minimum delay."""
     later = range(days, MAX_WARM_UP_DAYS)
     return next((n for n in later if is_open(journey, today + timedelta(n))), days)

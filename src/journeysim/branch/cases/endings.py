@@ -24,7 +24,7 @@ WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
 
 @dataclass(frozen=True)
 class CaseEndings:
-    """Outcomes of the cases in a batch of days, with one row per visit."""
+    """Outcomes of multi-visit cases, such as loan applications, with one row per visit."""
 
     outcome: IntArray  # shape (visits,), index of the outcome; `NONE` if the case continues
     step: IntArray  # shape (visits,), row of the step at which the case ends, if it does
@@ -36,14 +36,14 @@ class CaseEndings:
 
 @dataclass(frozen=True)
 class CaseTracker:
-    """Tracker that follows cases from one contact to the next and records how they end."""
+    """Tracker that follows multi-visit cases, such as loan applications, until they end."""
 
     journey: Journey
     contacts: PendingContacts
     cohort: range | None = None  # see `select_cohort`
 
     def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
-        """Return the open cases with a contact due on ``days``.
+        """Return the unfinished multi-visit cases that have a follow-up due on the given days.
 
         Only cases that count in the funnel are listed. Call this before drawing the arrivals of those days.
         """
@@ -53,7 +53,7 @@ class CaseTracker:
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
     ) -> tuple[StepArrays, CaseEndings | None]:
-        """Schedule the next contacts after a batch of days, and decide how the other cases end.
+        """Schedule follow-up contacts after a batch of days, and record the cases that have ended.
 
         The engines record both follow-ups and named outcomes in ``steps.follow_up``. This method separates
         the two.
@@ -142,7 +142,7 @@ class CaseTracker:
 
 
 def get_reached_touchpoints(path: CasePath, plan: BranchPlan) -> BoolArray:
-    """Return a mask of the plan's touchpoints that a case has reached.
+    """Return a mask of the touchpoints that a customer has reached during a multi-visit case.
 
     The case may have begun under another map with different touchpoints.
     """

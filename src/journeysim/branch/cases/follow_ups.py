@@ -23,7 +23,7 @@ _FOLLOW_UP_ID_BASE = 1 << 41
 
 
 class CasePath(NamedTuple):
-    """The touchpoints that an open case has reached so far, for the funnel."""
+    """The touchpoints that a customer has reached so far in an unfinished multi-visit case."""
 
     touchpoints: tuple[str, ...]  # names in the map that applied at the latest contact
     reached: BoolArray  # shape (touchpoints,)
@@ -54,7 +54,7 @@ class PendingContacts:
         return day + days + skipped, skipped
 
     def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
-        """Return the days until the first open day that is at least ``days`` after ``day``.
+        """Return the days from a given day until the branch next opens, after a minimum delay.
 
         The result is `NONE` if that day is after the end of the run.
         """
@@ -72,7 +72,7 @@ class PendingContacts:
         delay_ratio: IntArray,
         streams: RandomStreams,
     ) -> None:
-        """Schedule the next contact of each visit, unless it falls after the last day.
+        """Schedule each visit's follow-up contact, unless it falls after the simulated period.
 
         Parameters
         ----------
@@ -112,7 +112,10 @@ class PendingContacts:
         return bool(self._pending)
 
     def list_due_cases(self, days: Sequence[OpenDay]) -> list[int]:
-        """Return the cases with a contact due on ``days``, whether or not the customer will come."""
+        """Return the multi-visit cases that have a follow-up due on the given days.
+
+        Cases are included whether or not the customer will come.
+        """
         parts = (part for day in days for _, part in self._pending.get(day.number, ()))
         return [case for part in parts for case in _ContactRows(*part).case.tolist()]
 
@@ -227,7 +230,7 @@ def _find_index(name: str, names: Sequence[str], allowed: Collection[str]) -> in
 
 
 def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals | None) -> IntArray:
-    """Convert uniform numbers ``u`` to times of day, in ticks, that follow the arrival profile.
+    """Convert uniform random numbers to arrival times, in ticks, following the daily demand.
 
     The profile comes from the day's arrival rates or from a log. All dates of a log are pooled and times are
     interpolated between recorded arrivals, so that a rush on one date does not attract follow-ups. Without

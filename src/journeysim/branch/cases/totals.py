@@ -24,7 +24,7 @@ _MICRO = 1_000_000
 
 @dataclass(frozen=True)
 class CaseTotals:
-    """Integer totals of case outcomes, values and costs over a set of days.
+    """Integer totals for multi-visit cases, such as loan applications, over a set of days.
 
     ``a + b`` gives the totals over the days of both, even if their maps differ. A case counts on the day of
     its
@@ -59,7 +59,7 @@ class CaseTotals:
 
     @property
     def value(self) -> float:
-        """Total value of all case outcomes."""
+        """Total monetary value of the outcomes of customers' cases, such as approved loans."""
         return self.value_micros / _MICRO
 
     @property
@@ -72,12 +72,12 @@ class CaseTotals:
 
     @property
     def step_cost(self) -> float:
-        """Total cost of all steps."""
+        """Total cost of all service steps in customers' visits."""
         return self.cost_micros / _MICRO
 
     @property
     def step_cost_days(self) -> float:
-        """Sum of each step's cost times the age of its case, in days.
+        """Sum of all service step costs, each weighted by the days since the customer's case began.
 
         Divided by the calendar days, this is the mean remaining cost of the open cases.
         """
@@ -196,7 +196,7 @@ def _sum_money(amounts: list[int], index: IntArray, weight: IntArray | None = No
 def _count_exits(
     plan: BranchPlan, names: tuple[str, ...], outcome: IntArray, last_steps: StepArrays
 ) -> Counter[tuple[str, str]]:
-    """Count cases by the touchpoint at which they end and by cause."""
+    """Count multi-visit cases by where and why they ended."""
     causes = (*names, *map(format_unserved_cause, OUTCOMES))
     cause = np.where(outcome == UNSERVED, len(names) + last_steps.outcome, outcome)
     counts = np.bincount(last_steps.touchpoint * len(causes) + cause)

@@ -85,7 +85,7 @@ def _count_warm_up_days(key: IdentityKey) -> int:
 
 
 class ShortLog(NamedTuple):
-    """A record that an arrival log covers too few days for its slowest cases to finish.
+    """A record that an arrival log is too short for slow multi-visit cases to finish.
 
     It holds the length of the log and the time that those cases take.
     """
@@ -106,7 +106,7 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Select the days of an arrival log whose new cases form a representative sample.
+    """Select the days of an arrival log that give a representative sample of multi-visit cases.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
     None

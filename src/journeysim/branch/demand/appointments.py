@@ -59,7 +59,9 @@ class AppointmentSlots:
 def compare_slots(
     baseline: Journey, option: Journey, days: Collection[date]
 ) -> tuple[AppointmentSlots, AppointmentSlots] | None:
-    """Return the appointment slots of the baseline and of an option, or None if either has none.
+    """Return the appointment slots of the baseline and of a what-if option.
+
+    The result is None if either has no slots.
 
     Parameters
     ----------
@@ -109,7 +111,7 @@ def _count_slots(journey: Journey, day: date) -> int:
 
 
 def compile_plan_with_bookings(baseline: Journey, option: Journey, days: Collection[date]) -> BranchPlan:
-    """Compile an option's map, adjusting the share of booked slots to the demand for appointments.
+    """Compile a what-if option's journey map, adjusting bookings to the demand for appointments.
 
     Parameters
     ----------

@@ -30,7 +30,10 @@ DailyVisitsLookup = Callable[[date], tuple[float, bool]]
 
 @dataclass(frozen=True)
 class ExpectedVisits:
-    """Expected visits in an option and in the baseline over a set of days, each of shape (segments,)."""
+    """Expected visits per customer segment in a what-if option and in the baseline.
+
+    The arrays cover a set of days and have shape (segments,).
+    """
 
     usual: FloatArray  # the baseline's walk-ins, scaled to the option's visit frequency
     spared: FloatArray  # baseline walk-ins saved by a lower `visit_frequency`; can be negative
@@ -106,7 +109,7 @@ class ExpectedVisits:
 
     @property
     def ratio_by_arrivals(self) -> float:
-        """Ratio of the option's total visits to the baseline's, ignoring additional appointments."""
+        """Ratio of a what-if option's total visits to the baseline's, ignoring extra appointments."""
         usual = float((self.usual + self.booked).sum())
         coming = self.walk_ins + self.moved + self.later + np.minimum(self.booked, self.booked_now)
         return float(coming.sum()) / usual if usual else 1.0
@@ -118,7 +121,7 @@ class ExpectedVisits:
 
     @property
     def let_in(self) -> float:
-        """Share of the customers wanting to visit on these days who are able to."""
+        """Share of the would-be visitors who are able to visit the branch."""
         coming = float((self.walk_ins + self.moved + self.booked_now).sum())
         return coming / (coming + self.turned_away) if self.turned_away else 1.0
 
@@ -128,11 +131,17 @@ class ExpectedVisits:
         return bool(self.usual.any()) and not self.walk_ins.any()
 
     def beside_another_branch(self, share: float) -> ExpectedVisits:
-        """Return a copy in which ``share`` of the lost visits move to another branch of the bank."""
+        """Return a copy of the expected visits in which some lost visits move to another branch.
+
+        ``share`` is the fraction of the lost visits that move.
+        """
         return replace(self, moved=self.moved + share * self.lost, lost=(1 - share) * self.lost)
 
     def with_part_at_another_time(self, part: float) -> ExpectedVisits:
-        """Return a copy in which only the fraction ``part`` of the rescheduled visits take place."""
+        """Return a copy of the expected visits in which only some rescheduled visits take place.
+
+        ``part`` is the fraction that take place.
+        """
         moved, later = part * self.moved, part * self.later
         return replace(
             self, moved=moved, later=later, lost=self.lost + self.moved - moved + self.later - later
@@ -344,7 +353,7 @@ def _get_open_spans(journey: Journey, day: date) -> tuple[Span, ...]:
 
 
 def _count_overlap_arrivals(journey: Journey, other: Journey, day: date) -> float:
-    """Return a map's expected walk-ins on a date during the opening hours of the ``other`` map.
+    """Return a date's expected walk-ins during the opening hours of another journey map.
 
     Opening hours that continue past midnight count as part of the date.
     """

@@ -39,7 +39,9 @@ def draw_population_arrivals(
     journey: Journey,
     population: Population,
 ) -> ArrivalArrays:
-    """Draw the arrivals of a finite population on a batch of days, ignoring time spent in the branch.
+    """Draw the arrivals of a fixed population of returning customers on a batch of days.
+
+    Time spent in the branch is ignored.
 
     Each member's clock continues from one day to the next. The population is split by the segments' shares,
     and

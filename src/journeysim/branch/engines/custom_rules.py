@@ -116,7 +116,7 @@ class OwnRules:
         return None
 
     def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
-        """Return the touchpoint at which an arriving customer starts, instead of ``touchpoint``."""
+        """Return the touchpoint at which an arriving customer starts, overriding the journey map."""
         return None
 
 

@@ -305,7 +305,10 @@ class _RaggedArray:
         return self._ends[number], self._ends[number + 1]
 
     def get_bounds(self, name: str, number: int) -> dict[str, int]:
-        """Return a sequence's offsets as the struct fields ``<name>_begin`` and ``<name>_end``."""
+        """Return the start and end offsets of one stored sequence, as C struct fields.
+
+        The fields are named ``<name>_begin`` and ``<name>_end``.
+        """
         return dict(zip((f"{name}_begin", f"{name}_end"), self[number], strict=True))
 
     @property

@@ -445,7 +445,7 @@ class BranchDay:
             self.schedule(tick, CAPACITY, self.change_capacity)
 
     def change_capacity(self) -> None:
-        """Apply the roster changes and breakdowns of this tick, and reassign waiting customers.
+        """Apply the staffing changes and breakdowns that are due now, and reassign waiting customers.
 
         All server counts change first, then customers switch lines, then groups take customers in map order.
         """
@@ -578,7 +578,7 @@ class BranchDay:
         return best
 
     def compute_line_load(self, line: QueueState) -> tuple[int, float]:
-        """Return the sort key by which customers choose a line, where the lowest is best.
+        """Return the sort key by which customers choose a waiting line (lowest is best).
 
         Lines with a free server come first, then lines by customers per server, then unstaffed lines by the
         time
@@ -812,7 +812,10 @@ class BranchDay:
             self.end_unserved(visit, StepOutcome.CLOSED)
 
     def close_doors(self) -> None:
-        """Close the branch, sending waiting customers home unless the map serves them after closing."""
+        """Close the branch's doors at the end of opening hours.
+
+        Waiting customers are sent home unless the journey map serves them after closing.
+        """
         self.is_sending_home = not self.plan.day.serves_after_close
         if self.is_sending_home:
             self.send_home()

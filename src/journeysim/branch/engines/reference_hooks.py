@@ -25,14 +25,16 @@ def simulate_days_with_rules(plan: BranchPlan, draws: Draws, rules: OwnRules) ->
 
 
 class _CustomRulesDay(BranchDay):
-    """A branch day that consults custom rules first and follows the map when they return None."""
+    """Simulation of a branch day in which custom Python rules can override the journey map."""
 
     def __init__(self, plan: BranchPlan, draws: Draws, day: int, adapter: RuleAdapter) -> None:
         super().__init__(plan, draws, day)
         self.adapter = adapter
 
     def call_rule(self, rule: str, visit: VisitState, touchpoint: int) -> int | None:
-        """Return a custom rule's result for a visit at a touchpoint, or None to follow the map.
+        """Call a custom rule for a visit at a touchpoint.
+
+        A result of None means that the journey map applies.
 
         hook_adapter.py describes the layout of the inputs.
         """

@@ -49,7 +49,10 @@ class StepArrays(ColumnArrays):
     follow_up: IntArray  # index of the plan's follow-up that this step leads to, or `NONE`
 
     def shift_earlier(self, ticks: IntArray) -> StepArrays:
-        """Return a copy with each step's times reduced by ``ticks``, which has shape (steps,)."""
+        """Return a copy of the visit steps with their times moved earlier.
+
+        ``ticks`` is the shift of each step, shape (steps,).
+        """
         started = np.where(self.started == NONE, NONE, self.started - ticks)
         shifted = {name: getattr(self, name) - ticks for name in ("joined", "ended", "released")}
         return replace(self, started=started, **shifted)
@@ -69,7 +72,9 @@ class StepArrays(ColumnArrays):
 def build_steps_table(
     plan: BranchPlan, days: Sequence[OpenDay], arrivals: ArrivalArrays, steps: StepArrays
 ) -> pl.DataFrame:
-    """Build the steps table of a batch of days, without the ``option`` and ``replication`` columns.
+    """Build the table of visit steps for a batch of days.
+
+    The table has no ``option`` and ``replication`` columns.
 
     Returns
     -------

@@ -61,16 +61,16 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Add tags to each date's day type for the other categories that the date belongs to."""
+    """Tag each date's day type, such as pay day, with the date's other categories."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 
 def split_kind(kind: str) -> tuple[str, list[str]]:
-    """Split a tagged day type into the base type, which can be empty, and its tags."""
+    """Split a day type label into its base type (possibly empty) and its extra tags."""
     base_kind, *tags = kind.split(_TAG_SEPARATOR)
     return base_kind, tags
 
 
 def with_kinds(days: Sequence[OpenDay], kinds: Mapping[date, str]) -> tuple[OpenDay, ...]:
-    """Return the open days with their ``kind`` set from the result of `classify_dates`."""
+    """Return the open days, each labelled with its day type from `classify_dates`."""
     return tuple(day._replace(kind=kinds.get(day.date, "")) for day in days)

@@ -66,7 +66,7 @@ class ServerSchedule:
         return tuple(index > last for index in range(len(self.counts)))
 
     def iter_changes(self, was_down: frozenset[int] = frozenset()) -> Iterator[CapacityChange]:
-        """Yield every capacity change of the day, starting with the count at opening.
+        """Yield every change in the number of servers on duty, starting at opening time.
 
         Parameters
         ----------
@@ -88,7 +88,7 @@ class MultiDaySchedule:
     days: tuple[ServerSchedule, ...]
 
     def iter_changes(self) -> Iterator[CapacityChange]:
-        """Yield every capacity change, timed in ticks after the first midnight.
+        """Yield every change in the number of servers on duty, in ticks after the first midnight.
 
         Staff whose shift ends at midnight count as having left for the day.
         """
@@ -136,7 +136,10 @@ class DayPlan:
         return is_open
 
     def get_rate(self, tick: IntArray) -> FloatArray:
-        """Return the arrivals per hour of all segments at each tick (0 before the day's first rate)."""
+        """Return the total arrival rate per hour at each given time of day.
+
+        The rate covers all segments, and is 0 before the day's first rate.
+        """
         rates = np.concatenate([[0.0], self.rates])
         return rates[np.searchsorted(np.array(self.rate_ticks), tick, side="right")]
 

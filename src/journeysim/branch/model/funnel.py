@@ -9,7 +9,7 @@ _QUEUE_OUTCOMES = ("balked", "reneged", "rejected", "closed", "in_progress")
 
 
 def format_unserved_cause(step_outcome: str) -> str:
-    """Return the exit cause for an unserved step, such as ``unserved (reneged)``."""
+    """Return the label for a customer who left without service, such as ``unserved (reneged)``."""
     return f"{_UNSERVED} ({step_outcome})"
 
 
@@ -22,7 +22,7 @@ def format_exit_name(touchpoint: str, cause: str) -> str:
 
 
 def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
-    """List every (touchpoint, cause) pair at which a case can end, in map order.
+    """List every (touchpoint, cause) pair at which a customer's case can end, in map order.
 
     A cause is an outcome of the map, ``withdrawn``, ``other`` or a result of `format_unserved_cause`. Every
     replication reports all pairs, so a cause that does not occur in a replication counts as 0 in the mean.

@@ -125,7 +125,7 @@ class TouchpointPlan:
 
 
 class NamedOutcome(NamedTuple):
-    """A case outcome that is defined in the map, with its kind and value."""
+    """A possible result of a customer's case, such as an approved loan, with its kind and value."""
 
     name: str
     kind: str | None  # ``success`` or ``loss``; None counts as unnamed
@@ -282,7 +282,10 @@ def _compile_touchpoints(journey: Journey, follow_ups: tuple[FollowUp, ...]) -> 
 
 
 def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need: str) -> Distribution | None:
-    """Return the patience distribution in a queue, preferring the queue's setting to the segment's."""
+    """Return the distribution of customers' patience in a queue.
+
+    The queue's setting takes precedence over the segment's.
+    """
     if queue is None or queue.never_reneges:
         return None
     patience = queue.patience or journey.segments[segment].patience

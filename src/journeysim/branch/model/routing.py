@@ -27,7 +27,7 @@ RENEGED_SITUATION = -1
 
 @dataclass(frozen=True)
 class FollowUp:
-    """A routing rule that ends the visit and schedules the case's next contact on a later day."""
+    """A routing rule that ends a visit and schedules a follow-up contact on a later day."""
 
     # origin, rule: the name of the touchpoint, and the rule's position in its ``next`` list
     origin: str
@@ -41,12 +41,18 @@ class FollowUp:
 
     @staticmethod
     def encode_target(number: int) -> int:
-        """Encode a follow-up index as a routing target, which is less than `LEAVE`."""
+        """Encode the index of a follow-up contact as a routing destination code.
+
+        The code is less than `LEAVE`.
+        """
         return LEAVE - 1 - number
 
     @staticmethod
     def decode_target(target: int) -> int:
-        """Decode a routing target that is less than `LEAVE` to its follow-up index."""
+        """Decode a routing destination code to the index of a follow-up contact.
+
+        The code must be less than `LEAVE`.
+        """
         return LEAVE - 1 - target
 
 

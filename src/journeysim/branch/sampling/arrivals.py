@@ -65,7 +65,7 @@ class ArrivalArrays(ColumnArrays):
         draw_id: DrawId,
         person: IntArray | None = None,
     ) -> ArrivalArrays:
-        """Build the arrivals of customers who are starting a new case.
+        """Build the arrivals of customers on their first visit, as opposed to a follow-up.
 
         Each visit begins at the first touchpoint for its type of request (its need).
         """
@@ -340,7 +340,9 @@ def replay_candidates(
 
 
 def find_log_rows(case: IntArray, rows: int) -> IntArray:
-    """Return each case's row in an arrival log of ``rows`` rows, or -1 if it was not recorded.
+    """Return the arrival log row of each customer's case, or -1 if the case was not recorded.
+
+    The log has ``rows`` rows.
 
     Copies that were added by scaling count as not recorded.
     """
@@ -446,7 +448,7 @@ def _draw_opening_queue(
 
 
 def is_booked_visit(visit_id: IntArray) -> BoolArray:
-    """Return a mask of the visit ids that belong to appointments (first visits of a case only)."""
+    """Return a mask of the visits that are booked appointments, excluding follow-ups."""
     booked: BoolArray = (visit_id & ((1 << 42) - 1)) >> 32 == _BOOKED_ID_BASE >> 32
     return booked
 

@@ -197,7 +197,7 @@ class BranchCustomers:
         return comes
 
     def _draw_bookers(self, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-        """Draw the customer who takes each scheduled slot, or `ANONYMOUS` if the slot stays empty.
+        """Draw the customer for each scheduled arrival slot, or `ANONYMOUS` for an empty slot.
 
         The list of slots is fixed at the start. With fewer customers some slots stay empty, and with more the
         list

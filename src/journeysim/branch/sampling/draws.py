@@ -91,7 +91,7 @@ class Draws:
 
     @cached_property
     def customer_class(self) -> IntArray:
-        """Customer class index of each visit, which combines its segment and need."""
+        """Customer class of each visit: an index that combines segment and type of request."""
         return self.arrivals.segment * len(self.plan.needs) + self.arrivals.need
 
     @cached_property
@@ -119,7 +119,7 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """Percentile rank (0 to 1) of each visit's recorded duration for its first service, by touchpoint.
+        """Percentile rank (0 to 1) of each visit's first recorded service time, by touchpoint.
 
         The rank is the share of recorded services that are shorter, or NaN if the log has no duration.
         A service therefore keeps its rank among the others, whatever distribution the map specifies.

@@ -73,7 +73,7 @@ class DurationTable:
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Return the keys of all random streams for each given repetition of a step."""
+        """Return the random stream keys for the given repetitions of a visit step."""
         return streams.keys(
             [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
         )
@@ -180,7 +180,9 @@ def draw_minutes(
 def draw_table_minutes(
     table: DurationTable, number: IntArray, keys: StructArray, draw_id: DrawId, streams: RandomStreams
 ) -> FloatArray:
-    """Draw durations in minutes from the table's distributions with the indices ``number``.
+    """Draw durations in minutes from selected distributions in a table.
+
+    ``number`` holds the indices of the distributions.
 
     The result is NaN where the index is `NO_DURATION`.
     """
@@ -190,19 +192,22 @@ def draw_table_minutes(
 
 
 def look_up_minutes(table: DurationTable, number: IntArray, u: FloatArray) -> FloatArray:
-    """Return the ``u`` quantiles, in minutes, of the table's distributions with indices ``number``."""
+    """Return quantiles, in minutes, of selected duration distributions in a table.
+
+    ``u`` holds the probabilities, and ``number`` the indices of the distributions.
+    """
     return compiled.look_up_minutes(u, *table.arrays, number)
 
 
 def compute_quantiles(distribution: Distribution, u: FloatArray) -> FloatArray:
-    """Return the ``u`` quantiles, in minutes, of a non-mixture distribution."""
+    """Return quantiles, in minutes, of a non-mixture duration distribution."""
     return compute_family_quantiles(_encode_distribution(distribution), u)
 
 
 def compute_family_quantiles(
     encoded: tuple[Family, FamilyParameters, FloatArray], u: FloatArray
 ) -> FloatArray:
-    """Return the ``u`` quantiles of a distribution encoded as (family, parameters, values)."""
+    """Return quantiles of a distribution that is encoded as (family, parameters, values)."""
     family, parameters, values = encoded
     row = np.array([(family, 0, 0, values.size, 0, *parameters)], dtype=DISTRIBUTION_DTYPE)
     return compiled.look_up_minutes(u, row, np.append(values, 0.0), np.zeros(u.size, np.int64))

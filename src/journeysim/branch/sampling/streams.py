@@ -146,10 +146,13 @@ def hash_name(name: str) -> int:
 
 
 def normal_quantile(u: FloatArray, mean: float, sd: float) -> FloatArray:
-    """Return the ``u`` quantiles of a normal distribution, without truncation at 0."""
+    """Return quantiles of a normal distribution, without truncation at 0."""
     return mean + sd * compiled.normal_deviates(u)
 
 
 def lognormal_quantile(u: FloatArray, median: float, sigma: float) -> FloatArray:
-    """Return the ``u`` quantiles of a lognormal distribution with log standard deviation ``sigma``."""
+    """Return quantiles of a lognormal distribution.
+
+    ``u`` holds the probabilities, and ``sigma`` is the standard deviation of the logarithm.
+    """
     return median * np.exp(sigma * compiled.normal_deviates(u))

@@ -44,7 +44,7 @@ class ChainTransitions:
 
 @dataclass(frozen=True)
 class TransientSolution:
-    """Final state vector and its time integral, as returned by `evolve`."""
+    """Final state of a Markov chain over a period, and the state's integral over time."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes

@@ -111,7 +111,7 @@ def is_resolving_complaints(rules: ComplaintRules) -> bool:
 
 
 def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
-    """Return the improvement in visit scores after another month of learning from complaints.
+    """Return how much visit scores improve as a bank learns from another month of complaints.
 
     The bonus ranges from 0 to ``rules.lessons_most``.
 

@@ -52,7 +52,7 @@ class State:
 
     @property
     def heard_of_own(self) -> FloatArray:
-        """The reputation that each person's own bank has with that person, shape (people,)."""
+        """Each person's word-of-mouth impression of their own bank, shape (people,)."""
         return self.heard[self.bank, np.arange(self.people)]
 
     def copy(self) -> State:

@@ -41,7 +41,7 @@ class ReputationSnapshot:
         )
 
     def matches(self, option: OptionState) -> bool:
-        """Return whether an option has exactly the same reputations and switches as this snapshot."""
+        """Return whether an option's bank reputations and customer switches equal this snapshot's."""
         # Compare one bank at a time, because the first bank usually differs already.
         mine = self.public_reputation, *self.reputation, self.left_bank, self.left_month
         theirs = (
@@ -61,7 +61,7 @@ def compute_counterfactual_flows(
     streams: RandomStreams,
     memo: DrawCache,
 ) -> CustomerFlows | None:
-    """Return the customer flows that an option would expect with the baseline's word of mouth.
+    """Return a what-if option's expected customer flows if word of mouth were as in the baseline.
 
     In each month, the first call must be for the baseline.
 

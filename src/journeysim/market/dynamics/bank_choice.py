@@ -233,7 +233,10 @@ class BankChoosers:
         segments: int,
         rules: BankChoiceRules,
     ) -> BankChoosers:
-        """Build the choosers from everybody's opinions and churn probabilities at the end of a month."""
+        """Build the set of people who might choose a new bank at the end of a month.
+
+        The set is derived from everybody's opinions and churn probabilities.
+        """
         cells = state.banks * segments
         cell = state.bank * segments + state.segment
         others = rules.by_strength, rules.by_convenience
@@ -258,7 +261,7 @@ class BankChoosers:
         )
 
     def predict_inflow(self, constants: FloatArray) -> FloatArray:
-        """Return each bank's expected inflow of customers for the given choice constants.
+        """Return each bank's expected new customers for given constants of the bank choice model.
 
         The constants and the result have shape (banks, segments).
         """
@@ -277,7 +280,7 @@ def calibrate_choice_constants(
     rules: BankChoiceRules,
     recruited: FloatArray | None = None,
 ) -> tuple[FloatArray, FloatArray]:
-    """Calibrate the choice constants so that every bank's inflow of customers balances its outflow.
+    """Calibrate the bank choice model so that every bank gains as many customers as it loses.
 
     Parameters
     ----------
@@ -315,7 +318,7 @@ def calibrate_choice_constants(
 def solve_choice_constants(
     choosers: BankChoosers, target_inflow: FloatArray, is_open: BoolArray, constants: FloatArray
 ) -> FloatArray:
-    """Solve for the choice constants that give each bank its target inflow of customers.
+    """Solve for the bank choice model's constants that give each bank its target new customers.
 
     Parameters
     ----------

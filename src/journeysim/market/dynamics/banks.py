@@ -105,7 +105,10 @@ class SimulatedBranch:
     def copy_for_option(
         self, branch: MarketBranch, behaviour: Behaviour, keep_steps: bool
     ) -> SimulatedBranch:
-        """Return a copy of the branch with an option's maps and behaviour, and with empty totals."""
+        """Return a fresh copy of a simulated branch for a what-if option.
+
+        The copy has the option's journey maps and behaviour parameters, and empty totals.
+        """
         other = replace(
             self,
             branch=branch,
@@ -144,11 +147,11 @@ class SimulatedBranch:
 
     @property
     def has_pending_contacts(self) -> bool:
-        """Whether any open case has a follow-up contact still to come."""
+        """Whether any customer still has a follow-up contact scheduled."""
         return self._pending is not None and self._pending.has_pending()
 
     def drop_pending(self, is_gone: BoolArray) -> None:
-        """Cancel the pending contacts and withdrawals of people who have died or moved away."""
+        """Cancel the scheduled follow-ups and drop-outs of people who have died or moved away."""
         if self._pending is not None:
             self._pending.drop_people(is_gone)
         self._withdrawals = self._withdrawals.drop_people(is_gone)
@@ -167,7 +170,7 @@ class SimulatedBranch:
         return table.with_columns(pl.lit(self.branch.name).alias("branch")) if with_branch_name else table
 
     def simulate_visits(self, state: State, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
-        """Simulate a month of visits by the bank's current customers, including their withdrawals."""
+        """Simulate a month of visits by the bank's customers, including drop-outs between visits."""
         visits = [
             self._score_batch(batch, experience, self._get_valued_needs(journey), state, streams)
             for journey, days in self._group_days_by_map(month, streams)
@@ -279,7 +282,7 @@ class SimulatedBranch:
         return plan, experience
 
     def _get_valued_needs(self, journey: Journey) -> BoolArray:
-        """Return which request types earn their own outcome value instead of part of the margin.
+        """Return which types of request earn revenue per outcome instead of through the annual margin.
 
         The baseline decides for the needs that it has, because served cases are compared with its own.
         """
@@ -356,7 +359,9 @@ class ScoreSample:
         return cls(score[order], visits.harm[:, order], segment[order])
 
     def sample_rows(self, u: FloatArray, segment: IntArray) -> IntArray:
-        """Return the row of a sampled visit from each visitor's own segment, by inverse transform.
+        """Pick a random sample visit from each visitor's own customer segment.
+
+        The result holds row indices, drawn by inverse transform.
 
         A larger ``u`` selects a better visit. A segment without any visits draws from the whole sample.
 
@@ -452,7 +457,7 @@ class ScoredBank:
     def _sample_scores(
         self, person: IntArray, segment: IntArray, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> _SampledVisits:
-        """Sample visit scores before each visitor's personal offset is added.
+        """Sample visit scores without the adjustment for how generously each visitor rates.
 
         The result is shared by all options, and by all banks with the same score distribution.
         """
@@ -470,7 +475,7 @@ class ScoredBank:
         return _SampledVisits(person, score, harm, time, draw_id)
 
     def _add_dispositions(self, sampled: _SampledVisits, state: State) -> Visits:
-        """Add each visitor's personal offset to the sampled scores, and return the resulting visits."""
+        """Return visits whose scores are adjusted for how generously each visitor rates."""
         added, harm = state.disposition.take(sampled.person), sampled.harm
         if self.distribution is None:
             score = np.clip(sampled.score + added, -1.0, 1.0)
@@ -483,7 +488,10 @@ class ScoredBank:
         return Visits(sampled.person, bank, score, harm, always, always, sampled.time, sampled.draw_id)
 
     def _limit_disposition_sd(self, distribution: ScoreDistribution) -> float:
-        """Return the standard deviation of personal score offsets, capped at that of the bank's scores."""
+        """Return the standard deviation of customers' personal rating biases.
+
+        It is capped at the standard deviation of the bank's visit scores.
+        """
         return min(self.disposition_sd, distribution.sd)
 
 

@@ -114,7 +114,7 @@ def compute_contagion(state: State, network: Network, month: int, rules: ChurnRu
 
 
 def _compute_tie_weights(network: Network, ratio: float) -> FloatArray:
-    """Return the weights of a weak and a strong tie, in the given ratio and with a mean of 1."""
+    """Return the relative influence of weak and strong social ties, scaled to a mean of 1."""
     if ratio == 1:
         return np.ones(2)
     strong = np.count_nonzero(network.strong) / max(network.strong.size, 1)
@@ -235,7 +235,9 @@ def _compute_target_hazard(
 def _fit_tenure_curves(
     state: State, voluntary: FloatArray, calibration: ChurnCalibration, curves: Mapping[int, TenureCurve]
 ) -> ChurnCalibration:
-    """Return ``calibration`` with its factors fitted so that churn follows the tenure curves.
+    """Fit the churn calibration so that churn varies correctly with time as a customer.
+
+    The factors of ``calibration`` are fitted to the tenure curves.
 
     A cohort table already includes the effects of experience; for example, newcomers have no bad visits to
     remember yet. The factors by tenure keep these effects from being counted twice.
@@ -283,7 +285,10 @@ def _solve_group_factors(
 
 
 def _find_tenure_band(tenure: IntArray) -> IntArray:
-    """Return the tenure band of each tenure, as an index into `ChurnCalibration.by_tenure`."""
+    """Return the index of the tenure band for each length of time as a customer.
+
+    The indices refer to `ChurnCalibration.by_tenure`.
+    """
     return np.searchsorted(_TENURE_BANDS, tenure, side="right")
 
 

@@ -83,7 +83,9 @@ class CustomerFlows:
         return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
 
     def rescale(self, customers: FloatArray) -> CustomerFlows:
-        """Apply this month's transition probabilities to other customer counts, shape (cohorts, segments).
+        """Apply a month's probabilities of switching banks to a different set of customer counts.
+
+        The shape is (cohorts, segments).
 
         A cell without simulated people uses the probabilities of all customers of its bank.
         """
@@ -104,7 +106,7 @@ class CustomerFlows:
 
 
 def transfer_to_us(customers: FloatArray, joining: FloatArray) -> FloatArray:
-    """Return the customer counts after ``joining`` customers of rivals have moved to our bank.
+    """Return the customer counts after some of the rivals' customers have moved to our bank.
 
     All arrays have shape (cohorts, segments).
     """

@@ -145,7 +145,7 @@ class ChurnChoiceModel:
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
-        """Return the expected number of people for whom each programme incurs a cost this month.
+        """Return the expected number of people on whom each retention programme spends this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
         people to ``customers``, shape (cohorts, segments).
@@ -217,7 +217,10 @@ def build_interventions(
     penalties: FloatArray | None = None,
     effects: ProgrammeEffects | None = None,
 ) -> market_loops.Interventions:
-    """Collect hazard factors, an option's churn penalties and programme effects for the C code."""
+    """Collect the effects of what-if options and retention programmes on churn for the C code.
+
+    These are hazard factors, an option's churn penalties and programme effects.
+    """
     return market_loops.Interventions(
         factor=factor,
         burdens=penalties,
@@ -251,7 +254,7 @@ def find_custom_hazard_factor(
 
 
 def apply_bank_choices(option: OptionState, moves: BankMoves, month: int, streams: RandomStreams) -> None:
-    """Move switching customers and new residents to their chosen banks, modifying ``option``."""
+    """Move switching customers and new residents to their chosen banks, in place."""
     state, voluntary = option.state, moves.is_voluntary
     switchers, newcomers = moves.person[voluntary], moves.person[~voluntary]
     record_churn(state, switchers, month)

@@ -55,7 +55,9 @@ def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
 
 
 def restore_initial_banks(market: Market, state: State, initial_bank: IntArray) -> None:
-    """Undo a warm-up month's switches if the user's network specifies each person's bank.
+    """Return people to the banks listed in the user's network file after a warm-up month.
+
+    Nothing changes unless the network specifies each person's bank.
 
     The specified banks then still apply at the start of the horizon. A customer who left is replaced by a new
     customer of the same bank, so tenure and satisfaction settle as they do in any other market.

@@ -32,7 +32,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class MarketCalibration:
-    """The constants that are calibrated during the baseline's warm-up and then held fixed."""
+    """The churn and bank choice constants that are calibrated during the warm-up.
+
+    They are calibrated on the baseline and then held fixed.
+    """
 
     choice_constants: FloatArray  # shape (banks, segments), keep every bank at a steady size
     churn: ChurnCalibration  # reference values and factors of the churn hazards
@@ -40,7 +43,10 @@ class MarketCalibration:
 
     @classmethod
     def create_neutral(cls, banks: int, segments: int) -> MarketCalibration:
-        """Return a neutral calibration, with choice constants of 0 and hazard factors of 1."""
+        """Return a market calibration that leaves churn and choice of bank unadjusted.
+
+        The choice constants are 0 and the hazard factors are 1.
+        """
         churn = ChurnCalibration(np.zeros(banks), np.ones((banks, segments)))
         return cls(np.zeros((banks, segments)), churn, fit_survey_thresholds(np.zeros(0), SurveyRules()))
 
@@ -61,7 +67,7 @@ class MarketCalibration:
 
 @dataclass
 class OptionState:
-    """The mutable state of one option in one replication."""
+    """The mutable state of the market under one what-if option in one replication."""
 
     spec: MarketOption  # the option's definition
     # The population and its social network, shared by all options of the replication.
@@ -106,7 +112,7 @@ class OptionState:
 
     @property
     def market(self) -> Market:
-        """The market as this option defines it."""
+        """The market settings under this what-if option."""
         return self.spec.market
 
     @property
@@ -135,7 +141,7 @@ class OptionState:
         return np.asarray(added * (state.bank == OURS))
 
     def fork(self, spec: MarketOption, keep_steps: bool = False) -> OptionState:
-        """Return a copy of this state that continues under another option."""
+        """Return a copy of the market state that continues under another what-if option."""
         banks = zip(spec.market.banks, self.visit_sources, strict=True)
         visit_sources: list[Sequence[VisitSource]] = [
             [

@@ -96,7 +96,7 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
-    """Assign categories to people who have none, so that the overall mix approximates ``shares``.
+    """Fill in people's missing categories, such as their bank, to approximate target shares.
 
     The missing values are filled in following ``order``.
     """
@@ -124,5 +124,8 @@ def apportion(total: int, shares: Sequence[float] | FloatArray) -> IntArray:
 
 
 def sample_dispositions(behaviour: Behaviour, draw_id: DrawId, streams: RandomStreams) -> FloatArray:
-    """Sample each person's disposition, an offset added to all their visit scores, shape (people,)."""
+    """Sample each person's rating bias, which is added to all their visit scores.
+
+    The result has shape (people,).
+    """
     return normal_quantile(streams.uniforms("disposition", draw_id), 0.0, behaviour.visits.disposition_sd)

@@ -30,7 +30,10 @@ _TENURE_AT_CHURN = "tenure_at_leaving"  # each person's tenure at the bank that 
 
 @dataclass(frozen=True)
 class ProgrammeEffects:
-    """The effects of our programmes on each person in one month, as arrays of shape (people,)."""
+    """The effects of our retention and marketing programmes on each person in one month.
+
+    The arrays have shape (people,).
+    """
 
     hazard_factor: FloatArray  # factor on the voluntary churn hazard
     save_probability: FloatArray  # probability that a customer who would switch banks is retained
@@ -43,7 +46,7 @@ class ProgrammeEffects:
 
 
 def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
-    """Return whether a programme is running in a given month.
+    """Return whether a retention or marketing programme is running in a given month.
 
     ``elapsed`` counts months from 0 at the start of the horizon, and is negative during the warm-up. A
     programme that is already running on the first day counts as established: it runs throughout the warm-up,
@@ -66,7 +69,9 @@ def count_win_back_warm_up_months(market: Market) -> int:
 def compute_programme_effects(
     option: OptionState, recommendations: tuple[IntArray, IntArray], month: int, elapsed: int
 ) -> ProgrammeEffects | None:
-    """Return the effects of this month's programmes and of earlier referrals, or None if there are none.
+    """Return this month's effects of our retention and marketing programmes.
+
+    The effects include those of earlier referrals. The result is None if there are none.
 
     Parameters
     ----------
@@ -121,7 +126,7 @@ def mark_referred(
     month: int,
     streams: RandomStreams,
 ) -> None:
-    """Lower the churn hazard of the new customers won by a referral programme, modifying ``option``.
+    """Lower the churn hazard of the new customers won by a referral programme, in place.
 
     A customer who would have joined anyway earns the reward, but churns like any other customer.
 
@@ -145,7 +150,7 @@ def mark_referred(
 def edit_reviews(
     option: OptionState, elapsed: int, person: IntArray, bank: IntArray, stars: FloatArray
 ) -> FloatArray:
-    """Return the star ratings of new reviews after applying our review programmes.
+    """Return the star ratings of new online reviews after our bank's efforts to improve them.
 
     The number of reviews that each programme affects is stored in ``option.treated_counts``.
     """
@@ -160,7 +165,10 @@ def edit_reviews(
 def _iter_active_programmes(
     option: OptionState, effect: str, elapsed: int
 ) -> Iterator[tuple[str, Programme, float]]:
-    """Yield (name, programme, effect size) for each running programme with the given kind of effect."""
+    """Yield the running retention or marketing programmes that have a given kind of effect.
+
+    Each item is (name, programme, effect size).
+    """
     for name, programme in option.market.programmes.items():
         if programme.effect == effect and is_active(programme, option.market, elapsed):
             yield name, programme, programme.size

@@ -94,7 +94,10 @@ class TenureCurve:
         return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
     def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
-        """Return the survival curve rescaled so that ``churn(curve)`` equals ``target``."""
+        """Rescale a customer survival curve to match a target churn rate.
+
+        For the returned curve, ``churn(curve)`` equals ``target``.
+        """
         low, high = _LOG_LEVEL_BOUNDS
         for _ in range(_BISECTIONS):
             middle = (low + high) / 2
@@ -108,7 +111,7 @@ class TenureCurve:
         return np.asarray(np.searchsorted(total, u * total[-1]), dtype=np.int64)
 
     def sample_propensity(self, u: FloatArray, tenure: IntArray) -> FloatArray:
-        """Convert uniform random numbers to the propensities of customers who have stayed for ``tenure``."""
+        """Convert uniform random numbers to customers' churn propensities, given their tenure."""
         if self.variance <= _MIN_VARIANCE:
             return np.ones_like(u)
         from scipy.special import gammaincinv
@@ -156,7 +159,7 @@ def sample_initial_tenures(
 def sample_propensities(
     state: State, curves: dict[int, TenureCurve], month: int, streams: RandomStreams
 ) -> None:
-    """Sample churn propensities into ``state`` for everybody who has just joined a bank."""
+    """Sample how prone to churn each newly joined customer is, modifying ``state``."""
     if state.propensity is None:
         return
     joiners = np.flatnonzero(state.tenure == 0)

@@ -34,7 +34,10 @@ class BranchDemand:
 
     @cached_property
     def is_unchanged(self) -> bool:
-        """Whether demand is clearly unchanged, because only staffing differs and everybody is served."""
+        """Whether a what-if option clearly leaves the demand for visits unchanged.
+
+        This holds if only staffing differs and everybody is served.
+        """
         baseline, option = self.baseline.journey, self.branch.journey
         appointments = option.arrivals.appointments
         if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
@@ -148,7 +151,9 @@ class BranchDemand:
 def compute_visit_frequency(
     branches: Sequence[BranchDemand], months: Sequence[TimelineMonth]
 ) -> FloatArray | float:
-    """Return the factor by which ``visit_frequency`` changes the visits per customer at these branches.
+    """Return the factor by which a what-if option changes how often customers visit.
+
+    The factor comes from ``visit_frequency`` at these branches.
 
     Returns
     -------

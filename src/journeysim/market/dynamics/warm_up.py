@@ -75,14 +75,17 @@ def calibrate_to_steady_state(
 
 
 def _compute_log_churn_factor(effects: ProgrammeEffects) -> FloatArray:
-    """Return the change in each person's log churn hazard due to programmes, including win-back."""
+    """Return the change in each person's log churn hazard due to retention programmes.
+
+    Win-back programmes are included.
+    """
     return np.asarray(
         np.log(np.maximum(effects.hazard_factor * (1 - effects.save_probability), _MIN_CHURN_FACTOR))
     )
 
 
 def _apply_programmes(hazard: FloatArray, effects: ProgrammeEffects) -> tuple[ChurnProbabilities, FloatArray]:
-    """Return the churn probabilities under programmes, and each person's probability of recruitment."""
+    """Return each person's churn and recruitment probabilities under our customer programmes."""
     hazard[FIRST_VOLUNTARY:] *= effects.hazard_factor
     churn = ChurnProbabilities.from_hazards(hazard)
     voluntary = churn.voluntary * (1 - effects.save_probability) * (1 - effects.recruit_probability)

@@ -14,7 +14,7 @@ from journeysim.units import BoolArray
 
 @dataclass(frozen=True)
 class PendingWithdrawals:
-    """Scheduled future withdrawals, in which customers give up on their open cases.
+    """Schedule of customers who will drop out of a multi-visit case, such as a loan application.
 
     A withdrawal is decided at the contact before the delay, but experienced when the customer's patience
     ends. It then counts like a visit that was abandoned after waiting.
@@ -25,7 +25,7 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return a copy of the schedule with the customer withdrawals from a batch of days added.
+        """Return a copy of the drop-out schedule with the drop-outs from a batch of days added.
 
         Each new withdrawal has the given ``score``.
         """
@@ -48,7 +48,9 @@ class PendingWithdrawals:
         return PendingWithdrawals((*self.pending, added))
 
     def split(self, last_day: int, is_customer: BoolArray) -> tuple[Visits, PendingWithdrawals]:
-        """Split the withdrawals into those due by ``last_day``, sorted by time, and those due later.
+        """Split the scheduled customer drop-outs into those due by a given day and those due later.
+
+        Those due by ``last_day`` are sorted by time.
 
         Withdrawals of people who are no longer customers are dropped.
         """
@@ -61,5 +63,8 @@ class PendingWithdrawals:
         )
 
     def drop_people(self, is_gone: BoolArray) -> PendingWithdrawals:
-        """Return a copy without the withdrawals of the people marked in ``is_gone``, shape (people,)."""
+        """Return a copy of the drop-out schedule without the people who have left the market.
+
+        ``is_gone`` marks those people, shape (people,).
+        """
         return PendingWithdrawals(tuple(part[np.flatnonzero(~is_gone[part.person])] for part in self.pending))

@@ -197,7 +197,10 @@ def _read_ids(rows: RowReader, key: str) -> pl.Series:
 
 
 def _read_weights(rows: RowReader) -> FloatArray | None:
-    """Read the strength column as numeric weights, or return None if it is absent or mostly text."""
+    """Read the strengths of social ties as numeric weights.
+
+    The result is None if the column is absent or mostly text.
+    """
     if not rows.has_column("strength"):
         return None
     column = rows.get_raw("strength")

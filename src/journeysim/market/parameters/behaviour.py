@@ -182,7 +182,7 @@ class ReputationRules(StrictModel):
 
 
 class ResidualHarm(StrictModel):
-    """The share of a bad visit's harm (dissatisfaction) that remains after each kind of recovery."""
+    """The share of a customer's dissatisfaction that remains after each way of handling a complaint."""
 
     none: Share = Field(description="Share of the harm that remains if the complaint gets no response.")
     unresolved: Share = Field(

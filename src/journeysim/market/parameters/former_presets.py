@@ -31,7 +31,7 @@ _CURRENT_VERSION = 2**31
 
 @dataclass(frozen=True)
 class FormerParameter:
-    """The history of a parameter or an uncertainty range in earlier versions of the presets."""
+    """The earlier default values of a behaviour parameter or of its uncertainty range."""
 
     # by the last RESULTS version that had it: the first preset's value, then the second's if it differed
     values_by_version: Mapping[int, tuple[Value, ...]]
@@ -105,7 +105,7 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 
 
 def locate_effect_range(effect: Loc) -> Loc:
-    """Return the key path at which the uncertainty range of a newer parameter is stored.
+    """Return where a recently added parameter's uncertainty range is stored in a behaviour file.
 
     The parameter is one of the `ADDED_EFFECTS`, and the path is within a behaviour.
     """
@@ -131,7 +131,7 @@ def with_added_effects(behaviour: Document, preset: Document) -> Document:
 
 
 def find_replacement(path: str) -> str:
-    """Return the replacement for a removed parameter, or an empty string for any other path."""
+    """Return what replaces a removed behaviour parameter, or an empty string if it was not removed."""
     former = FORMER_PARAMETERS.get(path)
     return "" if former is None else former.replacement
 
@@ -190,7 +190,7 @@ def has_all_sections(behaviour: object) -> bool:
 
 
 def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, tuple[str, ...]]:
-    """Fill in a behaviour's missing parameters from its preset, and also return their paths."""
+    """Fill in missing behaviour parameters from a preset, and also return their key paths."""
     missing = tuple(_find_missing_keys(behaviour.data, preset.data, ()))
     if not missing:
         return behaviour, ()
@@ -207,7 +207,7 @@ def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, t
 
 
 def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> Iterator[Loc]:
-    """Yield the location of each parameter that the preset has and the behaviour lacks."""
+    """Yield the location of each preset parameter that a user's behaviour file lacks."""
     for key, value in preset.items():
         if not loc and key in METADATA_KEYS:
             continue
@@ -250,7 +250,7 @@ def remove_parameters(document: Document, removed: frozenset[Loc]) -> Document:
 
 
 def find_unknown_keys(data: Any, model: type[BaseModel], loc: Loc = ()) -> Iterator[Loc]:
-    """Yield the location of each value in a behaviour whose key is not in the schema."""
+    """Yield the location of each unrecognised key in a behaviour file."""
     for key, value in data.items() if isinstance(data, dict) else ():
         field = model.model_fields.get(key)
         inner = None if field is None else field.annotation

@@ -84,7 +84,7 @@ class LoadedBehaviour:
 
     @property
     def data(self) -> dict[str, Any]:
-        """All parameters as plain data, from which the same behaviour can be loaded again."""
+        """All behaviour parameters as plain data that can be loaded again."""
         data: dict[str, Any] = self.document.data
         return data
 
@@ -165,7 +165,10 @@ def load_preset(name: str) -> LoadedBehaviour:
 
 
 def default_behaviour() -> Behaviour:
-    """Return the default behaviour, which applies when a scenario does not specify one."""
+    """Return the default customer behaviour parameters.
+
+    They apply when a scenario does not specify any.
+    """
     return load_preset(DEFAULT_PRESET).behaviour
 
 
@@ -323,7 +326,7 @@ def _read_preset(name: str) -> BehaviourSource:
 
 
 def _build_source(document: Document, text: str = "", *, is_inline: bool = False) -> BehaviourSource:
-    """Prepare a user's behaviour for validation, filling in missing parameters from its preset.
+    """Prepare a user's behaviour parameters for validation, filling gaps from their preset.
 
     The behaviour can have been written for an earlier version, so removed parameters are handled here too.
     """
@@ -390,7 +393,7 @@ def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozense
 
 
 def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
-    """Return the paths of the parameters whose values differ from every current and former preset.
+    """Return the key paths of the behaviour parameters that match no current or former preset.
 
     A value that was copied from a preset does not count as known.
     """
@@ -462,7 +465,7 @@ def _read_behaviour_choice(
 def _read_preset_or_file(
     scenario: Document, loc: Loc, name: str, *, is_file: bool
 ) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Read a behaviour from a named preset or from a file."""
+    """Read customer behaviour parameters from a named preset or from a file."""
     if not is_file:
         if name in PRESETS:
             return _read_preset(name), []
@@ -532,7 +535,7 @@ class BehaviourParameter:
 def list_parameters(
     behaviour: Behaviour, sources: Mapping[str, str] | None = None
 ) -> tuple[BehaviourParameter, ...]:
-    """Return every parameter of a behaviour, in the order of the schema.
+    """Return every customer behaviour parameter, in the order of the schema.
 
     Parameters
     ----------

@@ -66,7 +66,10 @@ class UncertainParameter:
     ranges: Mapping[str, tuple[float, float]]
 
     def compute_values(self, quantile: float) -> dict[str, float]:
-        """Return each parameter's value, by path, at a quantile (0 to 1) of its range."""
+        """Return the values of uncertain parameters at a given quantile of their ranges.
+
+        The quantile is from 0 to 1, and the result is keyed by parameter path.
+        """
         return {
             path: (_interpolate_factor if path.startswith(_MAP_PREFIX) else _interpolate)(*ends, quantile)
             for path, ends in self.ranges.items()

@@ -231,7 +231,7 @@ class Programme(StrictModel):
 
     @property
     def effect(self) -> str:
-        """The key of the programme's effect, such as ``win_back``."""
+        """The name of a retention or marketing programme's effect, such as ``win_back``."""
         return next(name for name in NEUTRAL_EFFECT_SIZES if getattr(self, name) is not None)
 
     @property

@@ -20,7 +20,9 @@ _DAYS_PER_MONTH = 365.25 / MONTHS_PER_YEAR
 
 @dataclass(frozen=True)
 class CaseCashFlow:
-    """Monthly net cash flow from customers' cases: outcome values minus processing costs.
+    """Monthly net cash flow from multi-visit cases, such as loan applications.
+
+    The cash flow is the outcome values minus the processing costs.
 
     The costs are those of the steps. The arrays have shape (months,).
     """
@@ -32,7 +34,7 @@ class CaseCashFlow:
 
     @classmethod
     def from_totals(cls, months: Sequence[CaseTotals]) -> CaseCashFlow:
-        """Build the cash flow from each month's case totals."""
+        """Build the monthly cash flow from the totals of multi-visit cases, such as loan applications."""
         return cls(
             np.array([month.value - month.step_cost for month in months]),
             np.array([month.value_days - month.step_cost_days for month in months]) / _DAYS_PER_MONTH,

@@ -73,7 +73,7 @@ def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> Op
 
 
 def _remove_future_changes(market: Market) -> Market:
-    """Return a copy of the market with events, new rivals and future programmes removed.
+    """Return a copy of the market without publicity events, new rivals or future programmes.
 
     Today's churn rate does not include their effects.
     """

@@ -77,7 +77,10 @@ def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
 
 
 def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
-    """Extend a monthly series to `LIFETIME_MONTHS` months with the mean of its last year."""
+    """Extend a monthly series over a customer's lifetime with the mean of the series' last year.
+
+    The result has `LIFETIME_MONTHS` months.
+    """
     shape = (LIFETIME_MONTHS - len(monthly), *monthly.shape[1:])
     return np.concatenate([monthly, np.broadcast_to(monthly[-MONTHS_PER_YEAR:].mean(axis=0), shape)])
 

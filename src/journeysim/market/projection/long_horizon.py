@@ -30,7 +30,7 @@ def needs_long_horizon(option: Market, baseline: Market) -> bool:
 
 
 def _has_interventions(market: Market) -> bool:
-    """Return whether any event or programme falls within the 36 months that the NPV covers."""
+    """Return whether any publicity event or retention programme falls within the NPV period."""
     return any(1 <= event.horizon_month <= NPV_MONTHS for event in market.scheduled_events) or any(
         is_active(programme, market, month)
         for programme in market.programmes.values()
@@ -100,7 +100,7 @@ def compute_metrics_with_long_npv(
 
 
 def _report_programme_cost(projection: Projection) -> list[Metric]:
-    """Return the metric for the mean annual cost of an option's programmes, if it has any.
+    """Return the metric for the mean annual cost of an option's retention programmes, if any.
 
     The mean is taken over the `NPV_MONTHS` months.
     """

@@ -267,7 +267,9 @@ def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
 
 
 def _get_programme_costs(projection: Projection) -> FloatArray:
-    """Return the monthly cost of our programmes, padded with zeros to `NPV_MONTHS` months.
+    """Return the monthly cost of our retention and marketing programmes over the NPV period.
+
+    The costs are padded with zeros to `NPV_MONTHS` months.
 
     `long_horizon` simulates the cost in the months after the horizon.
     """

@@ -53,7 +53,7 @@ class CustomerLedger:
         purchase_factor: FloatArray,
         people: IntArray,
     ) -> CustomerLedger:
-        """Build the ledger from the monthly records of a horizon.
+        """Build the ledger of customer counts from the records of the simulated months.
 
         ``baseline_cases`` is the baseline's number of served cases per customer and month.
         """
@@ -197,7 +197,9 @@ def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: Floa
 
 
 def smooth_perception(changed: FloatArray, awareness_rate: float) -> FloatArray:
-    """Return how fully customers perceive a change in each month, by exponential smoothing.
+    """Return how fully customers have noticed a service change by each month.
+
+    The values follow from exponential smoothing.
 
     Customers learn only through their visits that a change has begun or ended.
 

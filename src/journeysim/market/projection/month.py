@@ -60,7 +60,9 @@ class _ChurnResult:
 def simulate_month(
     option: OptionState, timeline: Timeline, month: int, streams: RandomStreams, memo: DrawCache
 ) -> MonthRecord:
-    """Advance one option by a month: visits, satisfaction, word of mouth, churn and choice of bank.
+    """Simulate one month of the market under one what-if option.
+
+    The steps are visits, satisfaction, word of mouth, churn and choice of bank.
 
     Modifies ``option`` and returns the month's record.
 

@@ -36,7 +36,7 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """An option's monthly staff cost and how often it differs from the baseline.
+    """A what-if option's staff cost and share of changed days in each month of the NPV period.
 
     The roster cost and the share of changed days are given for each of the first `NPV_MONTHS` months.
     """
@@ -64,7 +64,7 @@ class OptionOutlook:
 
 
 def _dump_simulated(option: MarketOption) -> dict[str, Any]:
-    """Return the behaviour parameters that an option can affect, as a dict.
+    """Return the behaviour parameters that a what-if option can affect, as a dict.
 
     Keys that only describe the behaviour or calibrate the baseline are left out.
     """

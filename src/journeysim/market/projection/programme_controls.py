@@ -22,7 +22,7 @@ PROGRAMME_COST = ("programmes", "cost", "option_cost_per_year")
 
 
 def find_added_programmes(option: Market, baseline: Market) -> dict[str, Programme]:
-    """Return the customer programmes that an option adds or changes.
+    """Return the retention or marketing programmes that a what-if option adds or changes.
 
     Only programmes that run within the 36 months of the NPV are included.
     """
@@ -37,7 +37,9 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Add a control copy of each option with new programmes, in which the programmes have no effect.
+    """Add a control option for each what-if option that introduces retention programmes.
+
+    The control is a copy of the option in which the new programmes have no effect.
 
     Returns the extended options, and a mapping from each such option's index to its control's index.
     """
@@ -55,6 +57,9 @@ def add_controls(
 
 
 def report_control(control: Sequence[Metric]) -> Metric:
-    """Report the NPV of a control option (programmes without effect) under the original option."""
+    """Report the NPV that a what-if option would have if its retention programmes had no effect.
+
+    The NPV comes from the control option and is reported under the original option.
+    """
     npv = next(row.value for row in control if (row.scope, row.metric) == ("all", NPV_WITHOUT_EFFECT[2]))
     return Metric(*NPV_WITHOUT_EFFECT, npv)

@@ -187,7 +187,7 @@ def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams:
 
 @dataclass(frozen=True, eq=False)
 class CascadeCache:
-    """A month's stories and their recipients, cached so that other options can reuse them."""
+    """A month's word-of-mouth stories and listeners, cached for reuse by other what-if options."""
 
     stories: market_loops.StoryKeys  # the keys that identify the stories
     # shape (2, stories), the start and length of each story's entries in ``recipient``: row 0 for first-hand

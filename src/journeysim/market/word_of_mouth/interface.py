@@ -72,7 +72,7 @@ class StoryBatch(ColumnArrays):
 
 
 def compute_story_ids(key: DrawId, streams: RandomStreams) -> IntArray:
-    """Hash the draw ids of stories to 63-bit numbers."""
+    """Compute a 63-bit id for each word-of-mouth story by hashing its random draw id."""
     low, high = streams.words("story/id", key)
     return (high.astype(np.int64) >> 1) << 32 | low.astype(np.int64)
 
@@ -159,7 +159,9 @@ class MarketMonth:
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
 
     def uniform(self, stream: str, person: Integers, story: Integers | None = None) -> FloatArray:
-        """Draw uniform random numbers that are the same in every option for the same arguments.
+        """Draw uniform random numbers that are identical across what-if options.
+
+        The same arguments always give the same numbers.
 
         Parameters
         ----------

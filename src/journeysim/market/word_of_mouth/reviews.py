@@ -107,7 +107,9 @@ class ReviewModel:
         return float(0.5 ** (1 / self.form.half_life_months))
 
     def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _StarRatings:
-        """Return the steady-state ratings for a monthly histogram of visit scores, shape (banks, scores).
+        """Return each bank's steady-state star ratings for a monthly histogram of visit scores.
+
+        The histogram has shape (banks, scores).
 
         The histogram counts only good and bad visits. ``edits`` is the result of `_sum_edits` for the
         baseline's programmes, summed over ``count`` visits to our bank.
@@ -131,7 +133,7 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return the extra stars that our review programmes would add to the reviews of given visits.
+    """Return the extra stars that our review campaigns would add to online reviews of given visits.
 
     The totals are by star rating and visit score.
 
@@ -142,7 +144,7 @@ def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: 
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected number of extra stars that our review programmes add.
+    """Return the expected number of extra stars that our campaigns add to online reviews.
 
     There is one total for each candidate rating offset.
     """

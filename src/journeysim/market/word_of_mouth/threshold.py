@@ -34,7 +34,9 @@ class ThresholdModel:
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return the stories heard by people whom enough senders have told to convince them.
+        """Return the word-of-mouth stories that convince their listeners this month.
+
+        A listener is convinced once enough senders have told them.
 
         Only first-hand exposures are returned.
         """

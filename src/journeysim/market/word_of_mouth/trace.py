@@ -14,7 +14,7 @@ from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposu
 
 @dataclass
 class ReplayTrace:
-    """The stories and customer moves that one option records while a replication is replayed."""
+    """A log of word-of-mouth stories and bank switches from a replayed replication of one option."""
 
     stories: list[dict[str, Any]] | None  # `build_story_columns` of each month; None if not recorded
     # the people who left and joined our bank, by month
