@@ -31,7 +31,10 @@ def resolve_file(path: str | Path, kind: str = EXAMPLE_KINDS[0]) -> Path:
 
 
 def resolve_recorded_map(path: Path) -> Path:
-    """Resolve a missing ``NAME-recorded.yaml`` to ``NAME.yaml``, which also has the recorded days."""
+    """Fall back from a missing example ``NAME-recorded.yaml`` to the example ``NAME.yaml``.
+
+    That file also has the recorded days.
+    """
     first = path.with_name(path.name.replace("-recorded.", ".")) if path.name else path
     return _find_first_existing([path, first]) or path
 

@@ -139,7 +139,9 @@ def paired_differences(option: FloatArray, baseline: FloatArray) -> list[Differe
 def difference_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> Difference:
-    """Estimate the contrast (first - second) - (third - fourth) under common random numbers.
+    """Estimate the difference between two paired differences, under common random numbers.
+
+    The contrast is (first - second) - (third - fourth).
 
     Parameters
     ----------
@@ -274,7 +276,9 @@ def is_significant(adjusted_p: FloatArray) -> BoolArray:
 
 
 def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
-    """Group rows by their number of known values, and yield the row indices and those values.
+    """Group the rows of an array by how many of their values are not NaN.
+
+    Yield the row indices and the known values of each group.
 
     Each table's values have the shape (rows, count).
     """

@@ -37,13 +37,19 @@ def to_ticks(minutes: float) -> int:
 
 
 def array_to_ticks(minutes: FloatArray) -> IntArray:
-    """Convert an array of minutes to whole ticks, mapping values above `MAX_DURATION_TICKS` to `NEVER`."""
+    """Convert an array of minutes to ticks, the simulation's integer unit of time.
+
+    Values above `MAX_DURATION_TICKS` become `NEVER`.
+    """
     scaled = np.rint(minutes * TICKS_PER_MINUTE)
     return np.where(scaled <= MAX_DURATION_TICKS, scaled, NEVER).astype(np.int64)
 
 
 def to_minutes(ticks: IntArray | int) -> FloatArray:
-    """Convert ticks to minutes, which is exact because it divides by a power of 2."""
+    """Convert ticks, the simulation's integer unit of time, to minutes.
+
+    The conversion is exact because it divides by a power of 2.
+    """
     return np.asarray(ticks, dtype=np.float64) / TICKS_PER_MINUTE
 
 

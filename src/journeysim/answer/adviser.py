@@ -86,7 +86,7 @@ class Adviser(OptionDescriber):
         return [add_full_stop(lead), *self.describe_market_details(option)]
 
     def describe_break_even(self, option: OptionResult) -> list[str]:
-        """Return sentences on the break-even of an option's programmes, if it has any."""
+        """Describe how effective an option's retention programmes must be to cover their cost."""
         break_even = find_break_even(self, option)
         if break_even is None or option.name in self.exclusions:
             return []
@@ -138,7 +138,7 @@ class Adviser(OptionDescriber):
         )
 
     def advise_too_few_replications(self) -> Recommendation:
-        """Return the answer for a run with too few replications to compare options."""
+        """Return a message that the run has too few replications to compare what-if options."""
         sentence = _("There are too few simulations to tell whether any change helps. Run more replications.")
         return Recommendation(None, (sentence,))
 
@@ -164,7 +164,7 @@ class Adviser(OptionDescriber):
         return _((_NPV_VERDICTS if self.uses_npv else _RETENTION_VERDICTS)[summary.display_verdict])
 
     def choose_for_market(self) -> Recommendation:
-        """Recommend the best of the options that pay off in a market simulation.
+        """Recommend the best of the profitable what-if options in a market simulation.
 
         The best option has the highest NPV, or the most customers.
         """
@@ -203,7 +203,7 @@ class Adviser(OptionDescriber):
         return [sentence.format(option=highest_npv.name)]
 
     def _describe_negligible_effects(self) -> tuple[str, ...]:
-        """Return the answer for a run in which no option has a material cost or effect."""
+        """Return the conclusion for a run in which no what-if option has a material cost or effect."""
         certain = [
             option for option in self.ranked_options if self.get_gain_distribution(option).is_significant
         ]
@@ -226,7 +226,10 @@ class Adviser(OptionDescriber):
 
     @cached_property
     def leading_option(self) -> OptionResult | None:
-        """The best option, or the one closest to paying off, or None if no option has an effect."""
+        """The what-if option that is best or closest to paying off.
+
+        None if no option has an effect.
+        """
         if self._promising_options and not self.uses_npv:
             return self.find_cheapest_near_best(self._promising_options, CUSTOMERS, 1.0)
         effective = [option for option in self.ranked_options if self._has_material_effect(option)]
@@ -255,7 +258,10 @@ class Adviser(OptionDescriber):
         return self.get_gain_distribution(option).mean
 
     def _suggest_more_simulations(self, option: OptionResult) -> list[str]:
-        """Return a sentence on how many simulations could settle an undecided option, if feasible."""
+        """Return a sentence on how many simulations could show whether an option pays off.
+
+        The suggestion is made only if that number is feasible.
+        """
         summary = self.get_gain_distribution(option)
         count = None if self.has_pending_replications else summary.samples_needed
         if count is None:
@@ -314,7 +320,7 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Return whether an option's effect relies on behaviour assumed in service training.
+        """Return whether an option's effect relies on the assumptions used in staff training lessons.
 
         It does if it changes staff attentiveness under the service-training preset.
         """
@@ -327,7 +333,10 @@ class Adviser(OptionDescriber):
         )
 
     def _describe_event(self, option: OptionResult) -> str:
-        """Return the effect of an event on the NPV or on customer numbers, without a verdict."""
+        """Describe the effect of an external event on the net present value or on customer numbers.
+
+        The description includes no verdict.
+        """
         has_npv = self.uses_npv and self.get_gain_distribution(option).gains.any()
         effect = self._describe_npv(option) if has_npv else self._describe_customer_change(option)
         return _("{option}: {effect}").format(option=option.name, effect=effect)
@@ -420,7 +429,7 @@ class Adviser(OptionDescriber):
 
     @cached_property
     def most_influential_parameter(self) -> str | None:
-        """The uncertain parameter that most influences the leading option's result.
+        """The uncertain parameter that most influences the result of the best what-if option.
 
         None if no parameter stands out, or if the option is ruled out anyway.
         """

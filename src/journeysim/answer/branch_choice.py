@@ -39,7 +39,7 @@ _MAX_SATISFACTION_FROM_WAITS = 2.0
 
 
 class BranchChooser(Adviser):
-    """Chooser of the option to recommend in a run without a market."""
+    """Chooses which what-if option to recommend when only a branch is simulated, without a market."""
 
     def choose_for_branch(self) -> Recommendation:
         """Return the recommended option and its description, or the reason for recommending none."""
@@ -60,7 +60,7 @@ class BranchChooser(Adviser):
         return advice or Recommendation(None, (self.advise_keeping_baseline(),))
 
     def find_runners_up(self, advice: Recommendation, others: Sequence[OptionResult]) -> list[OptionResult]:
-        """Return the option with the largest gain that the answer does not yet mention, if any.
+        """Return the best what-if option that the recommendation does not yet mention, if any.
 
         If no option is recommended, a small but significant gain also qualifies.
         """
@@ -121,7 +121,7 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _harmless_options(self) -> list[OptionResult]:
-        """The eligible options that do not clearly lower the service level or the share served."""
+        """The eligible options that do not clearly lower the service level or the share of visits served."""
         return [
             option
             for option in self._eligible_options
@@ -263,7 +263,7 @@ class BranchChooser(Adviser):
     def _find_cheaper_alternative(
         self, option: OptionResult, others: Sequence[OptionResult]
     ) -> list[OptionResult]:
-        """Return a much cheaper option that achieves much of the same gain, if there is one.
+        """Return a much cheaper option that achieves much of the best option's improvement, if any.
 
         It is the best option with at least half the gain at no more than half the cost.
         """
@@ -296,7 +296,7 @@ class BranchChooser(Adviser):
     # Answers without a recommendation
 
     def _report_trade_off(self) -> Recommendation | None:
-        """Report the option with the largest clear gain, if that gain outweighs the option's losses."""
+        """Report the option with the largest clear improvement, if that outweighs its drawbacks."""
         mixed = [
             (gains[0], option)
             for option in self._eligible_options
@@ -353,7 +353,10 @@ class BranchChooser(Adviser):
         return Recommendation(None, tuple(sentences), option.name, effect.key.metric, (option.name,))
 
     def _list_uncertain_effects(self, option: OptionResult) -> list[tuple[MetricEffect, float]]:
-        """Return an option's non-significant gains, each with the threshold at which it matters."""
+        """Return an option's improvements that are not statistically significant.
+
+        Each comes with the threshold at which it matters.
+        """
         effects = [(effect, effect.threshold) for effect in self.list_key_effects(option)]
         day, threshold = self.find_day_effect(option), self._get_day_gain_threshold(option)
         if day is not None and day.gain >= threshold / 2:
@@ -365,7 +368,7 @@ class BranchChooser(Adviser):
         ]
 
     def _report_small_gain(self) -> Recommendation | None:
-        """Report the largest gain that is significant but too small to recommend."""
+        """Report the largest improvement that is statistically significant but too small to recommend."""
         small = self._list_small_gains(self._harmless_options)
         if not small:
             return None

@@ -38,7 +38,7 @@ _BREAK_EVEN_TEMPLATES = {
 
 
 class BreakEvenStatus(StrEnum):
-    """The result of looking for an option's break-even: found, or the reason why there is none."""
+    """Whether a retention programme has a break-even point and, if not, the reason."""
 
     FOUND = auto()
     ALWAYS = auto()  # its NPV is not negative even if the programmes have no effect
@@ -60,7 +60,7 @@ class BreakEven:
 
     @property
     def status(self) -> BreakEvenStatus:
-        """Whether a break-even exists and, if not, the reason."""
+        """Whether the retention programme has a break-even point and, if not, the reason."""
         gain = self.npv - self.npv_without_effect
         is_clear = (gain > 0).all() or paired_difference(self.npv, self.npv_without_effect).low > 0
         if not is_clear or not 0 < self._max_fraction < math.inf:
@@ -71,12 +71,12 @@ class BreakEven:
 
     @property
     def is_found(self) -> bool:
-        """Whether the NPV crosses zero at a feasible effect size."""
+        """Whether a retention programme can be effective enough to cover its cost."""
         return self.status is BreakEvenStatus.FOUND
 
     @property
     def _fraction(self) -> float:
-        """The fraction of the programmes' assumed effects that is needed to cover their cost.
+        """The fraction of the retention programmes' assumed effects needed to cover their cost.
 
         All effects are scaled together.
         """
@@ -84,7 +84,9 @@ class BreakEven:
 
     @property
     def _max_fraction(self) -> float:
-        """The largest factor by which the assumed effects can be scaled before one reaches its limit.
+        """The largest feasible multiplier of the retention programmes' assumed effects.
+
+        At this factor, one of the effects reaches its limit.
 
         Negative if a programme is harmful.
         """
@@ -97,7 +99,9 @@ class BreakEven:
 
     @property
     def _fraction_range(self) -> tuple[float, float] | None:
-        """The range, across simulations, of the share of the assumed effect needed to break even.
+        """The range of a retention programme's break-even point across simulations.
+
+        The break-even point is expressed as a share of the assumed effect.
 
         It is None if too many simulations have no break-even.
         """
@@ -109,12 +113,15 @@ class BreakEven:
         return (low, high) if high <= self._max_fraction else None
 
     def format_range(self) -> FormattedRange:
-        """Return the break-even and its range as text."""
+        """Format a retention programme's break-even point and its uncertainty range as text."""
         low, high = self._fraction_range or (self._fraction, self._fraction)
         return FormattedRange(*map(self._format_fraction, (self._fraction, low, high)))
 
     def _format_fraction(self, fraction: float) -> str:
-        """Format a fraction of the assumed effect in the programme's unit, to 2 significant digits."""
+        """Format a fraction of a retention programme's assumed effect for display.
+
+        The text is in the programme's unit, to 2 significant digits.
+        """
         first, *others = self.programmes.values()
         size = fraction if others else abs(fraction * _compute_effect_size(first))
         factor, unit = (1, "") if first.effect == "stars" and not others else (100, "%")
@@ -122,7 +129,10 @@ class BreakEven:
         return np.format_float_positional(size * factor, digits, fractional=False, trim="-") + unit
 
     def describe(self, range_text: str) -> list[str]:
-        """Return the break-even in words, followed by the warning that the effect is assumed."""
+        """Describe how effective a retention programme must be to cover its cost.
+
+        A warning that the effect is assumed follows the description.
+        """
         first, *others = self.programmes.values()
         if self.is_found:
             several = _(
@@ -175,12 +185,15 @@ class BreakEven:
 
 
 def _compute_effect_size(programme: Programme) -> float:
-    """Return the difference between a programme's effect size and the neutral value."""
+    """Return how far a retention programme's effect is from the value that means no effect."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
 
 def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven | None:
-    """Return an option's break-even, or None if it adds no programme or the map has no margins."""
+    """Find how effective an option's retention programmes must be to cover their cost.
+
+    Return None if the option adds no programme or the map has no margins.
+    """
     key = MetricKey(*NPV_WITHOUT_EFFECT)
     before, after = comparer.get_definition_pair(option)
     if key not in option.estimates or not comparer.uses_npv or before.market is None or after.market is None:

@@ -81,7 +81,7 @@ def describe_bottlenecks(run: ComparedRun) -> tuple[str, ...]:
 def describe_basis(
     run: ComparedRun, option: str | None, reader: OutputMedium = "terminal"
 ) -> tuple[str, ...]:
-    """Return lines on the sample size, the assumptions and how to replace these with the user's data.
+    """Describe a run's sample size and assumptions, and how users can supply their own data.
 
     Parameters
     ----------
@@ -139,7 +139,10 @@ def list_map_warnings(scenario: Scenario) -> tuple[str, ...]:
 
 
 def describe_simulated_days(run: ComparedRun) -> str:
-    """Return a line on whether a run simulates recorded or typical days; empty if the map has no log."""
+    """Return a line on whether a run simulates recorded days or typical days.
+
+    The line is empty if the journey map has no log.
+    """
     return _CaveatWriter(run).describe_simulated_days()
 
 
@@ -296,7 +299,7 @@ class _CaveatWriter(Adviser):
         return [text for _, text in sorted(texts)[:_MAX_LISTED]]
 
     def _describe_lower_satisfaction(self, option: OptionResult) -> list[str]:
-        """Return lines on the segments with a clearly lower share of satisfied visits."""
+        """Return lines on the customer segments whose satisfaction is clearly lower with an option."""
         line = _("satisfied visits by {segment} customers fall from {before} to {after}")
         texts = []
         for name, metrics in self.baseline.by("segment").items():
@@ -364,7 +367,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def describe_sample_size(self) -> list[str]:
-        """Return lines on the sample size and the replications needed to rank the assumptions."""
+        """Describe a run's sample size and how many replications would reveal the key assumptions."""
         summary, runs = self.summarise_sample_size(), self.baseline.replications
         if not self.others or (runs == 1 and not self.run.recorded_days):
             return [summary]
@@ -421,7 +424,7 @@ class _CaveatWriter(Adviser):
         )
 
     def warn_missing_days(self) -> list[str]:
-        """Return a warning about day types that the map defines but the run did not simulate."""
+        """Return a warning about types of day that are in the journey map but were not simulated."""
         baseline = self.run.scenario.baseline_option
         holds, days = baseline.journey.calendar.holds, baseline.days
         missing = [name for name in baseline.journey.days if not any(holds(name, day.date) for day in days)]
@@ -500,7 +503,7 @@ class _CaveatWriter(Adviser):
         return ""
 
     def warn_few_recorded_days(self) -> str:
-        """Return a warning if the log has too few days to generalise from."""
+        """Return a warning if the ticket log has too few days to generalise from."""
         option = self.run.scenario.baseline_option
         if (
             option.journey.arrivals.recorded is None

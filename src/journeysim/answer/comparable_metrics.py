@@ -67,7 +67,7 @@ def _compute_queueing_shares(option: Option) -> list[float]:
 
 
 def get_comparable_metric(metric: str, scenario: Scenario) -> str:
-    """Return the name of the metric that replaces ``metric`` when a scenario's options are compared."""
+    """Return the name of the metric to use instead of a given one for a fair comparison of options."""
     return _ALL_VISIT_METRICS.get(metric, metric) if waits_cover_all_visits(scenario) else metric
 
 
@@ -145,7 +145,7 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
 
 
 def _substitute_all_visit_waits(metrics: pl.DataFrame) -> pl.DataFrame:
-    """Replace the waiting metrics of queueing customers with the equivalents over all visits.
+    """Replace waiting metrics that cover only queueing customers with ones that cover all visits.
 
     Runs saved by earlier versions lack these equivalents, so values are filled in only for options in which
     no customer queues.

@@ -81,7 +81,10 @@ class ComparedRun(RunData):
         return compute_observed_metrics(self.scenario.baseline_option)
 
     def agrees_with_log(self, metric: str, segment: str = "") -> bool | None:
-        """Return whether the baseline matches the log within sampling error, or None if unknown."""
+        """Return whether the simulated baseline matches the ticket log within sampling error.
+
+        Return None if this is unknown.
+        """
         assert self.observed is not None
         observed, scope = self.observed.value(segment, metric), "segment" if segment else "all"
         key = MetricKey(scope, segment, metric)
@@ -100,7 +103,10 @@ class ComparedRun(RunData):
 
     @cached_property
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
-        """The log's metrics with each group of days left out in turn (see `assign_jackknife_parts`)."""
+        """The ticket log's metrics, recomputed with each group of days left out in turn.
+
+        See `assign_jackknife_parts`.
+        """
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
         logs = (
@@ -110,7 +116,10 @@ class ComparedRun(RunData):
 
     @cached_property
     def contrasted(self) -> tuple[ContrastResult, ...]:
-        """The results of the scenario's contrasts, in the order of the scenario."""
+        """Estimates of how much a change's effect differs between two situations.
+
+        There is one for each of the scenario's contrasts, in the order of the scenario.
+        """
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
@@ -165,7 +174,9 @@ class ComparedRun(RunData):
 
     @cached_property
     def option_values(self) -> pl.DataFrame:
-        """A table of the settings of each option, with a column for each path that any option sets.
+        """A table of the settings that each what-if option changes.
+
+        There is a column for each path that any option sets.
 
         The first column is ``option``, so the table can be joined with `summary`. If an option does not set a
         path, the cell holds the map's value. Values other than numbers and text are encoded as JSON.
@@ -210,7 +221,10 @@ class ComparedRun(RunData):
 
 
 def _get_map_value(journey: Journey, path: str) -> Any:
-    """Return the map's value at a path, or the default if unset, or None if that is not a scalar."""
+    """Return the value of a setting in the journey map, given the setting's path.
+
+    An unset value gives the default, and a value that is not a scalar gives None.
+    """
     parts = split_path(path)
     written = get_nested(journey.document.data, parts)
     if written is not None:
@@ -235,7 +249,10 @@ class ObservedMetrics:
     by_segment: Mapping[str, Mapping[str, float]]
 
     def value(self, segment: str, metric: str) -> float:
-        """Return a metric for a segment, or for all customers if ``segment`` is empty; NaN if unknown."""
+        """Return the value of a metric observed in the ticket log, or NaN if it is unknown.
+
+        The value is for one segment, or for all customers if ``segment`` is empty.
+        """
         return (self.by_segment.get(segment, {}) if segment else self.metrics).get(metric, math.nan)
 
     def document(self) -> dict[str, Any]:
@@ -249,7 +266,9 @@ class ObservedMetrics:
 
 
 def compute_observed_metrics(option: Option, excluded_days: Collection[date] = ()) -> ObservedMetrics | None:
-    """Return the log's metrics for the days that an option simulates, or None without a suitable log.
+    """Compute metrics from the ticket log for the days that an option simulates.
+
+    Return None without a suitable log.
 
     ``excluded_days`` are left out. The metrics are ``visits_per_day``; ``wait_mean_min`` and
     ``waited_fraction``, over customers who joined a queue and have a recorded wait (a few seconds between

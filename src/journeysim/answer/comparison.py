@@ -71,7 +71,7 @@ _MIN_PRICE_CHANGE = 0.0005
 
 
 def get_programme_cost(option: OptionResult) -> float:
-    """Return the mean annual cost of an option's programmes over the three years of the NPV."""
+    """Return the annual cost of an option's retention programmes, averaged over three years."""
     estimate = option.estimates.get(MetricKey(*PROGRAMME_COST))
     return 0.0 if estimate is None else estimate.mean
 
@@ -106,7 +106,9 @@ class OptionComparer:
 
     @cached_property
     def uses_npv(self) -> bool:
-        """Whether options can be judged by NPV, which requires margins or outcome values.
+        """Whether the scenario has the revenue data needed to rank options by net present value.
+
+        The NPV requires margins or outcome values.
 
         Without these, every change would show only its cost. Runs saved by earlier versions have no NPV.
         """
@@ -116,13 +118,13 @@ class OptionComparer:
 
     @cached_property
     def has_outcomes(self) -> bool:
-        """Whether the baseline's map defines outcomes."""
+        """Whether the baseline journey map defines outcomes, such as a loan being approved."""
         successes = self.baseline.metrics.get(SUCCESSES)
         return successes is not None and not math.isnan(successes.mean)
 
     @cached_property
     def has_outcome_values(self) -> bool:
-        """Whether outcomes have a non-zero monetary value in any option."""
+        """Whether any journey outcome, such as an approved loan, has a monetary value in any option."""
         return self.has_outcomes and any(
             abs(option.metrics[OUTCOME_VALUE].mean) > 0 for option in self.options
         )
@@ -141,7 +143,10 @@ class OptionComparer:
         )
 
     def _compute_extra_step_cost(self, option: OptionResult) -> float:
-        """Return the change in the cost of steps per `cost_period`, or 0 if it is not significant."""
+        """Return how much an option changes the cost of the customers' journey steps.
+
+        The change is per `cost_period`, and is 0 if it is not significant.
+        """
         change = paired_difference(self._compute_step_costs(option), self._compute_step_costs(self.baseline))
         return 0.0 if change.low <= 0 <= change.high else change.difference
 
@@ -231,7 +236,7 @@ class OptionComparer:
 
     @cached_property
     def periods_per_year(self) -> float:
-        """The number of cost periods in a year."""
+        """The number of cost reporting periods (days or weeks) in a year."""
         return {"year": 1.0, "week": WEEKS_PER_YEAR, "day": self._open_days_per_year}[self.cost_period]
 
     @property
@@ -299,7 +304,7 @@ class OptionComparer:
         return before != after
 
     def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
-        """Return the expected weekly visits that an option keeps, moves or loses."""
+        """Return the expected numbers of weekly customer visits that an option keeps, moves or loses."""
         before, after = self.get_definition_pair(option)
         return after.expected_beside(before)
 
@@ -324,7 +329,10 @@ class OptionComparer:
         return max([0.0, *self.compute_price_changes(option).values()])
 
     def includes_event(self, option: OptionResult, event: OptionResult) -> bool:
-        """Return whether an option includes all of an event's changes, over the same period."""
+        """Return whether a what-if option includes all the changes made by an external event.
+
+        The changes must apply over the same period.
+        """
         written = self.run.scenario.resolved["options"]
         ours, others = (written.get(each.name, {}) for each in (option, event))
         changes, removed = others.get("set", {}), others.get("remove", ())

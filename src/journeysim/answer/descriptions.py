@@ -118,7 +118,10 @@ class OptionDescriber(SideEffectDescriber):
         return [sentence, *self.describe_day_effect(option), *self.describe_side_effects(option)]
 
     def _describe_clear_effects(self, option: OptionResult, reason: MetricEffect | None) -> tuple[str, bool]:
-        """Return an option's clear effects as one clause, and whether the clause begins with a gain."""
+        """Describe an option's clear effects in one clause.
+
+        Also return whether the clause begins with a gain.
+        """
         gains, losses = self.list_gains(option), self.list_losses(option)
         if reason is not None and reason.key.of_all and reason.is_significant and reason.gain > 0:
             more_important = [
@@ -205,7 +208,7 @@ class OptionDescriber(SideEffectDescriber):
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
     def _format_day_clause(self, option: OptionResult, day: MetricEffect) -> str:
-        """Describe service level and abandonment on the days that an option changes, in one clause."""
+        """Describe the service level and abandonment on the days affected by an option, in one clause."""
         abandonment = self.get_effect(option, ABANDONMENT_RATE, day.key.scope, day.key.name)
         effects = (
             [day, abandonment]
@@ -216,7 +219,7 @@ class OptionDescriber(SideEffectDescriber):
         return _("{days}, {effects}").format(days=format_days_phrase(day.key.name), effects=clause)
 
     def describe_day_effect(self, option: OptionResult) -> list[str]:
-        """Return a sentence on the days that an option changes, if its effect on them is significant."""
+        """Describe an option's effect on the days when it applies, if that effect is significant."""
         day = self.find_day_effect(option)
         if day is None or not day.is_significant:
             return []

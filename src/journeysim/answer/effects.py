@@ -186,7 +186,10 @@ class MetricEffect:
 
     @property
     def magnitude(self) -> float:
-        """The size of the change: percentage points for a share, otherwise percent of the baseline."""
+        """The size of an option's effect on a metric, relative to the baseline.
+
+        The unit is percentage points for a share, and otherwise percent of the baseline.
+        """
         return (
             100 * abs(self.gain) / (1.0 if self.display.is_share else max(abs(self.before), self.threshold))
         )
@@ -227,7 +230,7 @@ class MetricEffect:
 
     @property
     def cell_text(self) -> str:
-        """The text of the option's cell in the main table."""
+        """The text that shows an option's effect on a metric in the main results table."""
         if math.isnan(self.after) or math.isnan(self.before):
             return self.format_with_unit(self.after)
         if self.size is EffectSize.SAME:

@@ -44,7 +44,7 @@ class FunnelRow:
 
     @property
     def cells(self) -> list[tuple[str, str]]:
-        """Each option's daily number and percentage of customer cases in this row, as text."""
+        """The daily number and percentage of customers in this funnel row, as text for each option."""
         return [
             (_format_cases(cases), _format_share(share)) if cases else ("0", "")
             for cases, share in zip(self.cases_per_day, self.shares, strict=True)
@@ -53,7 +53,7 @@ class FunnelRow:
 
 @dataclass(frozen=True)
 class Funnel:
-    """The funnels of several options, shown side by side in one table."""
+    """The conversion funnels of several what-if options, shown side by side in one table."""
 
     options: tuple[str, ...]
     rows: tuple[FunnelRow, ...]
@@ -72,7 +72,7 @@ def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Fun
 
 
 def describe_funnel() -> str:
-    """Return the sentences that explain a funnel."""
+    """Return the sentences that explain a conversion funnel table."""
     return _(
         "The table shows the mean number of cases per open day and their share of all cases. A case counts "
         "once at each step that it reaches. A withdrawal is listed under the step that preceded the wait."
@@ -80,7 +80,7 @@ def describe_funnel() -> str:
 
 
 def build_funnel_tables(run: ComparedRun) -> list[DataTable]:
-    """Return the funnels of all options as tables of text."""
+    """Return the conversion funnels of all what-if options as tables of text."""
     funnels = build_funnels(run, run.options)
     return [
         DataTable(
@@ -116,7 +116,10 @@ def _build_rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[F
 
 
 def _list_exit_causes(run: ComparedRun) -> Iterator[tuple[str, str, FunnelRowKind]]:
-    """Yield the stored name, label and kind of each way in which a case can end."""
+    """Yield each way in which a multi-visit case, such as a loan application, can end.
+
+    Each item holds the stored name, the label and the kind.
+    """
     maps = [option.journey for option in (*run.scenario.options, run.scenario.baseline_option)]
     kinds = {name: outcome.kind for journey in maps for name, outcome in journey.outcomes.items()}
     *unserved, withdrawn = _BUILT_IN_LOSSES

@@ -179,7 +179,10 @@ def format_comparison_cells(column: MetricColumn, options: Sequence[OptionResult
 
 
 def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResult]) -> list[str]:
-    """Format each contrast as a cell of one column, with an asterisk if p < 0.05."""
+    """Format estimates of how an effect differs between two situations as table cells.
+
+    The cells form one column, with an asterisk where p < 0.05.
+    """
     differences = [result.metrics.get(column.metric) for result in contrasts]
     return [
         MISSING_CELL
@@ -241,7 +244,9 @@ def select_headline_columns(
 
 
 def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[MetricColumn]:
-    """Sort the columns of the differences table by importance, so that the last can be dropped.
+    """Sort the columns of the table of differences from the baseline, most important first.
+
+    The last columns can then be dropped.
 
     The number of customers comes late, because the retention rate and the option's description cover it and
     the NPV needs the space.
@@ -256,7 +261,7 @@ def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[Metri
 
 
 def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[OptionResult]) -> float:
-    """Return the largest change in money caused by any option, which determines the display unit.
+    """Return the largest financial effect of any option, for choosing the display unit of money.
 
     If nothing changes, return the largest amount itself, or 0 if there is none.
     """

@@ -270,7 +270,7 @@ def describe_behaviour(scenario: Scenario) -> str:
 
 
 def format_days_phrase(name: str) -> str:
-    """Return a set of days as an adverbial, such as "on the 1st" or "from 2027-03-04 to 2027-04-03"."""
+    """Format a set of days as a phrase such as "on the 1st" or "from 2027-03-04 to 2027-04-03"."""
     if span := re.fullmatch(r"([\d-]{10})\.\.([\d-]{10})( \((\d+)/\d+\))?", name):
         text = _("on {n} days from {first} to {last}") if span[3] else _("from {first} to {last}")
         return text.format(first=span[1], last=span[2], n=span[4])
@@ -418,7 +418,7 @@ def describe_measured_gaps(journey: Journey) -> tuple[str, ...]:
 
 
 def _describe_measured_gap(comparison: MeasurementComparison) -> str:
-    """Describe the gap between a measurement and the map's prediction, and what would explain it."""
+    """Describe the gap between a user's measurement and the simulated value, and its possible cause."""
     measurement = comparison.measurement
     texts = {
         "place": measurement.touchpoint.replace("_", " "),

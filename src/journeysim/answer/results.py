@@ -47,7 +47,7 @@ _MARKET_SCOPE_KEYS = {
 
 
 class MetricKey(NamedTuple):
-    """The key of one result: a metric, the part of the system that it describes, and a month."""
+    """An identifier of one simulation result, made of a metric, a subgroup and a month."""
 
     # ``all``, ``touchpoint``, ``segment``, ``staff``, ``half_hour``, ``day`` (a day type) or
     # ``changed_days``. A market also has ``rung`` (loyalty tier), ``reason``, ``complaint``, ``bank``,
@@ -65,7 +65,7 @@ class MetricKey(NamedTuple):
 
 @dataclass(frozen=True)
 class Comparison:
-    """A difference from the baseline, with its p-value adjusted for the number of options."""
+    """An option's difference from the baseline, with a p-value adjusted for multiple comparisons."""
 
     difference: Difference  # paired by replication, with the unadjusted p-value
     p_adjusted: float  # with Holm's correction over the options for this metric; NaN if undefined
@@ -85,12 +85,15 @@ class OptionResult:
 
     @cached_property
     def metrics(self) -> dict[str, Estimate]:
-        """Estimates over all visits, by metric name."""
+        """The option's estimate of each metric over all customer visits, by metric name."""
         return MetricDict({key.metric: estimate for key, estimate in self.estimates.items() if key.of_all})
 
     @cached_property
     def versus_baseline(self) -> dict[str, Comparison]:
-        """Comparisons over all visits, by metric name; empty for the baseline itself."""
+        """The option's difference from the baseline in each overall metric, by metric name.
+
+        The mapping is empty for the baseline itself.
+        """
         return MetricDict(
             {key.metric: comparison for key, comparison in self.comparisons.items() if key.of_all}
         )
@@ -256,7 +259,10 @@ def group_values_by_metric(metrics: pl.DataFrame, option: str) -> dict[MetricKey
 
 
 def group_values_by_option(metrics: pl.DataFrame) -> dict[str, dict[MetricKey, FloatArray]]:
-    """Return the values by option and metric as arrays in order of replication, with NaN for gaps."""
+    """Return each option's values of each metric as an array with one value per replication.
+
+    Missing values are NaN.
+    """
     keys = ("option", "scope", "name", "metric", "month")
     place = pl.col("replication").rank("dense") - 1
     by_metric = (
@@ -315,7 +321,7 @@ def _compare_with_baseline(
 def _compute_differences(
     option: Mapping[MetricKey, FloatArray], baseline: Mapping[MetricKey, FloatArray]
 ) -> dict[MetricKey, Difference]:
-    """Return an option's paired difference from the baseline for every metric that both have."""
+    """Return an option's paired difference from the baseline for every metric they have in common."""
     keys = [key for key in baseline if key in option]
     both = (np.array([values[key] for key in keys]) for values in (option, baseline))
     return dict(zip(keys, paired_differences(*both), strict=True))
@@ -343,7 +349,10 @@ class ContrastResult:
 
     @property
     def metrics(self) -> dict[str, Difference]:
-        """Differences over all visits or customers and whole replications, by metric name."""
+        """How much a change's effect on each overall metric differs between two situations.
+
+        The differences cover all visits or customers and whole replications, and are keyed by metric name.
+        """
         return {key.metric: difference for key, difference in self.differences.items() if key.of_all}
 
 
@@ -371,7 +380,9 @@ def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> t
 
 
 def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
-    """Return the contrasts as a DataFrame with a row per contrast and metric.
+    """Return the difference-in-differences estimates as a DataFrame.
+
+    There is a row per contrast and metric.
 
     The columns are contrast, scope, name, metric, month, difference, low, high, p, variance_removed_fraction
     and n. Missing values are null, and ``month`` is 0 for a whole replication.
@@ -389,7 +400,10 @@ def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
 
 
 def serialise_contrasts(results: Sequence[ContrastResult]) -> dict[str, Any]:
-    """Return the ``contrasts`` entry of the JSON document: each contrast's options and differences."""
+    """Return the difference-in-differences estimates as JSON-compatible data.
+
+    This is the ``contrasts`` entry of the JSON document, with each contrast's options and differences.
+    """
     return {
         result.contrast.name: {
             "of": list(result.contrast.of),

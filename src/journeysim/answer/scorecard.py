@@ -39,7 +39,7 @@ _DAY_CONCENTRATION_FACTOR = 2.0
 
 
 class Exclusion(StrEnum):
-    """Why an option is not ranked with the others."""
+    """The reason why a what-if option is left out of the ranking."""
 
     INERT = auto()  # it has no effect on the simulation, so only its costs would show
     SHORT_LOG = auto()  # the log ends before the first slow cases finish
@@ -48,7 +48,7 @@ class Exclusion(StrEnum):
 
     @property
     def label(self) -> str:
-        """A short label for the reason, for use in a table cell."""
+        """A short table label that says why a what-if option is left out of the ranking."""
         if self is Exclusion.LOSES_SUCCESSES:
             return _("fewer successes")
         return _("no effect") if self is Exclusion.INERT else _("not ranked")
@@ -56,7 +56,7 @@ class Exclusion(StrEnum):
 
 @dataclass(frozen=True)
 class FormattedRange:
-    """The formatted mean and range of a difference over the simulations of a market."""
+    """The mean and range of an option's effect across market simulations, formatted as text."""
 
     mean: str
     low: str
@@ -70,7 +70,7 @@ class FormattedRange:
 
 
 class Scorecard(OptionComparer):
-    """Every figure that the answer shows about an option, and whether the option can be recommended.
+    """The figures reported for each what-if option, and whether the option can be recommended.
 
     The terminal, the notebook, the report and the workbook all format these figures, and none computes its
     own. A sentence can quote an effect only if the table shows it; see `MetricEffect.format_clause`.
@@ -79,7 +79,10 @@ class Scorecard(OptionComparer):
     def get_effect(
         self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
     ) -> MetricEffect:
-        """Return an option's effect on a metric in `METRIC_DISPLAYS`, overall or within one scope."""
+        """Return an option's effect on a metric, either overall or for one subgroup.
+
+        The metric must be in `METRIC_DISPLAYS`.
+        """
         key = MetricKey(scope, name, metric)
         if key not in self._effects:
             self._effects[key] = compare_options(key, self.baseline, self.others)
@@ -94,14 +97,14 @@ class Scorecard(OptionComparer):
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Return whether an option can fairly be judged by the number of contacts per customer request.
+        """Return whether staff contacts per customer request are a fair measure of an option.
 
         It is not if the success rate changes, because a lost case needs fewer contacts than a successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
-        """Return an option's effect on the service level, counting only the days that it changes.
+        """Return an option's effect on the service level on only the days when the option applies.
 
         This applies only to an option that changes some days but not all.
 
@@ -125,7 +128,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def _changed_days(self) -> dict[str, str]:
-        """A label for the days that each option changes.
+        """A label for the days on which each what-if option differs from the baseline.
 
         It is empty for runs saved by earlier versions.
         """
@@ -143,7 +146,10 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def proposals(self) -> list[OptionResult]:
-        """The options that a planner could choose, as opposed to events, in scenario order."""
+        """The what-if options that a planner could choose, excluding external events.
+
+        The options are in scenario order.
+        """
         is_event = self.definitions[self.baseline.name].compare_only
         return [
             option
@@ -172,7 +178,9 @@ class Scorecard(OptionComparer):
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return why an option is disqualified by how customer cases end, or None if it is not.
+        """Return why an option's effect on outcomes, such as loan approvals, disqualifies it.
+
+        Return None if the option is not disqualified.
 
         Searches apply the same test.
         """
@@ -186,7 +194,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def short_log(self) -> ShortLog | None:
-        """The lengths of the recorded log and the warm-up, given only if the log is too short.
+        """The lengths of the ticket log and the warm-up period, if the log is too short to simulate.
 
         A log is too short if outcomes cannot be counted from it.
         """
@@ -196,7 +204,7 @@ class Scorecard(OptionComparer):
         return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
 
     def find_changed_exits(self, option: OptionResult) -> tuple[str, ...]:
-        """Return the touchpoints where an option changes how many cases end with no defined outcome."""
+        """Return the touchpoints where an option changes how many customers leave with no outcome."""
         before, after = self.get_definition_pair(option)
         maps = [
             (baseline_branch.journey, branch.journey)
@@ -206,7 +214,7 @@ class Scorecard(OptionComparer):
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return the effects in which an option reduces the number or value of successful cases.
+        """Return an option's losses in the number or value of successful outcomes, such as loans.
 
         The result is empty if there are none.
 
@@ -222,7 +230,10 @@ class Scorecard(OptionComparer):
         return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
-        """Return whether an option earns less from the same number of successful cases, like a discount."""
+        """Return whether an option earns less money from an unchanged number of successful outcomes.
+
+        A discount is an example.
+        """
         return [effect.key.metric for effect in self.find_success_losses(option)] == [OUTCOME_VALUE]
 
     @cached_property
@@ -232,7 +243,10 @@ class Scorecard(OptionComparer):
         return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
     def has_unpriced_gain(self, option: OptionResult) -> bool:
-        """Return whether an option adds successful cases that have no monetary value in the NPV."""
+        """Return whether an option adds successful outcomes that have no monetary value assigned.
+
+        Such outcomes do not count in the NPV.
+        """
         is_counted = self._has_priced_successes or self.get_effect(option, OUTCOME_VALUE).is_gain
         return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
@@ -267,7 +281,7 @@ class Scorecard(OptionComparer):
         return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
 
     def compute_acquisition_cost(self, option: OptionResult) -> float:
-        """Return the acquisition cost, over the horizon, of the customers that an option adds.
+        """Return the cost of acquiring the customers that an option adds during the simulated period.
 
         The result is 0 unless the option sets ``new_customers`` or the cost is large compared with its NPV.
         """

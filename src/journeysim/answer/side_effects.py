@@ -90,7 +90,10 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(**texts, **days), *booked]
 
     def _describe_added_visits(self, option: OptionResult) -> list[str]:
-        """Return a sentence on new visits that the map adds at times when the baseline is closed."""
+        """Return a sentence on the extra customer visits that come from longer opening hours.
+
+        These are the visits that the map adds at times when the baseline is closed.
+        """
         new = float(self.get_expected_visits(option).added.sum())
         if new < MIN_CUSTOMER_CHANGE:
             return []

@@ -188,7 +188,7 @@ def build_differences_table(
 
 
 def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> DataTable:
-    """Build the table of contrasts: how much larger a change's effect is in one situation than another."""
+    """Build a table of how much a change's effect differs between two situations."""
     metrics_by_option = {option.name: option.metrics for option in run.options}
     columns, order = _adapt_to_cost_period(OptionComparer(run), columns)
     cells = {
@@ -396,7 +396,7 @@ def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
 
 
 def _collect_part_estimates(run: ComparedRun, scope: str, metric: str) -> dict[str, dict[str, Estimates]]:
-    """Return each option's estimates for the subgroups, such as segments, that have ``metric``."""
+    """Return each option's estimates of a metric for subgroups such as customer segments."""
     names = dict.fromkeys(
         name for option in run.options for name, metrics in option.by(scope).items() if metric in metrics
     )

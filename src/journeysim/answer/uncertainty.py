@@ -97,7 +97,10 @@ PARAMETER_GUIDES: Mapping[str, ParameterGuide] = {
 
 
 def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
-    """Return the guide to a sampled parameter, or a generic guide if the user defined the parameter."""
+    """Return a description of an uncertain parameter and of how to measure it.
+
+    A parameter that the user defined gets a generic guide.
+    """
     guide = PARAMETER_GUIDES.get(name)
     if guide is None:
         path = next(iter(scenario.behaviour.behaviour.worlds[name]))
@@ -140,18 +143,21 @@ class GainDistribution:
 
     @property
     def mean(self) -> float:
-        """The mean gain across replications."""
+        """The option's mean gain over the baseline across replications."""
         return float(self.gains.mean())
 
     @property
     def percentiles(self) -> tuple[float, float]:
-        """The 10th and the 90th percentile of the gains."""
+        """The 10th and 90th percentiles of an option's gain over the baseline."""
         low, high = np.quantile(self.gains, _RANGE_QUANTILES)
         return float(low), float(high)
 
     @property
     def range(self) -> tuple[float, float]:
-        """The range shown in the answer: the 80% range, or minimum to maximum for small samples."""
+        """The range of an option's gain over the baseline that is reported to the user.
+
+        This is the 80% range, or minimum to maximum for small samples.
+        """
         if self.sample_count >= MIN_SAMPLES_FOR_PERCENTILES:
             return self.percentiles
         return float(self.gains.min()), float(self.gains.max())
@@ -232,7 +238,9 @@ def summarise_gains(
 
 
 def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -> str | None:
-    """Return the parameter with the strongest significant rank correlation with the gains, or None.
+    """Return the uncertain parameter that correlates most strongly with an option's gain.
+
+    Return None if no rank correlation is significant.
 
     With few replications, one of many parameters would correlate by chance, so Bonferroni's correction is
     applied.
@@ -256,7 +264,10 @@ def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -
 
 
 def _is_measurable(name: str) -> bool:
-    """Return whether a bank can measure or enter a parameter, as it can any user-defined parameter."""
+    """Return whether a bank can measure a parameter or supply its value.
+
+    This is true of every user-defined parameter.
+    """
     return name not in PARAMETER_GUIDES or PARAMETER_GUIDES[name].setting != ""
 
 

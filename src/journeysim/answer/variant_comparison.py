@@ -62,7 +62,7 @@ _SCHEMA = {
 
 @dataclass(frozen=True, repr=False)
 class VariantComparison:
-    """The results of the same options under several variants of a scenario.
+    """The results of the same what-if options under several variants of the simulation model.
 
     Each variant is simulated with its own warm-up. `compare` returns this class, and so do `run` and
     `open_run` for a scenario with variants.
@@ -82,7 +82,7 @@ class VariantComparison:
     folder: Path | None = None
 
     def __getitem__(self, variant: str) -> Run:
-        """Return the run of one variant."""
+        """Return the simulation results of one model variant."""
         if variant not in self.runs:
             raise KeyError(f"{variant}: no variant has this name; {suggest_name(str(variant), self.runs)}")
         return self.runs[variant]
@@ -101,12 +101,18 @@ class VariantComparison:
 
     @property
     def journey(self) -> Journey:
-        """The baseline's map in the first variant, which sets the language and the currency."""
+        """The baseline journey map of the first model variant.
+
+        This map sets the language and the currency.
+        """
         return next(iter(self.runs.values())).scenario.baseline_option.journey
 
     @property
     def best(self) -> dict[str, str | None]:
-        """The recommended option of each variant, which can be the baseline, or None if undecided."""
+        """The what-if option that each model variant recommends.
+
+        The option can be the baseline, and is None if undecided.
+        """
         decided = {name: choice.option for name, choice in self._choices.items() if choice.is_decided}
         return {name: decided.get(name) for name in self.runs}
 
@@ -117,7 +123,10 @@ class VariantComparison:
 
     @property
     def answer(self) -> str:
-        """One sentence on whether the best option differs between the variants, in the map's language."""
+        """One sentence on whether the best option differs between model variants.
+
+        The sentence is in the map's language.
+        """
         with use_language(self.journey.spoken()):
             return self.write_answer()
 
@@ -191,7 +200,7 @@ class VariantComparison:
         return judge_choices(self._choices, has_market=self._has_market)[1]
 
     def write_notes(self) -> list[str]:
-        """Return the notes on all variants' answers in the current language, without duplicates."""
+        """Return the notes on the results of all model variants, translated and without duplicates."""
         return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
@@ -264,7 +273,7 @@ class VariantComparison:
         return [self._name_target_wait(each) for each in columns if has_values_to_show(each, rows)]
 
     def _name_target_wait(self, column: MetricColumn) -> MetricColumn:
-        """Put the target wait in the service level's heading, if all variants have the same target."""
+        """Add the target waiting time to the service level heading, if all model variants share it."""
         target, *other_targets = {run.scenario.target_wait_min for run in self.runs.values()}
         if column.metric != _SERVICE_LEVEL or other_targets:
             return column
@@ -301,7 +310,9 @@ def simulate_variants(
     limit: TimeLimit | None = None,
     extra_files: Mapping[str, bytes] | None = None,
 ) -> VariantComparison:
-    """Simulate the variants of a scenario in turn, and save them together if ``execution.out`` is set.
+    """Simulate each model variant of a scenario in turn.
+
+    The runs are saved together if ``execution.out`` is set.
 
     Parameters
     ----------
@@ -340,7 +351,7 @@ def _report_progress(progress: Progress, number: int, count: int, done: int, tot
 
 
 def open_variants(folder: Path, index: VariantIndex, open_run: Callable[[Path], Run]) -> VariantComparison:
-    """Load the saved runs of all variants without simulating anything."""
+    """Load the saved runs of all model variants without simulating anything."""
     runs = {name: open_run(path) for name, path in list_variant_folders(folder, index).items()}
     changes = {name: variant.written for name, variant in index.variants.items()}
     return VariantComparison(index.scenario, index.description, runs, changes, folder)

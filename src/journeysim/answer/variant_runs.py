@@ -19,7 +19,7 @@ def compare(
     variants: Mapping[str, Sequence[str] | Mapping[str, Any]] | None = None,
     **settings: Any,
 ) -> VariantComparison:
-    """Run a scenario's options under several models or networks, and report whether the best differs.
+    """Report whether a scenario's best option changes under different models or social networks.
 
     Every variant has its own warm-up and baseline, and all variants use the same random seed.
 

@@ -27,7 +27,7 @@ _MIN_REPLICATIONS = 4
 
 @dataclass(frozen=True)
 class VariantChoice:
-    """The option that one variant recommends, and how clearly."""
+    """The what-if option that one model variant recommends, and how clear that recommendation is."""
 
     option: str | None  # the baseline if no other is recommended; None after too few replications
     is_decided: bool  # False if the option leads so far but the run is inconclusive
@@ -67,7 +67,7 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
 
 
 def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> tuple[VariantVerdict, str]:
-    """Return whether the best option differs between variants, and a sentence in the current language.
+    """Return whether the best option differs between model variants, with a translated explanation.
 
     Parameters
     ----------
@@ -122,7 +122,7 @@ def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> 
 
 
 def _format_choices(choices: Mapping[str, VariantChoice]) -> str:
-    """Return each recommended option with the variants that recommend it."""
+    """Format each recommended what-if option with the model variants that recommend it."""
     variants: dict[tuple[str | None, bool], list[str]] = {}
     for name, choice in choices.items():
         variants.setdefault((choice.option, choice.is_decided), []).append(name)

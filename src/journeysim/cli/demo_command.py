@@ -51,7 +51,10 @@ def demo(
         ),
     ] = None,
 ) -> None:
-    """Open or write a lesson page that compares two versions of a branch with the same customers."""
+    """Open or save a training lesson that compares two versions of a branch in a web page.
+
+    Both versions have the same customers.
+    """
     from journeysim.cli.terminal import progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons
     from journeysim.files import check_writable_file
@@ -113,7 +116,7 @@ def _show_notes(page: LessonPage) -> None:
 def _open_page(
     lessons: Sequence[Lesson], bars: contextlib.ExitStack, start_progress: ProgressFactory
 ) -> None:
-    """Serve the lesson page and open it in the browser.
+    """Serve the training lesson's web page and open it in the browser.
 
     The lunch game is built first, so that the audience can play while the other lessons are simulated.
     """

@@ -111,7 +111,7 @@ _IMPROVEMENT_REASONS = {
 
 
 def _describe_first_days(month: BankMonth) -> str:
-    """Summarise records in which no calendar month has enough days for a monthly report.
+    """Summarise a bank's records when they cover too few days for a monthly report.
 
     The result is empty if there are no records.
     """
@@ -276,7 +276,9 @@ def _format_staff_name(name: str) -> str:
 
 
 def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
-    """Yield (branch, message) for gaps in the records caused by a renaming or a missing export.
+    """Yield a message for each gap in a branch's records due to a renaming or a missing ticket log.
+
+    Each item is (branch, message).
 
     The branch is an empty string if the gap affects all branches.
     """
@@ -481,7 +483,7 @@ def _truncate_lines(texts: Sequence[str]) -> Sequence[str]:
 
 
 def _list_review_items(month: BankMonth) -> Iterator[str]:
-    """Yield the problems in a bank's month that the user should review.
+    """Yield the problems in a bank's monthly records that the user should review.
 
     These are gaps in the records, maps that could not be refitted, scenarios that can no longer be run, and
     manual edits that conflict with the records.
@@ -553,7 +555,10 @@ def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Yield lines on how many maps predicted the new days well and why the other maps did not."""
+    """Yield lines on how well the fitted journey maps predicted newly recorded days.
+
+    The lines count the maps that predicted well and say why the others did not.
+    """
     tested = {branch.name: branch.verdict for branch in branches if branch.verdict is not None}
     fits = {name: backtest.fits(again=True) for name, backtest in tested.items()}
     if tested:

@@ -123,7 +123,7 @@ def _describe_unspent_budget(allocation: Spread, money: str) -> str:
 
 
 def _format_offer(offer: Offer) -> str:
-    """Format an offer as the option's name followed by the branch's name."""
+    """Format a candidate investment as the what-if option's name followed by the branch's name."""
     return _("{options}, {branch}").format(options=offer.option, branch=offer.branch)
 
 

@@ -307,7 +307,9 @@ def validate(
 
 
 def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
-    """Write the trust level into the map if ``write`` is true, and return a message for the user.
+    """Return a message on how far a journey map can be trusted, optionally saving that rating.
+
+    The trust level is written into the map if ``write`` is true.
 
     If ``write`` is false and the trust level has changed, the message suggests ``--write``.
     """
@@ -332,14 +334,14 @@ def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) ->
 
 @dataclass(frozen=True)
 class LogCommandOptions:
-    """The command-line options that control how a log is read."""
+    """The command-line options that control how a ticket log is read."""
 
     column: tuple[str, ...]
     date_order: str | None
     place: str | None
 
     def read(self, read: Callable[..., T]) -> T:
-        """Call ``read`` with these options, prompting the user to resolve any ambiguity in the log.
+        """Read a ticket log with the given function, prompting the user to resolve any ambiguity.
 
         ``read`` receives the keyword arguments ``columns``, ``date_order`` and ``place``.
 

@@ -70,7 +70,7 @@ def _format_section(heading: str, texts: Iterable[str]) -> list[str]:
 
 
 def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
-    """Yield messages that describe how a refit was merged into the existing map, if there was one."""
+    """Yield messages on how newly fitted values were merged into an existing journey map, if any."""
     if renewal is None:
         return
     if renewal.kept:
@@ -128,7 +128,10 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
 
 
 def _describe_trust(maps: FittedMaps) -> Iterator[str]:
-    """Yield messages on a fitted map's limitations, trust level and backtest on its last days."""
+    """Yield messages on a fitted journey map's limitations and predictive accuracy.
+
+    They give the trust level and the backtest on the map's last days.
+    """
     for kind, evidence in maps.fit.limitations.items():
         yield lazy_format("{} ({})", lazy_format(LIMITATION_TEXTS[kind]), evidence)
     if maps.trust is None:
@@ -347,7 +350,10 @@ def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) 
 
 
 def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> str:
-    """Format the output of ``validate`` for a log of cases, comparing recorded and simulated cases."""
+    """Format a comparison of recorded and simulated multi-visit cases, such as loan applications.
+
+    This is the output of ``validate`` for a log of cases.
+    """
     test, document = verdict.test, verdict.document
     days = _("{} days, {} to {}, on which {:,} cases began").format(
         len(test.dates), test.dates[0], test.dates[-1], test.cases
@@ -497,7 +503,10 @@ def _format_wait_table(
 
 
 def _describe_worst_hours(verdict: Verdict) -> list[str]:
-    """Return a line that names the hours with the largest errors and their share of the total error."""
+    """Return a line that names the hours in which simulated waits differ most from recorded waits.
+
+    The line also gives their share of the total error.
+    """
     if not verdict.worst_hours:
         return []
     sentence = (

@@ -293,7 +293,10 @@ def _build_metric_column(
 
 
 def format_selection(result: Selected) -> str:
-    """Format the output of ``select``: the chosen option, a table of all options and the guarantee."""
+    """Format the output of the ``select`` command, which picks the best what-if option.
+
+    The output has the chosen option, a table of all options and the guarantee.
+    """
     means = [candidate.mean for candidate in result.candidates]
     # A precision of 10% of the indifference zone is enough.
     column = _build_metric_column(result.metric, result.scenario, means, [result.rule.lead / 10])
@@ -573,7 +576,7 @@ def _format_sensitivity_table(result: Sensitivity, influential: list[Swing]) -> 
 
 
 def _format_range(swing: Swing) -> str:
-    """Format both ends of a parameter's range, marking a clipped end with ``!``."""
+    """Format a parameter's low and high values, marking with ``!`` any value cut off at a limit."""
     ends = (swing.low, swing.high)
     return " .. ".join(
         MISSING_CELL if end is None else translate_lazy(end.text) + "!" * end.clipped for end in ends

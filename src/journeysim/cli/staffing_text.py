@@ -83,7 +83,10 @@ def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
 
 
 def _describe_basis(staffing: Staffing) -> Iterator[str]:
-    """Yield the notes on what the staffing results are based on and why they differ from today's."""
+    """Yield notes on the assumptions behind a proposed staff roster.
+
+    The notes also say why the results differ from today's.
+    """
     scenario = staffing.run.scenario
     yield _("{n} simulations of {span}, with different customers from those in the search").format(
         n=staffing.weeks, span=format_horizon(scenario)
@@ -164,7 +167,7 @@ def _format_place(staffing: Staffing, kind: str, name: str) -> str:
 
 
 def _describe_near_misses(staffing: Staffing) -> str:
-    """Return a sentence that lists the targets that are missed but within the tolerance."""
+    """Return a sentence that lists the service targets that are missed only within the tolerance."""
     places = [
         f"{_format_place(staffing, kind, name)} ({_format_percent_floor(share)})"
         for kind, name, share in staffing.nearly_met

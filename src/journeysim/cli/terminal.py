@@ -52,7 +52,7 @@ VARIANTS_NOT_USED = gettext_noop(
 
 
 class InterimAnswer:
-    """A preliminary answer that is shown above the progress bar and printed if the command stops early."""
+    """A provisional result shown above the progress bar and printed if the command stops early."""
 
     text = ""
 
@@ -195,14 +195,14 @@ def read_scenario(
 
 
 def warn_unused_variants(path: str | Path) -> None:
-    """Print a note that the command ignores variants, if the file defines any."""
+    """Print a note that the command ignores any model variants defined in the scenario file."""
     with contextlib.suppress(InputError):
         if get_nested(read_document(path).data, ("variants",)) is not None:
             print_notes([VARIANTS_NOT_USED])
 
 
 def choose_run_folder(folder: Path, lang: Language | None) -> Path:
-    """Return the folder of a run or, if the run has variants, the folder of its first variant.
+    """Return the folder of a saved run, using the first model variant if there are several.
 
     In the second case a note tells the user which variant is used.
     """

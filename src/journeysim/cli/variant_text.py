@@ -18,7 +18,10 @@ from journeysim.language import _
 
 
 def format_comparison(comparison: VariantComparison, width: int, *, details: bool) -> str:
-    """Format the conclusion and table of a variant comparison, after each variant's tables if ``details``."""
+    """Format the conclusion and table that compare the results of several model variants.
+
+    If ``details`` is true, each variant's tables come first.
+    """
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
     more = [] if details else [_("full results of each variant: add --details")]
     if comparison.folder is not None:

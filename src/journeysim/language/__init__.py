@@ -225,7 +225,7 @@ def read_catalogue_text(language: str) -> str:
 
 
 class MapLanguage(str):
-    """A language code that also records how a map's customers wait, which affects Chinese wording.
+    """A language code that also records how customers wait, for choosing the Chinese wording.
 
     Attributes
     ----------
@@ -259,7 +259,7 @@ def _apply_waiting_vocabulary(waiting_style: str, text: str) -> str:
 
 
 class LocalisedText(dict[str, str]):
-    """A text in every language, by language code, that adapts its wording to the style of waiting."""
+    """A text with a translation for each language, worded to suit how the branch's customers wait."""
 
     def __getitem__(self, language: str) -> str:
         text = super().__getitem__(language)
@@ -289,7 +289,9 @@ def find_declared_language(text: str) -> str | None:
 
 
 def detect_records_language(*names: Iterable[str]) -> Language:
-    """Guess the language of a bank's records: Chinese if most names of any one kind are Chinese.
+    """Guess the language of a bank's records from the names that they contain.
+
+    The language is Chinese if most names of any one kind are Chinese.
 
     Parameters
     ----------

@@ -66,7 +66,7 @@ class TargetAxes:
         return self.axes
 
     def add_legend(self, handles: Sequence[Artist], labels: Sequence[str]) -> None:
-        """Put a legend inside the last panel."""
+        """Add a legend inside the last of the caller's matplotlib axes."""
         size = 9 if len(self.axes) == 1 else 7
         legend = self.axes[-1].legend(handles, labels, fontsize=size, frameon=True, edgecolor="none")
         legend.set_in_layout(False)

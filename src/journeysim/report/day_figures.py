@@ -470,7 +470,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
 
 
 def plot_case_backtest(verdict: CaseVerdict) -> Figure:
-    """Plot the observed and simulated number of times that each activity occurs per case."""
+    """Plot how often each activity occurs per case (such as a loan), observed against simulated."""
     test = verdict.test
     first = len(verdict.names) - len(test.activities)
     observed, simulated = (sums[:, :, first:] for sums in (test.observed, test.simulated))
@@ -488,7 +488,9 @@ def plot_case_backtest(verdict: CaseVerdict) -> Figure:
 def _draw_backtest_panel(
     axes: Axes, measure: int, factor: float, observed: FloatArray, simulated: FloatArray, *, line: str = "-"
 ) -> IntArray:
-    """Draw observed and simulated values, and return the rows that have enough customers to show.
+    """Draw one panel that compares observed and simulated values.
+
+    Return the rows that have enough customers to show.
 
     Parameters
     ----------

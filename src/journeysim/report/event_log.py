@@ -33,7 +33,10 @@ class StepEventKind(StrEnum):
 
 @dataclass(frozen=True)
 class StepEvent:
-    """An event within a step, with its local time and its time in minutes since the start of the run."""
+    """A timestamped event within one step of a customer's visit, such as the start of service.
+
+    It has a local time and a time in minutes since the start of the run.
+    """
 
     kind: StepEventKind
     timestamp: datetime
@@ -86,7 +89,10 @@ class ExportedStep:
         return None if self.started_min is None else self.ended_min - self.started_min
 
     def iter_events(self) -> Iterator[StepEvent]:
-        """Yield the step's events in time order, starting with the service if there is no queue."""
+        """Yield the events of one step of a customer's visit, in time order.
+
+        The service comes first if there is no queue.
+        """
         if self.queue:
             yield self._make_event(StepEventKind.JOINED, self.joined_min)
         if self.started_min is not None:
@@ -104,7 +110,10 @@ class ExportedStep:
 
 @dataclass(frozen=True)
 class ExportedLog:
-    """The steps of one replication (numbered from 0) of one option, grouped by case in start order."""
+    """The event log of one replication of one what-if option, ready for export.
+
+    Replications are numbered from 0. Steps are grouped by case in start order.
+    """
 
     run: Run
     option: Option
@@ -117,7 +126,7 @@ class ExportedLog:
         return f"{self.run.scenario.name}: {self.option.name}, replication {self.replication + 1}"
 
     def iter_steps(self) -> Iterator[ExportedStep]:
-        """Iterate over the steps case by case, in chronological order within each case."""
+        """Iterate over the steps of each customer journey in the event log, in chronological order."""
         several = "branch" in self.steps.columns
         branch = pl.col("branch").cast(pl.String) if several else pl.lit("")
         prefix = pl.concat_str(branch, pl.lit("/" if several else ""))
@@ -145,7 +154,9 @@ class ExportedLog:
         return next(ours.journey for ours in market.banks[OURS].branches if ours.name == branch)
 
     def compute_step_cost(self, step: ExportedStep) -> float | None:
-        """Return the touchpoint's fixed cost plus the cost of the server's time, excluding wrap-up.
+        """Return the cost of one journey step: the touchpoint's fixed cost plus the staff time.
+
+        Wrap-up time is excluded.
 
         The result is None if the customer was not served, or if the fixed cost and the hourly rate are both
         0.
@@ -159,7 +170,10 @@ class ExportedLog:
 
     @cached_property
     def case_outcomes(self) -> dict[str, str]:
-        """The outcome of each finished case by case id; empty if the map defines no outcomes."""
+        """The outcome of each finished customer case, such as an approved loan, by case id.
+
+        The mapping is empty if the map defines no outcomes.
+        """
         if "case_outcome" not in self.steps.columns or self.steps["case_outcome"].is_null().all():
             return {}
         return {step.case: step.case_outcome for step in self.iter_steps() if step.case_outcome}

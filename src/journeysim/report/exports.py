@@ -231,7 +231,10 @@ def _get_excel_csv_options() -> dict[str, Any]:
 def _stack_variants(
     comparison: VariantComparison, name: str, option: str | None, replication: int | None
 ) -> pl.LazyFrame:
-    """Return the variant comparison table, or one table of all variants with a ``variant`` column."""
+    """Return a table to export that covers all model variants of a run.
+
+    This is the variant comparison table, or one table of all variants with a ``variant`` column.
+    """
     if name == _VARIANTS_TABLE and option is None and replication is None:
         return comparison.table.lazy()
     tables = [
@@ -453,7 +456,10 @@ def _build_ocel_events(log: ExportedLog, objects: dict[str, dict[str, Any]]) -> 
 def _add_objects(
     log: ExportedLog, step: ExportedStep, objects: dict[str, dict[str, Any]], wait_min: float, outcome: str
 ) -> dict[str, str]:
-    """Add a step's new OCEL objects to ``objects``; return each related object's id and qualifier."""
+    """Register the objects involved in a journey step for an OCEL event log.
+
+    New objects are added to ``objects``. Return each related object's id and qualifier.
+    """
     journey, prefix = log.get_journey(step.branch), f"{step.branch}/" if step.branch else ""
     queue, staff = journey.queues.get(step.queue), journey.staff.get(step.staff_group)
     case = {"segment": step.segment, "need": step.need, "case_outcome": log.case_outcomes.get(step.case)}

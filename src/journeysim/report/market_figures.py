@@ -124,7 +124,10 @@ def _plot_monthly_panels(
     ax: AxesLike | None,
     lowest: float | None = None,
 ) -> Figure:
-    """Plot one panel per entry of ``parts``, with a monthly line and confidence band for each option."""
+    """Plot several panels of monthly results, with a line and confidence band for each option.
+
+    There is one panel per entry of ``parts``.
+    """
     options = list_unique_names(estimates)
     with open_figure(title, height_in, ax) as figure:
         grid = create_panels(figure, len(parts), columns, share_y=False)
@@ -270,7 +273,10 @@ def bank_flows(
 
 
 def _build_flow_matrix(flows: pl.DataFrame, banks: list[str]) -> FloatArray:
-    """Return the number of people moving from each bank (row) to each other (column), NaN on the diagonal."""
+    """Return a matrix of the number of people who switch from each bank to each other bank.
+
+    People move from the row's bank to the column's bank. The diagonal is NaN.
+    """
     flow_by_name = dict(zip(flows["name"], flows["mean"], strict=True))
     return np.array(
         [[flow_by_name.get(format_flow_name(source, target), np.nan) for target in banks] for source in banks]

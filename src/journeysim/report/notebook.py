@@ -106,7 +106,10 @@ def _render_run(run: Run) -> str:
 
 @notebook_html.register
 def _render_variant_comparison(comparison: VariantComparison) -> str:
-    """Render a comparison as HTML: whether the best option differs, then the table of all variants."""
+    """Render a comparison of model variants as HTML.
+
+    A statement of whether the best option differs precedes the table of all variants.
+    """
     table = comparison.format_table()
     rows = [("", *row) if row[0].startswith(" ") else (row[0], "", *row[1:]) for row in table.rows]
     return _render_block(
@@ -154,7 +157,10 @@ def _render_scenario(scenario: Scenario) -> str:
 
 @notebook_html.register
 def _render_journey(journey: Journey) -> str:
-    """Render a map as HTML: opening hours, touchpoints, staff, segments, needs and any warnings."""
+    """Render a summary of a journey map as HTML.
+
+    The summary has opening hours, touchpoints, staff, segments, needs and any warnings.
+    """
     touchpoints = [
         (
             name,
@@ -202,7 +208,10 @@ def _format_opening_hours(journey: Journey) -> Iterator[str]:
 
 
 def _format_service_time(journey: Journey, service: Distribution) -> str:
-    """Format the mean service time in minutes, as a range if it depends on the segment or need."""
+    """Format a touchpoint's mean service time in minutes.
+
+    The text is a range if the time depends on the segment or need.
+    """
     means = [service.mean_min(segment, need) for segment in journey.segments for need in journey.needs]
     least, most = f"{min(means):.3g}", f"{max(means):.3g}"
     return least if least == most else f"{least}\N{EN DASH}{most}"

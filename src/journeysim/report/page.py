@@ -178,7 +178,10 @@ def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
 
 
 def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
-    """Count the options that lower or raise each key metric, as sentences; empty for few options."""
+    """Return sentences that count how many what-if options lower or raise each key metric.
+
+    The result is empty if there are few options.
+    """
     others = [option for option in run.options if option is not run.baseline]
     sentences = []
     for metric in _COUNTED_METRICS_IN_MARKET if in_market else _COUNTED_METRICS:

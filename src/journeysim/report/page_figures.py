@@ -157,7 +157,7 @@ def _iter_report_figures(run: Run) -> Iterator[ReportImage]:
 
 
 def _has_emotion_curve(options: Sequence[OptionResult]) -> bool:
-    """Return whether at least two touchpoints have scores, as an emotion curve requires."""
+    """Return whether enough touchpoints (at least two) have scores to plot an experience curve."""
     return len({name for option in options for name in get_touchpoint_scores(option)}) > 1
 
 

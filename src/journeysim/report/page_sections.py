@@ -55,7 +55,9 @@ MAX_LISTED_OPTIONS = 100
 
 
 def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
-    """Select up to ``limit`` options: the baseline and those that change the mean wait most.
+    """Select the what-if options to show in the report, up to a limit.
+
+    These are the baseline and the options that change the mean wait most.
 
     The options keep their order in the run.
     """

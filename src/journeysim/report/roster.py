@@ -182,7 +182,9 @@ def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
 
 
 def build_roster_table(option: Option) -> pl.DataFrame:
-    """Return an option's staffing levels over time, as a table that a map's ``count`` can read.
+    """Return an option's staffing levels over time, as a table that a journey map can import.
+
+    The map's ``count`` key reads the table.
 
     Returns
     -------
@@ -352,7 +354,10 @@ def _find_public_holidays(week: RosterWeek) -> dict[date, str]:
 
 
 def _list_normally_open_days(week: RosterWeek) -> list[date]:
-    """List the week's dates on which the branch is open, or is open a week earlier or later."""
+    """List the dates in a week on which the branch would normally be open.
+
+    A date counts if the branch is open on it, or a week earlier or later.
+    """
     by = timedelta(days=7)
     dates = [week.first + timedelta(days=number) for number in range(by.days)]
     return [day for day in dates if any(map(week.journey.hours_on, (day - by, day, day + by)))]

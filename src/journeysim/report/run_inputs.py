@@ -12,7 +12,7 @@ from journeysim.metric_table import METRICS, suggest_metric
 
 
 def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
-    """Return the named table if ``source`` is a run, or ``source`` itself if it is a table.
+    """Return a results table, given either the table itself or the run that contains it.
 
     Raises
     ------

@@ -332,7 +332,10 @@ def draw_lines_with_bands(axes: Axes, curves: Mapping[str, Sequence[FloatArray]]
 
 
 def compute_dodge_offsets(count: int, room: float) -> list[float]:
-    """Return ``count`` evenly spaced offsets, centred on 0, that place markers side by side in ``room``."""
+    """Return evenly spaced offsets, centred on 0, that place plot markers side by side.
+
+    The ``count`` markers fit in ``room``.
+    """
     return [room / count * (number - (count - 1) / 2) for number in range(count)]
 
 
@@ -412,7 +415,10 @@ def require_table(source: Run | pl.DataFrame, table_name: str, columns: Sequence
 
 
 def check_single_branch(steps: pl.DataFrame) -> None:
-    """Raise ValueError if the steps come from several branches, whose queue and staff names would clash."""
+    """Raise ValueError if a table of journey steps covers more than one branch.
+
+    The queue and staff names of several branches would clash.
+    """
     if "branch" in steps.columns and steps["branch"].n_unique() > 1:
         names = ", ".join(str(name) for name in steps["branch"].unique(maintain_order=True))
         raise ValueError(f"steps: a single branch is required, found {names}; hint: filter by branch")
@@ -431,7 +437,9 @@ def select_estimates(
     monthly: bool = False,
     missing_reason: str,
 ) -> pl.DataFrame:
-    """Select a summary's rows for one scope and the given metrics, either monthly or overall.
+    """Select the rows of a results summary for the given metrics and one type of breakdown.
+
+    The rows are either monthly or overall.
 
     Rows without a mean are dropped.
 

@@ -130,7 +130,7 @@ def story_spread(
 
 
 def _choose_story(run: Run, option: str | None, story: str | int | None) -> tuple[Option, str | int]:
-    """Return the option and the story to draw, with defaults filled in."""
+    """Return the what-if option and the word-of-mouth story to plot, filling in defaults."""
     options = {each.name: each for each in (run.scenario.baseline_option, *run.scenario.options)}
     if option is not None and option not in options:
         raise ValueError(
@@ -207,7 +207,10 @@ def _format_title(story: str | int, option: str) -> str:
 
 
 def _draw_town(axes: Axes, exposures: pl.DataFrame, month: int, points: FloatArray, market: Market) -> None:
-    """Draw one month's map: people coloured by when they heard the story, and lines from the senders."""
+    """Draw the town's residents for one month, coloured by when they heard a word-of-mouth story.
+
+    Lines lead from the senders.
+    """
     now, earlier = exposures.filter(month=month), exposures.filter(pl.col("month") < month)
     colour_now, colour_earlier = _COLOURS[exposures["sign"][0]]
     area = float(np.clip(9000 / np.isfinite(points[:, 0]).sum(), 0.3, 30))

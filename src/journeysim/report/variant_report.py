@@ -46,7 +46,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 
 def _describe_variant(changes: Mapping[str, Any]) -> str:
-    """Return a variant's description, followed by the keys that it sets and removes."""
+    """Describe a model variant and list the settings that it changes or removes."""
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
         f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"
@@ -58,7 +58,10 @@ def _describe_variant(changes: Mapping[str, Any]) -> str:
 
 
 def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None:
-    """Add two sheets to a workbook: the answers as text, and the comparison as a filterable table."""
+    """Add the comparison of model variants to an Excel workbook.
+
+    One sheet has the answers as text, and another has the comparison as a filterable table.
+    """
     bold, wrapped = book.add_format({"bold": True, "valign": "top"}), book.add_format({"text_wrap": True})
     sheet = book.add_worksheet(_("Answer"))
     sheet.set_column(0, 0, 24, bold)

@@ -258,7 +258,10 @@ class _FlowNode:
 
     @property
     def start(self) -> float:
-        """Top edge of the box, which is centred in its slot."""
+        """The top edge of a box in the Sankey diagram.
+
+        The box is centred in its slot.
+        """
         return self.top + (self.slot - self.share) / 2
 
 
@@ -322,7 +325,10 @@ def outcome_flows(
 
 
 def _count_flows(steps: pl.DataFrame) -> list[_StepFlow]:
-    """Count the flows out of each step, merging rarely visited touchpoints."""
+    """Count the customers moving between touchpoints at each step of the Sankey diagram.
+
+    Rarely visited touchpoints are merged.
+    """
     visits, at = steps.filter(pl.col("step") == 1).height, pl.col("step")
     is_small = (at <= MAX_STEPS) & (pl.len().over("step", "touchpoint") < MIN_SHARE * visits)
     name = pl.when(is_small).then(pl.lit(OTHERS_LABEL)).otherwise(pl.col("touchpoint").cast(pl.String))
@@ -342,7 +348,10 @@ def _count_flows(steps: pl.DataFrame) -> list[_StepFlow]:
 
 
 def _arrange_columns(flows: Sequence[_StepFlow]) -> list[list[_FlowNode]]:
-    """Order the boxes in each column: by size in the first, and by their sources' positions in the rest."""
+    """Order the boxes in each column of the Sankey diagram.
+
+    The first column is ordered by size, and the rest by their sources' positions.
+    """
     shares = defaultdict[tuple[int, str], float](float)
     for flow in flows:
         shares[flow.step, flow.source] += flow.share
@@ -398,7 +407,10 @@ def _compute_total_width(steps: int) -> float:
 
 
 def _format_node_label(box: _FlowNode, room: int) -> str:
-    """Format a box's name and share in up to 3 lines of ``room`` columns."""
+    """Format the label of a Sankey diagram box, with its name and its share of visits.
+
+    The label has up to 3 lines of ``room`` columns.
+    """
     share = f"{box.share:.0%}" if box.share >= MIN_SHARE else "<1%"
     in_one = f"{box.name} {share}"
     return in_one if measure_display_width(in_one) <= room else f"{wrap_label(box.name, room)}\n{share}"

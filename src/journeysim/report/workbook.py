@@ -267,7 +267,7 @@ class _SheetWriter:
         return (difference.difference, difference.low, difference.high, f"  {significance}")
 
     def write_breakdown(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
-        """Write a sheet of mean results with one row per option and touchpoint, segment or staff group."""
+        """Write a worksheet of each option's mean results by touchpoint, segment or staff group."""
         metrics_by_names = {
             (option.name, part): metrics
             for option in self.run.options
@@ -330,7 +330,10 @@ class _SheetWriter:
         *,
         by_column: bool = False,
     ) -> None:
-        """Write a sheet with a filterable table, with one format per row (or per column if ``by_column``)."""
+        """Write a worksheet that contains a filterable table.
+
+        There is one number format per row, or per column if ``by_column`` is true.
+        """
         sheet = self.book.add_worksheet(title)
         sheet.set_landscape()
         sheet.fit_to_pages(1, 0)

@@ -50,7 +50,7 @@ class BranchGains:
 
 @dataclass(frozen=True)
 class BranchRanking:
-    """A bank's branches, ordered by the benefit of the first option, largest first.
+    """A bank's branches, ranked by how much they benefit from a scenario's first what-if option.
 
     Parameters
     ----------
@@ -100,7 +100,7 @@ def _is_statistically_tied(gain: Estimate, best_gain: Estimate) -> bool:
 
 @dataclass(frozen=True)
 class Offer:
-    """One option in one branch, with its annual cost and its benefit.
+    """A candidate investment: one what-if option in one branch, with its annual cost and benefit.
 
     ``gain`` is the number of extra customers a day who are served within the target wait.
     """
@@ -129,12 +129,12 @@ class Spread:
 
     @property
     def cost(self) -> float:
-        """The total annual cost of the chosen offers."""
+        """The total annual cost of the what-if options chosen for the branches."""
         return math.fsum(offer.cost for offer in self.bought)
 
     @property
     def gain(self) -> Estimate:
-        """The total benefit of the chosen offers."""
+        """The total benefit of the what-if options chosen for the branches."""
         return _sum_estimates([offer.gain for offer in self.bought])
 
 
@@ -182,7 +182,9 @@ def rank_branches(
     jobs: int | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> BranchRanking:
-    """Simulate a scenario in every branch whose map is in the same folder, and rank the branches.
+    """Simulate a scenario in each of a bank's branches and rank the branches by benefit.
+
+    The branches are those whose maps are in the same folder.
 
     Parameters
     ----------
@@ -250,7 +252,7 @@ def rank_branches(
 
 
 def _fill_missing_options(branch: BranchGains, options: Sequence[str]) -> BranchGains:
-    """Add a zero benefit and cost to a branch's results for each option that does not affect it."""
+    """Record zero benefit and zero cost for each what-if option that does not affect a branch."""
     n = next(iter(branch.gains.values())).n
     gains = {option: branch.gains.get(option, Estimate(0.0, 0.0, 0.0, n)) for option in options}
     return replace(branch, gains=gains, costs={option: branch.costs.get(option, 0.0) for option in options})
@@ -323,7 +325,9 @@ class BankQuestion:
 
 
 def split_question_by_branch(question: Path) -> BankQuestion:
-    """Split a scenario about all branches into one scenario for each map in the same folder.
+    """Split a bank-wide scenario into one scenario per branch.
+
+    The branches are those whose maps are in the same folder.
 
     A path that starts with ``branches.NAME``, as in a multi-branch market, applies only to that branch.
 
@@ -408,7 +412,7 @@ def _get_raw_options(question: Any) -> Mapping[str, Mapping[str, Any]]:
 
 
 def _list_changed_paths(option: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Yield (branch name, path in the map) for each path that an option sets or removes."""
+    """Yield the branch name and path of each setting that a what-if option changes or removes."""
     for key in _CHANGE_KEYS:
         changes = option.get(key)
         yield from map(_split_branch_path, changes if isinstance(changes, dict | list) else ())

@@ -108,12 +108,12 @@ class Change:
 
     @property
     def places(self) -> list[Loc]:
-        """The paths in the map that this change sets or removes, as tuples of keys."""
+        """The journey map settings that this change sets or removes, as tuples of keys."""
         return [tuple(path) for path in self.paths]
 
     @property
     def paths(self) -> list[list[str]]:
-        """The paths in the map that this change sets or removes, as lists of keys."""
+        """The journey map settings that this change sets or removes, as lists of keys."""
         return [split_path(path) for path in (*self.entry.get("set", ()), *self.entry.get("remove", ()))]
 
     @property
@@ -124,7 +124,10 @@ class Change:
 
     @property
     def teaches(self) -> bool:
-        """Whether this change is training, which alters staff attentiveness or speed and can fade."""
+        """Whether this change is staff training.
+
+        Training alters staff attentiveness or speed and can fade.
+        """
         return any(path[-1] in ("attentive", "time_factor") for path in self.paths)
 
     def fits(self, other: Change) -> bool:
@@ -199,7 +202,7 @@ class Spending:
 
     @property
     def replications(self) -> int:
-        """The number of replications of each combination that was tried."""
+        """The number of replications simulated for each combination of changes."""
         return self.scenario.replications
 
     @property
@@ -335,7 +338,7 @@ class _BudgetSearch:
 
     @property
     def simulated_count(self) -> int:
-        """The number of combinations simulated so far, excluding the baseline."""
+        """The number of combinations of changes simulated so far, excluding the baseline."""
         return len(self._results.keys() - {()})
 
     def find_best(self) -> Combination:
@@ -376,7 +379,9 @@ class _BudgetSearch:
         return None
 
     def _add_best_change(self, taken: Combination) -> Combination:
-        """Return ``taken`` plus the change with the best return on cost, or () if no change qualifies.
+        """Extend the changes chosen so far with the one that has the best return on cost.
+
+        Return () if no change qualifies.
 
         A change qualifies if it is affordable, compatible with ``taken`` and beneficial.
         """
@@ -413,7 +418,7 @@ class _BudgetSearch:
         return self._last_returns.get(combination[-1].name, math.inf)
 
     def _is_improvement(self, combination: Combination, reference: Combination) -> bool:
-        """Return whether a combination beats the reference by more than one standard error.
+        """Return whether one combination of changes beats another by more than one standard error.
 
         Without a market, the gain must also exceed `_MIN_GAIN_SHARE`. The confirmation run gives the final
         estimate.
@@ -424,7 +429,7 @@ class _BudgetSearch:
         return float(gain.mean()) > max(min_gain, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
 
     def _filter_feasible(self, combinations: Sequence[Combination]) -> list[Combination]:
-        """Return the combinations that give a valid map and can be compared fairly with the baseline.
+        """Return the combinations of changes that are valid and fairly comparable with the baseline.
 
         Without a market, a combination must not turn customers away, because their value is unknown.
         """
@@ -487,7 +492,9 @@ def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
-    """Return the extra annual cost of programmes for each option that changes them.
+    """Return each what-if option's extra annual cost of retention programmes.
+
+    Only options that change programmes are included.
 
     The cost depends on churn and referrals, so it is simulated with sampled parameters.
     """
@@ -527,7 +534,7 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Rewrite an option so that it sets each customer programme separately.
+    """Rewrite a what-if option so that it sets each retention programme separately.
 
     The option can then be combined with other programmes.
     """

@@ -15,7 +15,10 @@ _Answer = TypeVar("_Answer")
 
 
 def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
-    """Decorate a function of a search result to use the result's language and accept ``found=``."""
+    """Wrap a function that formats a search result so that it accepts the old ``found=`` keyword.
+
+    The wrapped function uses the result's language.
+    """
 
     @wraps(function)
     def wrapper(*args: Any, **kwargs: Any) -> _Answer:

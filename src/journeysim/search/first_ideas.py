@@ -47,13 +47,16 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 
 
 def load_suggested_options(run: Run) -> Run:
-    """Return a saved run together with its suggested options, or unchanged if it has none."""
+    """Add any automatically suggested staffing options to a saved run, and return the run."""
     folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
     return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:
-    """Build a scenario that adds one employee at the peak or all day, or return None if unsuitable."""
+    """Build a scenario that tests one extra employee at the peak time or all day.
+
+    Return None if the map is unsuitable.
+    """
     scenario, journey = run.scenario, run.scenario.baseline_option.journey
     if [option.name for option in scenario.options] != [
         DEFAULT_OPTION_NAME
@@ -109,7 +112,7 @@ def _sum_late_customers(late: Mapping[int, float], span: Span) -> float:
 
 
 def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
-    """Return the open period of ``length`` minutes in which the most customers wait too long."""
+    """Return the period of a given length during opening hours when most customers wait too long."""
     spans = [
         (start, start + length)
         for start in late
@@ -137,7 +140,10 @@ def _find_busiest_group(run: Run, journey: Journey) -> str | None:
 
 
 def _format_open_weekdays(journey: Journey, span: Span) -> str:
-    """Return the map key, such as ``mon-fri``, of the weekdays that are open at the start of ``span``."""
+    """Return the weekdays on which the branch is open at a given time, such as ``mon-fri``.
+
+    The time is the start of ``span``, and the result is a map key.
+    """
     hours = {day.weekday(): journey.hours_on(day) for day in journey.open_dates}
     return format_weekdays_key(
         sorted(day for day, day_hours in hours.items() if day_hours and day_hours.includes(span[0]))

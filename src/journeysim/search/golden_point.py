@@ -92,7 +92,7 @@ class Gain:
 
     @property
     def priced(self) -> PricedImprovement:
-        """The improvement in the form that earlier versions returned, for compatibility."""
+        """The improvement's name and annual cost, in the form that earlier versions returned."""
         return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
@@ -144,7 +144,10 @@ class Golden:
 
     @property
     def by_cost(self) -> bool:
-        """Whether improvements are ranked by NPV per unit of cost, which needs at least one known cost."""
+        """Whether improvements are ranked by net present value per unit of cost.
+
+        This needs at least one known cost.
+        """
         return any(gain.notch.cost_per_year is not None for gain in self.ranking)
 
     @property
@@ -352,7 +355,10 @@ def _get_rank_key(gain: Gain) -> tuple[int, float, float]:
 
 
 def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Difference | None:
-    """Return the paired lead of the best improvement over the runner-up (see `Golden.ahead`)."""
+    """Estimate how much the best improvement outperforms the second best.
+
+    The difference is paired (see `Golden.ahead`).
+    """
     costs = [improvement.cost_per_year for improvement in best]
     costs_unknown = all(cost is None for cost in costs)
     if len(best) < 2 or not (costs_unknown or all(costs)):
@@ -389,7 +395,10 @@ def _mark_provisional(answer: str) -> str:
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
-    """Describe the best improvement from the first screening round, as a preliminary answer."""
+    """Describe the improvement that leads after the first round of simulations.
+
+    The text serves as a preliminary answer.
+    """
     npv = _format_npv_and_cost(best, currency)
     return _mark_provisional(_("{name} has {worth}.").format(name=_format_improvement_name(best), worth=npv))
 

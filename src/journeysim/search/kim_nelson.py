@@ -13,7 +13,7 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class SelectionRule:
-    """The settings of a selection: its statistical guarantee and its limits on replications.
+    """The settings for selecting the best option: statistical guarantee and replication limits.
 
     Parameters
     ----------
@@ -53,7 +53,9 @@ class SelectionRule:
 
 
 class Selection:
-    """A running KN selection, which takes one replication at a time and eliminates inferior options.
+    """The state of a Kim-Nelson procedure that selects the best option by eliminating worse ones.
+
+    The procedure takes one replication at a time.
 
     Parameters
     ----------
@@ -108,12 +110,12 @@ class Selection:
 
     @property
     def settled(self) -> bool:
-        """Whether the selection has reached a decision for which the guarantee holds."""
+        """Whether the best option has been identified with the requested statistical confidence."""
         return len(self.standing) == 1 or self.replications > self._max_horizon
 
     @property
     def finished(self) -> bool:
-        """Whether the selection is settled or has reached the maximum number of replications."""
+        """Whether the best option has been identified or the replication limit has been reached."""
         return self.settled or self.replications >= self.rule.at_most
 
     @property
@@ -130,12 +132,15 @@ class Selection:
 
     @property
     def equals(self) -> tuple[int, ...]:
-        """The other surviving options whose mean equals that of `best`. Empty until settled."""
+        """The remaining options that are tied with the best option.
+
+        Empty until the selection is settled.
+        """
         best, sums = self.best, self._sums
         return tuple(i for i in self.standing if self.settled and i != best and sums[i] == sums[best])
 
     def exclude(self, options: Collection[int]) -> None:
-        """Mark options to be eliminated after the first stage regardless of their values.
+        """Mark options for elimination after the initial replications, whatever their results.
 
         At least one option must remain.
         """
@@ -183,7 +188,7 @@ class Selection:
 
     @property
     def _max_horizon(self) -> float:
-        """The number of replications by which the selection must have reached a decision.
+        """The number of replications after which the Kim-Nelson procedure must have chosen an option.
 
         At this number, the allowance W reaches 0 for all surviving pairs.
         """

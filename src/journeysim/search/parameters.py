@@ -84,7 +84,7 @@ class Perturbation:
 
 @dataclass(frozen=True)
 class PerturbedValue:
-    """A parameter's new value in one option, as patches by path and as text such as ``4.8 min``.
+    """A varied parameter's new value, as journey map changes and as text such as ``4.8 min``.
 
     ``is_clipped`` is true if the requested value was outside the valid range.
     """
@@ -103,7 +103,7 @@ def get_branch_maps(option: Option) -> dict[str, Journey]:
 
 @dataclass(frozen=True)
 class ParameterLocation:
-    """The location of a parameter, either in a branch's map or under ``behaviour``.
+    """The place where a parameter is defined: a journey map or the customer behaviour settings.
 
     ``branch`` is empty if the bank has a single branch.
     """
@@ -117,11 +117,11 @@ class ParameterLocation:
         return join_path("branches", self.branch, *self.loc) if self.branch else join_path(*self.loc)
 
     def get_journey(self, option: Option) -> Journey:
-        """Return the map of this location's branch in the given option."""
+        """Return the journey map that contains this parameter in a given what-if option."""
         return get_branch_maps(option).get(self.branch, option.journey)
 
     def get_value(self, option: Option, default: Any = None) -> Any:
-        """Return an option's raw value at this location, or ``default`` if it has none.
+        """Return the parameter's raw value in a what-if option, or a default if it is not set.
 
         `PerturbationError` is raised if there is neither a value nor a default.
         """
@@ -139,7 +139,10 @@ class ParameterLocation:
         return value
 
     def get_distribution(self, option: Option) -> Distribution:
-        """Return an option's duration distribution at this location, or raise `PerturbationError`."""
+        """Return the parameter's duration distribution in a what-if option.
+
+        Raise `PerturbationError` if there is none.
+        """
         for loc, distribution in self.get_journey(option).distributions():
             if tuple(map(str, loc)) == self.loc:
                 return distribution
@@ -184,7 +187,10 @@ class DurationParameter(VariableParameter):
     linked_locations: tuple[ParameterLocation, ...] = ()
 
     def format_base_value(self, option: Option) -> str:
-        """Return the mean duration as text, or a placeholder if it varies by need or segment."""
+        """Return the mean duration as text, or a placeholder if it differs between customers.
+
+        It can differ by need or segment.
+        """
         mean = self._compute_mean(option)
         return lazy_format("differs") if mean is None else _format_minutes(mean)
 
@@ -219,7 +225,7 @@ class DurationParameter(VariableParameter):
         )
 
     def _compute_mean(self, option: Option) -> float | None:
-        """Return the mean duration in minutes, or None if it varies by need or segment."""
+        """Return the mean duration in minutes, or None if it varies by request type or customer segment."""
         distribution = self.location.get_distribution(option)
         differs = any(inner.by_need or inner.by_segment for _, inner in distribution.walk())
         return None if differs else distribution.mean_min()
@@ -227,7 +233,7 @@ class DurationParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class RosterParameter(VariableParameter):
-    """A staff count that is varied by whole servers in every staffed time slot.
+    """A staff count that is varied by adding or removing employees in every staffed time slot.
 
     A factor or an increment never removes the last server from a slot.
     """
@@ -372,7 +378,7 @@ class ScalarParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class MarginParameter(ScalarParameter):
-    """A segment's annual margin, which is varied through the quantity sold.
+    """A customer segment's annual profit margin, varied by changing the quantity sold.
 
     Changing the margin itself would count as a price change, to which customers react.
     """
@@ -408,7 +414,7 @@ class ShareParameter(VariableParameter):
     ]  # returns the patches that set new shares in an option
 
     def format_base_value(self, option: Option) -> str:
-        """Return the share as text, or its range if the share varies by segment."""
+        """Format a proportion parameter as text, as a range if it varies by customer segment."""
         return _format_value_range([shares[self.key] for shares in self.get_shares(option).values()])
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
@@ -450,7 +456,10 @@ class ExplicitValueParameter(VariableParameter):
         return "" if isinstance(value, dict | list) else str(value)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:  # noqa: ARG002 -- the same in every option
-        """Return a patch that sets the explicit value, rejecting factors and increments."""
+        """Return the change that sets a parameter to a value given by the user.
+
+        Factors and increments are rejected.
+        """
         if perturbation.mode is not PerturbationMode.TO:
             raise PerturbationError(
                 gettext_noop("there is no number at this path: give explicit values as LOW..HIGH")

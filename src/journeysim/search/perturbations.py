@@ -149,7 +149,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
 
 
 def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
-    """Yield a parameter for each location in ``specs`` that has a non-zero value in the option's maps."""
+    """Yield a parameter to vary for each listed journey map setting that has a non-zero value."""
     for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
         get_branch_maps(option).items(), specs.items()
     ):
@@ -225,7 +225,7 @@ def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
 
 
 def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> Iterator[VariableParameter]:
-    """Yield the assumed behaviour parameters that the scenario uses.
+    """Yield the assumed customer behaviour parameters that the scenario uses.
 
     With ``include_measured``, parameters that have a published source are included too. Non-numeric
     parameters
@@ -384,7 +384,7 @@ class Improvement:
 
     @property
     def where(self) -> str:
-        """The improvement's place, prefixed with its branch if there are several."""
+        """The name of the place that is improved, prefixed with its branch if there are several."""
         return f"{self.branch}: {self.place}" if self.branch else self.place
 
     @property
@@ -395,7 +395,9 @@ class Improvement:
 
 
 def list_improvements(option: Option) -> list[Improvement]:
-    """Return every possible improvement to an option's maps, sorted by branch, lever and map order.
+    """Return every standard improvement, such as faster service, that suits an option's branches.
+
+    The improvements are sorted by branch, lever and map order.
 
     Notes
     -----
@@ -414,7 +416,10 @@ def list_improvements(option: Option) -> list[Improvement]:
 
 
 def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
-    """Yield the standard improvement of a parameter, if it is possible and affects a touchpoint."""
+    """Yield the standard improvement for a parameter, such as a shorter service time.
+
+    Nothing is yielded unless the improvement is possible and affects a touchpoint.
+    """
     perturbation, place, journey = (
         IMPROVEMENT_STEPS[parameter.kind],
         parameter.location.loc[1],
@@ -559,7 +564,9 @@ def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParame
 def _build_route_parameter(
     rules_location: ParameterLocation, number: int, target: str, onward: str
 ) -> VariableParameter:
-    """Build the parameter for a routing rule's share of ``target``, or for the rule's probability.
+    """Build a parameter that varies how many customers follow a routing rule.
+
+    The parameter is the rule's share of ``target``, or the rule's probability.
 
     The probability is used if ``target`` is empty.
     """
@@ -584,7 +591,10 @@ def _build_route_parameter(
 
 
 def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
-    """Drop shares that cannot vary independently: the second of a pair, or a single share."""
+    """Drop the proportion parameters that are determined by having to sum to 1.
+
+    These are the second of a pair, or a single share.
+    """
     return shares[:1] if len(shares) == 2 else shares if len(shares) > 2 else []
 
 

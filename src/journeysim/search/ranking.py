@@ -53,7 +53,7 @@ def usual_metric(scenario: Scenario) -> str:
 
 
 def earns_money(option: Option) -> bool:
-    """Return whether an option has revenue, from customer margins or from the values of case outcomes."""
+    """Return whether an option has revenue from customer margins or outcomes such as approved loans."""
     return (option.market is not None and bool(option.market.margins().any())) or has_outcome_values(
         option.journey
     )
@@ -65,7 +65,10 @@ def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str
 
 
 def describe_confirmation(scenario: Scenario) -> str:
-    """Return a progress phrase that explains how the confirmation run differs from the search runs."""
+    """Return a progress message for the final simulation that confirms a search's result.
+
+    The message explains how that run differs from the search runs.
+    """
     return _("with resampled assumptions") if scenario.draws_worlds else _("with different customers")
 
 
@@ -115,7 +118,10 @@ _INHERITED_KEYS = ("cost_once", "new_customers", "new_customers_come", "half_lif
 def build_perturbed_option(
     scenario: Scenario, option: str, patches: Mapping[str, Any], cost_per_year: float = 0.0
 ) -> dict[str, Any]:
-    """Return the scenario-file entry of an option with extra patches applied after its own changes."""
+    """Return a what-if option's definition with extra parameter changes applied.
+
+    The result is a scenario-file entry. The patches follow the option's own changes.
+    """
     written = scenario.resolved["options"].get(option, {})
     cost = written.get("cost_per_year", 0.0) + cost_per_year
     inherited = {key: written[key] for key in _INHERITED_KEYS if key in written}
@@ -176,7 +182,9 @@ def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
 def compare_perturbations(
     run: Run, metric: str, base_options: Sequence[str], perturbed: Sequence[Sequence[str]]
 ) -> list[Comparison]:
-    """Return each perturbation's paired effect on a metric, with Holm-adjusted p-values.
+    """Estimate the effect of each parameter change on a metric, with Holm-adjusted p-values.
+
+    The effects are paired differences.
 
     Parameters
     ----------
@@ -203,7 +211,7 @@ def sign_of(change: Difference) -> int:
 
 
 def serialise_change(change: Comparison) -> dict[str, Any]:
-    """Return a perturbation's effect and its significance as JSON-compatible data."""
+    """Return a parameter change's effect and statistical significance as JSON-compatible data."""
     return serialise_difference(change.difference) | {
         "p_adjusted": finite_or_none(change.p_adjusted),
         "real": change.real,

@@ -84,7 +84,7 @@ _MIN_STAGE_SIZE = 10
 
 @dataclass(frozen=True)
 class SelectionCandidate:
-    """The result of a selection for one option."""
+    """One what-if option's result in the procedure that selects the best option."""
 
     name: str
     replications: int
@@ -141,7 +141,10 @@ class Selected:
 
     @property
     def guarantee(self) -> str:
-        """A sentence that states the probability of correct selection, or that there is no guarantee."""
+        """A sentence that states the probability that the selected option is really the best.
+
+        The sentence says so if there is no guarantee.
+        """
         with use_language(self.language):
             if not self.guaranteed:
                 left = sum(candidate.eliminated_at is None for candidate in self.candidates)
@@ -160,7 +163,9 @@ class Selected:
             )
 
     def _format_lead(self) -> str:
-        """Format the smallest difference that the selection must detect, in the metric's display unit.
+        """Format the smallest difference between options that is worth detecting.
+
+        The text is in the metric's display unit.
 
         This is the indifference zone, ``rule.lead``.
         """
@@ -297,7 +302,10 @@ def select(
 
 
 def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> dict[str, Exclusion]:
-    """Simulate the surviving options until the selection finishes, and return the excluded options."""
+    """Simulate the remaining options until the procedure that selects the best one finishes.
+
+    Return the excluded options.
+    """
     options, values = cache.scenario.options, cache.get_values(0)
     excluded: dict[str, Exclusion] = {}
     while not selection.finished:
@@ -328,7 +336,7 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
 
 
 def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
-    """Return a problem if the log of recorded arrivals is too short for the slowest cases to finish."""
+    """Report a problem if the ticket log is too short for the longest customer journeys to finish."""
     logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
     if log is None:
@@ -438,14 +446,17 @@ class ReplicationCache:
             self._store_metrics(read_chunk(file))
 
     def get_values(self, replications: int) -> FloatArray:
-        """Return the first replications' values, shape (replications, options), with NaN if missing."""
+        """Return the cached metric values as an array of shape (replications, options).
+
+        The array covers the first replications, with NaN for missing values.
+        """
         names = [option.name for option in self.scenario.options]
         return np.array(
             [[self._values.get((name, number), math.nan) for name in names] for number in range(replications)]
         )
 
     def build_first_stage_run(self) -> Run:
-        """Return the first-stage replications as a `Run` that contains only the overall metrics."""
+        """Return the initial replications of all options as a `Run` with only the overall metrics."""
         metrics = pl.concat(self._first_stage).unique(
             ["option", "replication", "metric", "month"], maintain_order=True
         )
@@ -463,7 +474,7 @@ class ReplicationCache:
         return {option: np.array(values) for option, values in spreads.iter_rows()}
 
     def simulate_missing(self, options: Sequence[Option], replications: int) -> None:
-        """Simulate whichever of the first ``replications`` are not yet cached for the given options."""
+        """Simulate the requested replications of the given options that are not yet cached."""
 
         def list_missing_options(number: int) -> list[Option]:
             return [option for option in options if (option.name, number) not in self._values]

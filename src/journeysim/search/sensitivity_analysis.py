@@ -125,12 +125,18 @@ class Swing:
 
     @property
     def sure(self) -> bool:
-        """Whether the confidence interval of the change excludes 0 at either end of the range."""
+        """Whether the parameter's low or high value changes the metric significantly.
+
+        A change is significant if its confidence interval excludes 0.
+        """
         return any(sign_of(end.change) for end in self.ends)
 
     @property
     def most(self) -> float:
-        """The largest absolute change in the metric at either end, or 0 if no change is known."""
+        """The largest absolute change in the metric caused by the parameter's low or high value.
+
+        The result is 0 if no change is known.
+        """
         sizes = [abs(end.change.difference) for end in self.ends]
         return max((size for size in sizes if not math.isnan(size)), default=0.0)
 
@@ -304,7 +310,7 @@ def sensitivity(
 
 @dataclass(frozen=True)
 class PlannedRangeEnd:
-    """One end of a parameter's range, with the scenario-file options that simulate it (see `End`)."""
+    """A parameter's low or high value, with the what-if options that simulate it (see `End`)."""
 
     parameter: VariableParameter
     text: str
@@ -428,7 +434,10 @@ def _plan_range_end(
     perturbation: Perturbation,
     names_taken: set[str],
 ) -> PlannedRangeEnd:
-    """Apply one perturbation to each base option, raising `PerturbationError` if that is impossible."""
+    """Build the what-if options that simulate a parameter's low or high value.
+
+    The perturbation is applied to each base option. Raise `PerturbationError` if that is impossible.
+    """
     perturbed = [parameter.perturb(side, perturbation) for side in base_options]
     title, options = f"{parameter.title} {perturbed[0].text}", dict[str, Mapping[str, Any]]()
     for side, end in zip(base_options, perturbed, strict=True):
@@ -451,7 +460,10 @@ def _plan_range_end(
 def _build_range_scenario(
     scenario: Scenario, base_options: Sequence[Option], ends: Iterable[PlannedRangeEnd]
 ) -> Scenario:
-    """Build a scenario that contains the base options and the options of the given range ends."""
+    """Build a scenario that simulates the given low and high parameter values.
+
+    The scenario also contains the base options.
+    """
     perturbed = {name: option for end in ends for name, option in end.options.items()}
     return build_comparison_scenario(scenario, _("sensitivity"), base_options, perturbed)
 
@@ -677,7 +689,10 @@ class Unknown:
 
     @property
     def gap(self) -> float:
-        """The absolute difference in the metric between the low and high halves of the replications."""
+        """How much the metric differs between replications with low and high values of the parameter.
+
+        This is the absolute difference between the two halves of the replications.
+        """
         return abs(self.high.mean - self.low.mean)
 
 

@@ -210,7 +210,10 @@ def build_drawing_content(
 def _find_run_mismatches(
     run: Run, name: str, result: OptionResult | None, journey: Journey
 ) -> Iterator[Problem]:
-    """Yield a problem if the run has no such option or its touchpoints differ from the map's."""
+    """Yield a problem if a run's results do not match the journey map being drawn.
+
+    The run may lack the option, or its touchpoints may differ from the map's.
+    """
     if result is None:
         names = ", ".join(option.name for option in run.options)
         yield Problem(
@@ -357,7 +360,9 @@ def _collect_touchpoint_results(journey: Journey, result: OptionResult) -> dict[
 def find_worst_touchpoint(
     run: Run, option: str, journey: Journey, unserved: Mapping[str, FloatArray]
 ) -> tuple[str, str] | None:
-    """Find the touchpoint where most customers leave unserved, or otherwise the lowest-scoring one.
+    """Find the worst touchpoint of a journey, where the most customers leave unserved.
+
+    If there is none, the lowest-scoring touchpoint is chosen.
 
     Parameters
     ----------
@@ -444,12 +449,15 @@ _OUTCOME_LABELS = {
 
 
 def describe_visit_outcome(visit: LostVisit) -> str:
-    """Describe how a lost visit ended, such as ``abandoned after 12 min``."""
+    """Describe how an unserved customer's visit ended, such as ``abandoned after 12 min``."""
     return _(_OUTCOME_LABELS[visit.outcome]).format(time=format_duration(visit.wait_min))
 
 
 def _describe_lost_visit(visit: LostVisit) -> str:
-    """Return the note that describes the example of a lost visit and how it was chosen."""
+    """Return a note that explains the example of an unserved visit shown in the journey diagram.
+
+    The note also says how the example was chosen.
+    """
     template = _(
         "In red: a customer who arrived on {day} at {time} and {ending}. This is the median wait of the {n} "
         "customers who left {touchpoint} unserved in {days} simulated days."

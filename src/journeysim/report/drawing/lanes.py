@@ -180,14 +180,17 @@ def build_row_links_lane(row: CardRow) -> Lane:
 
 
 def _format_link_label(link: RowLink) -> str:
-    """Return the label of a route to another row: the target's number, its title and the share."""
+    """Return the label of an arrow that leads to a touchpoint in another row of the diagram.
+
+    The label has the target's number, its title and the share of customers.
+    """
     target = f"{link.target.number} {link.target.title}"
     share = _format_share_label(link.route)
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
 def build_queue_lane(row: CardRow) -> Lane:
-    """Build the lane that shows each touchpoint's queue."""
+    """Build the strip of the journey diagram that shows each touchpoint's queue."""
     texts = [
         [
             (wrap_to_width(text, SMALL_FONT, box.width - 2 * PAD, 4), SMALL_FONT, ink)
@@ -207,7 +210,7 @@ def build_queue_lane(row: CardRow) -> Lane:
 
 
 def build_staff_lane(row: CardRow) -> Lane:
-    """Build the lane that shows the staff groups serving each touchpoint."""
+    """Build the strip of the journey diagram that shows the staff serving each touchpoint."""
     icon, step = 0.15, 0.21
     texts = [
         [
@@ -236,7 +239,7 @@ def build_staff_lane(row: CardRow) -> Lane:
 
 @dataclass(frozen=True)
 class _LaneLevels:
-    """Vertical positions within the touchpoint lane.
+    """Vertical positions within the strip of the journey diagram that shows the touchpoints.
 
     ``channels`` maps each channel to the position of its first track and the spacing between its tracks.
     """
@@ -341,7 +344,7 @@ def _build_route_lines(
 
 
 def _build_row_arrows(row: CardRow, card_boxes: Sequence[Box]) -> Iterator[Shape]:
-    """Yield the arrows that come from the previous row and lead to the next row."""
+    """Yield the arrows that connect a row of the journey diagram to the previous and next rows."""
     first, last = card_boxes[0], card_boxes[-1]
     if row.before is not None:
         yield _build_arrow(row.before.route, first.x - _ROW_ARROW_LENGTH, first.x, first.y + first.height / 2)
@@ -353,7 +356,7 @@ def _build_row_arrows(row: CardRow, card_boxes: Sequence[Box]) -> Iterator[Shape
 
 
 def _iter_straight_routes(routing: RowRouting, card_boxes: Sequence[Box]) -> Iterator[tuple[DrawnRoute, Box]]:
-    """Yield each straight route with the box of its source touchpoint."""
+    """Yield each route drawn as a straight arrow, with the diagram box where the arrow starts."""
     return ((route, card_boxes[routing.columns[route.source]]) for route in routing.straight)
 
 
@@ -377,7 +380,10 @@ def _place_straight_label(route: DrawnRoute, source: Box, gap: float) -> list[Te
 def _place_route_labels(
     routing: RowRouting, tracks: TrackLayout, levels: _LaneLevels, card_boxes: Sequence[Box], y: float
 ) -> Iterator[Shape]:
-    """Place each route's percentage label just before its target, unless all customers take it."""
+    """Label the diagram's arrows with the percentage of customers who take each route.
+
+    Each label is just before the route's target. A route that all customers take has no label.
+    """
     for route, source in _iter_straight_routes(routing, card_boxes):
         yield from _place_straight_label(route, source, GAP)
     height = compute_line_height(SMALL_FONT)

@@ -119,7 +119,7 @@ def _lay_out_row(content: DrawingContent, row: CardRow, y: float) -> tuple[list[
 
 
 def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """Yield the lanes of one row of the diagram, from top to bottom."""
+    """Yield the horizontal strips that make up one row of the journey diagram, from top to bottom."""
     yield build_touchpoint_lane(content, row)
     yield build_row_links_lane(row)
     yield build_queue_lane(row)
@@ -145,7 +145,10 @@ def _lay_out_header(content: DrawingContent, page_width: float) -> tuple[list[Te
 
 
 def _lay_out_stages(content: DrawingContent, row: CardRow, y: float) -> Iterator[Panel | TextBlock]:
-    """Yield an arrow-shaped heading for each stage in a row, above the stage's columns."""
+    """Yield an arrow-shaped heading for each journey stage in one row of the diagram.
+
+    Each heading is above the stage's columns.
+    """
     wrapped = {
         number: wrap_to_width(content.stages[number], _STAGE_FONT, box.width - 0.5, 3)
         for number, box in row.stages.items()
@@ -325,7 +328,10 @@ def _build_face(point: tuple[float, float], sign: IconKind, mood: float) -> Icon
 
 
 class _ScoreScale:
-    """Vertical scale of the emotion curve, covering 0 and all scores and ending at whole grid steps."""
+    """The vertical scale of the customer experience curve in the journey diagram.
+
+    The scale covers 0 and all scores, and ends at whole grid steps.
+    """
 
     def __init__(self, scores: Sequence[float], top: float, height: float) -> None:
         known = [score for score in scores if not math.isnan(score)]
@@ -406,7 +412,9 @@ BarValues = tuple[float, float, float]
 
 
 def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """Yield the lanes that compare planned and simulated waits, service times and customer counts.
+    """Yield the diagram strips that compare planned and simulated values at each touchpoint.
+
+    The values are waits, service times and customer counts.
 
     Simulated bars appear below planned bars. All rows of the diagram use the same scale.
     """

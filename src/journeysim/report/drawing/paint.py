@@ -271,7 +271,7 @@ def _shrink_icon(icon: Icon, part: float) -> Icon:
 
 
 def _paint_moment_of_truth(icon: Icon) -> list[Artist]:
-    """Paint the moment-of-truth badge: a white star on a dark disc."""
+    """Paint the badge that marks a key touchpoint (moment of truth): a white star on a dark disc."""
     return [
         _make_disc(icon, "#16202B", _BACKGROUND),
         _make_star(_shrink_icon(icon, 0.62), _BACKGROUND, "none"),
@@ -279,7 +279,10 @@ def _paint_moment_of_truth(icon: Icon) -> list[Artist]:
 
 
 def _paint_golden_point(icon: Icon) -> list[Artist]:
-    """Paint the golden-point badge: a gold star on a white disc with a gold border."""
+    """Paint the gold star badge that marks the best touchpoint to improve.
+
+    The star is on a white disc with a gold border.
+    """
     return [
         _make_disc(icon, _BACKGROUND, "#7A5600"),
         _make_star(_shrink_icon(icon, 0.8), _GOLDEN_COLOUR, "#7A5600"),
@@ -287,7 +290,7 @@ def _paint_golden_point(icon: Icon) -> list[Artist]:
 
 
 def _paint_worst_point(icon: Icon) -> list[Artist]:
-    """Paint the worst-point badge: a downward triangle on a white disc with a border."""
+    """Paint the badge that marks the worst touchpoint: a downward triangle on a bordered white disc."""
     box = _shrink_icon(icon, 0.5).box
     corners = [(box.x, box.y + box.height * 0.12), (box.right, box.y + box.height * 0.12)]
     corners.append((box.middle, box.bottom))

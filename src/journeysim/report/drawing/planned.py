@@ -132,7 +132,10 @@ def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint
 
 
 def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> list[list[str]]:
-    """Split an ordered list of touchpoints wherever no regular route leads from one to the next."""
+    """Split an ordered list of touchpoints into chains that customers normally visit in sequence.
+
+    The list is split wherever no regular route leads from one touchpoint to the next.
+    """
     taken = {(route.source, route.target) for route in routes if route.kind is not RouteKind.OCCASIONAL}
     chains: list[list[str]] = []
     for point in points:

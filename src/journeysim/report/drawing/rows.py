@@ -228,7 +228,10 @@ class CardRow:
 
 
 def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
-    """Arrange the touchpoints in one row or, if that is too wide, number them and use several rows."""
+    """Arrange the journey diagram's touchpoints in rows that fit the page width.
+
+    Touchpoints are numbered if there are several rows.
+    """
     card_width = _compute_card_width(content.cards)
     whole = _build_row(content.cards, content.routes, card_width)
     if whole.width <= _MAX_SINGLE_ROW_WIDTH:
@@ -268,7 +271,7 @@ def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], ca
 
 
 def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute]) -> CardRow:
-    """Return a copy of the row that includes its routes to and from other rows."""
+    """Return a copy of a diagram row that includes its routes to and from other rows."""
     by_name = {card.name: card for card in cards}
     here = {card.name for card in row.cards}
     links = [

@@ -52,7 +52,7 @@ class StaffingCurves:
     arrivals: Mapping[tuple[str, str], FloatArray]  # all arrivals, shape (half hours,)
 
     def build_carry_over_matrix(self, key: tuple[str, str]) -> FloatArray:
-        """Return weights for how much each half hour's staff serve the arrivals of each half hour.
+        """Return a matrix of how much staff in one half hour serve customers who arrived in another.
 
         The weights convert staff on duty to the effective staff for those arrivals.
 
@@ -95,7 +95,10 @@ def measure_curves(
     """
 
     def build_groups(duty: StaffOnDuty) -> dict[str, Any]:
-        """Convert staff on duty to staff groups in map notation, with ``count`` by day and time."""
+        """Convert numbers of staff on duty to staff group definitions for a journey map.
+
+        Each group has a ``count`` by day and time.
+        """
         groups = {}
         for name, group in group_settings.items():
             # Staff the days around a dated week too, so that they leave no queue for its first morning.
@@ -175,7 +178,9 @@ def smooth(values: FloatArray) -> FloatArray:
 def flag_steps_within_target(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], targets: Sequence[Target]
 ) -> pl.DataFrame:
-    """Return the queueing steps that have a target, flagging those served within the target wait.
+    """Flag the queue visits in which the customer was served within the target wait.
+
+    Only queueing steps that have a target are returned.
 
     ``in_time`` is the flag. ``decided_min``, halfway through the target wait, assigns a step to a half hour.
     """
@@ -218,7 +223,10 @@ def count_by_slot(
 
 
 def _filter_queue_steps(steps: pl.DataFrame, kinds: Sequence[RosterDayKind]) -> pl.DataFrame:
-    """Return the steps that have a queue and fall on an evaluated date, with a ``kind`` column added."""
+    """Return the journey steps that involve a queue on the dates being evaluated.
+
+    A ``kind`` column is added.
+    """
     days = [(day, kind.name) for kind in kinds for day in kind.dates]
     table = pl.DataFrame(days, schema=["date", "kind"], orient="row")
     return steps.filter(pl.col("queue").is_not_null()).join(table, on="date")

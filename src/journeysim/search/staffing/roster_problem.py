@@ -85,7 +85,10 @@ class RosterPlan:
 
     @property
     def broken_rules(self) -> float:
-        """The total staff shortfall over all violated rules, excluding unused contracted hours."""
+        """The total number of staff by which a roster falls short of the staffing rules.
+
+        Unused contracted hours are excluded.
+        """
         return sum(shortfall.missing for shortfall in self.lacks if shortfall.rule != "hours")
 
 
@@ -121,7 +124,7 @@ class RosterProblem:
     keyholder_count: int = 0
 
     def filter_shares(self, shares: Mapping[tuple[str, str], float]) -> dict[tuple[str, str], float]:
-        """Return the target service levels that belong to this problem's touchpoints and day types."""
+        """Return the target service levels for the touchpoints and types of day being planned."""
         return {key: n for key, n in shares.items() if key[0] in self.serving and key[1] in self.slots}
 
     def compute_cost(self, rosters: Mapping[str, Roster]) -> float:
@@ -133,7 +136,10 @@ class RosterProblem:
         return math.fsum(self.cost_per_hour[group] * n for group, n in hours)
 
     def list_shift_slots(self, kind: str, shift: PlannedShift) -> Iterator[tuple[str, int, bool]]:
-        """Yield (day type, slot index, is on duty) for each half hour of a shift, including its break."""
+        """Yield each half hour of a shift and whether the employee is on duty or on a break.
+
+        Each item is (day type, slot index, is on duty).
+        """
         for on, offset_min in ((kind, 0), (self.next_day_kind.get(kind, ""), MINUTES_PER_DAY)):
             for number, slot in enumerate(self.slots.get(on, ())):
                 if shift.start <= slot + offset_min < shift.end:
@@ -145,7 +151,7 @@ class RosterProblem:
         return {kind.name: kind.slots for kind in self.kinds}
 
     def count_on_duty(self, rosters: Mapping[str, Roster]) -> StaffOnDuty:
-        """Return the staff on duty in each half hour, from the given rosters plus the fixed rosters."""
+        """Return the number of staff on duty in each half hour, including staff with fixed shifts."""
         duty: dict[tuple[str, str], IntArray] = {}
         for group in self.cost_per_hour:
             for kind, slots in self.slots.items():
@@ -176,7 +182,7 @@ class Illness:
 
     @property
     def other_days(self) -> list[date]:
-        """The other 6 dates of the week (Monday to Sunday) that contains the sick day."""
+        """The other 6 dates in the week (Monday to Sunday) of an employee's sick day."""
         return [
             day for day in _list_week_dates(self.day - timedelta(days=self.day.weekday())) if day != self.day
         ]
@@ -193,7 +199,7 @@ class Illness:
     def able_to_help(
         self, journey: Journey, workers: Iterable[NamedWorker], before: RosterPlan
     ) -> list[NamedWorker]:
-        """Return the employees who can work on the sick day.
+        """Return the employees who can cover for a colleague on sick leave.
 
         An employee who is off that day is excluded if they already work 5 other days of the week.
         """
@@ -209,7 +215,9 @@ class Illness:
 def list_planning_dates(
     journey: Journey, first: date, closed: Collection[str] = (), absence: Illness | None = None
 ) -> list[date]:
-    """Return the open dates in the week from ``first``, or only the sick day if there is an absence.
+    """Return the dates for which shifts must be planned.
+
+    These are the open dates in the week from ``first``, or only the sick day if there is an absence.
 
     `InputError` is raised if no date is open or the absent employee is not in the map.
     """
@@ -424,7 +432,10 @@ class Staffing:
 
     @property
     def nearly_met(self) -> tuple[tuple[str, str, float], ...]:
-        """The (day type, touchpoint, service level) of targets that are missed but within tolerance."""
+        """The service targets that the proposed shifts miss only within the tolerance.
+
+        Each is given as (day type, touchpoint, service level).
+        """
         return tuple(
             (kind.name, target.touchpoint, proposed.mean)
             for kind, target, _, proposed in self.results()
@@ -446,12 +457,12 @@ class Staffing:
 
     @property
     def by_date(self) -> bool:
-        """Whether the plan is for specific dates rather than for recurring day types."""
+        """Whether shifts are planned for specific dates rather than for recurring types of day."""
         return self.kinds[0].name == self.kinds[0].dates[0].isoformat()
 
     @property
     def keeps_today(self) -> bool:
-        """Whether to keep today's roster, because it meets every target and costs no more.
+        """Whether the current staff roster meets every service target at no more than the proposed cost.
 
         This is always false for a plan by date.
         """
@@ -460,7 +471,10 @@ class Staffing:
 
     @property
     def amounts_per_week(self) -> tuple[float, float]:
-        """The weekly costs of today's roster and the proposed shifts, or hours if there are no costs."""
+        """The weekly costs of the current and proposed staff rosters.
+
+        Hours are given instead if there are no costs.
+        """
         costs = self.cost_per_week(TODAY), self.cost_per_week(SHIFTS_FOUND)
         return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(SHIFTS_FOUND))
 
