@@ -143,7 +143,10 @@ class BranchChooser(Adviser):
         return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
-        """Return whether confidence intervals rule out a fall in service level and share served."""
+        """Return whether an option is shown not to lower the service level or the share of visits served.
+
+        Confidence intervals must rule out a fall in both.
+        """
         return (
             min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))
             > -MIN_SHARE_CHANGE
