@@ -113,7 +113,7 @@ def draw_uniform_pairs(
 def draw_words(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> WordArray:
-    """Return the 4 raw Philox output words of each draw id, shape (4, draws)."""
+    """Return four raw words from the Philox random generator for each draw, shape (4, draws)."""
     out = np.empty((4, low.size), dtype=np.uint32)
     call("fill_words", out, low, high, day, replication, *key, low.size)
     return out
@@ -249,7 +249,7 @@ def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntAr
 
 
 def sample_members(u: FloatArray, segment: IntArray, members: IntArray, begin: IntArray) -> IntArray:
-    """Sample one member uniformly from each given ``segment``, or -1 if the segment is empty.
+    """Sample one person at random from each given customer segment, or -1 if it is empty.
 
     Parameters
     ----------
@@ -297,7 +297,7 @@ def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) ->
 
 
 def sum_steps(totals: TotalsArgs) -> None:
-    """Add the steps of a batch of days to the arrays of totals, in place."""
+    """Add the simulated visit steps of a batch of days to the running totals, in place."""
     is_summed = call("sum_steps", totals)
     assert is_summed, "VisitSum differs between branch/metrics.py and compiled/totals.c"
 

@@ -100,7 +100,7 @@ class CaseTracker:
     def _find_outcomes(
         self, plan: BranchPlan, steps: StepArrays, last: IntArray
     ) -> tuple[IntArray, IntArray]:
-        """Return the outcome that each customer's case would have if it ended with this visit.
+        """Return the outcome that each multi-visit case would have if it ended with the current visit.
 
         The row of the step that decides the outcome is also returned.
         """
@@ -124,7 +124,7 @@ class CaseTracker:
         last: IntArray,
         continues: BoolArray,
     ) -> BoolArray:
-        """Add each visit's touchpoints to the list of those that its case has reached.
+        """Add each visit's touchpoints to the history of the customer's multi-visit case.
 
         The touchpoints reached are returned, and are stored for cases that remain open.
         """

@@ -46,7 +46,7 @@ class PendingContacts:
         self.paths: dict[int, CasePath] = {}  # paths of the open cases in the funnel, by case id
 
     def _compute_due_days(self, day: IntArray, days: IntArray) -> tuple[IntArray, IntArray]:
-        """Return the day numbers on which follow-ups are due, ``days`` after ``day``.
+        """Return the day numbers on which follow-up contacts are due, given their delays.
 
         The size of any gap crossed in the numbering of days is also returned.
         """
@@ -99,7 +99,7 @@ class PendingContacts:
         self._schedule(plan, np.array(contacts, dtype=np.int64), due)
 
     def _schedule(self, plan: BranchPlan, contacts: IntArray, due: IntArray) -> None:
-        """Store each contact under the first open day on or after its due day."""
+        """Store each follow-up contact under the first open day on or after its due day."""
         position = np.searchsorted(self._day_numbers, due)
         by_day = np.argsort(position, kind="stable")[: np.count_nonzero(position < self._day_numbers.size)]
         waiting, day = contacts[:, by_day], self._day_numbers[position[by_day]]
@@ -208,7 +208,7 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Renumber the request types and touchpoints of follow-ups to match another plan.
+    """Renumber the request types and touchpoints of follow-ups to match another journey map.
 
     The indices are converted from plan ``origin`` to ``plan``.
     """

@@ -64,7 +64,7 @@ class CaseTotals:
 
     @property
     def value_days(self) -> float:
-        """Sum over all cases of the outcome value multiplied by the days the case was open.
+        """Sum of the values of customers' case outcomes, each weighted by the days the case took.
 
         Divided by the calendar days, this is the mean value of the open cases (Little's law).
         """
@@ -84,7 +84,7 @@ class CaseTotals:
         return self.cost_micro_days / _MICRO
 
     def iter_metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
-        """Yield the case metrics as (scope, name, metric, value) tuples.
+        """Yield the metrics of multi-visit cases as (scope, name, metric, value) tuples.
 
         A map without outcomes or step costs has no case metrics.
         """
@@ -134,7 +134,7 @@ _NO_CASES = CaseTotals()
 def sum_cases(
     plan: BranchPlan, arrivals: ArrivalArrays, steps: StepArrays, endings: CaseEndings | None
 ) -> CaseTotals:
-    """Sum the outcomes and step costs of a batch of days."""
+    """Sum the outcomes and processing costs of customers' cases over a batch of days."""
     costs = [round(point.cost * _MICRO) for point in plan.touchpoint_plans]
     if endings is None and not any(costs):
         return _NO_CASES

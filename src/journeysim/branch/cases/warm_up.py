@@ -95,7 +95,9 @@ class ShortLog(NamedTuple):
 
 
 def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
-    """Return a `ShortLog` if the arrival log is too short to compare outcomes, otherwise None.
+    """Detect an arrival log that is too short for multi-visit cases to finish.
+
+    The result is a `ShortLog` if outcomes cannot be compared, otherwise None.
 
     Losses occur early in a case and successes late, so a short log favours the faster option.
     """
@@ -147,7 +149,7 @@ def _estimate_geometric_warm_up(journey: Journey) -> int:
 
 
 def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int) -> int:
-    """Return the days from the start of a case until nearly all follow-ups have occurred.
+    """Return the days from a customer's first visit until nearly all follow-ups have occurred.
 
     ``shortfall`` is the share of the follow-ups that can occur later.
     """
@@ -169,7 +171,7 @@ def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int)
 def _compute_transitions(
     journey: Journey, follow_ups: Sequence[FollowUp], segment: str, need: str
 ) -> tuple[FloatArray, FloatArray]:
-    """Return the probabilities that one contact in a case leads to each type of follow-up.
+    """Return the probabilities that one customer contact leads to each type of follow-up.
 
     They cover transitions from the first contact and transitions between follow-ups.
     """

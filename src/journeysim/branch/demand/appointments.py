@@ -176,7 +176,10 @@ def compare_bookings(
 def _count_attended_bookings(
     journey: Journey, days: Collection[date], segment_map: Journey, rule: Appointments | None
 ) -> FloatArray:
-    """Return the expected number of attended appointments for each segment of ``segment_map``."""
+    """Return the expected number of attended appointments for each customer segment.
+
+    The segments are those of ``segment_map``.
+    """
     attended = np.zeros(len(segment_map.segments))
     if rule is None:
         return attended

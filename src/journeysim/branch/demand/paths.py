@@ -56,7 +56,10 @@ def compute_queueing_share(journey: Journey) -> float:
 
 @lru_cache(maxsize=64)
 def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> FloatArray:
-    """Return the probability of reaching any of ``touchpoints``, shape (segments, needs)."""
+    """Return the probability that a visit reaches any of the given touchpoints.
+
+    The shape is (segments, needs).
+    """
     plan = compile_map(key.objects[0])
     segments, needs = plan.need_shares.shape
     targets = _find_touchpoint_indices(plan, touchpoints)

@@ -771,7 +771,7 @@ class BranchDay:
         self.dispatch_held_servers(step.group)
 
     def find_held_server(self, visit: VisitState, group: GroupState) -> StepState | None:
-        """Find a reserved server who can do a customer's back-office work.
+        """Find a server who is reserved for a customer and free to do back-office work.
 
         Return the step that holds the server, or None.
 

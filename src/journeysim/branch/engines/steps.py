@@ -112,7 +112,10 @@ def build_steps_table(
 
 
 def build_case_outcome_column(plan: BranchPlan, outcome: IntArray) -> pl.Series:
-    """Convert case outcome indices to a column of names, with null for `NONE`."""
+    """Convert the indices of customers' case outcomes to a column of names.
+
+    `NONE` becomes null.
+    """
     return _to_categorical((*BUILT_IN_OUTCOMES, *(each.name for each in plan.outcomes)), outcome)
 
 

@@ -61,7 +61,7 @@ class ServerSchedule:
 
     @property
     def is_off_roster(self) -> tuple[bool, ...]:
-        """For each time in the schedule, whether the staff group has finished its last shift."""
+        """Whether the staff group has finished its last shift, at each time in the schedule."""
         last = max((index for index, servers in enumerate(self.rostered) if servers), default=-1)
         return tuple(index > last for index in range(len(self.counts)))
 

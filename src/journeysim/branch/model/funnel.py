@@ -14,7 +14,7 @@ def format_unserved_cause(step_outcome: str) -> str:
 
 
 def format_exit_name(touchpoint: str, cause: str) -> str:
-    """Return the metric label for cases that end at a given touchpoint for a given cause.
+    """Return the metric label for customer journeys that end at a given touchpoint and cause.
 
     These metrics have the scope ``exit``.
     """

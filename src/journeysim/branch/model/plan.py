@@ -324,7 +324,7 @@ def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, 
 
 
 def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
-    """Return the rank in a queue for each touchpoint and customer class."""
+    """Return the queue priority for each touchpoint and customer class."""
 
     def compute_ranks(point: Touchpoint) -> tuple[Rank, ...]:
         return tuple(
@@ -359,7 +359,7 @@ def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
 
 
 def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected: FloatArray) -> int:
-    """Return a queue's mean service time in ticks, weighted by the ``expected`` visits.
+    """Return a queue's mean service time in ticks, weighted by the expected visits.
 
     ``expected`` is indexed by touchpoint and class, and ``uses_queue`` by touchpoint. If no visits are
     expected,

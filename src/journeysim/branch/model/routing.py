@@ -75,7 +75,7 @@ class RouteTable:
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Return the index of the visit state that determines which routing rules apply.
+        """Return the index of the routing situation, based on a visit's failures and total wait.
 
         The state depends on any earlier failure and on the total wait in ticks.
         """

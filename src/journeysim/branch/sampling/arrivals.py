@@ -351,7 +351,7 @@ def find_log_rows(case: IntArray, rows: int) -> IntArray:
 
 
 def count_row_copies(row: IntArray, scale: FloatArray) -> IntArray:
-    """Return the number of customers that each row of an arrival log represents at a given scale.
+    """Return how many customers each row of an arrival log represents when demand is scaled.
 
     Copies are spread evenly over the rows, and a larger scale retains all customers of a smaller one.
     """

@@ -192,7 +192,7 @@ class BranchCustomers:
         return all_arrivals[np.flatnonzero(self.has_customer(all_arrivals.person))]
 
     def has_customer(self, person: IntArray) -> BoolArray:
-        """Return a mask of the person indices that are customers of the branch."""
+        """Return a mask of the given people who are customers of the branch."""
         comes: BoolArray = self.is_customer[person] & (person >= 0)
         return comes
 

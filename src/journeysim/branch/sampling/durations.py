@@ -69,7 +69,7 @@ class DurationTable:
 
     @cached_property
     def arrays(self) -> tuple[StructArray, FloatArray]:
-        """The distributions as C structs, and the array of values that some of them refer to."""
+        """The duration distributions as C structs, together with their array of data values."""
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
@@ -97,7 +97,7 @@ class DurationTable:
             self._fill_row(first + position, part.of, self.add_stream(prefix, f"{suffix}\0{position}"))
 
     def _add_values(self, values: FloatArray) -> int:
-        """Store an array of values and return its offset.
+        """Store a distribution's data values in the table and return their offset.
 
         Distributions with the same shape share their values, which saves processor cache.
         """

@@ -63,7 +63,10 @@ def build_generator(states: int, transitions: Sequence[ChainTransitions]) -> spa
 
 
 def count_series_terms(matrix: sparse.csr_array, minutes: float, deviations: float = 10.0) -> int:
-    """Return the number of matrix-vector products that `evolve` needs."""
+    """Return the number of series terms needed to solve a Markov chain by uniformisation.
+
+    Each term is one matrix-vector product in `evolve`.
+    """
     expected = _find_max_exit_rate(matrix) * minutes
     return int(expected + deviations * (math.sqrt(expected) + 4.0))
 
@@ -533,7 +536,7 @@ def _solve_forward(
 def _solve_backward(
     periods: Sequence[Period], chains: Sequence[QueueChain], initial: Sequence[FloatArray]
 ) -> list[_PeriodSums]:
-    """Return the expected waits and services of the customers who queue, by period of arrival.
+    """Return the expected waiting and service totals of queuing customers, by period of arrival.
 
     Three values for the last customer in the queue are propagated backwards from closing: the expected wait,
     the
@@ -600,7 +603,7 @@ def single_server_day(
 
 
 def _compute_panel_edges(minutes: float, service_mean_min: float) -> FloatArray:
-    """Return the edges of the quadrature panels, in minutes.
+    """Return the edges, in minutes, of the time intervals used for numerical integration.
 
     The kinks caused by a constant service time fall on edges, and the first panels shrink towards 0.
     """

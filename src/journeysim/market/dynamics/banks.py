@@ -339,7 +339,7 @@ class SimulatedBranch:
 
 @dataclass(frozen=True)
 class ScoreSample:
-    """A sample of a bank's simulated visits, with the score and dissatisfaction of each.
+    """A sample of a bank's simulated visits, with each visit's score and the dissatisfaction caused.
 
     The visits are sorted by segment and then by score.
     """

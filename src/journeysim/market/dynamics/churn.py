@@ -304,7 +304,7 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """Scale the hazard of each churn reason to match the share of churn caused by service.
+    """Scale the hazard of each churn reason so that poor service causes the target share of churn.
 
     The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 

@@ -49,7 +49,10 @@ def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
 
 @dataclass(frozen=True)
 class CustomerFlows:
-    """The sampled or expected customer moves of one month, by cohort and segment of origin."""
+    """One month's movements of customers between banks, by cohort and segment of origin.
+
+    The movements are either sampled or expected.
+    """
 
     before: FloatArray  # shape (cohorts, segments), customers before the moves
     by_reason: FloatArray  # shape (cohorts, segments, reasons), our lost customers by `ALL_REASONS`

@@ -49,7 +49,9 @@ class BranchDemand:
 
     @property
     def changed_visits(self) -> dict[int, ExpectedVisits]:
-        """Expected visits per month before any rescheduling, or empty if demand is unchanged.
+        """Expected visits per month under a what-if option that changes demand.
+
+        The visits are counted before any rescheduling. The result is empty if demand is unchanged.
 
         See `is_unchanged`.
         """
@@ -57,7 +59,10 @@ class BranchDemand:
 
     @property
     def visits_by_month(self) -> dict[int, ExpectedVisits]:
-        """Expected visits per month before any rescheduling, computed even if demand is unchanged."""
+        """Expected visits per month, before any visits are rescheduled around closures.
+
+        They are computed even if demand is unchanged.
+        """
         return self._monthly_visits[0]
 
     @property

@@ -197,7 +197,10 @@ def generate_block_network(
 
 
 def _check_arguments(people: int, ties: int, **shares: float) -> None:
-    """Raise ValueError if the size, the number of ties or a share is invalid for a network generator."""
+    """Raise ValueError if the arguments of a social network generator are invalid.
+
+    The size, the number of ties and the shares are checked.
+    """
     check_network_size(people)
     if ties < 2 or ties % 2:
         raise ValueError(f"an even number of ties is required, not {ties}")

@@ -279,7 +279,7 @@ def resolve_behaviour(
 
 
 def _mark_known_parameters(document: Document, source: BehaviourSource, patches: Iterable[Patch]) -> Document:
-    """Mark the parameters that the user has set as known, so that they are not sampled.
+    """Mark the behaviour parameters that the user has set as certain, so they are not sampled.
 
     The uncertain parameters concerned are listed under ``known`` in the returned behaviour.
     """
@@ -380,7 +380,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
-    """Return the paths of the newer behaviour parameters that the user has set explicitly.
+    """Return the key paths of recently added behaviour parameters that the user has set.
 
     The parameters are the `ADDED_EFFECTS`. A value taken from the other preset also counts as set.
     """

@@ -186,7 +186,10 @@ def extrapolate_rates(option: FloatArray, baseline: FloatArray, in_force: FloatA
 
 
 def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: FloatArray) -> FloatArray:
-    """Extrapolate monthly amounts like `extrapolate_rates`, but allow negative results."""
+    """Extrapolate monthly amounts beyond the simulated months, allowing negative results.
+
+    The method is otherwise that of `extrapolate_rates`.
+    """
     simulated = len(option)
     recent, later = in_force[max(simulated - RECENT_MONTHS, 0) : simulated].mean(), in_force[simulated:]
     difference = (option - baseline)[-RECENT_MONTHS:].mean(axis=0)

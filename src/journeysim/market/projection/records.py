@@ -81,7 +81,7 @@ class MonthRecord:
         stories: VisitStories,
         exposures: CombinedExposures,
     ) -> MonthRecord:
-        """Start a month's record with its visits, complaints and stories, before any customer churns."""
+        """Start a month's record with the visits, complaints and word of mouth before any churn."""
         # Tables list the churn reasons in order of first appearance, so fix that order here.
         record = cls({("reason", reason, "lost"): 0.0 for reason in ALL_REASONS})
         state, market = option.state, option.market

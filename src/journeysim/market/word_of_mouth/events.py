@@ -78,7 +78,10 @@ def advance_events(
 
 
 def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
-    """Draw one uniform random number per person for an event, the same in every month."""
+    """Draw one uniform random number per person for a publicity event.
+
+    The numbers are the same in every month.
+    """
     return month.luck.uniforms(stream, DrawId.of(person, event.tag, np.zeros_like(person)))
 
 
