@@ -69,12 +69,12 @@ class Lesson:
 
     @property
     def today(self) -> Option:
-        """The option for today's branch, shown on the left."""
+        """The unchanged branch, which a training lesson shows on the left of the page."""
         return self.day.options[0]
 
     @property
     def changed(self) -> Option:
-        """The option for the changed branch, shown on the right."""
+        """The changed branch, which a training lesson shows on the right of the page."""
         return self.day.options[1]
 
     @property
@@ -218,7 +218,9 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
 
 
 def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[str, Any]]) -> Scenario:
-    """Return the lesson's scenario with new options, each a named set of changes to today's branch.
+    """Return a training lesson's scenario with a new set of what-if options.
+
+    Each option is a named set of changes to today's branch.
 
     The scenario simulates the lesson's market if it has one, and a single day otherwise.
     """
@@ -229,7 +231,7 @@ def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[st
 
 
 def build_year_scenario(lesson: Lesson, behaviour: str) -> Scenario:
-    """Return the lesson's one-year scenario with a different behaviour preset or file."""
+    """Return a training lesson's one-year scenario with other customer behaviour parameters."""
     year = _to_scenario_document(lesson.document, in_market=True)
     return scenario_from_document(replace(year, data={**year.data, "behaviour": behaviour}))
 
@@ -318,7 +320,7 @@ def _check_metric_names(document: Document) -> Iterator[Problem]:
 
 
 def _check_next_lesson(document: Document) -> Iterator[Problem]:
-    """Yield a problem if the lesson named by ``then`` is not in the same folder."""
+    """Yield a problem if the next training lesson (``then``) is not in the same folder."""
     then = document.data.get("then")
     if isinstance(then, str) and document.folder is not None:
         siblings = sorted({_strip_language_suffix(path) for path in document.folder.glob("*.yaml")})
@@ -339,7 +341,7 @@ def has_same_structure(today: Journey, changed: Journey) -> bool:
 
 
 def _check_against_map(document: Document, file: LessonFile, day: Scenario) -> Iterator[Problem]:
-    """Yield a problem for each unknown touchpoint, and for a playback that starts outside opening hours."""
+    """Check a training lesson's touchpoint names and playback start time against its journey map."""
     option = day.options[0]
     for name in file.fault:
         if name not in option.journey.touchpoints:

@@ -78,17 +78,23 @@ class LunchPlanResults:
 
     @cached_property
     def best_plan(self) -> int:
-        """The index of the plan with the lowest abandonment on the selection days."""
+        """The index of the lunch break schedule under which the fewest customers abandon the queue.
+
+        Only the selection days count, not the held-out days.
+        """
         return int(self.abandonments[:, :_SELECTION_DAYS].mean(axis=1).argmin())
 
     def is_clearly_worse(self, plan: int, other: int) -> bool:
-        """Return whether ``plan`` has clearly higher abandonment than ``other`` on the held-out days."""
+        """Return whether clearly more customers abandon the queue under one lunch plan than another.
+
+        ``plan`` is compared with ``other`` on the held-out days.
+        """
         tested = self.abandonments[:, _SELECTION_DAYS:].astype(np.float64)
         least = _MIN_RELATIVE_DIFFERENCE * float(tested[other].mean())
         return paired_difference(tested[plan], tested[other]).low > least
 
     def select_typical_days(self, count: int, worse: int | None = None) -> list[int]:
-        """Return the indices of the ``count`` days whose abandonment is closest to the mean.
+        """Return the indices of the simulated days on which queue abandonment is closest to average.
 
         Parameters
         ----------
@@ -158,7 +164,10 @@ def find_contrasting_days(
 
 
 def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> list[Journey]:
-    """Return the maps with more arrivals early in the lunch period and fewer late, by ``shift``."""
+    """Return copies of journey maps with some lunchtime arrivals moved earlier.
+
+    ``shift`` sets how much arrivals rise early in the lunch period and fall late in it.
+    """
     journey = journeys[0]
     steps = journey.per_hour_on(day.date)
     minutes = sorted({minute for minute, _rate in steps} | {LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN})
@@ -185,7 +194,7 @@ def _find_abandoned_visits(batch: SimulatedDays, lines: Sequence[int]) -> BoolAr
 
 
 def _build_crowds(batch: SimulatedDays, abandoned: BoolArray, lines: Sequence[int]) -> Iterator[LunchCrowd]:
-    """Yield the lunchtime customers of each day in a batch."""
+    """Yield the customers who queue at lunchtime on each simulated day."""
     steps, came = batch.steps, batch.arrivals.tick
     patience = np.full(came.size, -1, dtype=np.int64)
     in_line = np.isin(steps.queue, lines)
@@ -254,7 +263,7 @@ class LunchGame:
 
     @property
     def journeys(self) -> list[Journey]:
-        """The map for each lunch plan."""
+        """The journey map for each possible schedule of staff lunch breaks."""
         return [option.journey for option in self._options.options]
 
     def build_game_data(
@@ -311,7 +320,10 @@ class LunchGame:
     def _build_day_data(
         self, kind: LunchPlanResults, places: Sequence[int], pack: Callable[[Sequence[PlaybackDay]], int]
     ) -> dict[str, Any]:
-        """Return the page data for one demand profile, with one simulated day per round."""
+        """Return the lunch game's page data for one pattern of customer arrivals.
+
+        Each round of the game has one simulated day.
+        """
         behaviour, date = self._lesson.today.behaviour, kind.days[0].date
         per_hour = kind.journeys[0].per_hour_on(date)
         return {
@@ -381,7 +393,10 @@ class LunchGame:
 
 
 class _LunchStaff(NamedTuple):
-    """A staff group, the number who take a lunch break, and the group's roster without breaks."""
+    """The staff group whose lunch breaks the player schedules in the training game.
+
+    It holds the number of staff who take a break and the group's roster without breaks.
+    """
 
     group: str
     people: int
@@ -408,7 +423,10 @@ def _to_roster_steps(counts: Mapping[str, int]) -> StepFunction:
 
 
 def _choose_lunch_staff(option: Option) -> _LunchStaff:
-    """Return the largest staff group that suits the game, not counting lunchtime relief staff."""
+    """Choose the staff group whose lunch breaks the player schedules in the training game.
+
+    This is the largest suitable group, not counting lunchtime relief staff.
+    """
     journey, day = option.journey, option.days[0]
     hours = journey.hours_on(day.date)
     if hours is None or not any(

@@ -92,7 +92,7 @@ def simulate_aftermath(
 
 
 def _make_newcomer_state(people: int) -> State:
-    """Return the market state of first-time customers with no history."""
+    """Return the initial simulation state for first-time customers with no history at the bank."""
     numbers, scores = np.zeros((6, people), dtype=np.int64), np.zeros((2, people))
     return State(
         segment=numbers[0],
@@ -135,7 +135,7 @@ people told about a bad visit, and the complaints of each kind.
 
 @dataclass(frozen=True)
 class PlaybackDay:
-    """A simulated day with the scores of its visits."""
+    """A simulated day to animate on the trainer's page, with a score for each customer visit."""
 
     simulated: SimulatedDays  # the engine's output for this one day
     # visit scores; a customer whose complaint is answered at once counts as satisfied
@@ -152,7 +152,7 @@ class PlaybackDay:
 
     @cached_property
     def pile(self) -> IntArray:
-        """The result category (`Pile`) of each visit, shape (visits,).
+        """The category (`Pile`) that describes how each visit ended, shape (visits,).
 
         The visit's outcome determines the category first, and then its score.
         """
@@ -170,7 +170,7 @@ class PlaybackDay:
         return self.aftermath.bad_story_recipients > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
 
     def compute_metrics(self, until_min: float | None = None) -> Mapping[str, float]:
-        """Return the day's `DAY_METRICS` by name.
+        """Return the summary metrics of a simulated day (`DAY_METRICS`), keyed by name.
 
         Parameters
         ----------
@@ -236,7 +236,7 @@ DAYS_PER_WEEK = 7
 
 @dataclass(frozen=True)
 class PlaybackContact:
-    """One contact between the customer and the bank within a case."""
+    """One contact between a customer and the bank during a process such as a loan application."""
 
     day: date  # date of the contact
     touchpoints: tuple[str, ...]  # in order; back-office touchpoints only if there are no others
@@ -245,18 +245,21 @@ class PlaybackContact:
 
 @dataclass(frozen=True)
 class PlaybackCase:
-    """A resolved case, as a sequence of contacts."""
+    """A completed customer case, such as a loan application, as a sequence of contacts."""
 
     contacts: tuple[PlaybackContact, ...]  # in order
 
     def compute_metrics(self) -> Mapping[str, float]:
-        """Return the case's `CASE_METRICS` by name."""
+        """Return the summary metrics of one customer's multi-visit case, keyed by name.
+
+        `CASE_METRICS` lists the metrics.
+        """
         weeks = (self.contacts[-1].day - self.contacts[0].day).days / DAYS_PER_WEEK
         faults = [sum(contact.fault == party for contact in self.contacts) for party in FAULT_PARTIES]
         return dict(zip(CASE_METRICS, (len(self.contacts), weeks, *faults), strict=True))
 
     def with_names(self, names: Mapping[str, str]) -> PlaybackCase:
-        """Return the case with some touchpoints renamed for display."""
+        """Return a copy of a customer's multi-visit case with touchpoints renamed for display."""
         return PlaybackCase(
             tuple(
                 replace(contact, touchpoints=tuple(names.get(name, name) for name in contact.touchpoints))
@@ -268,7 +271,9 @@ class PlaybackCase:
 def simulate_resolved_cases(
     journey: Journey, days: Sequence[OpenDay], seed: int, fault: Mapping[str, str]
 ) -> Iterator[tuple[int, PlaybackCase]]:
-    """Simulate some days and yield each case with its number as soon as the case is resolved.
+    """Simulate several days and yield each multi-visit customer case as soon as it is resolved.
+
+    Each case is yielded with its number.
 
     No case starts before the first day. With the same seed, a case has the same number and the same customer,
     whatever else differs.
@@ -294,7 +299,7 @@ def simulate_resolved_cases(
 def _build_contacts(
     batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]
 ) -> Iterator[PlaybackContact]:
-    """Yield one contact for each visit in a batch."""
+    """Convert simulated visits to records of customer contact for the trainer's page."""
     steps, names = batch.steps, batch.plan.touchpoints
     first = np.flatnonzero(steps.step == 1)
     for start, end, day in zip(first, np.append(first[1:], steps.step.size), batch.arrivals.day, strict=True):
@@ -325,7 +330,9 @@ def pack_days(days: Sequence[PlaybackDay]) -> bytes:
 
 
 def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
-    """Return the columns of a day's ``visits``, ``steps`` and ``changes`` tables.
+    """Return a simulated day's data as table columns for the animation on the trainer's page.
+
+    The tables are ``visits``, ``steps`` and ``changes``.
 
     - Visits: ``came`` is the seconds since the previous arrival (since midnight for the first), and ``kind``
       is the index of the segment and need.
@@ -383,7 +390,10 @@ def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
 
 
 def _to_seconds(ticks: IntArray) -> IntArray:
-    """Round ticks to whole seconds; rounding before subtracting keeps services from overlapping."""
+    """Round simulation clock ticks to whole seconds.
+
+    Rounding before subtracting keeps services from overlapping.
+    """
     seconds: IntArray = np.rint(ticks * (60 / TICKS_PER_MINUTE)).astype(np.int64)
     return seconds
 
@@ -394,7 +404,7 @@ _SHORT_WAIT_RANGE_MIN = (1, 5)
 
 @dataclass(frozen=True)
 class FollowedCustomer:
-    """A customer whom the page follows through both branches."""
+    """A customer whom the trainer's page highlights in both the current and the changed branch."""
 
     name: str  # an invented name for the simulated customer
     visits: tuple[int, int]  # index of the visit in each branch
@@ -468,7 +478,10 @@ def _find_machine_visits(day: PlaybackDay) -> BoolArray:
 
 
 def _find_short_waits(day: PlaybackDay) -> BoolArray:
-    """Return whether each visitor's total wait is within `_SHORT_WAIT_RANGE_MIN`, shape (visits,)."""
+    """Return whether each visitor waited only a short time, shape (visits,).
+
+    A short total wait is one within `_SHORT_WAIT_RANGE_MIN`.
+    """
     steps = day.simulated.steps
     wait = np.bincount(steps.visit, steps.compute_waits(), minlength=day.pile.size)
     return (wait >= to_ticks(_SHORT_WAIT_RANGE_MIN[0])) & (wait <= to_ticks(_SHORT_WAIT_RANGE_MIN[1]))

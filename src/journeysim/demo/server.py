@@ -58,7 +58,10 @@ class PageServer(ThreadingHTTPServer):
         super().__init__((LOOPBACK, port), _PageRequestHandler)
 
     def set_complete_page(self, page: str) -> None:
-        """Replace the first-lesson-only page with the complete page, and answer waiting requests."""
+        """Start serving the complete trainer's page once all its lessons have been simulated.
+
+        It replaces the page with only the first lesson, and waiting requests are answered.
+        """
         self.page = page.encode()
         self.is_complete.set()
 
@@ -81,7 +84,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
     server_version, sys_version = "journeysim", ""
 
     def do_GET(self) -> None:
-        """Respond with the page or with the yearly result of a lunch plan."""
+        """Serve the trainer's page, or the simulated one-year result of a lunch break schedule."""
         if not self._is_same_origin():
             self._respond(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), "text/plain; charset=utf-8")
         elif self.path == "/":

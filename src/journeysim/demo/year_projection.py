@@ -49,7 +49,7 @@ Interval = tuple[float, float, float]
 
 @dataclass(frozen=True)
 class YearProjection:
-    """The results of both branches after a year, averaged over the replications of a lesson's market.
+    """The average results of the current and the changed branch after one simulated year.
 
     In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
     on the left. The difference is then the effect of the stories alone.
@@ -67,7 +67,10 @@ class YearProjection:
     reasons: Mapping[str, float] = field(default_factory=dict)
 
     def evaluate_placeholder(self, placeholder: str) -> float | None:
-        """Return the value of a placeholder, or None if the difference is not significant."""
+        """Return the simulated one-year figure for a placeholder in a training lesson's text.
+
+        The result is None if the difference between the branches is not significant.
+        """
         kind, name = placeholder.split(":")
         if kind == "of_100":
             return self.reasons[name]
@@ -78,7 +81,9 @@ class YearProjection:
 
 
 def fill_year_placeholders(text: str, years: Sequence[YearProjection]) -> str | None:
-    """Fill in the placeholders of a lesson's year text, with a range if two behaviours disagree.
+    """Insert the simulated one-year figures into a training lesson's text.
+
+    A range is shown if two sets of behaviour parameters disagree.
 
     A range is written as in ``590–1,200``.
 
@@ -105,7 +110,9 @@ def are_noticeably_different(numbers: Sequence[float]) -> bool:
 def find_nearest_guess(
     guesses: Sequence[int], years: Sequence[YearProjection], reason: str | None = None
 ) -> int:
-    """Return the number (from 1) of the guess closest to the simulated result, or 0 if there is none.
+    """Return the position of the multiple-choice answer closest to the simulated result.
+
+    Positions start at 1. The result is 0 if there is no such answer.
 
     Parameters
     ----------
@@ -184,7 +191,10 @@ def _load_or_simulate_year(
 
 
 def count_initial_customers(lesson: Lesson) -> int:
-    """Return the bank's number of customers at the start of a lesson's year, or 0 without a market."""
+    """Return the bank's number of customers at the start of a training lesson's simulated year.
+
+    The result is 0 for a lesson without a market.
+    """
     market = lesson.year.baseline_option.market if lesson.year is not None else None
     return 0 if market is None else sum(branch.customers for branch in market.banks[0].branches)
 

@@ -98,7 +98,10 @@ def build_journey(document: Document, problems: Iterable[Problem] = ()) -> Journ
 
 
 def _load_patched(journey: Journey, patches: Mapping[str, Any], remove: Iterable[str]) -> Journey:
-    """Apply patches to a map and validate the result, as the implementation of `Journey.patched`."""
+    """Apply changes to a journey map and validate the result.
+
+    This implements `Journey.patched`.
+    """
     changes = [Patch(path, value) for path, value in patches.items()]
     changes += [Patch(path, REMOVE) for path in remove]
     return build_journey(patch_map(journey.document, sort_roster_removals_first(changes)))

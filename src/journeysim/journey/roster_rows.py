@@ -22,7 +22,10 @@ class TeamAssignment:
 
 
 def find_groups_sharing_roster(journey: Journey, roster: RosterFile) -> tuple[str, dict[str, RosterFile]]:
-    """Return the name of a roster's staff group, and the rosters of all groups that use the same sheet."""
+    """Find the staff groups that read their rosters from the same spreadsheet.
+
+    Returns the name of the given roster's group, and the rosters of all groups that use its sheet.
+    """
     rosters = {
         name: group.count for name, group in journey.staff.items() if isinstance(group.count, RosterFile)
     }

@@ -22,14 +22,17 @@ _MAX_DAY_SETS = 12
 
 @dataclass(frozen=True)
 class ChangedDays:
-    """The simulated days on which an option changes hours, arrivals or rosters, or is in effect."""
+    """The simulated days on which a what-if option differs from the baseline.
+
+    On these days it changes hours, arrivals or rosters, or is in effect.
+    """
 
     name: str  # in the map's notation, such as ``1st``, ``fri`` or ``2027-03-04..2027-04-02``
     dates: frozenset[date]
 
 
 def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
-    """Return the changed days by option name, for the options that change some days only."""
+    """Return the dates affected by each what-if option that applies only on some days."""
     baseline = scenario.baseline_option
     known: dict[frozenset[date], ChangedDays] = {}
     by_option = {}
@@ -48,7 +51,10 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
 
 
 def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
-    """Return, for each date, the labels of the groups of changed days that include that date."""
+    """Map each date to the labels of the sets of dates that contain it.
+
+    Each set holds the days that an option changes.
+    """
     names: dict[date, tuple[str, ...]] = {}
     for days in dict.fromkeys(changed.values()):
         for day in days.dates:

@@ -149,7 +149,9 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
 
 
 def get_results_version() -> int:
-    """Return the version number of the simulation results that this process produces (`RESULTS`).
+    """Return the version number that identifies which simulation results this code produces.
+
+    This is the constant `RESULTS`.
 
     The process can be a cluster worker.
     """
@@ -157,7 +159,10 @@ def get_results_version() -> int:
 
 
 def _connect_client(address: str) -> Client:
-    """Connect a Dask client in a separate thread, since it hangs if another service has the port."""
+    """Connect a Dask client in a separate thread, in case the connection attempt hangs.
+
+    It hangs if another service has the port.
+    """
     if not _ADDRESS.fullmatch(address):
         raise _make_cluster_error(
             "the address of a Dask scheduler is required", address, "such as tcp://HOST:8786"

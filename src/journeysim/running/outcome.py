@@ -65,7 +65,10 @@ def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
 
 
 def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
-    """Yield (branch name, date, map in effect) for each open day of each of our branches."""
+    """Yield the journey map in effect at each of our bank's branches on each open day.
+
+    Items are (branch name, date, map).
+    """
     if option.market is None:
         yield from ((None, day.date, option.journey) for day in option.days)
         return
@@ -114,7 +117,9 @@ class RunData:
 
     @property
     def samples(self) -> pl.DataFrame:
-        """The sample values from which confidence intervals are computed, laid out like ``metrics``.
+        """The observations from which the confidence interval of each metric is computed.
+
+        The table is laid out like ``metrics``.
 
         Normally these are the values of the replications. For recorded days they are jackknife pseudo-values,
         with each group of days in place of a replication. The means are the same either way.
@@ -123,7 +128,7 @@ class RunData:
 
     @property
     def recorded_days(self) -> int:
-        """The number of recorded days from which the confidence intervals are computed.
+        """The number of replayed historical days on which the confidence intervals are based.
 
         It is 0 if the intervals are computed from replications.
         """
@@ -148,7 +153,7 @@ class RunData:
 
     @property
     def has_own_rules(self) -> bool:
-        """Whether the run used custom rules."""
+        """Whether the run used user-written Python rules in place of built-in ones."""
         return self._has_custom_rules
 
     @cached_property
@@ -188,7 +193,10 @@ class RunData:
         return self._add_node_ids(cast_names_to_text(self._steps()).lazy()).collect()
 
     def _add_node_ids(self, steps: pl.LazyFrame) -> pl.LazyFrame:
-        """Add the column ``node_id`` to steps or visits if the market has a user-supplied network."""
+        """Add each customer's social network node (``node_id``) to a table of steps or visits.
+
+        This applies only if the market has a user-supplied network.
+        """
         market = self.scenario.baseline_option.market
         if market is None or not isinstance(market.network, Network):
             return steps
@@ -308,7 +316,7 @@ def _sort_by_option(frame: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
 
 
 def get_run_header(run: RunData) -> RunHeader:
-    """Return a run's header, from its folder if it has one."""
+    """Return the metadata that identifies a run, read from the run's folder if it was saved."""
     header = None if run.folder is None else RunFolder(run.folder).read_header()
     if header is not None:
         return header

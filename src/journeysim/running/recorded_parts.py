@@ -56,7 +56,10 @@ def tag_leave_one_out_metrics(metrics: Iterable[Iterable[Metric]]) -> Iterator[M
 
 
 def is_leave_one_out_row() -> pl.Expr:
-    """Return a polars expression that selects the rows tagged by `tag_leave_one_out_metrics`."""
+    """Return a polars expression that selects the leave-one-out rows of a metrics table.
+
+    `tag_leave_one_out_metrics` tags these rows.
+    """
     return pl.col("month") < 0
 
 

@@ -25,7 +25,7 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class MetricPrecision:
-    """The confidence interval half-width of a metric, in the option where it is widest."""
+    """The widest confidence interval half-width of a metric across all what-if options."""
 
     metric: str  # the metric's name
     asked: float  # the target half-width
@@ -36,11 +36,11 @@ class MetricPrecision:
 
     @property
     def reached(self) -> bool:
-        """Whether the half-width of every option meets the target."""
+        """Whether a metric's confidence interval is narrow enough in every what-if option."""
         return self.half_width <= self.asked
 
     def text(self) -> str:
-        """Return the metric's half-width and its target as text."""
+        """Return a metric's confidence interval half-width and the target half-width as text."""
         if math.isinf(self.half_width):
             return _("{metric} has no value in {option}").format(metric=self.metric, option=self.option)
         return _("{metric} ±{half_width} (target {asked})").format(
@@ -62,7 +62,10 @@ class StopResult:
     precisions: tuple[MetricPrecision, ...]  # for every metric of the rule, at that number of replications
 
     def lines(self) -> list[str]:
-        """Return lines on where and why the run stopped, followed by notes on missing values."""
+        """Return lines of text that say after how many replications a run stopped, and why.
+
+        Notes on missing values follow.
+        """
         wide = [precision for precision in self.precisions if not precision.reached]
         count = translate_plural("{n} replication", "{n} replications", self.replications)
         count = count.format(n=self.replications)
@@ -100,7 +103,7 @@ class StopResult:
         ]
 
     def document(self) -> dict[str, Any]:
-        """Return the ``stop`` entry of the JSON document."""
+        """Return the details of why a run stopped, as the ``stop`` entry of the JSON output."""
         return {
             "replications": self.replications,
             "reason": self.reason,
@@ -151,7 +154,9 @@ class StopRuleMonitor:
         self.goal = self.requested if self.rule is None else self.rule.next_look(0)
 
     def record_chunks(self, chunks: Iterable[Chunk], metrics: pl.DataFrame) -> None:
-        """Record finished chunks, in any order, and evaluate the stop rule whenever a check is due.
+        """Record finished batches of replications and check whether enough have been run.
+
+        Batches may arrive in any order. The stop rule is evaluated whenever a check is due.
 
         Parameters
         ----------
@@ -174,7 +179,7 @@ class StopRuleMonitor:
             self._evaluate_rule()
 
     def get_stop_result(self, complete: int) -> StopResult | None:
-        """Return the stop result after ``complete`` replications, or None without a stop rule."""
+        """Return why the run stopped adding replications, or None if it has no stopping rule."""
         if self.rule is None or self.stop is not None:
             return self.stop
         return StopResult(complete, "time", self._compute_precisions(complete))
@@ -198,7 +203,10 @@ class StopRuleMonitor:
         self.stop = StopResult(self.goal, reason, precisions)
 
     def _compute_jackknife_values(self) -> dict[tuple[str, str], FloatArray]:
-        """Return centred jackknife pseudo-values by option and metric; empty without recorded days."""
+        """Return the centred jackknife pseudo-values for each what-if option and metric.
+
+        The result is empty if the run does not replay recorded days.
+        """
         if not self._leave_one_out:
             return {}
         without = pl.concat(self._leave_one_out)

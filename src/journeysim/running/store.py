@@ -86,7 +86,7 @@ class Chunk:
 
     @property
     def replications(self) -> range:
-        """The numbers of the replications in the chunk."""
+        """The indices of the replications in this batch."""
         return range(self.first, self.first + self.count)
 
     @property
@@ -302,7 +302,9 @@ class RunFolder:
         write_parquet(self.chunks / f"metrics-{chunk.label}.parquet", metrics)
 
     def drop_damaged(self, *, steps: bool) -> list[str]:
-        """Delete unreadable tables and chunks so that they are rebuilt, and return a note per chunk.
+        """Delete a saved run's unreadable result files so that they are rebuilt.
+
+        Returns a note for each deleted batch of replications.
 
         Parameters
         ----------
@@ -330,19 +332,19 @@ class RunFolder:
         return notes
 
     def committed(self) -> list[Chunk]:
-        """Return the committed chunks, sorted by task and replication."""
+        """Return the saved batches of replications, sorted by task and replication."""
         return sorted(self._list_chunks("metrics"))
 
     def has_steps(self) -> bool:
-        """Return whether the folder contains any files of recorded steps."""
+        """Return whether the run's folder contains an event log of customers' service steps."""
         return bool(self._list_chunks("steps"))
 
     def next_task(self) -> int:
-        """Return the next unused task number, for extra tasks that need their own file names."""
+        """Return the next unused index for naming the result files of an additional simulation task."""
         return max((chunk.task for chunk in self.committed()), default=-1) + 1
 
     def drop_uncommitted(self) -> None:
-        """Delete the step files of batches that were interrupted before their metrics were saved."""
+        """Delete the event logs of replications that were interrupted before their metrics were saved."""
         done = set(self._list_chunks("metrics"))
         for chunk in self._list_chunks("steps"):
             if chunk not in done:
@@ -350,15 +352,24 @@ class RunFolder:
                     delete_file(self.chunks / f"steps-{chunk.label}.parquet")
 
     def read_metrics(self, replications: int) -> pl.DataFrame:
-        """Read the metrics of the first ``replications`` replications, by option and replication."""
+        """Read the saved metrics for a given number of replications.
+
+        The first replications are read, sorted by option and replication.
+        """
         return self._read_chunks("metrics", replications)
 
     def read_steps(self, replications: int) -> pl.DataFrame:
-        """Read the steps of the first ``replications`` replications, by option and replication."""
+        """Read the saved event log for a given number of replications.
+
+        The first replications are read, sorted by option and replication.
+        """
         return self._read_chunks("steps", replications)
 
     def steps_files(self) -> list[Path]:
-        """Return the paths of the step files of all committed chunks, which do not overlap."""
+        """Return the paths of the event log files of all saved batches of replications.
+
+        The batches do not overlap.
+        """
         return [self.chunks / f"steps-{chunk.label}.parquet" for chunk in self.committed()]
 
     def metrics_files(self) -> list[Path]:
@@ -366,7 +377,7 @@ class RunFolder:
         return [self.chunks / f"metrics-{chunk.label}.parquet" for chunk in self.committed()]
 
     def write_table(self, name: str, frame: pl.DataFrame) -> None:
-        """Write a table derived from the chunks to the ``tables`` folder as Parquet."""
+        """Write a table of derived results to the run's ``tables`` folder as Parquet."""
         write_parquet(self.tables / f"{name}.parquet", frame)
 
     def write_result(self, document: dict[str, Any]) -> None:
@@ -412,7 +423,7 @@ class RunFolder:
 
 
 def read_chunk(path: Path) -> pl.DataFrame:
-    """Read the metrics or the steps of a chunk from a Parquet file.
+    """Read the metrics or the event log of a batch of replications from a Parquet file.
 
     Raises
     ------
@@ -618,7 +629,10 @@ def _initialise_folder(folder: RunFolder, header: RunHeader, scenario: Scenario)
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
-    """Reopen a finished run if the scenario asks for more replications or different contrasts."""
+    """Reopen a finished run if the scenario asks for more replications or other comparisons.
+
+    The comparisons are the scenario's contrasts.
+    """
     document = _read_saved_scenario(folder)
     have = 0 if document is None else document.data.get("replications", 0)
     contrasts = scenario.resolved.get("contrasts")

@@ -55,12 +55,12 @@ class VariantIndex:
 
 
 def has_variants(folder: Path) -> bool:
-    """Return whether a path is the folder of a run with variants."""
+    """Return whether a folder holds a run that compares several sets of assumptions (variants)."""
     return (folder / _INDEX_FILE).is_file()
 
 
 def read_variant_index(folder: Path) -> VariantIndex | None:
-    """Return the index of a saved run with variants; None for any other path.
+    """Read the list of model variants in a saved run, or return None if there is no such list.
 
     Raises
     ------
@@ -85,7 +85,7 @@ def read_variant_index(folder: Path) -> VariantIndex | None:
 
 
 def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
-    """Return the run folder of each variant, by name.
+    """Return the results folder of each model variant in a saved run, keyed by variant name.
 
     Raises
     ------
@@ -103,7 +103,7 @@ def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
 
 @dataclass(frozen=True)
 class VariantFolder:
-    """The locked folder of a run with variants."""
+    """The locked folder of a run that compares several sets of assumptions (variants)."""
 
     path: Path
     index: VariantIndex
@@ -112,7 +112,7 @@ class VariantFolder:
     def write_result(
         self, document: dict[str, Any], tables: Mapping[str, pl.DataFrame], replications: int
     ) -> None:
-        """Write the joint tables and result document, unless the folder already holds a larger run."""
+        """Save the combined results of all model variants, unless a larger run is already saved."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
             write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))
@@ -125,7 +125,9 @@ class VariantFolder:
 def open_variant_folder(
     out: Path, scenario: Scenario, extra_files: Mapping[str, bytes], *, resume: bool
 ) -> Iterator[VariantFolder]:
-    """Open and lock the folder of a scenario with variants, a new one if necessary.
+    """Open and lock the results folder of a scenario with several model variants.
+
+    The folder is created if necessary.
 
     Parameters
     ----------

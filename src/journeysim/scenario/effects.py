@@ -67,17 +67,26 @@ class OptionEffect:
 
     @property
     def is_inert(self) -> bool:
-        """Whether the option has no effect on the simulation, apart from the costs entered for it."""
+        """Whether a what-if option changes nothing in the simulation except costs.
+
+        These are the costs entered for the option.
+        """
         return not self.effective
 
     @property
     def reason(self) -> str:
-        """A clause that explains why the option has no effect, to be passed to `translate_lazy`."""
+        """Translatable text that explains why a what-if option has no effect.
+
+        It is a clause to be passed to `translate_lazy`.
+        """
         return self.inert[0].reason if self.inert else lazy_format("it is identical to the baseline")
 
     @property
     def hint(self) -> str:
-        """A hint on how to fix an option that has no effect, to be passed to `translate_lazy`."""
+        """Translatable advice on how to fix a what-if option that has no effect.
+
+        It is to be passed to `translate_lazy`.
+        """
         return self.inert[0].hint if self.inert else lazy_format("list the option's changes under set")
 
 
@@ -297,7 +306,7 @@ def _choose_hint(effect: OptionEffect, patches: Sequence[Patch]) -> str:
 
 
 def _warn_of_inert_interventions(scenario: Document, baseline: Option) -> Iterator[Problem]:
-    """Yield a warning for each baseline programme or publicity event that has no effect."""
+    """Warn about each retention programme or publicity event in the baseline that has no effect."""
     for section in ("programmes", "events") if baseline.market is not None else ():
         for name, value in getattr(baseline.market, section).items():
             change = KeyChange(("market", section, name), None, value, baseline, baseline)
@@ -314,7 +323,7 @@ def _get_parts(patch: Patch) -> list[str]:
 
 
 def _covers_path(patch: Patch, path: Loc) -> bool:
-    """Return whether an option's change affects the given key.
+    """Return whether a change made by a what-if option affects a given setting.
 
     The patch can set the key itself, a section that contains the key, or a part of its value.
 
@@ -338,7 +347,7 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
 
 
 def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
-    """Yield a note that lists the options whose behaviour changes also apply to rivals' customers."""
+    """Yield a note on the what-if options that also change how rival banks' customers behave."""
     baseline = scenario.baseline_option
     if baseline.market is None or len(baseline.market.banks) == 1:
         return

@@ -35,7 +35,7 @@ class KeyChange:
 
     @property
     def markets(self) -> list[Market]:
-        """The markets of the option and the baseline, or an empty list if the scenario has no market."""
+        """The market settings of a what-if option and of the baseline; empty if there is no market."""
         return [each.market for each in (self.option, self.baseline) if each.market is not None]
 
     def iter_journeys(self) -> Iterator[Journey]:
@@ -68,7 +68,7 @@ _CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is ignored
 
 
 def _suggest_programme(change: KeyChange) -> str:
-    """Return a hint to use a retention programme instead of changing an option's churn rate.
+    """Return a hint that suggests a retention programme instead of a direct change to churn.
 
     The suggested programme has the same effect.
     """
@@ -110,7 +110,7 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a function that checks whether a changed customer programme satisfies ``test``.
+    """Return a function that applies a given test to a changed retention programme.
 
     The programme can satisfy it in either the option or the baseline.
     """
@@ -123,7 +123,10 @@ def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyC
 
 
 def _count_relevant_months(market: Market) -> int:
-    """Return the number of months in which events and programmes matter, including those of the NPV."""
+    """Return the number of months in which publicity or retention programmes can affect results.
+
+    This includes the months that the NPV covers.
+    """
     return max(market.months, NPV_MONTHS)
 
 

@@ -66,7 +66,7 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
 
 
 def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that ``network: none`` does not switch off word of mouth."""
+    """Warn that removing the social network (``network: none``) does not stop word of mouth."""
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
             scenario,
@@ -81,7 +81,7 @@ def _check_missing_network(scenario: Document, market: Market) -> Iterator[Probl
 def _check_demand_change(
     scenario: Document, option: Option, market: Market, baseline: Option
 ) -> Iterator[Problem]:
-    """Warn if an option changes the number of visits although it has the same customers as the baseline."""
+    """Warn if a what-if option changes the number of visits without changing the customer base."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():

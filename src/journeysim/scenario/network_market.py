@@ -186,7 +186,7 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return how many customers our bank needs for the market to hold at least ``people`` people."""
+    """Return the number of customers our bank must have for the market to reach a given size."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 
@@ -212,7 +212,7 @@ def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: Market
 
 
 def _compare_banks(market: MarketFile, stated: MarketNetwork, counted: MarketNetwork) -> Iterator[Problem]:
-    """Warn if customer counts from the social network override those given in the scenario."""
+    """Warn if a bank's customer count in the social network file overrides that in the scenario."""
     problem = "the network gives the bank of every node, so its counts override those in the scenario"
     if market.customers and not math.isclose(market.customers, counted.customers, rel_tol=_SHARE_TOLERANCE):
         found = lazy_format("{} nodes, {} customers", counted.customers, market.customers)

@@ -51,7 +51,10 @@ def _list_values(values: Iterable[Any]) -> list[Any]:
 
 
 def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
-    """Convert scenario settings to plain data, adding the data files of any networks to ``attached``."""
+    """Convert scenario settings from Python objects to plain YAML data.
+
+    The data files of any networks are added to ``attached``.
+    """
     if isinstance(grid := settings.get("grid"), Mapping):
         settings = {**settings, "grid": {path: _list_levels(levels) for path, levels in grid.items()}}
     written: dict[str, Any] = convert_value(attach_networks(settings, attached))

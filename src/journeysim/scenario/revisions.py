@@ -27,7 +27,9 @@ def apply_arguments(
     options: Mapping[str, Mapping[str, Any]] | None,
     settings: Mapping[str, Any],
 ) -> Scenario:
-    """Return the scenario for a `journeysim.run` call with ``options``, ``days`` or ``grid`` arguments.
+    """Return a scenario with its what-if options, days or parameter grid set from Python arguments.
+
+    These are the ``options``, ``days`` and ``grid`` arguments of `journeysim.run`.
 
     Raises
     ------
@@ -51,7 +53,9 @@ def apply_arguments(
 
 
 def add_variants(scenario: Scenario, variants: Mapping[str, Sequence[str] | Mapping[str, Any]]) -> Scenario:
-    """Return a scenario with its variants replaced by the given ones (see `journeysim.compare`).
+    """Return a scenario with new alternative sets of assumptions (variants).
+
+    They replace any existing variants; see `journeysim.compare`.
 
     Raises
     ------

@@ -24,7 +24,10 @@ class SampledParameter:
 
 
 def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[SampledParameter, ...]:
-    """Return the uncertain parameters of a scenario or a behaviour, in the order of the preset."""
+    """Return the uncertain customer behaviour parameters that vary between replications.
+
+    They are read from a scenario or a behaviour, and listed in the order of the preset.
+    """
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     comments = (
         find_parameter_sources(load_preset(loaded.preset)) if loaded.preset else {}
@@ -47,7 +50,10 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
 
 
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
-    """Return the paths of the parameters that the baseline samples, or would sample in a market."""
+    """Return the dotted paths of the parameters that are drawn at random in each replication.
+
+    These are the parameters that the baseline samples, or would sample in a market.
+    """
     if isinstance(subject, Scenario) and (market := subject.baseline_option.market) is not None:
         baseline = MarketOption(subject.baseline, market, subject.baseline_option.behaviour)
         return {path for parameter in list_uncertain_parameters(baseline) for path in parameter.ranges}

@@ -68,7 +68,10 @@ def load_variants(
 
 
 def _read_patches(document: Document, loc: Loc) -> list[Patch]:
-    """Return a variant's patches, given as ``set`` and ``remove`` or as a list of ``PATH=VALUE``."""
+    """Return the changes that a model variant makes to the scenario's settings.
+
+    They are given as ``set`` and ``remove``, or as a list of ``PATH=VALUE``.
+    """
     entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
         return [*read_patches(document, (*loc, "set")), *read_removals(document, (*loc, "remove"))]
@@ -104,7 +107,7 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
 
 
 class _VariantFileCollector(DataFileCollector):
-    """Collector that puts a variant's data files in a separate subfolder.
+    """A collector that puts each model variant's data files in a separate subfolder.
 
     The files keep their names there, so the saved scenario reproduces each variant's run id.
     """
@@ -126,7 +129,7 @@ class _VariantFileCollector(DataFileCollector):
 def _resolve_variant(
     document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
-    """Return a variant's entry in the saved scenario, and the data files that the entry refers to."""
+    """Return a model variant's settings for the saved scenario, and the data files that they use."""
     map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
     market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
     entry = {

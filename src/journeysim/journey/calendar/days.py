@@ -94,7 +94,7 @@ _DATE = r"(\d{4}-\d\d-\d\d)"
 
 
 class Calendar:
-    """A calendar that matches the day keys of a map against dates.
+    """A calendar that tests dates against day selectors such as ``mon-fri``.
 
     Parameters
     ----------
@@ -135,11 +135,14 @@ class Calendar:
 
     @cached_property
     def open_weekdays(self) -> list[date]:
-        """The dates of the reference week on which the branch is open."""
+        """The dates in a sample week on which the branch is open."""
         return [day for day in REFERENCE_WEEK if get_value_for_date(self._hours.lines, self, day) is not None]
 
     def is_known(self, term: str) -> bool:
-        """Return whether a day term is recognised, even if it matches no date in a given year."""
+        """Return whether a day selector such as ``mon-fri`` is recognised.
+
+        A recognised term need not match any date in a given year.
+        """
         if match := re.fullmatch(r"(after|before) (.+)", term):
             term = match[2]
         elif match := re.fullmatch(r"(.+) or (before|after)", term):
@@ -148,7 +151,7 @@ class Calendar:
         return term in self.names or is_country_term or _compile_date_predicate(term) is not None
 
     def sample(self, keys: Iterable[str]) -> list[date]:
-        """Return sample dates with at least one example of each type of day in the given day keys.
+        """Return example dates that cover each type of day selected by keys such as ``mon-fri``.
 
         The result is one week if the keys refer only to days of the week. Otherwise it is whole years: the
         years of the dates in the keys (at most 4), or 2027 if the keys contain no dates.
@@ -167,7 +170,7 @@ class Calendar:
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
     def _expand_term(self, term: str) -> list[str]:
-        """Expand a custom day name into the day terms that define it, recursively.
+        """Replace a user-defined name for a set of days with its definition, recursively.
 
         The term itself comes first.
         """
@@ -199,7 +202,7 @@ class Calendar:
         return False
 
     def _is_adjacent_bank_day(self, term: str, day: date, side: str, *, instead: bool) -> bool:
-        """Return whether ``day`` is the banking day directly before or after a day that matches ``term``.
+        """Return whether a date is the banking day just before or after a given type of day.
 
         With ``instead``, ``day`` qualifies only as a substitute for a matching day that is not a banking day.
         """
@@ -217,7 +220,7 @@ class Calendar:
 
 
 def parse_day_terms(key: str, names: Container[str] = ()) -> list[str]:
-    """Split a day key at its commas and convert each term to its standard form.
+    """Split a day selector such as ``mon, wed`` at its commas and standardise each part.
 
     For example, both 周一至周五 and "Monday to Friday" become ``mon-fri``.
 
@@ -274,12 +277,15 @@ def _normalise_day_term(text: str) -> tuple[str, ...]:
 
 
 def is_weekday_term(term: str) -> bool:
-    """Return whether a day term depends only on the day of the week."""
+    """Return whether a day selector, such as ``mon-fri``, depends only on the day of the week."""
     return re.fullmatch(f"every day|{_WEEKDAY}(-{_WEEKDAY})?", term) is not None
 
 
 def parse_weekdays(key: str) -> set[int]:
-    """Return the days of the week (Monday is 0) that a key selects, ignoring other kinds of term."""
+    """Return the days of the week (Monday is 0) in a day selector such as ``mon-fri``.
+
+    Other kinds of term are ignored.
+    """
     named = [
         predicate
         for term in parse_day_terms(key)
@@ -289,7 +295,7 @@ def parse_weekdays(key: str) -> set[int]:
 
 
 def is_by_day(value: object) -> bool:
-    """Return whether a map value varies by day.
+    """Return whether a journey map setting has different values for different days.
 
     After parsing, day keys are strings, whereas times of day are numbers.
     """
@@ -297,12 +303,17 @@ def is_by_day(value: object) -> bool:
 
 
 def get_day_keys(value: object) -> list[str]:
-    """Return the day keys of a map value, or an empty list if the value is the same every day."""
+    """Return the day selectors, such as ``mon-fri``, of a setting that varies by day.
+
+    The list is empty if the setting is the same every day.
+    """
     return [str(key) for key in value] if isinstance(value, Mapping) and is_by_day(value) else []
 
 
 def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
-    """Return the value of the last entry whose day key matches a date, or None if no key matches.
+    """Return the value that a setting which varies by day has on a given date.
+
+    The last matching entry applies. The result is None if no day key matches.
 
     A value that does not vary by day is returned unchanged.
     """
@@ -312,7 +323,7 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Return the existing day keys that must still override a newly added day key.
+    """Return the existing day selectors that take precedence over a newly added selector.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
     Thursday.
@@ -329,7 +340,7 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """A rank for how specific a day key is, from days of the week (0) to exact dates (3).
+    """A rank for how specific a day selector is, from days of the week (0) to exact dates (3).
 
     Days of the month and holidays are in between.
     """
@@ -352,7 +363,7 @@ class _DayKeyScope:
         return 1 if _compile_date_predicate(re.sub(" or (before|after)$", "", term)) is not None else 2
 
     def can_overlap(self, other: _DayKeyScope) -> bool:
-        """Return whether this day key and another one can match the same date."""
+        """Return whether two day selectors, such as ``mon-fri``, can match the same date."""
         own_predicates, other_predicates = (
             [_compile_date_predicate(term) for term in named._terms] for named in (self, other)
         )
@@ -366,7 +377,7 @@ class _DayKeyScope:
 
 @lru_cache(maxsize=4096)
 def _compile_date_predicate(term: str) -> Callable[[date], bool] | None:
-    """Return a function that tests whether a date matches a day term.
+    """Return a function that tests whether a date matches a day selector such as ``mon-fri``.
 
     Return None if the term is invalid, or if it depends on custom day names, the country or banking days.
     """
@@ -564,7 +575,7 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Return the time of the earlier schedule entry that still applies at opening time.
+        """Return the time of the last schedule entry that is still in force when the branch opens.
 
         Return None if there is no such entry.
 
@@ -582,7 +593,7 @@ class OpeningHours:
         return max(times) if max(times) >= self.evening_min else None
 
     def while_open(self, steps: StepFunction) -> StepFunction:
-        """Return a copy of a step function that is 0 while the branch is closed between opening periods."""
+        """Return a copy of a daily schedule set to 0 during closures such as a lunch break."""
         for (_, closes), (opens, _) in pairwise(self.spans):
             outside = [step for step in steps if not closes <= step[0] <= opens]
             steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))
@@ -648,7 +659,7 @@ class Hours(StrictModel):
 
     @cached_property
     def lines(self) -> dict[str, OpeningHours | None]:
-        """The opening hours for each day key, or None where the branch is closed."""
+        """The opening hours for each day selector, such as ``mon-fri``; None means closed."""
         if self.open is not None and self.close is not None:
             lines = {"every day": self._build_opening_hours(((self.open, self.close),))}
         else:

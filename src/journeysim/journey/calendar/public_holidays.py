@@ -113,7 +113,10 @@ def find_regions_on_holiday(code: str, day: date) -> list[str]:
 
 
 def is_weekend_schedule_missing(code: str, year: int) -> bool:
-    """Return whether a country that has make-up working weekends has yet to announce them for ``year``."""
+    """Return whether a country has yet to announce which weekend days are worked in a given year.
+
+    This applies only to countries that have make-up working weekends.
+    """
     calendar = _load_holidays(code, "en")
     worked = [
         other
@@ -138,7 +141,7 @@ def is_public_holiday(code: str, day: date) -> bool:
 
 
 def _skip_weekend(code: str, day: date, step: timedelta) -> date:
-    """Return the nearest date in the direction of ``step`` that is not part of the weekend."""
+    """Move forwards or backwards from a date to the nearest day that is not on a weekend."""
     while is_weekend(code, day):
         day += step
     return day

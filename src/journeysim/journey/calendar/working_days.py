@@ -125,7 +125,10 @@ class WorkingDays:
         return by_day
 
     def _regroup_by_working_day(self, table: CountsByDay) -> CountsByDay:
-        """Regroup counts by working day, whether listed by calendar date or by the night's start date."""
+        """Regroup counts so that the hours after midnight belong to the working day that began earlier.
+
+        The counts may be listed by calendar date or by the night's start date.
+        """
         by_day: dict[date, dict[int, float]] = {}
         dates_with_numbers = set()
         for day, numbers in table.items():
@@ -153,7 +156,7 @@ class WorkingDays:
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
-        """Return the sum of the counts that fall outside the opening hours."""
+        """Return the total of the counts in a table's time slots outside the opening hours."""
         return sum(
             number
             for day, numbers in table.items()

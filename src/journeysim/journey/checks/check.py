@@ -116,7 +116,7 @@ _SHARE_HINTS = {
 
 
 def _check_shares(checker: MapChecker) -> None:
-    """Check that the segment shares sum to 1, and likewise the need shares within each segment."""
+    """Check that the shares of customer segments, and of request types per segment, sum to 1."""
     segments, needs = checker.journey.segments, checker.journey.needs.values()
     sums = {
         "segments": {gettext_noop("the segment shares"): [part.share or 0.0 for part in segments.values()]},
@@ -141,7 +141,7 @@ def _check_shares(checker: MapChecker) -> None:
 
 
 def _check_measured(checker: MapChecker) -> None:
-    """Check that each entry under ``measured`` refers to a touchpoint that has a queue."""
+    """Check that measured waiting times are given only for touchpoints that have a queue."""
     points = checker.journey.touchpoints
     for name in checker.journey.measured:
         loc: Loc = ("measured", name)
@@ -155,7 +155,10 @@ def _check_measured(checker: MapChecker) -> None:
 
 
 def _is_always_in_files(journey: Journey, key: str) -> bool:
-    """Return whether all arrivals come from files with a column for ``key`` (segment or need)."""
+    """Return whether data files state the segment or request type of every arriving customer.
+
+    ``key`` says which of the two columns to look for.
+    """
     arrivals = journey.arrivals
     files = [file for file in (arrivals.from_log, arrivals.appointments) if file is not None]
     by_rates = arrivals.from_log is None and (arrivals.per_hour is not None or arrivals.counts is not None)
@@ -265,7 +268,7 @@ _DISTRIBUTION_SELECTORS = {
 
 
 def _check_distributions(checker: MapChecker) -> None:
-    """Check that distributions given by need or by segment cover all defined names and no others."""
+    """Check that distributions given per request type or segment list exactly the defined names."""
     for outer, distribution in checker.journey.distributions():
         for inner, part in distribution.walk():
             loc = (*outer, *inner)
@@ -304,7 +307,7 @@ def _reject_if_too_large(checker: MapChecker) -> bool:
 
 
 def _are_targets_defined(journey: Journey) -> bool:
-    """Return whether every touchpoint that a need or rule leads to has a valid definition."""
+    """Return whether every touchpoint that customers can be sent to has a valid definition."""
     named = {need.start for need in journey.needs.values()} | set(list_opening_touchpoints(journey))
     for touchpoint in journey.touchpoints.values():
         named |= find_all_targets(touchpoint)
@@ -412,7 +415,10 @@ def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int,
 
 
 def _check_queues(checker: MapChecker) -> None:
-    """Check that every queue is served and used, and validate balking settings and line groups."""
+    """Check that every queue has staff, is used by a touchpoint and has valid settings.
+
+    The settings checked are balking and line groups.
+    """
     journey = checker.journey
     served = {queue for group in journey.staff.values() for queue in group.serves}
     used = {line for touchpoint in journey.touchpoints.values() for line in journey.lines_of(touchpoint)}
@@ -439,7 +445,7 @@ def _check_queues(checker: MapChecker) -> None:
 
 
 def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None) -> None:
-    """Check that a queue's balking settings include a condition that can occur."""
+    """Check that the conditions under which customers refuse to join a queue can occur."""
     if balk.at_length is None and not balk.expected_wait:
         checker.error(
             loc, "at_length or expected_wait is required", hint="for example {at_length: 6}", key=True
@@ -490,7 +496,10 @@ def _check_overflow_windows(checker: MapChecker) -> None:
 
 
 def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:
-    """Check that a line group has several queues, all with the same patience and balking probability."""
+    """Check that a group of parallel queues has at least two queues with matching settings.
+
+    All its queues must have the same patience and balking probability.
+    """
     if len(lines) == 1 and not checker.has_invalid("queues", "line_group"):
         checker.warn(
             ("queues", lines[0], "line_group"), gettext_noop("this line group has only one queue"), group
@@ -532,7 +541,10 @@ def _get_balk_probability(queue: Queue) -> float:
 
 
 def _check_initial_queue(checker: MapChecker, loc: Loc, start: InitialQueue, capacity: int | None) -> None:
-    """Check that the customers queueing at opening time fit in the queue and wait for its touchpoint."""
+    """Validate the settings for customers who are already queueing when the branch opens.
+
+    They must fit in the queue and wait for its touchpoint.
+    """
     lines_of, points = checker.journey.lines_of, checker.journey.touchpoints
     users = [name for name, point in points.items() if loc[1] in lines_of(point)]
     if start.touchpoint not in users:
@@ -570,7 +582,7 @@ _KIND_ERRORS_AND_HINTS = {
 
 
 def _check_servers(checker: MapChecker) -> None:
-    """Check that each staff group has a headcount and uses only keys that suit people or machines."""
+    """Check that each group of employees or machines has a size and only applicable settings."""
     for name, group in checker.journey.staff.items():
         loc: Loc = ("staff", name)
         has_nobody = group.count is None and group.shifts is None and group.people is None
@@ -608,7 +620,10 @@ def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> Non
 def _check_minimum_mean(
     checker: MapChecker, loc: Loc, distribution: Distribution, scale: float = 1.0
 ) -> None:
-    """Check that a distribution's mean is at least `MIN_UPTIME_MIN`, unless its data file is unreadable."""
+    """Check that a distribution's mean duration is not too short.
+
+    The minimum is `MIN_UPTIME_MIN`. The check is skipped if the data file is unreadable.
+    """
     files = [part.empirical for _, part in distribution.walk() if part.empirical is not None]
     if all(file.is_read for file in files) and distribution.mean_min() / scale < MIN_UPTIME_MIN:
         checker.error(
@@ -620,7 +635,9 @@ def _check_minimum_mean(
 
 
 def _check_holds_and_delays(checker: MapChecker) -> None:
-    """Check the settings for wrap-up time, keeping a server and returning on a later day.
+    """Check a touchpoint's settings for what happens after a customer has been served.
+
+    These are wrap-up time, keeping a server and returning on a later day.
 
     The keys are ``wrap_up``, ``keep_server`` and ``after``.
     """
@@ -675,14 +692,14 @@ def _check_holds_and_delays(checker: MapChecker) -> None:
 
 
 def _require_queue(checker: MapChecker, loc: Loc, problem: str) -> None:
-    """Report an error if a key that needs a server is used at a touchpoint without a queue."""
+    """Report an error if a setting that requires staff is used at a touchpoint without a queue."""
     touchpoint = checker.journey.touchpoints[str(loc[1])]
     if touchpoint.queue is None and checker.is_valid(*loc[:2], "queue"):
         checker.error(loc, problem, hint="add a queue to this touchpoint", key=True)
 
 
 def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule, problem: str) -> None:
-    """Report an error if ``leave`` is one of the targets of a routing rule."""
+    """Report an error if a routing rule that must lead to a touchpoint lets customers leave."""
     if LEAVE in dict(rule.targets):
         place = (*loc, "to", LEAVE) if isinstance(rule.to, dict) else (*loc, "to")
         checker.error(
@@ -695,7 +712,10 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
 
 
 def _check_blocking(checker: MapChecker) -> None:
-    """Warn about possible deadlock, in which all servers are held for customers whom only they can serve."""
+    """Warn if staff who stay reserved for a customer after service could cause a deadlock.
+
+    In a deadlock, all servers are held for customers whom only they can serve.
+    """
     journey, points = checker.journey, checker.journey.touchpoints
     serving = {line: set(journey.groups_serving([line])) for line in journey.queues}
     holds: list[tuple[Loc, set[str], set[str]]] = []

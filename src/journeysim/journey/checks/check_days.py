@@ -84,7 +84,10 @@ def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
 
 
 def _check_day_keys(checker: MapChecker) -> bool:
-    """Report the unrecognised day keys and day names of a map, and return whether all are valid."""
+    """Check that all day selectors in a journey map, such as ``mon-fri``, are recognised.
+
+    Custom day names are checked too. Returns whether all are valid.
+    """
     journey, calendar = checker.journey, checker.journey.calendar
     before = len(checker.errors)
     if journey.country and not is_supported_country(journey.country):
@@ -119,7 +122,7 @@ def _check_day_keys(checker: MapChecker) -> bool:
 def _check_day_key(
     checker: MapChecker, loc: Loc, key: str, calendar: Calendar, *, key_is_value: bool = False
 ) -> None:
-    """Report each unrecognised term of a day key.
+    """Report each unrecognised part of a day selector such as ``mon, wed``.
 
     ``key_is_value`` means that the day key is the YAML value at ``loc``, not the YAML key.
     """
@@ -202,7 +205,9 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 
 
 def _to_map_notation(term: str) -> str:
-    """Convert an informal description of days to the notation of a map, or an empty string.
+    """Convert an informal description of days to a selector such as ``mon-fri``.
+
+    The result is an empty string if this is not possible.
 
     The description can be a word for days, a month name or informal dates.
     """
@@ -300,7 +305,10 @@ def _check_roster_times(checker: MapChecker) -> None:
 
 
 def _check_day_coverage(checker: MapChecker) -> None:
-    """Check that values given by day cover every open day, and warn about entries that are never used."""
+    """Check that settings which vary by day have a value for every day the branch is open.
+
+    Entries that are never used cause a warning.
+    """
     journey, calendar = checker.journey, checker.journey.calendar
     for loc, value in _iter_values_by_day(checker):
         if not is_by_day(value) or (len(value) < 2 and loc == ("hours",)):
@@ -496,7 +504,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
 
 
 def _is_break(gap: Span, work: DailyWork) -> bool:
-    """Return whether a gap in staffing is exactly an employee's break, during which the window closes."""
+    """Return whether a gap in staffing at a service window coincides with an employee's break."""
     return any((before[1], after[0]) == gap for before, after in pairwise(work.spans))
 
 

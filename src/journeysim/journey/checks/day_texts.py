@@ -57,7 +57,7 @@ WEEKDAY_PLURALS = (
 
 
 def describe_weekdays(weekdays: list[int]) -> str:
-    """Format weekday numbers as translatable text, which in English equals the day key (``mon-fri``)."""
+    """Format days of the week as translatable text, such as ``mon-fri`` in English."""
     names = [lazy_format(WEEKDAY_NAMES[day]) for day in weekdays]
     if "-" in format_weekdays_key(weekdays):
         return lazy_format("{first}-{last}", first=names[0], last=names[-1])
@@ -93,7 +93,10 @@ _DAY_TERM_DESCRIPTIONS = {
 
 
 def describe_day_term(term: str) -> str:
-    """Describe a day term for use in a sentence, such as ``the 10th``. Custom names are unchanged."""
+    """Describe a day selector in words, such as ``the 10th``.
+
+    Custom day names are unchanged.
+    """
     if term in _DAY_TERM_DESCRIPTIONS:
         return lazy_format(_DAY_TERM_DESCRIPTIONS[term])
     match = _DAY_OF_MONTH.fullmatch(term)
@@ -101,7 +104,7 @@ def describe_day_term(term: str) -> str:
 
 
 def format_day_key(key: str) -> str:
-    """Return a day key for display: unchanged in English, and translated in other languages."""
+    """Translate a day selector such as ``mon-fri`` for display; English text is unchanged."""
     return key if get_language() == "en" else format_days_heading(key)
 
 
@@ -140,7 +143,7 @@ def format_date_range(first: date, last: date) -> str:
 
 
 def describe_dates(journey: Journey, days: Collection[date]) -> str:
-    """Describe a set of open dates using the weekdays and day terms of the map.
+    """Describe a set of dates in words, using the journey map's names for types of day.
 
     Return an empty string if the dates include an ordinary day for every open weekday. If several terms match
     a date, the last one is used.

@@ -40,7 +40,9 @@ Duties = tuple[Duty, ...]
 
 
 def list_duties(journey: Journey, group: str, day: date, key: str = "") -> Duties:
-    """Return the duties of a staff group on a date, earliest first, ignoring absence and sickness.
+    """Return the hours that a staff group's employees are scheduled to work on a date.
+
+    The earliest duty comes first. Absence and sickness are ignored.
 
     If ``key`` is given, include only the shifts that have this day key.
     """
@@ -113,7 +115,9 @@ def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty
 
 
 def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, dict[str, Duties]]:
-    """Return the typical duties of each staff group (excluding machines), by type of day.
+    """Return the usual working hours of each group of employees, by type of day.
+
+    Groups of machines are excluded.
 
     Parameters
     ----------
@@ -260,7 +264,10 @@ def find_week_start(dates: Collection[date]) -> date:
 
 
 def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
-    """Return the contracted hours that are paid but not rostered in the first week of ``dates``."""
+    """Return the hours in a week for which employees are paid but not scheduled to work.
+
+    The week is the first one of ``dates``.
+    """
     first = find_week_start(dates[:1])
     week = [day for day in dates if day < first + _WEEK]
     work_by_date = collect_work_by_name(journey, week)

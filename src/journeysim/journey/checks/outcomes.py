@@ -15,7 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 
 
 def list_named_outcomes(journey: Journey) -> list[str]:
-    """Return the case outcomes that are classified by a ``kind``, such as success or loss.
+    """Return the ways a customer's case can end that are classified, such as success or loss.
 
     The other outcomes count as unnamed.
     """
@@ -23,12 +23,12 @@ def list_named_outcomes(journey: Journey) -> list[str]:
 
 
 def has_outcomes(journey: Journey) -> bool:
-    """Return whether the map classifies any outcome as a success or a loss."""
+    """Return whether a journey map marks any ending of a customer's case as a success or a loss."""
     return bool(list_named_outcomes(journey))
 
 
 def has_outcome_values(journey: Journey) -> bool:
-    """Return whether any success or loss outcome has a monetary value."""
+    """Return whether any ending of a customer's case, such as a sale, has a monetary value."""
     return any(journey.outcomes[name].value for name in list_named_outcomes(journey))
 
 
@@ -59,7 +59,9 @@ def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) ->
 
 
 def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, RoutingRule]]:
-    """Yield (touchpoint, position, rule) for each routing rule that can apply to a need, in map order.
+    """Yield each routing rule that can apply to a given type of customer request.
+
+    Items are (touchpoint, position, rule), in map order.
 
     A touchpoint without rules has the single rule ``{to: leave}``.
     """
@@ -85,7 +87,7 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
 
 
 def check_outcomes(checker: MapChecker) -> None:
-    """Check that a map's case outcomes do not use reserved names.
+    """Check that the outcomes in a journey map, such as a signed contract, avoid reserved names.
 
     Also reject withdrawals (``patience``) in a map that has no outcomes.
     """
@@ -121,7 +123,7 @@ def check_working_days(checker: MapChecker) -> None:
 
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
-    """Return a note for each delay that has no effect on customers, however long it is.
+    """Return a note for each delay between visits whose length has no effect on customers.
 
     Such a delay has neither ``patience`` nor ``acceptable_wait``.
     """
@@ -136,7 +138,9 @@ def note_cost_free_delays(journey: Journey) -> list[Problem]:
 
 
 def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
-    """Warn about outcomes that are unused or have no ``kind``, and about maps with no success outcome.
+    """Warn about customer outcomes that are unused or not classified as a success or a loss.
+
+    A map with no success outcome also causes a warning.
 
     The map must be free of errors.
     """

@@ -105,7 +105,10 @@ def iter_rule_shares(
 def _iter_retained_shares(
     touchpoint: Touchpoint, segment: str, need: str, country: str, *, failed_before: bool
 ) -> Iterator[RuleShare]:
-    """Yield the routing shares of a touchpoint, excluding customers who withdraw during a delay."""
+    """Yield the shares of customers sent to each next step, excluding those who drop out.
+
+    Customers drop out (withdraw) during a delay.
+    """
     for rule_share in iter_rule_shares(touchpoint, segment, need, failed_before=failed_before):
         yield rule_share._replace(
             share=rule_share.share * compute_retained_share(rule_share.rule, segment, need, country)
@@ -128,7 +131,7 @@ def rule_applies(
 
 
 def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts: bool = False) -> FloatArray:
-    """Build the transition matrix between touchpoints for one segment and need.
+    """Build the transition matrix between touchpoints for one customer segment and request type.
 
     Parameters
     ----------
@@ -163,7 +166,9 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
 
 
 def compute_visit_steps(journey: Journey) -> FloatArray:
-    """Return the expected number of steps at each touchpoint in a first visit, by segment and need.
+    """Return how often a customer is expected to use each touchpoint during a first visit.
+
+    The result is given by segment and need.
 
     Returns
     -------
@@ -184,7 +189,9 @@ def compute_visit_steps(journey: Journey) -> FloatArray:
 
 
 def compute_case_steps(journey: Journey) -> FloatArray:
-    """Return the expected number of steps at each touchpoint over a whole case, by segment and need.
+    """Return how often a customer is expected to use each touchpoint across all visits of a case.
+
+    The result is given by segment and need.
 
     Unlike `compute_visit_steps`, this follows rules with ``after`` to the case's later contacts.
     """
@@ -210,7 +217,9 @@ def compute_case_state_steps(journey: Journey, start: str | None = None) -> Floa
 
 
 def compute_case_contacts(journey: Journey) -> tuple[float, float]:
-    """Return the expected number of contacts per case and the mean number of days between contacts.
+    """Return the expected number and spacing of a customer's contacts in a multi-visit case.
+
+    The spacing is the mean number of days between contacts.
 
     Both values are for the segment and need with the most contacts. They are infinite if a case never ends.
     """
@@ -235,7 +244,9 @@ def compute_case_contacts(journey: Journey) -> tuple[float, float]:
 def compute_fundamental_matrix(
     journey: Journey, segment: str, need: str, *, contacts: bool = False
 ) -> FloatArray:
-    """Return the fundamental matrix of the routing Markov chain for one segment and need.
+    """Return the fundamental matrix of the Markov chain that routes one type of customer.
+
+    A type of customer is one segment with one need.
 
     Entry (i, j) is the expected number of steps in state j for a visit that is now in state i. The states and
     ``contacts`` are as in `build_routing_matrix`.
@@ -260,7 +271,10 @@ def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, co
 
 
 def _compute_expected_steps(journey: Journey, start: str | None, *, contacts: bool) -> FloatArray:
-    """Return the expected number of steps by state (rows) and by segment and need (columns)."""
+    """Return how often each type of customer is expected to enter each state of the routing chain.
+
+    Rows are states; columns are segments and needs.
+    """
     index = {name: number for number, name in enumerate(journey.touchpoints)}
     states = np.zeros((2 * len(index), len(journey.segments) * len(journey.needs)))
     solved: dict[bytes, FloatArray] = {}
@@ -344,7 +358,10 @@ _BALKED, _RENEGED, _REJECTED = lazy_format("balked"), lazy_format("reneged"), la
 
 @dataclass(frozen=True)
 class _StateTransition:
-    """One possible outcome of a step, with the probabilities of the next states today and on later days."""
+    """One possible result of a service step, with the probabilities of where the customer goes next.
+
+    Next states on the same day and on later days are kept separately.
+    """
 
     outcome: str
     targets: tuple[tuple[int, float], ...]
@@ -379,7 +396,7 @@ def find_reachable_touchpoints(journey: Journey) -> set[str]:
 
 
 class RouteAnalysis:
-    """A worst-case analysis of all routes through a map, for every segment and need.
+    """A worst-case analysis of all routes that customers can take through a journey map.
 
     All names that the map refers to must be defined.
 
@@ -424,7 +441,7 @@ class RouteAnalysis:
     def _build_transitions(
         self, segment_name: str, segment: Segment, need: str
     ) -> list[list[_StateTransition]]:
-        """Build the possible transitions from each state for one segment and need.
+        """Build the possible moves between touchpoints for one customer segment and request type.
 
         The states are the touchpoints, followed by the touchpoints after a failed service. The first
         transition
@@ -564,7 +581,7 @@ class RouteAnalysis:
 
 
 def _find_successors(transitions: list[list[_StateTransition]], state: int) -> set[int]:
-    """Return the states that can directly follow a state, in the same visit or on a later day."""
+    """Return the routing states that a customer can enter next, on the same day or a later one."""
     return {
         target
         for transition in transitions[state]
@@ -593,7 +610,9 @@ def _find_cyclic_components(
 def _compute_worst_survival(
     transitions: list[list[_StateTransition]], group: list[int]
 ) -> tuple[dict[int, float], dict[int, _StateTransition]]:
-    """Compute the worst-case probability of still being in a set of states after `MAX_STEPS` steps.
+    """Compute the worst-case probability that a customer is still in a routing loop after many steps.
+
+    The loop is a set of states, and the number of steps is `MAX_STEPS`.
 
     Returns
     -------

@@ -36,7 +36,10 @@ _TOLERANCE = 1e-6
 
 
 class _ExitShares(NamedTuple):
-    """The shares of a touchpoint's served customers who exit there, exit downstream or return later."""
+    """The shares of customers who leave at a touchpoint, leave at a later one or return another day.
+
+    The shares are of the customers served at the touchpoint.
+    """
 
     exits_here: float = 0.0  # leave at this touchpoint without a named outcome
     exits_downstream: float = 0.0  # leave without a named outcome after steps with no later contact
@@ -46,7 +49,10 @@ class _ExitShares(NamedTuple):
 
 @dataclass(frozen=True)
 class _ExitRouting:
-    """The routing and exit shares of one segment and need in a map, assuming no waiting."""
+    """The probabilities of where one type of customer goes and leaves, assuming no waiting.
+
+    A type of customer is one segment with one need.
+    """
 
     splits: dict[str, list[_ExitShares]] = field(default_factory=dict)  # by touchpoint and situation
     steps: dict[str, float] = field(default_factory=dict)  # expected steps per case, by touchpoint
@@ -56,7 +62,9 @@ class _ExitRouting:
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find where an option changes the share of cases that end without a named outcome.
+    """Find where a what-if option changes how many customers leave with no recorded outcome.
+
+    An outcome is a named ending of a case, such as a signed contract.
 
     Only places where other cases continue on a later day are considered.
 
@@ -76,7 +84,7 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Find where two maps differ in the share of cases that end without a named outcome.
+    """Find where two journey maps differ in the share of customers who leave with no outcome.
 
     Return the (touchpoint, need) pair of each such exit.
     """
@@ -111,7 +119,7 @@ def _build_routing_key(journey: Journey) -> tuple[object, ...]:
 
 
 def _without_patience(journey: Journey) -> Journey:
-    """Return a copy of the map in which customers never withdraw during a delay.
+    """Return a copy of a journey map in which customers never drop out between visits.
 
     A withdrawal is a named outcome and not a routing share.
     """
@@ -125,7 +133,10 @@ def _without_patience(journey: Journey) -> Journey:
 
 
 def _has_only_losses(journey: Journey, need: str) -> bool:
-    """Return whether a need can reach at least one named outcome and all of these are losses."""
+    """Return whether every outcome defined for a type of customer request counts as a loss.
+
+    The result is False if the need can reach no named outcome.
+    """
     successes = [name for name, outcome in journey.outcomes.items() if outcome.kind == "success"]
     number = list(journey.needs).index(need)
     reaches_named = flag_needs_reaching_outcomes(journey, list_named_outcomes(journey))[number]
@@ -133,7 +144,7 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the touchpoints where two maps end different shares of cases without an outcome.
+    """Yield the touchpoints where two journey maps differ in how many leave with no outcome.
 
     The routings are those of one segment and need.
     """
@@ -159,7 +170,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether the share of customers who leave at a touchpoint has itself changed.
+    """Return whether two journey maps differ in the share of customers who leave at a touchpoint.
 
     A change that only follows from a change at a preceding named exit does not count.
     """
@@ -181,7 +192,7 @@ _SITUATIONS = tuple(product((False, True), (0.0, math.inf)))
 
 
 def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
-    """Compute the exit shares at each touchpoint for one segment and need."""
+    """Compute the share of customers who leave at each touchpoint, for one segment and request type."""
     names, named = list(journey.touchpoints), list_named_outcomes(journey)
     states = [(name, failed) for failed in (False, True) for name in names]
     index = {state: number for number, state in enumerate(states)}
@@ -235,7 +246,7 @@ def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
 
 
 def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> list[str]:
-    """Suggest YAML lines that give an outcome name to cases that end without one.
+    """Suggest YAML lines that label each route on which customers leave with no recorded outcome.
 
     The lines cover every need for which the share of an unnamed exit changed.
 
@@ -286,14 +297,14 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
 
 @dataclass
 class _ExitNamer:
-    """A helper that assigns outcome names to unnamed exits and collects the new outcomes."""
+    """A helper that adds an outcome label to each route on which customers leave without one."""
 
     baseline: Journey
     changed: set[str]  # touchpoints of the changed exits
     kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Give an outcome name to each route on which the given needs end without one.
+        """Add an outcome label to each unlabelled exit route of the given types of customer request.
 
         Return the changed rules by touchpoint.
 
@@ -316,7 +327,7 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Guess whether each new case outcome is a success or a loss.
+        """Guess whether each newly labelled ending of a customer's journey is a success or a loss.
 
         If none is guessed to be a success, the last one becomes one.
         """

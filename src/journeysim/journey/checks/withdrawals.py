@@ -18,7 +18,7 @@ _JUST_BELOW_ONE = 1 - 1e-9
 
 
 def compute_retained_share(rule: RoutingRule, segment: str, need: str, country: str = "") -> float:
-    """Return the probability that a customer does not withdraw during a routing rule's delay.
+    """Return the probability that a customer does not drop out while waiting for a later visit.
 
     A working day counts as its mean length in calendar days in the country, such as 7/5. Any extra wait
     until the next open day is ignored.

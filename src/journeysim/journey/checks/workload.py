@@ -125,7 +125,9 @@ def _build_file_source(
 
 
 def compute_mix_from_shares(journey: Journey) -> FloatArray:
-    """Return the customer mix that the map's shares imply, shape (segments, needs).
+    """Return the expected share of customers for each segment and request type in a journey map.
+
+    The result has shape (segments, needs).
 
     A missing share counts as 0.
     """
@@ -134,7 +136,9 @@ def compute_mix_from_shares(journey: Journey) -> FloatArray:
 
 
 def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
-    """Return the (segment, need) pairs that can arrive, according to the shares and the data files.
+    """Return the combinations of customer segment and request type that can arrive at the branch.
+
+    Both the map's shares and its data files are taken into account.
 
     A missing share is assumed to be above 0.
     """
@@ -156,7 +160,9 @@ def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
 
 
 def compute_arrival_mix(journey: Journey) -> FloatArray:
-    """Return each segment and need's share of the arrivals, shape (segments, needs), summing to 1.
+    """Return the share of arrivals for each combination of customer segment and request type.
+
+    The result has shape (segments, needs) and sums to 1.
 
     The shares are for the busiest day and exclude customers who are already waiting at opening time.
     """
@@ -176,7 +182,10 @@ def _build_need_shares(journey: Journey) -> FloatArray:
 
 
 def _compute_file_mix(journey: Journey, file: ListedArrivals) -> FloatArray:
-    """Return the mix of segments and needs in a file, using the map's shares for missing columns."""
+    """Return the mix of customer segments and request types in a file of arrivals.
+
+    The map's shares are used for missing columns.
+    """
     count = len(journey.segments), len(journey.needs)
     rows = len(file.minute)
     if rows == 0:
@@ -223,7 +232,7 @@ class Overload:
 
     @property
     def description(self) -> str:
-        """The size and time of the overload, as text for a warning."""
+        """A warning text that says when and by how much the workload exceeds staff capacity."""
         start, end = format_time(self.span[0]), format_end_time(self.span[1])
         if self.load == math.inf:
             return lazy_format("no staff on duty from {start} to {end}", start=start, end=end)
@@ -278,7 +287,7 @@ def find_overloads(journey: Journey) -> list[Overload]:
 
 
 def _merge_overloads(over: list[Overload]) -> Overload:
-    """Merge the overloads of the same touchpoints on several types of day, keeping the highest load.
+    """Merge reports of understaffing at the same touchpoints on different days, keeping the worst.
 
     The result lists the dates of all of them. If there are whole-day overloads, the others are dropped.
     """
@@ -293,7 +302,10 @@ def _merge_overloads(over: list[Overload]) -> Overload:
 
 
 def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
-    """Group the open dates that have the same hours, arrivals, staffing and presence of appointments."""
+    """Group the dates on which a branch has the same opening hours, arrivals and staffing.
+
+    Dates with appointments are kept apart from dates without them.
+    """
     if journey.arrivals.recorded is not None:
         return [(find_busiest_day(journey),)]
     booked = () if journey.arrivals.booked is None else journey.arrivals.booked.dates
@@ -307,7 +319,7 @@ def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
 def compute_work_by_touchpoint(
     journey: Journey, mix: FloatArray, start: str | None = None
 ) -> dict[str, float]:
-    """Return the mean server time that one case needs at each touchpoint, in minutes.
+    """Return the mean staff time per customer case at each touchpoint, in minutes.
 
     ``mix`` and ``start`` are as in `ArrivalSource`.
     """
@@ -333,7 +345,10 @@ def compute_work_by_touchpoint(
 def _compute_busy_min(
     journey: Journey, touchpoint: Touchpoint, segment: str, need: str, failed: bool
 ) -> float:
-    """Return the mean server time of one step in minutes: service, wrap-up and any time held afterwards."""
+    """Return the mean number of minutes for which one service step occupies an employee or machine.
+
+    This includes service, wrap-up and any time held afterwards.
+    """
     minutes = touchpoint.service.mean_min(segment, need)
     if touchpoint.wrap_up is not None:
         minutes += touchpoint.wrap_up.mean_min(segment, need)
@@ -348,7 +363,7 @@ def _compute_busy_min(
 
 
 def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
-    """Return (queues, workload) for each touchpoint that has a queue or line group."""
+    """Return the queues and the staff workload of each touchpoint at which customers queue."""
     return [
         (frozenset(journey.lines_of(touchpoint)), work[name])
         for name, touchpoint in journey.touchpoints.items()
@@ -384,7 +399,9 @@ def _compute_overload(
     work: Sequence[tuple[ArrivalSource, float]],
     days: tuple[date, ...],
 ) -> Overload | None:
-    """Return the overload of a set of queues on equivalent days, or None if there is enough capacity.
+    """Return how far the workload of some queues exceeds staff capacity, or None if it does not.
+
+    The calculation covers one group of equivalent days.
 
     ``work`` gives the server minutes per customer for each arrival source.
     """

@@ -46,7 +46,7 @@ class ListedArrivals:
     need: IntArray | None  # shape (rows,), index into the map's needs; None if the file has no such column
 
     def on(self, hours: OpeningHours) -> Self:
-        """Return undated arrivals with their times adjusted to a day that has the given opening hours.
+        """Return a list of undated customer arrivals with times adjusted to a day's opening hours.
 
         With overnight hours, early-morning times move to the next day (1440 is added). This includes times
         after
@@ -76,7 +76,7 @@ class RecordedArrivals(ListedArrivals):
         return tuple(place for place, known in enumerate(self.dates) if known.weekday() == day.weekday())
 
     def per_hour_on(self, day: date) -> StepFunction:
-        """Return the mean arrivals in each hour, over the recorded dates on the same weekday as ``day``."""
+        """Return the mean recorded arrivals per hour for the day of the week of a given date."""
         if day.weekday() not in self._per_hour_cache:
             same_weekday = self.dates_like(day)
             hours = (self.minute[np.isin(self.day, same_weekday)] // 60).astype(np.int64)
@@ -406,15 +406,21 @@ class Arrivals(StrictModel):
 
     @property
     def factors(self) -> dict[str, float]:
-        """The multipliers on the arrival rate, by day key."""
+        """The multipliers on the arrival rate for particular days, such as ``mon-fri``."""
         return {**(self.day_of_week or {}), **(self.day_factor or {})}
 
     def factor_on(self, calendar: Calendar, day: date) -> float:
-        """Return the product of the day factors that apply to a date, excluding ``scale``."""
+        """Return the combined day-specific multiplier on the arrival rate for a date.
+
+        The overall ``scale`` is not included.
+        """
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
     def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
-        """Return a date's arrivals per hour as a step function, including ``scale`` and day factors."""
+        """Return a date's hourly arrival rate as a step function, with all multipliers applied.
+
+        The multipliers are ``scale`` and the day factors.
+        """
         factor = self.factor_on(calendar, day)
         if self.counts is not None and self.counts.grid is not None:
             steps = self.counts.grid.per_hour_on(day)

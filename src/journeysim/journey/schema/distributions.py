@@ -90,17 +90,17 @@ class Uniform(_TwoParameterFamily):
 
     @property
     def low_min(self) -> float:
-        """The lower bound, in minutes."""
+        """The shortest possible duration, in minutes."""
         return self.low if self.low is not None else (self.mean or 0) * (1 - math.sqrt(3) * (self.cv or 0))
 
     @property
     def high_min(self) -> float:
-        """The upper bound, in minutes."""
+        """The longest possible duration, in minutes."""
         return self.high if self.high is not None else (self.mean or 0) * (1 + math.sqrt(3) * (self.cv or 0))
 
     @property
     def mean_min(self) -> float:
-        """The mean, in minutes."""
+        """The mean of the uniform distribution, in minutes."""
         return (self.low_min + self.high_min) / 2
 
 
@@ -119,7 +119,7 @@ class Triangular(StrictModel):
 
     @property
     def mean_min(self) -> float:
-        """The mean, in minutes."""
+        """The mean of the triangular distribution, in minutes."""
         return (self.low_min + self.mode_min + self.high_min) / 3
 
 
@@ -133,17 +133,17 @@ class Normal(_TwoParameterFamily):
 
     @property
     def location_min(self) -> float:
-        """The mean before truncation, in minutes."""
+        """The mean of the normal distribution before truncation at 0, in minutes."""
         return self.mean
 
     @property
     def sd_min(self) -> float:
-        """The standard deviation before truncation, in minutes."""
+        """The standard deviation of the normal distribution before truncation at 0, in minutes."""
         return self.sd if self.sd is not None else self.mean * (self.cv or 0)
 
     @property
     def mean_min(self) -> float:
-        """The mean after truncation at 0, in minutes.
+        """The mean of the normal distribution after truncation at 0, in minutes.
 
         References
         ----------
@@ -182,14 +182,14 @@ class Lognormal(_TwoParameterFamily):
 
     @property
     def median_min(self) -> float:
-        """The median, in minutes."""
+        """The median of the lognormal distribution, in minutes."""
         if self.median is not None:
             return self.median
         return (self.mean or 0) * math.exp(-(self.sigma_log**2) / 2)
 
     @property
     def mean_min(self) -> float:
-        """The mean, in minutes."""
+        """The mean of the lognormal distribution, in minutes."""
         return self.mean if self.mean is not None else self.median_min * math.exp(self.sigma_log**2 / 2)
 
 
@@ -214,17 +214,17 @@ class Gamma(_TwoParameterFamily):
 
     @property
     def shape_value(self) -> float:
-        """The shape parameter, which is positive."""
+        """The shape parameter of the gamma distribution, which is positive."""
         return self.shape if self.shape is not None else (self.cv or 0) ** -2
 
     @property
     def scale_min(self) -> float:
-        """The scale parameter, in minutes."""
+        """The scale parameter of the gamma distribution, in minutes."""
         return self.scale if self.scale is not None else (self.mean or 0) / self.shape_value
 
     @property
     def mean_min(self) -> float:
-        """The mean, in minutes."""
+        """The mean of the gamma distribution, in minutes."""
         return self.mean if self.mean is not None else self.shape_value * self.scale_min
 
 
@@ -269,7 +269,10 @@ class Weibull(_TwoParameterFamily):
 
     @property
     def shape_value(self) -> float:
-        """The shape parameter, found by bisection if the distribution is given by mean and cv."""
+        """The shape parameter of the Weibull distribution.
+
+        It is found by bisection if the distribution is given by mean and cv.
+        """
         if self.shape is not None:
             return self.shape
         target = math.log1p((self.cv or 0) ** 2)
@@ -285,14 +288,14 @@ class Weibull(_TwoParameterFamily):
 
     @property
     def scale_min(self) -> float:
-        """The scale parameter, in minutes."""
+        """The scale parameter of the Weibull distribution, in minutes."""
         if self.scale is not None:
             return self.scale
         return (self.mean or 0) / math.gamma(1 + 1 / self.shape_value)
 
     @property
     def mean_min(self) -> float:
-        """The mean, in minutes."""
+        """The mean of the Weibull distribution, in minutes."""
         return self.mean if self.mean is not None else self.scale_min * math.gamma(1 + 1 / self.shape_value)
 
 
@@ -330,7 +333,7 @@ class Empirical(StrictModel):
 
     @property
     def is_read(self) -> bool:
-        """Whether the values are available, either listed in the map or already read from their file."""
+        """Whether the observed durations are available, from the journey map or from a loaded file."""
         return self.values is not None or self._from_file is not None
 
     @property
@@ -501,16 +504,19 @@ class Distribution(DistributionBase):
 
     @property
     def family(self) -> str:
-        """The name of the key that is set, such as ``gamma`` or ``by_need``."""
+        """The name of the type of distribution, such as ``gamma`` or ``by_need``."""
         return next(name for name in type(self).model_fields if getattr(self, name) is not None)
 
     @property
     def params(self) -> Any:
-        """The family's parameters: a constant in minutes, a parameter model or a tuple of components."""
+        """The parameters of the distribution.
+
+        These are a constant in minutes, a parameter model or a tuple of components.
+        """
         return getattr(self, self.family)
 
     def resolve(self, segment: str, need: str) -> Distribution:
-        """Return the distribution for a given segment and need, resolving ``by_segment`` and ``by_need``.
+        """Return the distribution that applies to a given customer segment and request type.
 
         The components of a mixture are resolved too.
 
@@ -531,7 +537,9 @@ class Distribution(DistributionBase):
         return self
 
     def mean_min(self, segment: str = "", need: str = "") -> float:
-        """Return the mean duration in minutes, for the given segment and need if it depends on them.
+        """Return the mean duration in minutes for a given customer segment and request type.
+
+        The segment and need matter only if the distribution depends on them.
 
         Raises
         ------

@@ -140,7 +140,7 @@ class Need(StrictModel):
     )
 
     def share_for(self, segment: str) -> float:
-        """Return the share of a segment's customers who have this need, or 0 if none is given."""
+        """Return the share of a segment's customers who come for this reason, or 0 if none is given."""
         if isinstance(self.share, dict):
             return float(self.share.get(segment, 0.0))
         return float(self.share or 0.0)
@@ -400,7 +400,7 @@ class Journey(StrictModel):
         return self._has_other_hours
 
     def assumes(self, numbers: str) -> bool:
-        """Return whether a kind of input was assumed rather than entered or measured.
+        """Return whether an input of the journey map is an assumption, not entered or measured data.
 
         See `assumed`.
         """
@@ -432,7 +432,7 @@ class Journey(StrictModel):
 
     @cached_property
     def calendar(self) -> Calendar:
-        """The calendar that matches the map's day keys and day names against dates."""
+        """The calendar that tests dates against the journey map's day selectors, such as ``mon-fri``."""
         names = {name: (keys,) if isinstance(keys, str) else keys for name, keys in self.days.items()}
         return Calendar(names, self.hours, self.country)
 
@@ -472,7 +472,10 @@ class Journey(StrictModel):
 
     @cached_property
     def day_keys(self) -> tuple[str, ...]:
-        """The distinct day keys used in the map's hours, arrivals, rosters and absences."""
+        """The distinct day selectors, such as ``mon-fri``, that the journey map uses.
+
+        They come from its hours, arrivals, rosters and absences.
+        """
         return tuple(dict.fromkeys(key for _, key in self.days_named()))
 
     def kind_of(self, day: date) -> Hashable:
@@ -498,7 +501,7 @@ class Journey(StrictModel):
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Return the language for output, in the variant that suits how the map's customers wait.
+        """Return the output language, with wording for either a phone line or a physical branch.
 
         The default is the map's own language.
 
@@ -546,7 +549,9 @@ class Journey(StrictModel):
         return hours
 
     def newly_open(self, usual: Journey, day: date) -> Iterator[tuple[int, int, int]]:
-        """Yield the periods of a date in which this map is open and the map ``usual`` is closed.
+        """Yield the periods of a date in which the branch is open outside its usual opening hours.
+
+        ``usual`` is the journey map with the usual hours.
 
         Each period is (start, end, time at which ``usual`` last closed), in minutes after midnight.
         """
@@ -581,7 +586,10 @@ class Journey(StrictModel):
         return any(rule.after is not None for rule in rules) and any(map(self.goes_on, self.open_dates))
 
     def per_hour_on(self, day: date) -> StepFunction:
-        """Return a date's arrivals per hour as a step function, with all factors; empty if closed."""
+        """Return a date's hourly arrival rate as a step function, or an empty one if closed.
+
+        All multipliers are applied.
+        """
         hours = self.hours_on(day)
         return () if hours is None else self.arrivals.per_hour_on(self.calendar, day, hours)
 
@@ -591,7 +599,9 @@ class Journey(StrictModel):
         return () if hours is None else self.staff[group].roster_on(self.calendar, day, hours)
 
     def count_of(self, group: str) -> dict[str, Any] | None:
-        """Return a staff group's roster as a YAML ``count`` value, by time or by weekday and time.
+        """Return a staff group's headcount over time in the format of a journey map file.
+
+        The result is a ``count`` value, by time or by weekday and time.
 
         Absences are ignored. Return None if the roster differs between dates on the same weekday.
         """
@@ -615,7 +625,10 @@ class Journey(StrictModel):
         return tuple(sorted({int(number) for roster in rosters for _, number in roster if number > 0}))
 
     def booked_on(self, day: date) -> BookedArrivals | None:
-        """Return the appointments that can apply to a date: the whole file, or that date's slots."""
+        """Return the customer appointments that can apply to a date.
+
+        These are the whole appointments file, or the slots of that date.
+        """
         rule, hours = self.arrivals.appointments, self.hours_on(day)
         booked = self.arrivals.booked
         if booked is not None and booked.day is None and hours is not None:
@@ -658,7 +671,7 @@ class Journey(StrictModel):
         return ()
 
     def line_groups(self) -> dict[str, tuple[str, ...]]:
-        """Return the queues of each line group, with groups and queues in file order."""
+        """Return the queues in each group of parallel queues, in file order."""
         groups: dict[str, tuple[str, ...]] = {}
         for name, queue in self.queues.items():
             if queue.line_group is not None:
@@ -666,7 +679,10 @@ class Journey(StrictModel):
         return groups
 
     def lines_of(self, touchpoint: Touchpoint) -> tuple[str, ...]:
-        """Return the queues that lead to a touchpoint: its own queue, or all queues of its line group."""
+        """Return all queues in which customers can wait for a touchpoint.
+
+        These are its own queue, or all queues of its line group.
+        """
         if touchpoint.queue is None:
             return ()
         if touchpoint.queue in self.queues:
@@ -694,7 +710,10 @@ class Journey(StrictModel):
 
     @cached_property
     def parts(self) -> tuple[tuple[Loc, BaseModel], ...]:
-        """All (location, model) pairs nested in the map, excluding the ``recorded`` section."""
+        """All pydantic models nested in the journey map, each paired with its location.
+
+        The ``recorded`` section is excluded.
+        """
         return tuple((loc, part) for loc, part in _walk_models(self) if loc[:1] != ("recorded",))
 
     def parts_of(self, kind: type[Part]) -> Iterator[tuple[Loc, Part]]:
@@ -719,7 +738,7 @@ class Journey(StrictModel):
                 yield loc, part
 
     def with_other_hours(self) -> Self:
-        """Return a copy of the map that is flagged as having its opening hours changed by an option."""
+        """Return a copy of the journey map, marked as having changed opening hours."""
         changed = self.with_sections()
         changed._has_other_hours = True
         return changed

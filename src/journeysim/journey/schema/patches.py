@@ -59,28 +59,34 @@ class Patch:
 
     @property
     def parts(self) -> list[str]:
-        """The keys of the path, or an empty list if it is malformed (which applying the patch reports)."""
+        """The keys in the dotted path of the setting to change; empty if the path is malformed.
+
+        Applying the patch reports a malformed path.
+        """
         with suppress(ValueError):
             return split_path(self.path)
         return []
 
     @property
     def path_place(self) -> FilePosition:
-        """The source position to report for problems with the path."""
+        """The file position to show in error messages about the path of a changed setting."""
         if self.source is not None:
             return self.source.where_key(self.loc)
         return self.place or FilePosition("patch")
 
     @property
     def value_place(self) -> FilePosition:
-        """The source position to report for problems with the value."""
+        """The file position to show in error messages about the new value of a changed setting."""
         if self.source is not None:
             return self.source.where(self.loc)
         return self.place or FilePosition("patch")
 
 
 def read_patches(document: Document, loc: Loc) -> list[Patch]:
-    """Read patches from a mapping of paths to values at ``loc``, such as a scenario's ``set``."""
+    """Read a list of changes from a YAML mapping of setting paths to new values.
+
+    The mapping is at ``loc``, such as a scenario's ``set``.
+    """
     values = get_nested(document.data, loc)
     if not isinstance(values, dict):
         return []
@@ -88,7 +94,7 @@ def read_patches(document: Document, loc: Loc) -> list[Patch]:
 
 
 def read_removals(document: Document, loc: Loc) -> list[Patch]:
-    """Read removal patches from a list of paths at ``loc``, such as a scenario's ``remove``."""
+    """Read the settings to delete from a YAML list of paths, such as a scenario's ``remove``."""
     paths = get_nested(document.data, loc)
     if not isinstance(paths, list):
         return []
@@ -270,7 +276,7 @@ class _Patcher:
             del section["count"]
 
     def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
-        """Set a key in a mapping, inserting a new day key before any more specific day keys.
+        """Set a key in a mapping, placing general day selectors before more specific ones.
 
         Specific keys, such as holidays, therefore still take precedence.
         """
@@ -311,7 +317,10 @@ class _Patcher:
             group["count"] = count
 
     def _drop_positions(self, loc: Loc) -> None:
-        """Delete the source positions at and below ``loc``, and renumber the later items of its list."""
+        """Forget the line and column numbers of a value that is removed from a YAML document.
+
+        Nested positions are deleted too, and later items of the same list are renumbered.
+        """
         depth, position = len(loc), loc[-1]
         for old in [old for old in self.marks if len(old) >= depth and old[: depth - 1] == loc[:-1]]:
             part = old[depth - 1]
@@ -321,7 +330,7 @@ class _Patcher:
                 self.marks[(*loc[:-1], part - 1, *old[depth:])] = self.marks.pop(old)
 
     def _record_positions(self, loc: Loc, patch: Patch) -> None:
-        """Give the value at ``loc`` the source positions that it has in the patch's file."""
+        """Record the line and column numbers at which a changed value was written in its source file."""
         self.refused = {old for old in self.refused if old[: len(loc)] != loc}
         self.marks = {old: mark for old, mark in self.marks.items() if old[: len(loc)] != loc}
         if patch.source is not None:
@@ -442,29 +451,35 @@ def _clear_roster(group: dict[str, Any]) -> None:
 
 
 def _has_recorded_roster(group: dict[str, Any]) -> bool:
-    """Return whether a staff group has a roster file that replaces its shifts (``instead_of``)."""
+    """Return whether a staff group has a roster file that overrides its planned shifts.
+
+    Such a file has the key ``instead_of``.
+    """
     count = group.get("count")
     return isinstance(count, dict) and "instead_of" in count
 
 
 def _has_explicit_count(group: dict[str, Any]) -> bool:
-    """Return whether a staff group has a ``count`` other than a roster file that replaces its shifts."""
+    """Return whether a staff group's headcount is set directly with the ``count`` key.
+
+    A roster file that replaces the group's shifts does not count.
+    """
     return group.get("count") is not None and not _has_recorded_roster(group)
 
 
 def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
-    """Add headcount changes by day to a staff group's ``more`` value, and return the result."""
+    """Add per-day headcount changes to a staff group's existing number of extra staff (``more``)."""
     lines = dict(more) if isinstance(more, dict) else {"every day": more}
     return lines | {day: lines.get(day, 0) + (people or 0) for day, people in by_day.items()}
 
 
 def _can_differ_by_day(loc: Loc) -> bool:
-    """Return whether the map value at a location can be given by day."""
+    """Return whether a journey map setting may have different values on different days."""
     return loc in (("hours",), ("arrivals", "per_hour")) or _is_staff_count(loc)
 
 
 def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:
-    """Convert the value of ``key`` to a mapping by day, so that an entry for ``day`` can be set."""
+    """Convert a setting to a mapping by day, so that one day's value can be changed."""
     if key == "count" and section.keys() & {"shifts", "people"} and not section["count"]:
         raise _PathError(
             "this group has shifts instead of a count",
@@ -475,7 +490,7 @@ def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing:
 
 
 def _to_value_by_day(value: Any, key: str) -> Any:
-    """Wrap a value as ``{every day: value}`` if necessary, so that the day key ``key`` can be added."""
+    """Convert a constant setting to ``{every day: value}``, so that other days can be added."""
     if is_time_like(key) or key in ("open", "close", "at_close", "file", "sheet", "day", "time", "count"):
         return value
     if not isinstance(value, dict):
@@ -510,7 +525,7 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
 
 
 def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
-    """Return the index of the rule in ``next`` whose ``name``, ``to`` or ``outcome`` is ``part``."""
+    """Return the index of the routing rule that has a given name, destination or outcome."""
     if loc[-1] != "next":
         raise _PathError(
             lazy_format("the entries of {} have no names", format_loc(loc)),

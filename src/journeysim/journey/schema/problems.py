@@ -32,7 +32,10 @@ UNKNOWN_KEY = gettext_noop("unknown key")
 def make_problem(
     document: Document, loc: Loc, problem: str, found: str = "", hint: str = "", *, key: bool = False
 ) -> Problem:
-    """Create a `Problem` that points to the value at ``loc``, or to its key if ``key`` is true."""
+    """Create a `Problem` that points to a value or a key in a YAML document.
+
+    It points to the key at ``loc`` if ``key`` is true.
+    """
     place = document.where_key(loc) if key else document.where(loc)
     return Problem(place.file, place.line, place.column, format_loc(loc), problem, found, hint)
 
@@ -108,13 +111,16 @@ class MapChecker:
         self.warnings.append(make_problem(self.document, loc, problem, found, hint, key=True))
 
     def has_invalid(self, section: str, *keys: str) -> bool:
-        """Return whether a section has an entry that is invalid as a whole or under one of ``keys``."""
+        """Return whether a section of a journey map has an entry that failed validation.
+
+        An entry counts if it is invalid as a whole or under one of ``keys``.
+        """
         return any(
             loc[0] == section and (len(loc) <= 2 or loc[2] in keys) for loc in self.invalid_locs if loc
         )
 
     def is_valid(self, *loc: str | int) -> bool:
-        """Return whether the value at a location is the user's own and not a substitute for an invalid one.
+        """Return whether a value in the journey map passed validation and was not replaced.
 
         A key that the user omitted also counts as valid.
         """
@@ -128,13 +134,16 @@ class MapChecker:
         return list(dict.fromkeys(known))
 
     def list_line_groups(self) -> list[str]:
-        """Return the names of all line groups, including those that appear only in invalid queues."""
+        """Return the names of all groups of parallel queues, even if their queues are invalid."""
         lines = self.list_names("queues")
         written = [get_nested(self.document.data, ("queues", name, "line_group")) for name in lines]
         return [*self.journey.line_groups(), *(group for group in written if isinstance(group, str))]
 
     def check_defined(self, loc: Loc, name: str, section: str, *also: str, key: bool = False) -> None:
-        """Record an error if ``name`` is neither defined in a section nor listed in ``also``."""
+        """Record an error if a name is not defined in a section of the journey map.
+
+        Names listed in ``also`` are accepted too.
+        """
         names = [*self.list_names(section), *also]
         if name not in names:
             hint = suggest_name(name, names)
@@ -324,7 +333,10 @@ def _format_bound(value: Any) -> Any:
 
 
 def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
-    """Return a hint with an example for the field at ``loc``, or for an entry's only required key."""
+    """Return a hint that shows an example of a valid value for a field.
+
+    For an entry with only one required key, the example is for that key.
+    """
     parent = find_model(model, loc[:-1])
     examples = {
         key: field_info.examples[0]
@@ -358,7 +370,10 @@ def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseMod
 
 
 def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
-    """Return the type of the value at ``loc``, with its constraints; None if there is none."""
+    """Return the type annotation for a location in a document, or None if there is none.
+
+    The type includes its constraints.
+    """
     current: Any = model
     for part in strip_union_tags(loc):
         current = get_entry_type(current, part)
@@ -366,7 +381,7 @@ def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
 
 
 def get_entry_type(annotation: Any, part: str | int) -> Any:
-    """Return the type of the entry ``part`` in a value of type ``annotation``, or None if it has none."""
+    """Return the type of one entry within a container or model type, or None if there is none."""
     for model in iter_model_types(annotation):
         if part in (fields := get_model_fields(model)):
             return get_annotated_type(fields[str(part)])

@@ -34,7 +34,7 @@ _OTHER_ROSTER_KEYS = ("shifts", "people", "more", "absent", "sick")
 
 
 def has_recorded_days(document: Document) -> bool:
-    """Return whether a map has a well-formed ``recorded`` section."""
+    """Return whether a journey map has a valid section of historical arrivals and rosters."""
     recorded = get_nested(document.data, (_RECORDED_KEY,))
     sections = ("arrivals", "staff")
     return (
@@ -46,7 +46,7 @@ def has_recorded_days(document: Document) -> bool:
 
 
 def use_typical_days(document: Document) -> Document:
-    """Return a copy of a map document without its ``recorded`` section."""
+    """Return a copy of a journey map without its historical arrivals and rosters (``recorded``)."""
     return replace(
         document, data={key: value for key, value in document.data.items() if key != _RECORDED_KEY}
     )
@@ -71,7 +71,7 @@ def use_recorded_days(document: Document) -> Document:
 
 
 def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> bool:
-    """Return whether a staff group's typical roster is still the one fitted to its recorded roster.
+    """Return whether a staff group's roster is unchanged since it was fitted to historical data.
 
     Shifts that were added later for specific dates are ignored, because they do not affect other days.
     """
@@ -91,7 +91,10 @@ def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -
 
 
 def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a staff group's data with its recorded roster, which already reflects absence and sickness."""
+    """Return a staff group's settings with its historical roster in place of the typical one.
+
+    The recorded roster already reflects absence and sickness.
+    """
     count = recorded["count"]
     if "shifts" in recorded:
         count = {**count, "instead_of": recorded["shifts"]}
@@ -104,7 +107,7 @@ def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[
 
 
 def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
-    """Return whether patches to a map can also be applied to its recorded days.
+    """Return whether changes to a journey map can also apply when replaying historical days.
 
     Recorded days do not support other arrival rates, other segment shares, longer opening hours or changes to
     only part of a roster. They support other need shares if every need has a share; see
@@ -154,7 +157,10 @@ def _is_replayable(patch: Patch) -> bool:
 
 
 def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
-    """Return each need's share by segment, or None for a need whose share is missing or invalid."""
+    """Return the share of each request type by customer segment; None marks an invalid share.
+
+    A missing share is also None.
+    """
     needs, segments = (get_nested(document.data, (section,)) for section in ("needs", "segments"))
 
     def by_segment(share: Any) -> dict[str, float] | None:
@@ -172,7 +178,7 @@ _SHARE_DRIFT_TOLERANCE = 0.05
 
 
 def reassign_recorded_needs(before: Document, after: Document) -> Document:
-    """Reassign the needs of recorded arrivals so that they match the need shares of a patched map.
+    """Change the request types of recorded customers to match the shares in a modified journey map.
 
     This makes an option such as ``needs.cash.share: 0.4`` work on a map created by `fit`.
 
@@ -255,7 +261,10 @@ def _collapse_if_equal(shares: dict[str, float]) -> float | dict[str, float]:
 
 
 def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
-    """Apply patches to a map and its recorded days, dropping the recorded days if they are incompatible."""
+    """Apply changes to a journey map and to the historical data that it can replay.
+
+    The recorded days are dropped if they are incompatible with the changes.
+    """
     patches = tuple(patches)
     patched = apply_patches(document, patches)
     if not has_recorded_days(patched):

@@ -92,7 +92,7 @@ class RosterTable:
         return (self.shifts or {}).get(self._find_source_date(day) or day, {})
 
     def has(self, day: date) -> bool:
-        """Return whether the file has a roster for this exact date, or a weekly one for its weekday."""
+        """Return whether the roster file covers a date, either directly or through a weekly pattern."""
         is_there = day in self.by_date and day not in self.lacking
         return is_there or any(map(is_weekday_placeholder, self.dates_like(day)))
 
@@ -188,7 +188,7 @@ class RosterFile(StrictModel):
         return {name: shift for shifts in by_date.values() for name, shift in shifts.items()}
 
     def on(self, day: date) -> StepFunction:
-        """Return the headcount on a date as a step function, adjusted by ``more``.
+        """Return the headcount on a date as a step function, including any extra staff (``more``).
 
         Raises
         ------
@@ -424,7 +424,10 @@ class StaffGroup(StrictModel):
     def _compute_counts(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool
     ) -> StepFunction:
-        """Return the headcount from ``count`` on a date as a step function, including closed periods."""
+        """Return a staff group's configured headcount on a date as a step function.
+
+        The values come from ``count`` and include closed periods.
+        """
         absent = 0 if with_absent else self._count_all_absent(calendar, day)
         if isinstance(self.count, RosterFile):
             steps = self.count.on(day)
@@ -468,7 +471,7 @@ class StaffGroup(StrictModel):
 
     @property
     def replaced_shifts(self) -> dict[str, Shift] | None:
-        """The shifts that the group's roster file replaces (``instead_of``), or None."""
+        """The planned shifts that the staff group's roster file overrides, or None."""
         return self.count.instead_of if isinstance(self.count, RosterFile) else None
 
     def shifts_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> dict[str, Shift]:
@@ -560,7 +563,7 @@ class StaffGroup(StrictModel):
     def counted_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
     ) -> StepFunction:
-        """Return the number of servers that ``count`` puts on duty on a date, as a step function.
+        """Return the staff on duty on a date according to the headcount setting, as a step function.
 
         With ``with_absent``, absent staff are counted as present.
         """

@@ -152,7 +152,7 @@ def get_required_break_min(worked_min: float) -> int:
 
 
 def to_day_keys(keys: str | Iterable[str]) -> tuple[str, ...]:
-    """Convert a single day key or a list of day keys to a tuple."""
+    """Convert one day selector, such as ``mon-fri``, or a list of selectors to a tuple."""
     return (keys,) if isinstance(keys, str) else tuple(keys)
 
 
@@ -256,7 +256,7 @@ class Shift(StrictModel):
 
     @property
     def keys(self) -> tuple[str, ...]:
-        """The day keys on which the shift is worked."""
+        """The day selectors, such as ``mon-fri``, that say when the shift is worked."""
         return to_day_keys(self.on)
 
     def is_worked_on(self, calendar: Calendar, day: date) -> bool:
@@ -292,7 +292,9 @@ class Shift(StrictModel):
 def build_contract_shifts(
     people: Mapping[str, Employee], calendar: Calendar, day: date, hours: OpeningHours
 ) -> dict[str, Shift]:
-    """Derive a shift from the contract of each employee who is available on a date without a roster.
+    """Create default shifts from employees' contracts for a date that has no roster.
+
+    Each employee who is available on the date gets one shift.
 
     Each employee's weekly hours are spread evenly over their available days. Employees alternate between
     starting at opening time and finishing at closing time. Breaks are in the middle third of the shift; see
@@ -328,7 +330,10 @@ def _round_to_half_hour(minutes: float) -> int:
 
 
 def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
-    """Add staff to a date's most common shift hours, or remove staff if ``more`` is negative."""
+    """Add staff to, or remove staff from, the most common shift on a date.
+
+    Staff are removed if ``more`` is negative.
+    """
     if more > 0 and not shifts:
         # There is no existing shift to copy the hours from.
         return {"more": Shift(people=more, on="every day")}

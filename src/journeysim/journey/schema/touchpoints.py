@@ -124,7 +124,10 @@ class Queue(StrictModel):
 
     @property
     def patience(self) -> Distribution | None:
-        """The queue's own patience distribution, or None if the segment's applies or nobody reneges."""
+        """The distribution of how long customers wait before abandoning this queue, or None.
+
+        None means that the segment's patience applies or that nobody reneges.
+        """
         return self.patience_form if isinstance(self.patience_form, Distribution) else None
 
     @property
@@ -163,12 +166,12 @@ class RuleCondition(StrictModel):
 
     @property
     def needs(self) -> frozenset[str] | None:
-        """The needs to which the rule applies, or None for all."""
+        """The types of customer request to which the routing rule applies, or None for all."""
         return None if self.need is None else frozenset(self.need)
 
     @property
     def is_empty(self) -> bool:
-        """Whether no condition is given."""
+        """Whether the routing rule has no conditions."""
         return (
             self.segment is None
             and self.need is None
@@ -188,7 +191,10 @@ RouteTarget = Annotated[
 
 
 def to_target_shares(target: str | dict[str, float]) -> tuple[tuple[str, float], ...]:
-    """Convert a routing target to (touchpoint or ``leave``, share) pairs whose shares sum to 1."""
+    """Convert a routing rule's destinations to (destination, share) pairs with shares summing to 1.
+
+    A destination is a touchpoint or ``leave``.
+    """
     if isinstance(target, dict):
         return tuple((name, float(share)) for name, share in target.items())
     return ((target, 1.0),)
@@ -315,12 +321,15 @@ class RoutingRule(StrictModel):
 
     @property
     def in_working_days(self) -> bool:
-        """Whether ``after`` counts working days, not calendar days."""
+        """Whether the delay before the customer's next step counts working days, not calendar days."""
         return self._in_working_days
 
     @property
     def targets(self) -> tuple[tuple[str, float], ...]:
-        """The rule's (touchpoint or ``leave``, share) pairs in file order. The shares sum to 1."""
+        """The destinations of a routing rule, each paired with its share of customers.
+
+        A destination is a touchpoint or ``leave``. They are in file order, and the shares sum to 1.
+        """
         return to_target_shares(self.to)
 
     @property

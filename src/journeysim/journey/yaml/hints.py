@@ -419,5 +419,5 @@ def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
 
 
 def are_day_keys(*keys: str) -> bool:
-    """Return whether all the given keys look like day keys."""
+    """Return whether all the given keys look like day selectors, such as ``mon-fri``."""
     return all(_DAYS.fullmatch(key) for key in keys)

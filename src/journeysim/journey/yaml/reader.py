@@ -107,7 +107,7 @@ class Document:
         return mark.key if mark.key is not None and is_block else mark.value
 
     def where_key(self, loc: Loc) -> FilePosition:
-        """Return the source position of the key at ``loc``, for problems with a name and not its value."""
+        """Return the line and column of a key in the YAML file, rather than those of its value."""
         mark = self.marks.get(loc)
         return self.where(loc) if mark is None or mark.key is None else mark.key
 
@@ -132,7 +132,7 @@ def get_nested(data: Any, loc: Iterable[str | int]) -> Any:
 
 
 def overlaps_any(loc: Loc, others: Iterable[Loc]) -> bool:
-    """Return whether a location equals, contains or is contained in any of ``others``."""
+    """Return whether a path in a document equals, contains or lies within any of the other paths."""
     return any(other[: len(loc)] == loc or loc[: len(other)] == other for other in others)
 
 
@@ -295,7 +295,10 @@ def _decode_bytes(raw: bytes, file_name: str) -> str:
 def _make_character_error(
     file_name: str, before: str, problem: str, found: str, hint: str = ""
 ) -> InputError:
-    """Create an `InputError` positioned at the character that follows the text ``before``."""
+    """Create an `InputError` that points to a particular character in a YAML file.
+
+    The character is the one that follows the text ``before``.
+    """
     lines = before.split("\n")
     return InputError([Problem(file_name, len(lines), len(lines[-1]) + 1, "", problem, found, hint)])
 
@@ -427,7 +430,7 @@ class _YamlReader:
         return event
 
     def _read_value(self, event: Any, loc: Loc, put: Callable[[Any], None] | None) -> None:
-        """Read the value that starts with ``event`` and pass it to ``put``.
+        """Read one YAML value from the parser and pass it to a callback.
 
         ``put`` is None for the value of a rejected key. That value is checked, but its position is not
         recorded.
@@ -610,7 +613,10 @@ class _YamlReader:
 
 
 def _is_increment(text: str, section: Loc) -> bool:
-    """Return whether a number such as ``+1`` is a patch value, and so means a relative change."""
+    """Return whether a YAML number such as ``+1`` means a relative change to a setting.
+
+    This is the case for the value of a patch.
+    """
     keys = section[-2:]
     is_by_day = keys[:1] == ("set",) and str(keys[-1]).endswith(".count")
     return text.startswith("+") and (keys[-1:] == ("set",) or "grid" in keys or is_by_day)

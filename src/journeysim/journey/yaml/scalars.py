@@ -210,7 +210,7 @@ def format_map_duration(minutes: float) -> str:
 def _make_validator(
     is_valid: Callable[[Any], bool], problem: str, hint_for: Callable[[object], str] = lambda _: ""
 ) -> Callable[[Any], Any]:
-    """Create a validator that raises ``problem`` for any value that fails the test ``is_valid``."""
+    """Create a pydantic validator that rejects any value that fails a given test."""
 
     def validate(value: Any) -> Any:
         if not is_valid(value):
@@ -358,7 +358,7 @@ Names = Annotated[
 
 @dataclass(frozen=True, eq=False)
 class ShortFormSchema:
-    """An annotation that adds a value's short form to its JSON Schema, so that editors accept it."""
+    """An annotation that adds a setting's shorthand notation to the JSON Schema used by editors."""
 
     schema: dict[str, Any]
 
