@@ -257,7 +257,10 @@ def read_records_for_map(
     on_status: Callable[[str], None] = lambda _: None,
     **read_options: Unpack[LogReadOptions],
 ) -> CleanedRecords:
-    """Read and clean a branch's records, using the country and language of its map; see `maps_from_log`."""
+    """Read and clean a branch's ticket logs, using the country and language of its journey map.
+
+    See `maps_from_log`.
+    """
     # Before the log is read, its column names are the only clue to its language.
     log_language = language or detect_language_from_names(out, read_headings(paths))
     on_status(render_message(log_language, lazy_format("reading and cleaning the records")))
@@ -294,7 +297,7 @@ def _read_existing_map(path: Path) -> str | None:
 def _install_map(
     fitted_path: Path, out: Path, renamed_needs: Mapping[str, str]
 ) -> tuple[Journey, MapMerge | None, Path | None]:
-    """Move a fitted map and its data files into place, preserving manual edits to the existing map.
+    """Move a fitted journey map and its data files into place, preserving the user's edits.
 
     Parameters
     ----------
@@ -362,7 +365,7 @@ def _install_map(
 
 
 def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
-    """Rename the needs and segments of recorded customers to the names in the map.
+    """Rename the request types and segments of recorded customers to match the journey map.
 
     Rows that do not match the map are dropped.
     """
@@ -376,7 +379,10 @@ def _rename_recorded_customers(path: Path, merge: MapMerge) -> None:
 
 
 def _write_recorded_days(journey: Journey, path: Path) -> Path:
-    """Write a map's recorded days as a separate map next to it, for programs that expect that file."""
+    """Write a separate journey map that replays the days recorded in a branch's log.
+
+    The file is written next to the main map, for programs that expect it.
+    """
     if is_bank_folder(path.parent):
         return path
     recorded = path.with_name(f"{path.stem}-recorded{path.suffix}")

@@ -66,7 +66,10 @@ def measure_xlsb_sheet(part: bytes) -> tuple[int, int]:
 
 
 def list_xlsb_sheets(part: bytes) -> Iterator[tuple[str, str]]:
-    """Yield the relationship id and the name of each sheet in the part ``workbook.bin``."""
+    """Yield the internal id and the name of each sheet in a binary Excel (.xlsb) workbook.
+
+    The relationship ids and names are read from the part ``workbook.bin``.
+    """
 
     def read_text(at: int) -> tuple[str, int]:
         end = at + 4 + 2 * _LONG.unpack_from(part, at)[0]
@@ -129,7 +132,10 @@ def _extract_workbook_stream(content: bytes) -> bytes:
 
 
 def _join_sectors(sectors: memoryview, size: int, following: list[int], at: int) -> bytes:
-    """Concatenate the sector chain that starts at sector ``at``, stopping if the chain loops."""
+    """Concatenate a chain of linked sectors in an .xls file, stopping if the chain loops.
+
+    The chain starts at sector ``at``.
+    """
     chain: dict[int, memoryview] = {}
     while at < len(following) and at not in chain:
         chain[at] = sectors[at * size : (at + 1) * size]

@@ -58,7 +58,9 @@ def split_by_branch(
     root: Path,
     renamed: Mapping[str, str],
 ) -> dict[str, BranchRows]:
-    """Split the raw rows of log exports by branch, with one table for each set of columns.
+    """Split the rows of a bank's ticket logs by branch.
+
+    Each branch gets one table for each set of columns.
 
     A file without a branch column belongs to the branch in its file name (``ashton-2026-11.csv``) or folder
     name. Names that differ only in case and spacing refer to the same branch. A row that appears in two
@@ -135,7 +137,7 @@ def split_by_branch(
 
 
 def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[QualityFinding]:
-    """Return a data quality finding if columns of a very wide export were not read."""
+    """Return a data quality warning if some columns of a very wide log file were not read."""
     if not columns:
         return []
     rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
@@ -190,7 +192,10 @@ def _find_place_column(names: Sequence[str], layout: LogLayout, columns: Mapping
 
 
 def _merge_exports(parts: Sequence[pl.DataFrame]) -> pl.DataFrame:
-    """Merge overlapping exports, keeping each row as often as it occurs in any single export."""
+    """Merge log files that cover overlapping periods without counting shared rows twice.
+
+    Each row is kept as often as it occurs in any single file.
+    """
     names = parts[0].columns
     counted = [part.with_columns(again=pl.int_range(pl.len()).over(names)) for part in parts]
     return pl.concat(counted, how="vertical_relaxed").unique(maintain_order=True).drop("again")

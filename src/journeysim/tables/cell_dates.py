@@ -78,7 +78,7 @@ _CACHE_SIZE = 10_000
 
 
 class NoCountsError(DataFileError):
-    """The error raised when a file contains no count table."""
+    """The error raised when a file contains no table of counts by day and time."""
 
     def __init__(self, found: str, hint: str) -> None:
         super().__init__("file", gettext_noop("no table of counts was found"), found, hint)
@@ -125,7 +125,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
 
 
 def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
-    """Return whether timestamps fill many rows and columns, unlike in a count table or roster."""
+    """Return whether a sheet looks like an event log because timestamps fill many rows and columns."""
 
     def is_timestamp(cell: Cell) -> bool:
         return isinstance(cell, str | datetime) and _DATE_AND_TIME.search(str(cell)) is not None
@@ -135,7 +135,10 @@ def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
 
 
 def is_weekday_placeholder(day: date) -> bool:
-    """Return whether a date is a placeholder for a weekday; see `parse_day_headers`."""
+    """Return whether a date is a dummy value that stands for a day of the week.
+
+    See `parse_day_headers`.
+    """
     return REFERENCE_MONDAY <= day < REFERENCE_MONDAY + timedelta(days=7)
 
 
@@ -151,7 +154,7 @@ def parse_title_month(text: str) -> tuple[int, int] | None:
 
 
 def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[date]:
-    """Return one date per title, from texts such as ``10月1日``, ``10.1`` or just ``1``.
+    """Parse one date from each sheet name or table title, such as ``10月1日``, ``10.1`` or ``1``.
 
     Parameters
     ----------
@@ -192,7 +195,10 @@ def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[
 
 
 def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:
-    """Parse one date per text; return an empty list unless all are distinct and close together."""
+    """Parse a list of texts as distinct dates that are close together.
+
+    Return an empty list if the dates repeat or are far apart.
+    """
     days = [day for text in texts if (day := parse_loose_date(text))]
     are_distinct = len(set(days)) == len(texts) > 0
     return days if are_distinct and (max(days) - min(days)).days < _MAX_TITLE_SPAN_DAYS else []
@@ -213,7 +219,10 @@ def parse_loose_date(text: str) -> date | None:
 
 
 def _match_date(text: str, patterns: Iterable[str]) -> date | None:
-    """Return the date from the first pattern that matches a text; a missing day defaults to 1."""
+    """Extract a date from a text by trying several patterns in turn.
+
+    A missing day defaults to 1.
+    """
     match = next(filter(None, (re.search(form, text) for form in patterns)), None)
     if match is None:
         return None
@@ -229,7 +238,7 @@ def parse_month_name(word: str) -> int | None:
 
 
 def _find_name_index(word: str, known: Mapping[str, Collection[str]], min_prefix: int) -> int | None:
-    """Return the index of the first entry that has ``word`` as a name or as the prefix of a name."""
+    """Look up a possibly abbreviated word in a list of names, and return the first matching index."""
     whole = (at for at, names in enumerate(known.values()) if word in names)
     begins = (at for at, names in enumerate(known.values()) if any(name.startswith(word) for name in names))
     return next(whole, next(begins, None) if len(word) >= min_prefix else None)
@@ -297,7 +306,7 @@ def parse_time_of_day(text: str) -> int | None:
 
 
 def to_24_hour(part: str, hour: int) -> int:
-    """Convert an hour with a part-of-day word to the 24-hour clock.
+    """Convert an hour that comes with a word such as "pm" or "afternoon" to the 24-hour clock.
 
     For example, 中午11 is 11, 中午1 is 13 and 晚上12 is 24.
     """
@@ -322,7 +331,10 @@ def parse_time_range(text: str) -> Span | None:
 
 
 def find_possible_orders(dates: Collection[AmbiguousDate]) -> frozenset[DateOrder]:
-    """Return the day/month orders that fit all dates: both if ambiguous, none if orders are mixed."""
+    """Return which date formats, day first or month first, are consistent with all the given dates.
+
+    Both are returned if the dates are ambiguous, and neither if the orders are mixed.
+    """
     orders: set[DateOrder] = set()
     if all(second <= _MONTHS_PER_YEAR for _, second, _ in dates):
         orders.add("dmy")

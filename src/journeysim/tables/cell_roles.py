@@ -94,7 +94,7 @@ def parse_timestamp_columns(
 
 
 def are_call_legs(ids: pl.Series, at: pl.Series) -> bool:
-    """Return whether a log has several rows per call (call legs).
+    """Return whether a call centre log splits each call over several rows.
 
     Rows with the same id must be close in time, because ticket numbers can be reused.
     """
@@ -108,7 +108,7 @@ def are_call_legs(ids: pl.Series, at: pl.Series) -> bool:
 def infer_server_column(
     cells: pl.DataFrame, unassigned: Collection[str], start: pl.Series, end: pl.Series
 ) -> str | None:
-    """Return the column that identifies the server, or None.
+    """Return the log column that identifies the staff member who served each customer, or None.
 
     Services must overlap in the log as a whole, but not within any one value of the column.
     """
@@ -148,7 +148,10 @@ def infer_place_column(
 
 
 def infer_need_column(cells: pl.DataFrame, unassigned: Collection[str], service_s: pl.Series) -> str | None:
-    """Return the categorical column that best explains service times, or None."""
+    """Guess which log column holds the type of customer request, or return None.
+
+    The guess is the categorical column that best explains service times.
+    """
     explained = {}
     for name in find_categorical_columns(cells, unassigned):
         frame = pl.DataFrame({"need": cells[name].cast(pl.String), "log_s": service_s.log()})
@@ -164,7 +167,9 @@ def infer_need_column(cells: pl.DataFrame, unassigned: Collection[str], service_
 def infer_outcome_column(
     cells: pl.DataFrame, unassigned: Collection[str], start: pl.Series, end: pl.Series, folder: Path
 ) -> str | None:
-    """Return the column that has a status for no-shows, or None.
+    """Guess which log column holds the ticket status by looking for a value that means no-show.
+
+    Return None if there is no such column.
 
     Short services alone are not enough evidence, because some needs are quick. They must also all have about
     the same length, as a timeout does.

@@ -57,7 +57,10 @@ class LogCleaner:
         self.sources = sources
 
     def flag_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "") -> pl.Series | None:
-        """Record a finding for the rows that match ``bad`` and return their mask, or None if none match."""
+        """Report a data quality problem for the log rows that meet a condition.
+
+        Return the mask of the rows that match ``bad``, or None if none match.
+        """
         mask = self.rows.select(bad.fill_null(value=False)).to_series()
         count = int(mask.sum())
         if not count:
@@ -67,13 +70,13 @@ class LogCleaner:
         return mask
 
     def drop_rows(self, rule: str, bad: pl.Expr, column: str = "") -> None:
-        """Record a finding for the rows that match ``bad`` and drop them."""
+        """Drop the log rows that meet a condition, and report them as a data quality problem."""
         mask = self.flag_rows(rule, bad, "left out", column)
         if mask is not None:
             self.rows = self.rows.filter(~mask)
 
     def fix_rows(self, rule: str, bad: pl.Expr, done: str, column: str = "", /, **changed: pl.Expr) -> None:
-        """Record a finding for the rows that match ``bad`` and replace the given column values."""
+        """Correct values in the log rows that meet a condition, and report the correction."""
         mask = self.flag_rows(rule, bad, done, column)
         if mask is not None:
             self.rows = self.rows.with_columns(
@@ -84,7 +87,7 @@ class LogCleaner:
 
 @dataclass(frozen=True)
 class CleanRows(LogRows):
-    """The usable rows of a log, with the data quality ``findings`` about the rest.
+    """The usable rows of a log, with a report on the rows that had problems.
 
     ``joined`` is true if several rows per customer were merged into one.
     """
@@ -127,7 +130,9 @@ def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
 
 
 def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
-    """Correct late-December dates that were written with the following, week-based year.
+    """Correct late-December dates that were wrongly written with the next year's number.
+
+    This happens when a system writes the week-based year.
 
     Some systems write the year that the week belongs to, so 31 December 2019 becomes 2020-12-31.
     """

@@ -71,7 +71,7 @@ class ColumnMapping:
 
     @property
     def score(self) -> float:
-        """The sum of the scores of all checks."""
+        """The total plausibility score of this guess at the meaning of a log's columns."""
         return sum(self.scores.values())
 
     @property
@@ -90,13 +90,16 @@ class ColumnMapping:
         )
 
     def agrees_with(self, names: Mapping[str, str]) -> bool:
-        """Return whether this mapping matches column roles that were identified in another way."""
+        """Return whether this guess at a log's time columns agrees with another identification of them."""
         others = {"started": "called", "ended": "left"}
         roles = {strip_unit(key): name for key, name in self.columns.items()}
         return all(name in (names.get(key), names.get(others.get(key, ""))) for key, name in roles.items())
 
     def is_similar(self, other: ColumnMapping, rows: IntArray) -> bool:
-        """Return whether another mapping gives nearly the same mean wait and service time in some rows."""
+        """Return whether two interpretations of a log's columns give nearly the same mean durations.
+
+        The mean wait and service time are compared in the given rows.
+        """
         pairs = (
             (self.started - self.arrived, other.started - other.arrived),
             (self.ended - self.started, other.ended - other.started),
@@ -112,7 +115,7 @@ class ColumnMapping:
 
 
 def strip_unit(role: str) -> str:
-    """Return a role without its unit suffix, such as ``wait`` for ``wait_min``."""
+    """Remove the unit suffix from a standard column name, so that ``wait_min`` becomes ``wait``."""
     return role.partition("_")[0]
 
 
@@ -148,7 +151,10 @@ def infer_column_mapping(cells: pl.DataFrame) -> ColumnMapping | None:
 
 @cache
 def _score_name(name: str, role: str) -> float:
-    """Return 2 if a column's name matches a role, -2 if it matches another role, and otherwise 0."""
+    """Score how well a column's name suits a meaning, such as arrival time.
+
+    The score is 2 if the name matches the role, -2 if it matches another role, and otherwise 0.
+    """
     plain = normalise_name(name)
     names, words = get_known_names("tickets"), get_known_names("tickets", kind="words")
     matches = {key for key in names if plain in names[key] or find_longest_word(plain, words[key])}
@@ -158,7 +164,7 @@ def _score_name(name: str, role: str) -> float:
 
 
 class _CandidateColumns:
-    """A table's columns, parsed in every way that their values allow.
+    """A log's columns, each parsed as a timestamp or duration wherever its values allow.
 
     Attributes
     ----------
@@ -224,7 +230,10 @@ class _CandidateColumns:
             (days if times.kind == "day" else clocks)[column.name] = seconds
 
     def _add_timestamps(self, name: str, timestamps: FloatArray) -> None:
-        """Add a timestamp column, unless it duplicates another column, possibly in another time zone."""
+        """Add a log column to the candidate timestamps, unless it duplicates another column.
+
+        Duplicates in another time zone also count.
+        """
         if np.isfinite(timestamps).sum() < 0.02 * self.rows:
             return
         for other, known in self.timestamps.items():
@@ -238,7 +247,10 @@ class _CandidateColumns:
         self.timestamps[name], self._aliases[name] = timestamps, [name]
 
     def _add_durations(self, column: pl.Series) -> None:
-        """Add a column as durations in each plausible unit, unless it is a counter or is implausible."""
+        """Add a log column to the candidate durations, once for each plausible time unit.
+
+        Counters and implausible columns are skipped.
+        """
         lengths, unit_s = parse_durations(column)
         seconds = lengths.cast(pl.Float64).fill_null(np.nan).to_numpy()
         default_units = ("s", "min") if _median(seconds) < _MAX_DURATION_S else ("ms",)
@@ -361,7 +373,7 @@ def _score_unused_columns(
     start: FloatArray,
     end: FloatArray,
 ) -> dict[str, float]:
-    """Score a mapping by whether the columns that it leaves unused confirm or contradict it."""
+    """Score a guess at a log's time columns by whether the remaining columns are consistent with it."""
     rows, scores = columns.sample, dict[str, float]()
     arrived, start, end = arrived[rows], start[rows], end[rows]
     is_named = _score_name(used.get("started", ""), "started") > 0
@@ -423,14 +435,17 @@ def _median(values: FloatArray) -> float:
 
 
 def score_time_order(early: FloatArray, late: FloatArray, step_s: float) -> float:
-    """Return a penalty for rows in which ``late`` precedes ``early`` by more than the resolution."""
+    """Return a penalty for log rows in which two timestamps are in the wrong order.
+
+    A row counts if ``late`` precedes ``early`` by more than the resolution.
+    """
     later = (late - early)[np.isfinite(late - early)]
     wrong = max(share_true(later < -step_s - 1), share_true(later < -1) - 0.2)
     return max(-40 * wrong, _WORST_SCORE)
 
 
 def _score_completeness(*times: FloatArray) -> float:
-    """Return a penalty if the times are missing in more than 40% of the rows."""
+    """Return a score penalty for a time column that is empty in more than 40% of the log's rows."""
     known = share_true(np.all([np.isfinite(time) for time in times], axis=0))
     return 4 * min(math.log(max(known, 0.01) / 0.6), 0.0)
 
@@ -528,7 +543,10 @@ def _shuffle(values: Values) -> Values:
 
 
 def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:
-    """Return the seconds from the latest preceding end to each time, or NaN if no end precedes it."""
+    """Return the seconds between each given time and the most recent end of a service.
+
+    The result is NaN if no end precedes the time.
+    """
     ends = np.sort(ends[np.isfinite(ends)])
     if not len(ends):
         return np.full(len(at), np.nan)

@@ -37,7 +37,9 @@ _UNITS = {
 def get_known_names(
     section: str, folder: Path | None = None, kind: Literal["names", "words"] = "names"
 ) -> Mapping[str, tuple[str, ...]]:
-    """Return the normalised names in a section of ``columns.yaml`` by role, most likely first.
+    """Return the known headings for each kind of log column, most likely first.
+
+    The headings are normalised and come from one section of ``columns.yaml``.
 
     Parameters
     ----------
@@ -79,14 +81,20 @@ def _load_section(
 
 
 def load_column_answers(folder: Path) -> Mapping[str, str]:
-    """Return the user's saved answers about the columns of a folder's records, by role."""
+    """Load the user's saved answers about what the columns of the logs in a folder mean.
+
+    The answers are keyed by role.
+    """
     custom = folder / CUSTOM_NAMES_FILE
     columns = _read_custom_document(custom).get(_ANSWERED_SECTION, {}) if custom.is_file() else {}
     return {str(key): str(name) for key, name in columns.items()}
 
 
 def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
-    """Save the user's answers about column roles, leaving the rest of the names file unchanged."""
+    """Save the user's answers about what the columns of a log mean.
+
+    The rest of the names file is left unchanged.
+    """
     custom = folder / CUSTOM_NAMES_FILE
     text = custom.read_text(encoding="utf-8") if custom.is_file() else ""
     others = re.sub(
@@ -98,7 +106,10 @@ def save_column_answers(folder: Path, columns: Mapping[str, str]) -> None:
 
 
 def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:
-    """Return the user's own column names from a file's folder or its nearest parent up to ``root``."""
+    """Load the user-defined column names that apply to a log file.
+
+    They come from the file's folder or its nearest parent up to ``root``.
+    """
     folders = [file.parent, *file.parent.parents]
     within = folders[: folders.index(root) + 1] if root in folders else folders[:1]
     custom = next(
@@ -160,7 +171,7 @@ def infer_unit_seconds(name: str) -> float | None:
 def match_columns_by_name(
     names: Sequence[str], known: Mapping[str, Sequence[str]], given: Mapping[str, str] | None = None
 ) -> dict[str, str]:
-    """Assign roles to columns whose whole name matches a known name.
+    """Identify the meaning of the log columns whose headings exactly match a known name.
 
     Parameters
     ----------
@@ -196,7 +207,9 @@ def infer_headerless_names(rows: Sequence[Sequence[str]]) -> tuple[str, ...] | N
 
 
 def find_longest_word(name: str, words: Iterable[str]) -> str:
-    """Return the longest of ``words`` contained in a normalised name, or an empty string.
+    """Return the longest of the given keywords that occurs in a column name, or an empty string.
+
+    The name must be normalised.
 
     Chinese and Japanese words match anywhere, because these languages do not separate words with spaces.
     """

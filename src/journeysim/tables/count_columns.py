@@ -68,7 +68,10 @@ def is_blank(cell: Cell) -> bool:
 
 
 def sum_counts(cells: Sequence[Cell]) -> Cell:
-    """Return the sum of a row's counts, a blank if all are blank, or the first invalid cell."""
+    """Sum the customer counts in one row of a table.
+
+    Return a blank if all cells are blank, or the first invalid cell if there is one.
+    """
     known = [cell for cell in cells if not is_blank(cell)]
     counts = [cell for cell in known if isinstance(cell, int | float) and cell >= 0]
     if len(counts) < len(known):
@@ -77,7 +80,10 @@ def sum_counts(cells: Sequence[Cell]) -> Cell:
 
 
 def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, ...]:
-    """Return a note on which columns were used, or no note if there was only one column."""
+    """Return a note that tells the user which columns of a table were used as the counts.
+
+    There is no note if the table had only one such column.
+    """
     if len(headings) < 2:
         return ()
     if len(used) == 1:
@@ -104,7 +110,10 @@ def _has_word(heading: str, kind: str) -> bool:
 
 
 def _has_unit(heading: str) -> bool:
-    """Return whether a heading names a time unit or a percentage, except as in "calls per 30 min"."""
+    """Return whether a column heading names a time unit or a percentage.
+
+    Rates such as "calls per 30 min" do not count.
+    """
     return "%" in heading or (infer_unit_seconds(heading) is not None and not _has_word(heading, "came"))
 
 

@@ -91,7 +91,9 @@ def find_afternoon_times(minutes: Sequence[int]) -> Collection[int]:
 def merge_day_columns(
     rows: Sequence[Cells], days: Mapping[int, date], choose: ChooseColumns
 ) -> DayColumnTable:
-    """Reduce the columns under each day, such as cash, loans and total, to a single column.
+    """Reduce a table with several columns of customer counts per day to one column per day.
+
+    Examples of such columns are cash, loans and total.
 
     Parameters
     ----------
@@ -136,7 +138,9 @@ def merge_day_columns(
 def pivot_rows(
     transposed: Sequence[Cells], fill_value: float | None, choose: ChooseColumns
 ) -> DayColumnTable | None:
-    """Pivot a table with one row per day and time, or return None if it has another layout.
+    """Reshape a table of counts with one row per date and time to have one column per day.
+
+    Return None if the table has another layout.
 
     Parameters
     ----------
@@ -212,7 +216,10 @@ def _pivot(
 
 
 def _fill_time_slots(times: Sequence[int]) -> list[int]:
-    """Fill the gaps between time slots, except the longest gap, which is when the branch is closed."""
+    """Add the missing time slots to a table of customer counts.
+
+    The longest gap is left unfilled, because that is when the branch is closed.
+    """
     gaps = [after - before for before, after in pairwise((*times, times[0] + MINUTES_PER_DAY))]
     slot, closes = min(gap for gap in gaps if gap > 0), gaps.index(max(gaps)) + 1
     parts = [part for part in (times[:closes], times[closes:]) if part]
@@ -238,7 +245,10 @@ def _is_time_heading(heading: str) -> bool:
 def _find_time_columns(
     columns: Sequence[Cells], headings: Sequence[str]
 ) -> Iterator[tuple[int, dict[int, int]]]:
-    """Yield each column of regularly spaced times with its minutes by row, most likely first."""
+    """Yield the columns of a sheet that hold regularly spaced times of day, most likely first.
+
+    Each column comes with its minutes by row.
+    """
     # Small counts look like hours, so numeric columns are tried last.
     with_text, named, others = list[int](), list[int](), list[int]()
     for at, column in enumerate(columns):
@@ -261,7 +271,10 @@ def _find_time_columns(
 
 
 def _parse_minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
-    """Parse a column as times of day; under a heading such as "hour", 930 and 24 also count."""
+    """Parse a column of times of day as minutes after midnight.
+
+    Under a heading such as "hour", numbers such as 930 and 24 also count as times.
+    """
     numbers = {row: cell for row, cell in enumerate(column) if isinstance(cell, int | float)}
     digits = {row: cell for row, cell in numbers.items() if 0 <= cell <= 2400 and cell % 100 in range(60)}
     if is_named and 2 * sum(cell >= 100 for cell in digits.values()) > len(numbers):

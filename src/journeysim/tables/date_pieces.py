@@ -93,7 +93,10 @@ def normalise_dotted_times(column: pl.Series) -> pl.Series:
 
 
 def _find_dotted_times(column: pl.Series) -> pl.Series | None:
-    """Return the cells that look like dotted times, or None unless nearly all cells with digits do."""
+    """Find the cells of a column that hold times written with dots, such as 09.04.
+
+    Return None unless nearly all cells with digits look like such times.
+    """
     if column.dtype != pl.String or not column.drop_nulls().head(20).str.contains(_DOTTED_TIME).any():
         return None
     texts = column.filter(column.str.contains(r"\d"))
@@ -104,7 +107,7 @@ def _find_dotted_times(column: pl.Series) -> pl.Series | None:
 
 
 def _are_times_not_dates(column: pl.Series) -> bool:
-    """Return whether a column holds times such as 07.00.57, many of which cannot be dates."""
+    """Return whether a column of values such as 07.00.57 holds times of day rather than dates."""
     texts = _find_dotted_times(column)
     if texts is None or not texts.str.contains(r"\..*\.").all():
         return False
@@ -120,7 +123,7 @@ def _are_times_not_dates(column: pl.Series) -> bool:
 
 
 def resolve_date_formats(column: pl.Series) -> pl.Series:
-    """Convert a column that mixes date formats, such as 03-15-2027 and 15/03/2027, to year first.
+    """Rewrite a column of mixed date formats, such as 03-15-2027 and 15/03/2027, as year-month-day.
 
     One unambiguous date determines the order of all dates with the same separator. If there is none, the
     order that falls within the range of the year-first dates is used; failing that, dotted dates are day
@@ -277,7 +280,7 @@ def convert_to_24_hour(text: pl.Series) -> pl.Series:
 
 
 def unify_date_order(column: pl.Series) -> pl.Series | None:
-    """Convert a column that mixes day-first and month-first dates to year first.
+    """Rewrite a column that mixes day-first and month-first dates as year-month-day.
 
     Mixed orders arise when a spreadsheet swaps 01/02 but leaves 13/02, or when two exports are concatenated.
     An ambiguous date is resolved to the reading closest to the unambiguous dates around it.

@@ -11,7 +11,9 @@ from journeysim.errors import preview_value
 
 
 class DataFileError(Exception):
-    """An error that makes a whole data file unusable, with the problem, the value found and a hint.
+    """The error raised when a whole data file is unusable.
+
+    It holds the problem, the value found and a hint.
 
     Parameters
     ----------

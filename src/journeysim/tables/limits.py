@@ -72,18 +72,18 @@ class CellBudget:
         self._used = 0
 
     def check(self, cells: int, found: str = "") -> None:
-        """Raise `DataFileError` if adding this many cells would exceed the limit."""
+        """Raise `DataFileError` if loading more cells would exceed the limit on cells per file."""
         if self._used + cells > self.limit:
             problem = lazy_format("this kind of file must not have more than {:,} cells", self.limit)
             raise DataFileError("file", problem, found, _REDUCE_SIZE_HINT)
 
     def check_sheet(self, rows: int, columns: int) -> None:
-        """Raise `DataFileError` if a sheet's used range is too wide or would exceed the limit."""
+        """Raise `DataFileError` if a sheet has too many columns or cells to load."""
         check_width(columns)
         self.check(rows * columns, lazy_format("cells spread over {:,} rows and {:,} columns", rows, columns))
 
     def add_sheet(self, rows: int, columns: int) -> None:
-        """Check a sheet's size and count its cells towards the limit."""
+        """Check a sheet's size and count its cells towards the limit on cells per file."""
         self.check_sheet(rows, columns)
         self._used += rows * columns
 
@@ -91,7 +91,9 @@ class CellBudget:
 def choose_columns_to_read(
     names: Sequence[str], rows: int, folder: Path, required: Collection[str]
 ) -> list[str]:
-    """Return the columns to read from a table with about ``rows`` rows, usually all of them.
+    """Choose which columns of a table to read, skipping some only if the table is very large.
+
+    ``rows`` is the approximate number of rows.
 
     Parameters
     ----------
@@ -108,7 +110,9 @@ def choose_columns_to_read(
 def choose_likeliest_columns(
     names: Sequence[str], limit: int, folder: Path | None = None, required: Collection[str] = ()
 ) -> list[str]:
-    """Return the ``limit`` columns most likely to be useful, in their original order.
+    """Select a limited number of a log's columns, preferring those most likely to be useful.
+
+    The original order is kept.
 
     Priority goes to required columns, then known names, then the leftmost columns, then known keywords.
     """

@@ -58,7 +58,7 @@ _DATE_OR_TIME = re.compile(r"\d:\d\d|\d[-/.]\d{1,2}[-/.]\d")
 
 @dataclass(frozen=True)
 class LogLayout:
-    """The column roles and known column names of one kind of log."""
+    """A description of the columns expected in one kind of log, with their known headings."""
 
     aliases: Mapping[str, Sequence[str]]  # known names by role; see `match_columns_by_name`
     time_roles: tuple[str, ...]  # the roles that hold timestamps
@@ -69,7 +69,10 @@ class LogLayout:
     fallback_roles: tuple[str, ...] = ()  # timestamps that can replace a missing required role
 
     def is_header(self, cells: Sequence[str | None]) -> bool:
-        """Return whether a row is a header, because it names the required column or several others."""
+        """Return whether a row of a log file looks like the header row.
+
+        A header names the required column or several others.
+        """
         names = [name for name in cells if name]
         if any(map(_DATE_OR_TIME.search, names)):
             return False  # a data row, even if its words resemble column names
@@ -103,7 +106,7 @@ class MissingDatesError(DataFileError):
 
 @dataclass(frozen=True)
 class LogSources:
-    """The original files and raw tables of a log, with the role of each column.
+    """The original files and raw tables of a log, with the meaning of each column.
 
     They are used to show example rows.
     """
@@ -114,7 +117,7 @@ class LogSources:
 
     @property
     def folder(self) -> Path:
-        """The folder of the first file, which can contain the user's own column names."""
+        """The folder of a log's first file, which is searched for user-defined column names."""
         return self.files[0].path.parent
 
     @property
@@ -124,7 +127,10 @@ class LogSources:
         return tuple(dict.fromkeys([*(file.shown for file in self.files), *columns]))
 
     def example(self, rows: pl.DataFrame) -> str:
-        """Return the file name, row number and text of the first of the given rows."""
+        """Return the file name, row number and text of a log row to quote in a message.
+
+        The first of the given rows is used.
+        """
         file, row = int(rows["file"][0]), int(rows["row"][0])
         table = self.tables[file]
         cells = ["" if cell is None else str(cell) for cell in table.cells.row(row)]
@@ -162,7 +168,7 @@ class LogRows:
 
 
 def read_column_names(file: DataFile, layouts: Sequence[LogLayout]) -> list[str]:
-    """Return a file's column names, taken from the first header row that one of the layouts accepts.
+    """Return the column names in the first recognised header row of a log file.
 
     Raises
     ------
@@ -190,7 +196,7 @@ def read_log_files(
     order: DateOrder | None = None,
     reader_class: type[LogFileReader] | None = None,
 ) -> LogRows:
-    """Read the files of a log into one table with columns named by role.
+    """Read the files of a log into one table with standard column names.
 
     Parameters
     ----------
@@ -276,7 +282,7 @@ class LogFileReader:
         self._columns = dict(columns)
 
     def read(self, order: DateOrder | None) -> pl.DataFrame | None:
-        """Return the file's rows with columns named by role, or None if the file has an error."""
+        """Return a log file's rows with standard column names, or None if the file has an error."""
         self.faults, self.problems, self.notes = [], [], []
         try:
             self.table = self._read_table()
@@ -286,20 +292,23 @@ class LogFileReader:
             return None
 
     def forget_given_columns(self, roles: Collection[str]) -> None:
-        """Discard the user's column choices for some roles, so that they are detected automatically."""
+        """Discard some of the user's choices of log columns, so that they are detected automatically."""
         self._columns = {key: name for key, name in self._columns.items() if key not in roles}
 
     def find_columns(self, cells: pl.DataFrame) -> dict[str, str]:
-        """Return the table's column names by role."""
+        """Identify which column of a log file holds each field, such as the arrival time."""
         return match_columns_by_name(cells.columns, self._layout.aliases, self._columns)
 
     @property
     def parsed_roles(self) -> frozenset[str]:
-        """The roles whose columns are parsed as times or durations rather than copied unchanged."""
+        """The log fields that are parsed as times or durations rather than copied unchanged."""
         return frozenset({"day", *self._times})
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Add derived times to ``parsed``; a hook for subclasses that does nothing by default."""
+        """Compute the times that a log lacks; the default implementation does nothing.
+
+        Subclasses add the derived times to ``parsed``.
+        """
 
     def _read_table(self) -> RawTable:
         self.file, table = load_table(
@@ -379,7 +388,7 @@ class LogFileReader:
         return frame.with_columns(ragged=ragged, unread=unreadable)
 
     def _check_required_column(self, names: Mapping[str, str]) -> None:
-        """Raise `DataFileError` if the table has no column for the layout's required role."""
+        """Raise `DataFileError` if a log file lacks its required column."""
         first = self._layout.required_role
         if first not in names:
             known = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
@@ -411,7 +420,7 @@ class LogFileReader:
         return unreadable
 
     def _check_missing_times(self, frame: pl.DataFrame) -> None:
-        """Report the rows that lack the required time, if there are enough to suggest a wrong column."""
+        """Report missing timestamps in a log if there are enough to suggest that the wrong column is used."""
         name = self.names.get(self._layout.required_role)
         if name is None:
             return

@@ -12,7 +12,9 @@ from journeysim.tables.spreadsheets import Cell, format_cell
 def find_row_teams(
     header_rows: Sequence[Sequence[Cell]], rows: Sequence[Sequence[Cell]], day_columns: Collection[int]
 ) -> list[str]:
-    """Return each roster row's team, from a team column or section headings; "" if it has none.
+    """Return the name of the team to which each row of a staff roster belongs.
+
+    The name comes from a team column or section headings, and is "" if the row has none.
 
     Parameters
     ----------
@@ -41,7 +43,10 @@ def find_row_teams(
 
 
 def match_team_groups(team: str, groups: Collection[str]) -> list[str]:
-    """Return the staff groups that match a team by name or by synonym, such as Schalter for tellers."""
+    """Return the staff groups that match a roster's team name, allowing synonyms and translations.
+
+    For example, Schalter matches tellers.
+    """
     same = [group for group in groups if _to_singular(group) == _to_singular(team)]
     kind = _classify_team(team)
     return same or [group for group in groups if kind and _classify_team(group) == kind]

@@ -75,7 +75,7 @@ class RowReader:
         )
 
     def has_column(self, key: str) -> bool:
-        """Return whether the map specifies a column for ``key``."""
+        """Return whether the journey map names a data file column for the given field."""
         return key in self._names
 
     def get_raw(self, key: str) -> pl.Series:
@@ -108,7 +108,10 @@ class RowReader:
         return local.dt.date(), to_minute_of_day(local)
 
     def read_minutes(self) -> pl.Series:
-        """Return each row's time of day in minutes after midnight; 25:00 means 1:00 on the next day."""
+        """Return each row's time of day in minutes after midnight.
+
+        A time of 25:00 means 1:00 on the next day.
+        """
         column = self._frame["time"]
         hour = (
             column.cast(pl.String).str.extract(r"^\s*(2[4-9]|3[01]):[0-5]\d(?::[0-5]\d)?\s*$").cast(pl.Int64)
@@ -160,7 +163,10 @@ class RowReader:
         return pl.repeat(None, len(column), dtype=pl.Datetime("us"), eager=True)
 
     def read_indices(self, key: str, names: list[str]) -> IntArray | None:
-        """Return the index in ``names`` of each row's value, or None if the map specifies no column."""
+        """Convert a data file's column of names to their indices in a list of allowed names.
+
+        Return None if the map specifies no column.
+        """
         if not self.has_column(key):
             return None
         column = self.read_text(key)
@@ -222,7 +228,10 @@ def to_minute_of_day(times: pl.Series) -> pl.Series:
 def build_row_problems(
     file: DataFile, column: str, rows: list[tuple[int, object]], problem: str, hint: str = ""
 ) -> list[Problem]:
-    """Return problems for the first few bad cells, given as (row index, value), and count the rest."""
+    """Build error reports for the first few invalid cells of a column, and count the remaining ones.
+
+    The cells are given as (row index, value).
+    """
     problems = []
     for row, cell in rows[:MAX_ROW_PROBLEMS]:
         shown = lazy_format("nothing") if cell is None else preview_value(cell)
@@ -289,7 +298,7 @@ def load_table(
 
 
 def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tuple[DataFile, pl.DataFrame]:
-    """Load the columns that a map specifies from a data file, renamed to the map's keys.
+    """Load the columns that a journey map uses from a data file, under standard names.
 
     The updated file is also returned.
 

@@ -18,7 +18,7 @@ _STEP_MIN = 5
 
 
 def convert_serial_dates(sheet: Sheet) -> Sheet | None:
-    """Convert serial numbers in a sheet to dates and times, or return None if there are none.
+    """Convert Excel's numeric date codes in a sheet to dates and times, or return None if absent.
 
     For example, 46447 becomes 2027-03-01 and 0.375 becomes 09:00. A row or column is converted only if all
     its numbers are dates close together, or all are regularly spaced times.
@@ -33,7 +33,10 @@ def convert_serial_dates(sheet: Sheet) -> Sheet | None:
 
 
 def _convert_line(line: Sequence[Cell]) -> list[Cell] | None:
-    """Convert the serial numbers in a row or column, or return None if they are not dates or times."""
+    """Convert Excel's numeric date codes in one row or column to dates or times.
+
+    Return None if the numbers are not dates or times.
+    """
     numbers = [cell for cell in line if isinstance(cell, int | float)]
     if not numbers:
         return None
@@ -53,7 +56,10 @@ def _are_dates(numbers: Sequence[float]) -> bool:
 
 
 def _are_times(numbers: Sequence[float]) -> bool:
-    """Return whether numbers are fractions of a day in 5-minute steps, and not averages such as 0.25."""
+    """Return whether spreadsheet numbers represent times of day as fractions of a day.
+
+    The times must be in 5-minute steps. Averages such as 0.25 do not count.
+    """
     if not all(0 <= number < 1 for number in numbers):
         return False
     minutes = {number * MINUTES_PER_DAY for number in numbers}

@@ -83,7 +83,7 @@ def detect_file_kind(path: Path) -> Literal["text", "workbook", "web page", "par
 
 
 class SheetTitle(NamedTuple):
-    """The sheet name and title text of a block of rows, either of which can contain their date."""
+    """The sheet name and title above a block of spreadsheet rows, used to find the rows' date."""
 
     sheet: str
     above: str
@@ -107,7 +107,7 @@ class RawTable:
     skipped: Sequence[str] = ()
 
     def refuse_unclear(self, key: str, name: str) -> None:
-        """Check that the numbers in a column are unambiguous.
+        """Raise an error if a column has numbers with an ambiguous decimal mark, such as 1,250.
 
         Raises
         ------
@@ -206,7 +206,9 @@ def read_table(
     keep_ragged: bool = False,
     required: Collection[str] = (),
 ) -> RawTable:
-    """Read a table whose header is the first row that ``is_header`` accepts, or the first row.
+    """Read a table from a data file, locating its header row with the given test function.
+
+    The header is the first row that ``is_header`` accepts, or otherwise the first row.
 
     Parameters
     ----------
@@ -293,7 +295,9 @@ def read_parquet_columns(path: Path) -> list[str]:
 
 
 def _open_parquet(path: Path) -> tuple[Path | io.BytesIO, str]:
-    """Return a Parquet source that polars can read, and any fixed UTC offset used as its time zone.
+    """Prepare a Parquet file for reading with polars.
+
+    Return a readable source and any fixed UTC offset that the file uses as its time zone.
 
     Polars aborts on a fixed offset. The offset appears only in the base64 Arrow schema at the end of the
     file; if that schema is hidden, the times are read as UTC.
@@ -329,7 +333,10 @@ def _name_headerless_columns(rows: Sequence[Sequence[str | None]]) -> list[str |
 def _find_header(
     rows: Iterable[Sequence[str | None]], is_header: HeaderPredicate
 ) -> tuple[Sequence[str | None], int] | None:
-    """Return the column names, which can span two rows, and the number of rows up to the data."""
+    """Find a table's header, and return the column names and the number of rows before the data.
+
+    The header can span two rows.
+    """
     for number, (row, below) in enumerate(pairwise(chain(rows, [[]])), 1):
         lower = _merge_header_rows(row, below)
         if is_header(row) or (lower and is_header(lower)):
@@ -399,7 +406,10 @@ def _normalise_table(table: RawTable, separator: str) -> RawTable:
 
 
 def _normalise_column(column: pl.Series, separator: str) -> tuple[pl.Series, str]:
-    """Normalise one column, and return it with an example of an ambiguous number if it has any."""
+    """Standardise the whitespace and number format in one column of a table.
+
+    An example of an ambiguous number is also returned, if the column has one.
+    """
     if column.str.contains(r'^$|^\s|[\s"]$').any():
         # Exports write ="007" to stop a spreadsheet from converting it to 7.
         column = column.str.strip_chars().str.replace('^=?"(.*)"$', "$1").replace("", None)
@@ -494,7 +504,7 @@ def _join_cells(rows: Sequence[Sequence[Cell]]) -> str:
 
 
 def _build_text_column(rows: RawRows, at: int | None) -> pl.Series:
-    """Return a sheet's column as text, or an all-null column if ``at`` is None."""
+    """Return one column of a sheet as text, or a column of nulls if no column index is given."""
     cells = [None] * len(rows) if at is None else [row[at] for row in rows]
     kinds = {*map(type, cells)}
     if datetime in kinds and date in kinds:
@@ -507,7 +517,9 @@ def _build_text_column(rows: RawRows, at: int | None) -> pl.Series:
 
 
 def _merge_header_rows(head: Sequence[str | None], below: Sequence[str | None]) -> list[str | None]:
-    """Merge a two-row header, preferring the lower names; return an empty list for a one-row header.
+    """Merge a table header that spans two rows into one list of column names.
+
+    The lower names are preferred. Return an empty list for a one-row header.
 
     In a two-row header, the upper row has names that span several columns and blanks above the other columns.
     """

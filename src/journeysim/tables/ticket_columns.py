@@ -76,7 +76,7 @@ def _is_blank(column: pl.Series) -> bool:
 
 
 class TicketColumnMatcher:
-    """A matcher that assigns a role to each column of a ticket or call log.
+    """A matcher that works out what each column of a ticket or call log means.
 
     Columns are matched by whole name, then by keyword, and finally by their values.
 
@@ -163,7 +163,7 @@ class TicketColumnMatcher:
         )
 
     def _assign_by_values(self) -> None:
-        """Assign timestamp and duration roles from the values, for when names are not enough."""
+        """Identify a log's timestamp and duration columns from their values rather than their names."""
         columns, rows = self.by_role, self._cells.head(_SAMPLE_ROWS)
         mapping = infer_column_mapping(rows)
         inferred, is_confident = (
@@ -221,7 +221,7 @@ class TicketColumnMatcher:
         return {"arrived": first, "ended": last}, is_stay
 
     def _is_out_of_order(self, key: str) -> bool:
-        """Return whether a timestamp column is out of order with the events that must precede it.
+        """Return whether a log column's timestamps are too early for the event they should record.
 
         This suggests that the column was given the wrong role.
         """
@@ -238,7 +238,7 @@ class TicketColumnMatcher:
         )
 
     def _find_keyword(self, name: str) -> str:
-        """Return the longest known keyword in a column's name whose role fits the column's values."""
+        """Return the longest known keyword in a column's name that is consistent with its values."""
         return max(
             (
                 find_longest_word(self._normalised[name], aliases)
@@ -254,7 +254,9 @@ class TicketColumnMatcher:
         labels: Mapping[str, str],
         content: Collection[ContentKind] | None = None,
     ) -> None:
-        """Assign each role to the column with the most likely name among those whose values fit.
+        """Choose the column for each log field, such as arrival time, by its heading.
+
+        Only columns whose values fit the field are considered.
 
         Parameters
         ----------
@@ -279,7 +281,7 @@ class TicketColumnMatcher:
                 self.unassigned.remove(self.by_role[role])
 
     def _fits_role(self, name: str, role: str) -> bool:
-        """Return whether a column's values are plausible for a given role.
+        """Return whether a column's values are plausible for a log field, such as arrival time.
 
         A direction column must hold call directions. Other columns must not hold abandonment statuses.
         """

@@ -68,7 +68,10 @@ class TicketFileReader(LogFileReader):
     """A reader for one file of a ticket or call log."""
 
     def find_columns(self, cells: pl.DataFrame) -> dict[str, str]:
-        """Return the table's column names by role, and record any units that the user specified."""
+        """Identify which column of a ticket log holds each field, such as the arrival time.
+
+        Any units that the user specified are recorded.
+        """
         self._unit_s = dict[str, float]()
         named = self._extract_units(self._columns)
         folder = self.file.path.parent
@@ -80,7 +83,7 @@ class TicketFileReader(LogFileReader):
         return self._extract_units(self._matcher.by_role)
 
     def _extract_units(self, columns: Mapping[str, str]) -> dict[str, str]:
-        """Strip the unit suffixes from the roles of duration columns, and record the units."""
+        """Split field names such as ``wait_min`` into the field and its time unit, and store the units."""
         named = {}
         for role, name in columns.items():
             key, _, unit = role.rpartition("_")
@@ -93,7 +96,7 @@ class TicketFileReader(LogFileReader):
 
     @property
     def parsed_roles(self) -> frozenset[str]:
-        """The roles whose columns are parsed as times or durations rather than copied unchanged."""
+        """The log fields that are parsed as times or durations rather than copied unchanged."""
         return super().parsed_roles | (set(DURATION_ROLES) if "started" in self._times else set())
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
@@ -120,11 +123,11 @@ class TicketFileReader(LogFileReader):
             self._infer_category_columns(parsed)
 
     def _get_column(self, role: str) -> pl.Series | None:
-        """Return the column with a given role, or None if there is none."""
+        """Return the log column that holds a given field, such as the arrival time, or None."""
         return self.table.cells[self.names[role]] if role in self.names else None
 
     def _has_legs(self, parsed: Mapping[str, pl.Series]) -> bool:
-        """Return whether each row is one leg of a call, with its own start and duration."""
+        """Return whether each log row is one stage of a phone call, with its own start and duration."""
         at = parsed.get("called", parsed.get("started"))
         if at is None or not self._may_have_legs(self.names):
             return False
@@ -140,7 +143,10 @@ class TicketFileReader(LogFileReader):
         return lacks_waits and {"id", "server"} <= names.keys() and bool({"service", "ended"} & names.keys())
 
     def _infer_category_columns(self, parsed: Mapping[str, pl.Series]) -> None:
-        """Infer the branch, server, outcome and need columns from their values if no name matched."""
+        """Identify a log's unrecognised category columns, such as the branch, from their values.
+
+        This covers the branch, server, outcome and need columns.
+        """
         cells, start, end = self.table.cells, parsed["started"], parsed["ended"]
         for key, find, times in (
             ("place", infer_place_column, (self._get_column("server"), start, end)),
@@ -209,7 +215,7 @@ class TicketFileReader(LogFileReader):
         return durations
 
     def _derive_leg_times(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
-        """Derive the arrival time, answer time and talk time of each call leg."""
+        """Derive the arrival time, answer time and talk time of each stage of a phone call."""
         first = "called" if "called" in timestamps else "started"
         _rename_timestamp(timestamps, first, "arrived")
         self.names["arrived"] = self.names.pop(first)
@@ -374,7 +380,10 @@ class TicketFileReader(LogFileReader):
         raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
 
     def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
-        """Raise `DataFileError` if calls are answered automatically, so that waiting counts as talk time."""
+        """Raise `DataFileError` if a call log counts waiting time as talk time.
+
+        This happens when calls are answered automatically.
+        """
         if {"called", "started", "wait"} & names.keys() or not {"service", "total"} <= names.keys():
             return
         talk, call = (self.table.cells[names[key]] for key in ("service", "total"))
@@ -403,7 +412,7 @@ def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: di
 
 
 def _rename_timestamp(timestamps: dict[str, pl.Series], old: str, new: str) -> None:
-    """Move a timestamp column and its UTC offset column to another role."""
+    """Relabel a log's timestamp column, and its UTC offset column, as a different event."""
     for suffix in ("", "_ahead_s"):
         if old + suffix in timestamps:
             timestamps[new + suffix] = timestamps.pop(old + suffix)
@@ -431,7 +440,9 @@ _MAX_IMPOSSIBLE_SHARE = 0.02
 
 
 def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | None:
-    """Infer service starts assuming first come, first served with the fewest servers that fit.
+    """Infer when each service started, assuming that customers were served in order of arrival.
+
+    The fewest servers that fit the log are assumed.
 
     Returns
     -------
@@ -459,7 +470,7 @@ def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | No
 
 
 def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Series) -> pl.Series:
-    """Infer service starts as the later of the arrival and the end of the server's previous service."""
+    """Infer when each service started from the customer's arrival and when the server became free."""
     stays = pl.DataFrame({"arrived": arrived, "ended": ended, "server": server})
     free = pl.col("ended").shift(1).over("server", order_by="ended")
     start = pl.when(pl.col("server").is_not_null()).then(pl.max_horizontal("arrived", free))

@@ -83,7 +83,10 @@ def read_tickets(
 
 
 def _check_has_waits(rows: pl.DataFrame, join_note: str) -> None:
-    """Raise `DataFileError` if a log has only abandoned calls, or only services without arrivals."""
+    """Raise `DataFileError` if a log lacks the data needed to compute waiting times.
+
+    Such a log has only abandoned calls, or only services without arrivals.
+    """
     if not {"ended", "service"} & set(rows.columns) and contains_message(join_note, AGENT_ROWS_NOTE):
         problem, hint = (
             "the log has only abandoned calls, so nobody was served",
@@ -159,7 +162,9 @@ def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
 
 
 def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> None:
-    """Treat 00:00:00 as missing in daytime rows, because some systems write it for "never".
+    """Treat a time of 00:00:00 as missing in log rows whose other times are during the day.
+
+    Some systems write that time for "never".
 
     A customer with a start time but no arrival time is taken to have been served immediately.
     """
@@ -186,7 +191,7 @@ def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> N
 
 
 def _find_stuck_timestamps(arrived: pl.Series) -> pl.Series:
-    """Return the timestamps that have more arrivals than chance can explain."""
+    """Find the timestamps shared by implausibly many arrivals, which suggest a stuck clock."""
     ordered = arrived.sort()
     counts = ordered.filter(ordered == ordered.shift(STUCK_CLOCK_THRESHOLD - 1)).value_counts()
     if counts.is_empty():
@@ -203,7 +208,10 @@ _DOMINANT_SHARE, _MAJORITY_SHARE, _MIN_QUEUE_LEG_SHARE = 0.8, 0.5, 0.05
 
 
 def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
-    """Merge a log's rows into one per customer; also return a note, which is empty if none merged."""
+    """Merge a log's rows into one row per customer.
+
+    A note is also returned, which is empty if no rows were merged.
+    """
     rows, folder = _strip_leg_numbers(cleaner.rows), cleaner.sources.folder
     event_roles = _classify_events(rows, folder)
     if event_roles and (tickets := _join_event_rows(rows, event_roles, folder)) is not None:
@@ -241,7 +249,10 @@ def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
 
 
 def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
-    """Merge rows that differ only in the agent whose phone rang, or return None for other logs."""
+    """Merge the rows of a call log that repeat one call for each agent whose phone rang.
+
+    Return None for other kinds of log.
+    """
     if "server" not in rows.columns or "id" in rows.columns or rows.height < _MIN_ROWS:
         return None
     calls = rows.group_by(pl.exclude("row", "server"), maintain_order=True).agg(
@@ -357,7 +368,9 @@ def _classify_events_by_position(events: pl.DataFrame) -> dict[str, str]:
 
 
 def _join_call_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
-    """Merge the legs of each call (first a queue, then an agent) into one row, or return None.
+    """Merge the queueing row and the agent row of each phone call in a log into one row.
+
+    Return None for other kinds of log.
 
     A queue is a destination that calls usually reach first and then move on from. Calls that never reached a
     queue, such as direct and outbound calls, are dropped.

@@ -188,7 +188,10 @@ def infer_orders_from_columns(column: pl.Series, others: Sequence[pl.Series]) ->
 
 
 def guess_date_order(column: pl.Series) -> DateOrder | None:
-    """Guess the day/month order from the style: dots mean day first, and AM/PM means month first."""
+    """Guess whether dates put the day or the month first from how they are written.
+
+    Dots mean day first, and AM/PM means month first.
+    """
     if column.dtype != pl.String:
         return None
     examples = _normalise_spelling(column.drop_nulls().head(_SAMPLE_SIZE))
@@ -198,7 +201,10 @@ def guess_date_order(column: pl.Series) -> DateOrder | None:
 
 
 def _normalise_spelling(column: pl.Series) -> pl.Series:
-    """Rewrite a text column's dates and times in the standard spelling; see `_SPELLINGS`."""
+    """Rewrite the dates and times in a text column in a standard form for parsing.
+
+    See `_SPELLINGS`.
+    """
     text = column.str.strip_chars()
     examples = _join_examples(text)
     for spelling, plain in _SPELLINGS:
@@ -217,7 +223,7 @@ def _join_examples(texts: pl.Series) -> str:
 
 @cache
 def _build_hour_replacements() -> dict[str, str]:
-    """Return the 24-hour replacement for each prefix such as ``下午1:``."""
+    """Return text replacements that convert 12-hour times, such as ``下午1:30``, to 24-hour times."""
     return {
         f"{part}{space}{written}:": f"{to_24_hour(part, hour) % 24}:"
         for part in PARTS_OF_DAY
@@ -282,7 +288,10 @@ def parse_times(
 
 
 def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> ParsedTimes | None:
-    """Parse a text column of times, accepting mixed formats of the same kind as the first."""
+    """Parse a text column of dates or times that may mix several formats.
+
+    All formats must be of the same kind as the first.
+    """
     values = pl.repeat(None, len(text), dtype=pl.Datetime("us"), eager=True)
     tried: dict[_TimeFormat, str] = {}
     while (unparsed := values.is_null() & text.is_not_null()).any():
@@ -311,7 +320,10 @@ def _parse_text_times(text: pl.Series, order: DateOrder, zone: str | None) -> Pa
 
 
 def _find_untried_format(texts: pl.Series, tried: Collection[_TimeFormat]) -> tuple[_TimeFormat, str] | None:
-    """Return an untried format of the same kind as those already tried, with an example text."""
+    """Find another date or time format to try on the values that are still unparsed.
+
+    The format is of the same kind as those already tried, and comes with an example text.
+    """
     kinds = {form.kind for form in tried}
     for some in (
         texts.head(_SAMPLE_SIZE),
@@ -480,7 +492,10 @@ _UTILISATION_RANGE = (0.02, 1.5)
 
 
 def is_clock_format(column: pl.Series) -> bool:
-    """Return whether durations are written like 03:20, which can be minutes or hours."""
+    """Return whether durations are written in clock style, such as 03:20.
+
+    Such durations can be in minutes or hours.
+    """
     if column.dtype != pl.String:
         return False
     values = _sample_distinct(column)
@@ -496,7 +511,10 @@ def _sample_distinct(column: pl.Series) -> pl.Series:
 
 
 def parse_durations(column: pl.Series) -> tuple[pl.Series, float | None]:
-    """Parse a duration column and return its values with the seconds per unit, or None if unknown."""
+    """Parse a column of durations, and return the values and the length of their unit in seconds.
+
+    The unit is None if it is unknown.
+    """
     if isinstance(column.dtype, pl.Duration):
         return column.dt.total_milliseconds() / 1000, 1.0
     if is_clock_format(column):
@@ -512,7 +530,10 @@ def parse_durations(column: pl.Series) -> tuple[pl.Series, float | None]:
 
 
 def parse_durations_with_units(column: pl.Series) -> pl.Series | None:
-    """Parse texts such as 3 min 20 s or PT3M20S as seconds, or return None unless most values match."""
+    """Convert duration texts such as "3 min 20 s" or "PT3M20S" to seconds.
+
+    Return None unless most values have such a form.
+    """
     values = _sample_distinct(column)
     values = values.filter(values != "0")
     if values.is_empty() or _parse_seconds(values).count() < _MIN_PARSED_SHARE * len(values):

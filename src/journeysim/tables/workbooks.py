@@ -95,7 +95,10 @@ def _is_zip(path: Path) -> bool:
 
 
 def _check_xls(path: Path) -> None:
-    """Check the size of every sheet in an .xls file, because Calamine loads even unwanted sheets."""
+    """Check that no sheet in an .xls file is too large to load.
+
+    Every sheet is checked, because Calamine loads even unwanted sheets.
+    """
     budget = CellBudget(MAX_WORKBOOK_CELLS)
     for rows, columns in measure_xls(path.read_bytes()):
         budget.add_sheet(rows, columns)
@@ -136,7 +139,10 @@ class _WorkbookArchive:
         return {cell.decode() for cell, style in styled if int(style) in self._struck_styles}
 
     def _measure_xlsx(self, part: str, find_cells: Callable[[bytes], Sequence[Sequence[bytes]]]) -> None:
-        """Check the size of a sheet's used range; ``find_cells`` returns the cells' columns and rows."""
+        """Check that the used range of an .xlsx sheet is not too large to load.
+
+        ``find_cells`` returns the cells' columns and rows.
+        """
         rows, columns = set[int](), set[int]()
         for chunk in self._iter_chunks(part):
             letters, digits = find_cells(chunk) or ((), ())
@@ -147,7 +153,10 @@ class _WorkbookArchive:
                 self._budget.check_sheet(max(rows) - min(rows) + 1, max(columns) - min(columns) + 1)
 
     def _measure_ods(self) -> None:
-        """Check the sheet sizes of an OpenDocument file, which run-length encodes rows and cells."""
+        """Check that no sheet in an OpenDocument spreadsheet is too large to load.
+
+        The format run-length encodes rows and cells.
+        """
         budget = CellBudget(self._budget.limit)
         row = column = height = width = 0
         for chunk in self._iter_chunks(_ODS_CONTENT):
@@ -165,7 +174,7 @@ class _WorkbookArchive:
             budget.check_sheet(height, width)
 
     def _iter_chunks(self, part: str) -> Iterator[bytes]:
-        """Yield a part of the archive in chunks that never split an XML tag."""
+        """Yield an XML file from a zipped workbook in chunks that never split a tag."""
         rest = b""
         with self._zip.open(part) as stream:
             while read := stream.read(_CHUNK_BYTES):

@@ -84,7 +84,7 @@ def count_by_half_hour(tickets: pl.DataFrame, dates: Sequence[date], column: str
 
 
 def filter_opening_hours(tickets: pl.DataFrame, days: ArrivalFit) -> pl.DataFrame:
-    """Drop the log rows in which a customer's case starts outside the opening hours.
+    """Drop the log rows of customers who first arrived outside the opening hours.
 
     Parameters
     ----------

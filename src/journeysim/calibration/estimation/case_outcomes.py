@@ -17,13 +17,16 @@ _MISSING_VALUES = ("", "-", "--", "null", "nan", "n/a", "na", "#n/a")
 
 
 def read_outcome_text() -> pl.Expr:
-    """Return the result column as text, with null for blanks and placeholders such as ``N/A``."""
+    """Read the log column that records how each customer's case ended, as text.
+
+    Blanks and placeholders such as ``N/A`` become null.
+    """
     text = pl.col(CASE_OUTCOME).cast(pl.String).str.strip_chars()
     return pl.when(~text.str.to_lowercase().is_in(_MISSING_VALUES)).then(text).alias(CASE_OUTCOME)
 
 
 def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None:
-    """Copy each case's final result to all log rows of that case.
+    """Copy the final result of a case, such as a loan application, to all of its log rows.
 
     Cases with no result or with several results are reported.
 
@@ -61,5 +64,5 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
 
 
 def rename_built_in(names: pl.Expr) -> pl.Expr:
-    """Capitalise results such as ``withdrawn``, whose lower-case names the simulator reserves."""
+    """Capitalise outcome names in a log that clash with built-in names, such as ``withdrawn``."""
     return names.replace({name: name.capitalize() for name in BUILT_IN_OUTCOMES})

@@ -51,7 +51,7 @@ MIN_STABLE_DAYS = 10
 
 
 class ChangePointKind(Enum):
-    """The aspect of a branch that changed: opening or closing time, open weekdays, staffing or a need.
+    """The aspect of a branch that changed, such as its opening time or staffing.
 
     ``CUSTOMERS`` is a change in demand across the whole bank, and ``SHARE`` is a change in one branch's
     demand relative to the other branches; see `compare_with_peers`.
@@ -112,7 +112,7 @@ class ChangePoint:
 
     @property
     def text(self) -> str:
-        """A description of the change, without its date."""
+        """A description of the change in the branch, without a date."""
         what = ChangePointKind.CUSTOMERS if self.what is ChangePointKind.SHARE else self.what
         (more, less), relative_change = (
             _CHANGE_TEMPLATES[what],
@@ -169,7 +169,9 @@ def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
 
 
 def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date | None:
-    """Return the latest change date that is followed by at least `MIN_STABLE_DAYS` recorded days.
+    """Return the date of a branch's latest change that is followed by enough recorded days.
+
+    At least `MIN_STABLE_DAYS` days are required.
 
     Parameters
     ----------
@@ -185,7 +187,7 @@ def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date |
 
 
 def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
-    """Detect when the opening or closing times in the records began to differ from a map's.
+    """Detect when a branch's recorded opening hours began to differ from its journey map.
 
     Parameters
     ----------
@@ -211,7 +213,9 @@ def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangeP
 
 
 def _detect_hours_changes(counts: FloatArray, dates: Sequence[date]) -> list[ChangePoint]:
-    """Detect changes in opening hours across all days or, failing that, on individual weekdays.
+    """Detect changes in a branch's opening hours.
+
+    Individual weekdays are checked only if no change affects all days.
 
     ``counts`` holds the arrivals by date and half hour.
     """
@@ -261,7 +265,9 @@ def _detect_boundary_shifts(
 def _find_earlier_closing(
     counts: FloatArray, weekday_of: IntArray, min_missed: float
 ) -> tuple[int, int] | None:
-    """Find an earlier closing time and return its first day and half hour as indices, or None.
+    """Detect whether a branch began to close earlier.
+
+    Return the indices of the first such day and of the half hour, or None.
 
     Parameters
     ----------
@@ -410,7 +416,7 @@ Proportions = Mapping[Any, float]
 
 @dataclass(frozen=True)
 class _NeedProfile:
-    """Summary statistics of the tickets recorded under one need name, used to detect renaming."""
+    """Ticket statistics for one type of customer request, used to detect that it was renamed."""
 
     name: str
     first_day: int  # first day on which the name is used, counted from the start of the records
@@ -422,7 +428,7 @@ class _NeedProfile:
 
 
 def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
-    """Find needs that were renamed during the period covered by the records.
+    """Find the types of customer request that were renamed partway through a log.
 
     Parameters
     ----------
@@ -504,7 +510,9 @@ def _compute_proportions(values: pl.Series) -> Proportions:
 
 
 def _compute_distance(old: _NeedProfile, new: _NeedProfile, last_days: Mapping[str, int]) -> float:
-    """Return how much two need profiles differ in daily volume, arrival hours, durations and servers.
+    """Measure how much the ticket statistics of two types of customer request differ.
+
+    The statistics are daily volume, arrival hours, durations and servers.
 
     ``last_days`` gives the last recorded day of each server.
     """

@@ -65,7 +65,7 @@ DEFAULT_SEGMENT = "customer"
 
 @dataclass(frozen=True)
 class TouchpointFit:
-    """Estimated queue, service times and routing of one touchpoint."""
+    """The estimated queue, service times and routing of one service point, such as a counter."""
 
     line: str | None  # queue in which customers wait; None if there is no waiting and no server
     service: Mapping[str, Mapping[str, ServiceFit]]  # service times by need and then by segment
@@ -117,7 +117,9 @@ class BranchFit:
 
     @property
     def rule(self) -> Rule | None:
-        """A legacy value for the ``rule`` argument of `back_test`, which ignores it.
+        """An unused staffing rule, kept for backward compatibility.
+
+        It can be passed as the ``rule`` argument of `back_test`, which ignores it.
 
         The value is None if the records say who was on duty.
         """
@@ -132,7 +134,7 @@ def fit_branch(
     returning: Sequence[RecurringDays] | None = None,
     country: str = "",
 ) -> BranchFit:
-    """Estimate all the parameters of a map from the typical days of a log.
+    """Estimate all the parameters of a journey map from the typical days in a branch's log.
 
     Parameters
     ----------
@@ -207,7 +209,7 @@ def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl
 
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
-    """Build the error for a log with too few services, with a hint on what to export."""
+    """Build the error for a log with too few served customers, with a hint on what to export."""
     problem = lazy_format(
         "at least {} services with a start time and an end time are required", MIN_SAMPLE_SIZE
     )
@@ -236,7 +238,7 @@ def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
 
 
 def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Fill in missing segments so that every ticket has one.
+    """Fill in the customer segment of tickets that have none.
 
     Segments are assigned in the proportions observed for the same need, spread evenly over the rows. This is
     needed because phone systems record a priority only for calls that had to queue.
@@ -260,7 +262,7 @@ def impute_segments(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def to_steps(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Add the columns of a step log to a ticket log, treating each ticket as a visit with one step.
+    """Convert a ticket log to a log of service steps, treating each ticket as a one-step visit.
 
     Parameters
     ----------
@@ -322,7 +324,9 @@ def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
-    """Count how many cases ended with each outcome, most common outcome first.
+    """Count how many customer cases, such as loan applications, ended with each outcome.
+
+    The most common outcome comes first.
 
     Only cases whose last step was served are counted.
     """
@@ -333,7 +337,7 @@ def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
 
 
 def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
-    """Fit each touchpoint, starting with the one that has the most steps."""
+    """Estimate the parameters of each service point in a log, starting with the busiest."""
     has_routes = "next" in steps.columns
     after = {name: fit_wrap_up(part) for name, part in partition_by_size(add_service_gaps(steps), "place")}
     return {
@@ -349,7 +353,10 @@ def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
 
 
 def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
-    """Return the pooled service time of all touchpoints, as a fallback for one with no recorded times."""
+    """Return a fallback service time for a service point that has no recorded times.
+
+    The fallback pools the service times of all touchpoints.
+    """
     fitted = fit_durations(steps.filter(pl.col("service_s") > 0)["service_s"].to_numpy())
     return {ANY: {ANY: ServiceFit(replace(fitted, mean_s=replace(fitted.mean_s, n=0)))}}
 
@@ -453,7 +460,7 @@ def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping
 
 
 def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Reduce a log to one row per customer, summing the waits of each visit in a step log."""
+    """Reduce a log to one row per customer visit, summing the waits within each visit."""
     if "step" in tickets.columns:
         tickets = tickets.sort("visit", "step").with_columns(
             pl.col("wait_s").sum().over("visit"), pl.col("served", "left").last().over("visit")

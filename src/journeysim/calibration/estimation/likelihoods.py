@@ -44,7 +44,7 @@ class IntervalEstimate:
 
     @classmethod
     def about(cls, value: float, standard_error: float, n: int) -> IntervalEstimate:
-        """Create an estimate with a symmetric confidence interval of `Z_95` standard errors."""
+        """Create an estimate with a symmetric 95% confidence interval from its standard error."""
         return cls(value, value - Z_95 * standard_error, value + Z_95 * standard_error, n)
 
     def holds(self, truth: float) -> bool:
@@ -78,7 +78,10 @@ class DistributionFit:
     log_likelihood: float  # of the selected distribution
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
-        """Return the cumulative distribution function at ``seconds``, or 0.5 for a constant duration."""
+        """Return the probability that a duration is at most the given number of seconds.
+
+        The result is 0.5 for a constant duration.
+        """
         x = np.maximum(seconds, MIN_DURATION_S) / self.mean_s.value
         shape = 1.0 if self.shape is None else self.shape.value
         match self.family:
@@ -132,7 +135,10 @@ def fit_durations(seconds: FloatArray) -> DistributionFit:
 
 
 def _fit_gamma_shape(gap: float) -> float:
-    """Estimate a gamma shape by Newton's method, where ``gap`` is log(mean(x)) - mean(log(x))."""
+    """Estimate the shape parameter of a gamma distribution by Newton's method.
+
+    ``gap`` is log(mean(x)) - mean(log(x)).
+    """
     gap = max(gap, 1e-9)
     k = (3 - gap + math.sqrt((gap - 3) ** 2 + 24 * gap)) / (12 * gap)
     for _ in range(5):
@@ -168,7 +174,10 @@ class PatienceFit:
 
     @property
     def family(self) -> str:
-        """The distribution's name in a map, or ``empirical`` if the Kaplan-Meier curve is used."""
+        """The name of the distribution fitted to customers' patience.
+
+        This is the name used in a map, or ``empirical`` if the Kaplan-Meier curve is used.
+        """
         return "empirical" if self.fitted is None else self.fitted.family
 
     @property

@@ -31,7 +31,7 @@ _MAX_HISTORY_TOUCHPOINTS = 12
 
 
 def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
-    """Find the structures in a log that a map cannot represent.
+    """Find the process patterns in a log that a journey map cannot represent.
 
     Parameters
     ----------
@@ -59,7 +59,9 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
 
 
 def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> float:
-    """Return the share of services that overlap the next service of the same server or case.
+    """Return the share of logged services that overlap the following service in time.
+
+    The following service is that of the same server or case.
 
     The share can also be taken over servers or cases instead of services.
 
@@ -84,7 +86,7 @@ def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> flo
 
 
 def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
-    """Yield the touchpoints at which the next step depends on the case's earlier steps."""
+    """Yield the service points at which a customer's next step depends on their earlier steps."""
     place = pl.col("place")
     busiest = place.value_counts(name="steps").struct.unnest()
     remembered = (
@@ -111,7 +113,7 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
 
 
 def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, significance: float) -> bool:
-    """Test whether a case's earlier steps help to predict its next step.
+    """Test whether a customer's earlier steps help to predict their next step.
 
     The test uses one feature of the case's history and controls for need and segment.
 

@@ -60,7 +60,7 @@ class Presence:
     notes: tuple[str, ...] = ()  # how a roster file was interpreted, and which parts were ignored
 
     def within(self, hours: Mapping[int, Span]) -> Presence:
-        """Return a copy in which the headcount is constant outside each weekday's opening hours.
+        """Return a copy of the staffing data with a constant headcount outside the opening hours.
 
         Weekdays without opening hours are left unchanged, because a back office may work on earlier cases
         then.
@@ -76,7 +76,9 @@ class Presence:
         return replace(self, people=people)
 
     def table(self, hours: Mapping[int, Span] | None = None) -> pl.DataFrame:
-        """Return the dated roster in a map's format, with one row per change in headcount.
+        """Return the staffing on each date as a table with one row per change in headcount.
+
+        The table has the format of a map's dated roster.
 
         The columns are ``date``, ``from`` and one per staff group. If any of the ``hours`` pass midnight,
         each day also gets a row at its opening time, because a map could read an earlier row as the end of
@@ -194,7 +196,9 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """Count the busy servers at the nearest earlier and later times when a customer waited.
+    """Count the busy servers at the nearest moments when a customer was waiting.
+
+    Both the nearest earlier and the nearest later moment are used.
 
     Parameters
     ----------
@@ -279,7 +283,10 @@ class IdleServerWaits:
 def measure_idle_server_waits(
     tickets: pl.DataFrame, groups: Mapping[str, frozenset[str]], open_s: int, close_s: int
 ) -> IdleServerWaits:
-    """Measure how much customers wait while a server is idle; see `infer_presence` for the parameters."""
+    """Measure how much customers wait while a server is idle.
+
+    See `infer_presence` for the parameters.
+    """
     grid = _OccupancyGrid.from_tickets(tickets, groups, open_s, close_s)
     free = fill_dips(grid.busy, BRIEF_GAP_S) < fill_dips(grid.busy, MAX_IDLE_GAP_S)
     lines = sorted(frozenset().union(*groups.values()))
@@ -303,7 +310,10 @@ def measure_idle_server_waits(
 
 @dataclass(frozen=True)
 class _OccupancyGrid:
-    """The number of customers in service and waiting throughout each day, in cells of `_CELL_S` seconds."""
+    """The number of customers in service and waiting at each time step of each day.
+
+    A time step lasts `_CELL_S` seconds.
+    """
 
     serves_line: BoolArray  # which queues each group serves, shape (groups, lines)
     busy: IntArray  # services in progress, shape (groups, days, cells)
@@ -431,7 +441,9 @@ def assign_server_groups(tickets: pl.DataFrame, groups: Mapping[str, frozenset[s
 
 
 def round_headcounts(people: FloatArray) -> IntArray:
-    """Round headcounts so that the total over groups is preserved, carrying errors to later steps.
+    """Round each staff group's headcount to whole people, preserving the total over all groups.
+
+    Rounding errors are carried to later time steps.
 
     Parameters
     ----------
@@ -447,7 +459,10 @@ def round_headcounts(people: FloatArray) -> IntArray:
 
 
 def _round_preserving_total(wanted: FloatArray) -> IntArray:
-    """Round by the largest remainder method, preserving the rounded total over groups (the first axis)."""
+    """Round the headcounts of staff groups by the largest remainder method.
+
+    The rounded total over groups (the first axis) is preserved.
+    """
     low = np.maximum(np.floor(wanted), 0)
     more = np.round(wanted.sum(axis=0)) - low.sum(axis=0)
     rank = np.argsort(np.argsort(low - wanted, axis=0, kind="stable"), axis=0, kind="stable")
@@ -455,7 +470,10 @@ def _round_preserving_total(wanted: FloatArray) -> IntArray:
 
 
 def _average_over_half_hours(people: FloatArray) -> FloatArray:
-    """Average time steps of `STEP_S` over half hours, along the last axis."""
+    """Average a fine-grained time series over each half hour.
+
+    The last axis holds time steps of `STEP_S` seconds.
+    """
     per = HALF_HOUR_S // STEP_S
     missing = [(0, 0)] * (people.ndim - 1) + [(0, -people.shape[-1] % per)]
     return np.asarray(np.pad(people, missing, mode="edge").reshape(*people.shape[:-1], -1, per).mean(axis=-1))
@@ -478,7 +496,7 @@ def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> Floa
 
 
 def smooth_headcounts(people: FloatArray) -> IntArray:
-    """Convert mean headcounts to integers that track the means with as few changes as possible.
+    """Round average staff counts to whole numbers that change as rarely as possible over time.
 
     The integers change when the total is off by about one person, or when a smaller error in the total or in
     one group has persisted.

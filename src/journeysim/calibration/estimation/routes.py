@@ -31,7 +31,7 @@ _IS_UNNAMED_EXIT = (pl.col("next") == LEAVE) & pl.col("exit").is_null()
 
 @dataclass(frozen=True)
 class ReturnVisitFit:
-    """An estimate of how often and how soon customers return on a later day to continue a case."""
+    """An estimate of how often and how soon customers come back to finish their business."""
 
     to: str  # the touchpoint of the return visit
     share: IntervalEstimate  # share of the cases not taken by earlier entries in the list of returns
@@ -40,13 +40,16 @@ class ReturnVisitFit:
 
     @property
     def is_pooled(self) -> bool:
-        """Whether the time until the return visit was estimated from several rare routes together."""
+        """Whether the delay before a return visit was estimated from the pooled data of rare routes."""
         return self.delay.mean_s.n > self.count
 
 
 @dataclass(frozen=True)
 class RouteRuleFit:
-    """The estimated destinations after service for customers with a given need and segment."""
+    """An estimate of where one type of customer goes after service.
+
+    The type is given by a need and a segment.
+    """
 
     # need, segment: the customers to whom the rule applies; `ANY` covers all that no other rule names
     need: str
@@ -59,7 +62,7 @@ class RouteRuleFit:
 
 @dataclass(frozen=True)
 class RoutingFit:
-    """The estimated routes out of one touchpoint."""
+    """An estimate of where customers go after leaving one service point."""
 
     ways: tuple[RouteRuleFit, ...] = ()  # routing rules; the last applies to all remaining customers
     fails: IntervalEstimate | None = None  # share of services that failed
@@ -124,7 +127,7 @@ def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def fit_routing(steps: pl.DataFrame) -> RoutingFit:
-    """Estimate the routes out of one touchpoint.
+    """Estimate where customers go after leaving one service point.
 
     Parameters
     ----------
@@ -155,7 +158,7 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
 
 
 def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
-    """Return the steps that are early enough in the log for nearly all return visits to be observed."""
+    """Select the log rows that are old enough for nearly all return visits to have been recorded."""
     delays = steps["later_s"].drop_nulls()
     if delays.is_empty():
         return steps
@@ -164,7 +167,7 @@ def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _find_commonest_target(steps: pl.DataFrame) -> str:
-    """Return the most common same-day destination of the given steps."""
+    """Return the place where customers most often went next on the same day."""
     if steps.is_empty():
         return LEAVE
     return next(iter(_count_same_day_targets(steps)))
@@ -199,7 +202,9 @@ def _fit_route_rules(steps: pl.DataFrame) -> Iterator[RouteRuleFit]:
 def _split_by_routing(
     steps: pl.DataFrame, columns: tuple[str, ...]
 ) -> list[tuple[dict[str, str], pl.DataFrame]]:
-    """Group log rows by need and segment so that each group's customers take similar routes.
+    """Split log rows into groups of customers who take similar routes through the branch.
+
+    The groups are defined by need and segment.
 
     As few groups as possible are used.
     """
@@ -219,7 +224,7 @@ def _split_by_routing(
 
 
 def _has_uniform_routing(steps: pl.DataFrame, column: str) -> bool:
-    """Test whether routing is independent of a column, such as the need or the segment.
+    """Test whether where customers go next is independent of a log column, such as their segment.
 
     References
     ----------
@@ -234,7 +239,10 @@ def _has_uniform_routing(steps: pl.DataFrame, column: str) -> bool:
 
 
 def _fit_route_rule(steps: pl.DataFrame, need: str, segment: str) -> RouteRuleFit:
-    """Estimate one routing rule from its steps, pooling the delays of rare return routes."""
+    """Estimate where one group of customers goes after service.
+
+    The delays of rare return routes are pooled.
+    """
     remaining = steps.height
     later = steps.filter(pl.col("later_s").is_not_null())
     rare = later.filter(pl.len().over("next") < MIN_SAMPLE_SIZE)

@@ -45,7 +45,7 @@ class ServiceFit:
 
     @property
     def short_share(self) -> float:
-        """The share of very short services, rounded as it is in a map."""
+        """The share of services that are very short, rounded for writing to a journey map."""
         return 0.0 if self.short is None else round(self.short.value, 4)
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
@@ -84,7 +84,7 @@ def fit_service_by_need(tickets: pl.DataFrame) -> dict[str, dict[str, ServiceFit
 def _fit_pooled_or_separate(
     services: pl.DataFrame, parts: Sequence[tuple[str, pl.DataFrame]], *, in_minutes: bool
 ) -> dict[str, ServiceFit]:
-    """Fit one distribution per group if the groups clearly differ, and otherwise one for all.
+    """Fit a service time distribution per customer group, or a shared one if the groups are alike.
 
     Only groups that are large enough are fitted separately.
     """
@@ -130,7 +130,9 @@ def fit_service(seconds: FloatArray, *, in_minutes: bool = False) -> ServiceFit:
 
 
 def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, PatienceFit]]:
-    """Fit patience by segment and then by need, wherever there are enough abandonments.
+    """Estimate how long each type of customer will wait before abandoning the queue.
+
+    Customers are split by segment and then by need, wherever there are enough abandonments.
 
     Parameters
     ----------
@@ -159,7 +161,9 @@ def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patienc
 
 
 def find_non_reneging_lines(waited: pl.DataFrame) -> frozenset[str]:
-    """Return the queues that no customer abandoned, although other queues suggest some would.
+    """Find the queues that customers never abandon.
+
+    A queue qualifies only if the other queues suggest that some customers would have left.
 
     At least `_MIN_EXPECTED_RENEGES` abandonments must have been expected.
 
@@ -202,7 +206,7 @@ def fit_wrap_up(tickets: pl.DataFrame) -> ServiceFit | None:
 
 
 def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Add to each service the time until the same server's next service.
+    """Add a log column with the time between each service and the same server's next service.
 
     The next customer's wait is also added. Only services with a known server are returned.
 
@@ -221,7 +225,9 @@ def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add ``kept_s``, the time a server stayed with the customer at the next touchpoint.
+    """Add a log column for the time that a server spent accompanying a customer at the next step.
+
+    The column is named ``kept_s``.
 
     This is inferred from occasions when another customer was waiting. If the server consistently started
     nothing until the first customer had finished at the next touchpoint, the server is assumed always to be

@@ -179,7 +179,10 @@ _SLOW_FACTOR_THRESHOLD = 1.15
 
 @dataclass(frozen=True)
 class ServerSpeeds:
-    """Differences in speed among the servers who served at least `MIN_SAMPLE_SIZE` customers."""
+    """Differences in service speed among staff members.
+
+    Only servers with at least `MIN_SAMPLE_SIZE` customers are included.
+    """
 
     people: int  # number of servers compared
     slowest_over_quickest: float  # relative extra time the slowest server takes for the same needs
@@ -356,14 +359,17 @@ def flag_out_of_turn_calls(customers: pl.DataFrame) -> BoolArray:
 
 @dataclass(frozen=True)
 class PriorityFit:
-    """The inferred priority ranks of segments or needs, and the queues in which they apply."""
+    """The inferred order in which types of customer are served, and the queues where it applies."""
 
     of: str  # what determines priority: ``segment`` or ``need``
     ranks: dict[str, int]  # rank of each segment or need; 1 is served first
     lines: frozenset[str]  # queues that use priorities; the others are first come, first served
 
     def rank(self, of: str, name: str) -> int | None:
-        """Return the rank of a segment or need, or None if priority does not depend on it."""
+        """Return the queue priority of a customer segment or request type.
+
+        Return None if priority does not depend on that segment or need.
+        """
         return self.ranks.get(name) if of == self.of else None
 
 
@@ -372,7 +378,10 @@ NO_PRIORITIES = PriorityFit("segment", {}, frozenset())
 
 
 def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
-    """Infer priorities by segment, or failing that by need, from the order in which customers were called."""
+    """Infer which types of customer have priority from the order in which they were called.
+
+    Priorities by segment are tried first, and then priorities by need.
+    """
     waited = steps.filter(pl.col("line").is_not_null(), pl.col("wait_s").is_not_null())
     lines = partition_by_size(waited, "line")
     for column in ("segment", "need"):
@@ -391,7 +400,7 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate how many seconds of extra waiting each customer segment is credited in a queue.
+    """Estimate each customer segment's priority in a queue as a head start in seconds.
 
     A customer with this head start is treated as having joined the queue that much earlier.
 
@@ -428,7 +437,9 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Return the bounds that the order of service implies for a segment's head start in a queue.
+    """Return lower and upper bounds on the head start that priority customers get in a queue.
+
+    The bounds follow from the order of service.
 
     Each call gives a lower and an upper bound. The days of the calls are also returned.
     """

@@ -244,7 +244,9 @@ def read_files(
     zone: str | None,
     read: Callable[[Sequence[DataFile], str | None], RowsT],
 ) -> RowsT:
-    """Check a log's files and time zone, then read the files by calling ``read(files, zone)``.
+    """Read a log's files with the given reader function, after checking the paths and time zone.
+
+    The reader is called as ``read(files, zone)``.
 
     Raises
     ------
@@ -308,7 +310,7 @@ def _list_log_problems(error: UnusableLogError) -> list[Problem]:
 
 
 def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
-    """Select the rows of one branch or office; see `filter_by_place`."""
+    """Select the log rows of one branch or office; see `filter_by_place`."""
     try:
         return filter_by_place(rows, place)
     except DataFileError as fault:
@@ -408,7 +410,9 @@ def _clean_tickets(
 
 
 def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tuple[pl.DataFrame, list[str]]:
-    """Drop the rows after a date, and return the rest with a note on how many were dropped, if any.
+    """Drop the log rows after a given date.
+
+    Return the remaining rows, with a note on how many were dropped, if any.
 
     Raises
     ------
@@ -427,7 +431,9 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
 
 
 def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[str]:
-    """Clean the case result column and return its name in a list, or an empty list if there is none.
+    """Clean the log column that records how each customer's case ended.
+
+    Return the column's name in a list, or an empty list if there is no such column.
 
     See `assign_outcomes`.
     """
@@ -444,7 +450,7 @@ def add_missing_columns(rows: pl.DataFrame, kind: Any, names: Iterable[str]) -> 
 
 
 def normalise_names(rows: pl.DataFrame, *columns: str) -> pl.DataFrame:
-    """Convert the names in the given columns to names that are valid in a map.
+    """Convert the values in the given log columns to names that are valid in a journey map.
 
     Names that differ only in case, full-width letters or a final full stop are merged into the most common
     spelling.
@@ -486,7 +492,10 @@ def _classify_statuses(cleaning: LogCleaner) -> list[str]:
 
 
 def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) -> None:
-    """Pool the rarest names in a column under "Other" if there are more than a map allows."""
+    """Merge the rarest categories of a log column into "Other" if there are too many categories.
+
+    The limit is the number of names that a map allows.
+    """
     counts = cleaning.rows[key].drop_nulls().value_counts()
     names = counts.sort("count", key, descending=[True, False])[key]
     if len(names) > max_names:
@@ -527,7 +536,9 @@ def compute_business_date(arrived: pl.Series) -> pl.Series:
 def _find_unusual_days(
     rows: pl.DataFrame, since: date | None, recurring: Collection[date], country: str
 ) -> tuple[list[date], list[QualityFinding]]:
-    """Find days with unusual arrivals for their weekday, or with a half-hour surge, and report why.
+    """Find the days in a log with an unusual number of customer arrivals, and report why.
+
+    A day is unusual if it differs from the same weekday in other weeks or has a half-hour surge.
 
     Parameters
     ----------

@@ -127,7 +127,10 @@ def read_roster_presence(
 def _match_teams(
     parts: Sequence[_RosterPart], group_of: Mapping[str, str], groups: Sequence[str]
 ) -> dict[str, list[str]]:
-    """Match each roster team to staff groups by name, or otherwise by its members' groups in the log."""
+    """Match each team in a staff roster to the staff groups of a journey map.
+
+    Teams are matched by name, or otherwise by their members' groups in the log.
+    """
     members: dict[str, Counter[str]] = {}
     for part in parts:
         if part.team:
@@ -209,7 +212,10 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountG
 
 
 def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_RosterPart], int]:
-    """Read rows that give a team's headcount from a given time, and count the usable rows."""
+    """Read the roster rows that give a team's headcount from a given time of day.
+
+    The usable rows are also counted.
+    """
     people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():
         raise InputError.at(str(path), "a number of employees is required", preview_value(wrong[0]))
@@ -223,7 +229,10 @@ def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[li
 
 
 def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> tuple[list[_RosterPart], int]:
-    """Read rows with one shift each, grouped by person and team, and count the usable rows."""
+    """Read a staff roster that has one row per shift.
+
+    The shifts are grouped by person and team, and the usable rows are counted.
+    """
     cells, columns = read.sources.tables[0].cells, read.sources.columns[0]
     written = cells.select(pl.col(columns["from"], columns["to"]).cast(pl.String).str.strip_chars()).rows()
     day_numbers = {day: number for number, day in enumerate(inferred.dates)}
@@ -249,7 +258,10 @@ def _read_shifts(read: LogRows, inferred: Presence, opening: Sequence[Span]) -> 
 def _read_seconds(
     start: datetime, end: datetime, written: Sequence[str], opening: Sequence[Span]
 ) -> tuple[float, float]:
-    """Return a shift's start and end in seconds after midnight, reading cells such as 1 and 5 as ``1-5``."""
+    """Return the start and end of a work shift in seconds after midnight.
+
+    Cells such as 1 and 5 are read as ``1-5``.
+    """
     midnight = start.replace(hour=0, minute=0, second=0, microsecond=0)
     start_s, end_s = (start - midnight).total_seconds(), (end - midnight).total_seconds()
     is_plain = all(_PLAIN_HOUR.fullmatch(cell or "") for cell in written)
@@ -260,7 +272,10 @@ def _read_seconds(
 
 
 def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Presence) -> FloatArray:
-    """Return the headcount for each date and step, filling missing dates from the same weekday."""
+    """Return the staff headcount for each date and time of day from a roster.
+
+    Missing dates are filled from the same weekday.
+    """
 
     def get_day_counts(day: date) -> Mapping[int, float]:
         same_weekday = [other for other in counts if other.weekday() == day.weekday()]
@@ -280,7 +295,9 @@ def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Prese
 
 
 def _allocate_to_groups(total: FloatArray, among: Collection[str], inferred: Presence) -> FloatArray:
-    """Divide a headcount among groups in the proportions seen in the log at the same time.
+    """Divide a total headcount among staff groups in the proportions observed in the ticket log.
+
+    The proportions are those at the same time.
 
     If the log shows no staff at that time, the proportions over all days are used.
     """

@@ -97,7 +97,9 @@ def read_step_log(
     until: date | None = None,
     place: str | None = None,
 ) -> CleanRows:
-    """Read and clean a log with one row per step, or one row per event within a step.
+    """Read and clean a log of the steps in customer cases, such as loan applications.
+
+    The log has one row per step, or one row per event within a step.
 
     Parameters
     ----------
@@ -170,7 +172,10 @@ def read_step_log(
 def _read_tables(
     files: Sequence[DataFile], columns: Mapping[str, str], zone: str | None, order: DateOrder | None
 ) -> LogRows:
-    """Read tables with one row per step or, failing that, one row per event."""
+    """Read the files of a process log with one row per service step.
+
+    If that fails, the files are read as having one row per event.
+    """
     try:
         return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
     except UnusableLogError as error:
@@ -259,7 +264,10 @@ def _clean_steps(cleaning: LogCleaner) -> None:
 
 
 def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | None) -> LogRows:
-    """Read the events of XES files, taking each case's result from the attribute ``outcome_key``."""
+    """Read the events of process logs in the XES format.
+
+    Each case's result is taken from the attribute ``outcome_key``.
+    """
     keys = _XES_KEYS | ({outcome_key: CASE_OUTCOME} if outcome_key else {})
     problems: list[Problem] = []
     frames: list[pl.DataFrame] = []
@@ -297,7 +305,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
 
 
 class _XesParser:
-    """A parser that reads the events of an XES file (IEEE 1849-2016), each with its case.
+    """A parser for event logs in the XES process mining format (IEEE 1849-2016).
 
     The parser never expands entities. It rejects a file that declares a document type, is nested too deeply
     or has too many events.
@@ -371,7 +379,10 @@ _MINUTE_COLUMNS = ("joined_min", "started_min", "ended_min")
 
 
 def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) -> Log:
-    """Read a step log, including one exported by journeysim, as tickets; see `read_step_log`."""
+    """Read a log of service steps and convert it to the format of a ticket log.
+
+    Logs exported by journeysim are also accepted; see `read_step_log`.
+    """
     if is_exported_step_log(paths):
         outcome = (read_options.get("columns") or {}).get(CASE_OUTCOME)
         tickets = read_own_steps(paths, read_options.get("place"), read_options.get("until"), outcome)
@@ -391,7 +402,7 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
 
 
 def is_exported_step_log(paths: Sequence[Path]) -> bool:
-    """Return whether all the files are step tables exported by journeysim."""
+    """Return whether all the given files are logs of simulated steps written by journeysim."""
     try:
         return bool(paths) and all({*_read_column_names(path)} >= _EXPORT_SIGNATURE for path in paths)
     except (OSError, ValueError, DataFileError):
@@ -410,7 +421,9 @@ def _read_column_names(path: Path) -> list[str]:
 def read_own_steps(
     paths: Sequence[Path], place: str | None = None, until: date | None = None, outcome: str | None = None
 ) -> pl.DataFrame:
-    """Read step tables exported by journeysim as tickets; see `exported_steps_to_tickets`.
+    """Read logs of simulated steps written by journeysim, in the format of a ticket log.
+
+    See `exported_steps_to_tickets`.
 
     Parameters
     ----------
@@ -521,7 +534,9 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
-    """Convert the steps of a case log to tickets; see `fit_branch` for the columns.
+    """Convert a log of multi-step cases, such as loan applications, to the ticket log format.
+
+    See `fit_branch` for the columns.
 
     All the steps of a case on one day form a visit. If the log does not record when an activity's steps were
     ready to start, their waits are unknown and the touchpoint has no queue. If cases begin with different

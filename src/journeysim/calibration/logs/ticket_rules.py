@@ -216,7 +216,9 @@ def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
 
 
 def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
-    """Impute the waits, in seconds, of customers who left before their turn; null if there was no wait.
+    """Estimate the unrecorded waits of customers who left the queue before their turn.
+
+    The waits are in seconds, and null if there was no wait.
 
     The waits are spread uniformly between 0 and the turn. If typical patience is longer than that, every
     moment is about equally likely.
@@ -238,7 +240,9 @@ def _clean_durations(
     done: str,
     suspect_column: str,
 ) -> None:
-    """Set slightly negative durations to 0, and discard more negative or implausibly long ones.
+    """Clean the negative and implausibly long durations in a log.
+
+    Slightly negative durations become 0, and the others are discarded.
 
     Parameters
     ----------
@@ -292,7 +296,7 @@ def _clean_services(cleaning: LogCleaner, slack_s: int, log_columns: set[str]) -
 
 
 def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Expr) -> None:
-    """Reclassify the selected services as customers who had abandoned the queue before being called."""
+    """Reclassify the selected tickets as customers who left the queue before being called."""
     waited = _impute_uniform_waits(pl.col("wait_s"), slack_s)
     cleaning.fix_rows(
         lazy_format("called, but did not show up ({})", lazy_format(what)),
@@ -363,7 +367,7 @@ class LogSummary:
         return cls(wait_s, service_s, 1 - served.height / tickets.height, tickets["date"].n_unique())
 
     def contradicts(self, other: LogSummary) -> bool:
-        """Return whether two summaries differ too much to describe the same branch."""
+        """Return whether the statistics of two logs differ too much to describe the same branch."""
         means = ((self.wait_s, other.wait_s), (self.service_s, other.service_s))
         return (
             any(
@@ -388,19 +392,24 @@ class ColumnAmbiguity:
 
     @property
     def sentence(self) -> str:
-        """A warning that describes both interpretations, starting with the one that was used."""
+        """A warning that describes two possible interpretations of a log's columns.
+
+        The interpretation that was used comes first.
+        """
         return lazy_format(
             "the columns may have been misidentified. Used: {}. Also possible: {}", self.taken, self.rather
         )
 
     def question(self) -> AmbiguousInputError:
-        """Return an error that asks the user to choose between the two interpretations."""
+        """Return an error that asks the user to choose between two interpretations of a log's columns."""
         problem = Problem(self.file, 0, 0, "", "which interpretation of the columns is correct?")
         return ColumnQuestion([problem], self.answers, (self.taken, self.rather), self.folder)
 
 
 class ColumnQuestion(AmbiguousInputError):
-    """A question about a log's columns, whose answer is saved in the folder of the records.
+    """A question to the user about the meaning of a log's columns.
+
+    The answer is saved in the folder of the records.
 
     ``sentences`` describes the meaning of each answer.
     """
@@ -419,7 +428,9 @@ class ColumnQuestion(AmbiguousInputError):
 def find_column_ambiguity(
     read: CleanRows, tickets: pl.DataFrame, reread: Callable[[Mapping[str, str]], pl.DataFrame]
 ) -> ColumnAmbiguity | None:
-    """Check a log's column mapping against the one inferred from its data, and return any conflict.
+    """Check whether a log's values suggest different column meanings from the ones in use.
+
+    Return the conflict, if there is one.
 
     Parameters
     ----------
@@ -460,7 +471,7 @@ def find_column_ambiguity(
 
 
 def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
-    """Describe a column mapping and the statistics it produces, in one sentence."""
+    """Describe one interpretation of a log's columns, and the resulting statistics, in a sentence."""
     listed = join_with_commas([f"{key} = {name}" for key, name in columns.items()])
     wait_min, service_min = summary.wait_s / 60, summary.service_s / 60
     return lazy_format(
@@ -471,7 +482,7 @@ def _describe_reading(columns: Mapping[str, str], summary: LogSummary) -> str:
 def check_unusable_rows(
     read: CleanRows, findings: Sequence[QualityFinding], ambiguity: ColumnAmbiguity | None
 ) -> None:
-    """Reject a column mapping that more than 30% of the rows contradict.
+    """Reject an interpretation of a log's columns if more than 30% of the rows contradict it.
 
     Raises
     ------

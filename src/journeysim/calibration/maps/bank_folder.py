@@ -34,17 +34,20 @@ _MAX_STEM_BYTES = 120
 
 
 def is_bank_folder(folder: Path) -> bool:
-    """Return whether a folder is a bank folder, meaning that it has a ``records`` subfolder."""
+    """Return whether a folder holds a bank's data, as shown by a ``records`` subfolder."""
     return (folder / RECORDS_DIR).is_dir()
 
 
 def get_generated_folder(path: Path) -> Path:
-    """Return the folder for a map's generated files: ``made/`` in a bank folder, otherwise the map's own."""
+    """Return the folder for the files that are generated from a journey map.
+
+    This is ``made/`` in a bank folder, and otherwise the map's own folder.
+    """
     return path.parent / GENERATED_DIR if is_bank_folder(path.parent) else path.parent
 
 
 def get_map_path(bank: Path, branch: str) -> Path:
-    """Return the path of a branch's map, avoiding names that the program or operating system reserves.
+    """Return the path of a branch's journey map, avoiding reserved file names.
 
     An unusable name gets a suffix after two hyphens, which `make_branch_key` never produces. A map that
     already exists under the plain name is not renamed.
@@ -70,7 +73,7 @@ def _is_map_file(path: Path) -> bool:
 
 
 def list_exports(bank: Path) -> list[Path]:
-    """List the exported files in a bank's ``records`` folder and its subfolders.
+    """List the log files in a bank's ``records`` folder and its subfolders.
 
     Raises
     ------
@@ -133,7 +136,10 @@ def load_bank_settings(bank: Path) -> BankSettings:
 
 
 def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
-    """Return a warning, keyed by file name, if ``bank.yaml`` has a wage for an unknown staff group."""
+    """Return a warning if ``bank.yaml`` gives a wage for an unknown staff group.
+
+    The warning is keyed by file name.
+    """
     unknown = [name for name in load_bank_settings(bank).wages if name not in groups]
     text = gettext_noop("it gives a wage for the staff group {}, which is not in any map; the maps have {}")
     return (
@@ -144,7 +150,9 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
 
 
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
-    """Warn about duplicate maps that were fitted before a branch's move was declared.
+    """Warn about duplicate journey maps that are left over after a branch moved.
+
+    Such maps were fitted before the move was declared.
 
     The warnings are returned by file name.
     """
@@ -159,7 +167,7 @@ def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
 
 @contextlib.contextmanager
 def lock_bank_folder(bank: Path) -> Iterator[None]:
-    """Lock a bank folder so that no other user can refit its maps at the same time.
+    """Lock a bank's data folder so that two users cannot update its journey maps at once.
 
     Raises
     ------

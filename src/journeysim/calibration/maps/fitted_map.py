@@ -108,7 +108,9 @@ def write_map(
 
 
 def write_trust(path: Path, trust: Trust) -> None:
-    """Set the ``trust`` rating in a map file, leaving the rest of the file unchanged.
+    """Write the rating of how well a journey map was validated into the map's file.
+
+    Only the ``trust`` key changes.
 
     Raises
     ------
@@ -131,7 +133,10 @@ def write_trust(path: Path, trust: Trust) -> None:
 
 @dataclass(frozen=True)
 class MapRenderer:
-    """A renderer that turns a fit into a map's YAML text, with one method per section in file order."""
+    """A renderer that writes the parameters estimated from a log as a YAML journey map.
+
+    It has one method per section, in file order.
+    """
 
     fit: BranchFit
     name: str  # name of the branch
@@ -244,7 +249,10 @@ class MapRenderer:
         return make_entry("segments", entries=segments)
 
     def _build_patience(self, segment: str) -> list[MapEntry]:
-        """Build a segment's ``patience`` entry, or return an empty list if there is no estimate."""
+        """Build the YAML entry for how long customers in a segment are willing to wait.
+
+        Return an empty list if there is no estimate.
+        """
         known = self.fit.patience.get(segment)
         if not known:
             return []
@@ -492,7 +500,7 @@ class MapRenderer:
 
 
 def _build_header_entry(key: str, value: str, note: str, entries: Iterable[MapEntry] = ()) -> MapEntry:
-    """Build an entry for the map's header, with its comment aligned with the other header comments."""
+    """Build a YAML entry for the top of a journey map, with an aligned comment."""
     written = f"{key}: {value}".rstrip()
     return replace(
         make_entry(key, value, entries=entries),
@@ -501,7 +509,10 @@ def _build_header_entry(key: str, value: str, note: str, entries: Iterable[MapEn
 
 
 def _build_roster_entry(key: str, value: str) -> MapEntry:
-    """Build the entry for a roster from `build_typical_rosters`, inline or with one line per shift."""
+    """Build the YAML entry for a staff roster, either inline or with one line per shift.
+
+    The roster comes from `build_typical_rosters`.
+    """
     first, *lines = value.split("\n")
     return make_entry(key, first.strip(), below=lines)
 
@@ -511,12 +522,15 @@ def _format_key(name: str) -> str:
 
 
 def _name_patience_column(segment: str, need: str) -> str:
-    """Return the name of the CSV column that holds an empirical patience curve."""
+    """Return the name of the CSV column that holds the distribution of customers' patience."""
     return f"{segment}, {need}" if need != ANY else segment
 
 
 def _collect_patience_curves(fit: BranchFit) -> dict[str, FloatArray]:
-    """Return the empirical patience curves, in seconds, keyed by their column in the data file."""
+    """Return the empirical distributions of how long customers will wait, by CSV column name.
+
+    The values are in seconds.
+    """
     return {
         _name_patience_column(segment, need): patience.curve_s
         for segment, by_need in fit.patience.items()
@@ -528,7 +542,9 @@ def _collect_patience_curves(fit: BranchFit) -> dict[str, FloatArray]:
 def _build_split_entries(
     dimension: str, parts: Mapping[str, T], all_names: frozenset[str], write: Callable[[T], list[MapEntry]]
 ) -> list[MapEntry]:
-    """Build the entries for a single distribution, or for one distribution per need or segment.
+    """Build the YAML entries for a fitted distribution that can vary by type of customer.
+
+    There is a single distribution, or one per need or segment.
 
     Parameters
     ----------

@@ -66,7 +66,7 @@ def parse_entries(text: str) -> MapEntry:
 
 
 def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tuple[dict[str, MapEntry], int]:
-    """Parse a block mapping, and return its entries and the number of its last line.
+    """Parse a YAML block mapping, and return its entries and the number of its last line.
 
     ``end`` is the last line of the preceding content.
     """
@@ -93,7 +93,7 @@ def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tu
 
 
 def _dedent(line: str, column: int) -> str:
-    """Remove the key's indentation from a line."""
+    """Remove the indentation of the enclosing YAML key from a line of text."""
     return line[:column].lstrip() + line[column:].rstrip()
 
 
@@ -127,7 +127,7 @@ def make_entry(
     below: Sequence[str] = (),
     end: Sequence[str] = (),
 ) -> MapEntry:
-    """Create a `MapEntry` for writing, with ``note`` as its end-of-line comment."""
+    """Create a YAML entry for a journey map, with an optional end-of-line comment."""
     comment = f"    # {note}" if note else ""
     return MapEntry(
         key, above, value, comment, below, entries={inner.key_text: inner for inner in entries}, end=end
@@ -135,7 +135,7 @@ def make_entry(
 
 
 def format_map(entries: Iterable[MapEntry], end: Iterable[str] = ()) -> str:
-    """Format entries as the text of a map, followed by the comment lines in ``end``."""
+    """Format YAML entries as the text of a journey map, followed by any closing comments."""
     return "\n".join([*(line for one in entries for line in one.format_lines()), *end, ""])
 
 
@@ -217,7 +217,9 @@ def parse_section(text: str, name: str) -> dict[str, Any]:
 
 
 def match_previous_names(before: str, now: str) -> NameChanges:
-    """Map the touchpoint, queue and staff group names of a new fit to their names in the previous map.
+    """Match the names in a newly fitted journey map to the names in its previous version.
+
+    This covers touchpoints, queues and staff groups.
 
     A fit names these after the most common need, which can change from month to month.
     """
@@ -247,7 +249,7 @@ def match_previous_names(before: str, now: str) -> NameChanges:
 
 
 def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dict[str, str]:
-    """Match the names added to a map section one-to-one with the names removed from it."""
+    """Detect renames by pairing the names added to a journey map section with those removed."""
     result: dict[str, str] = {}
     now, before = section
     for new, old in pairs:
@@ -293,7 +295,7 @@ def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, A
 
 
 def is_similar(one: Any, other: Any) -> bool:
-    """Return whether at least half of the scalars in ``one`` also occur in ``other``."""
+    """Return whether at least half of the values in one YAML entry also occur in another."""
     values, others = Counter(iter_scalars(one)), Counter(iter_scalars(other))
     return 2 * (values & others).total() >= values.total()
 
@@ -327,7 +329,10 @@ _SLOWER_TEMPLATE = gettext_noop("slower {}")
 
 
 def detect_map_language(log: Log, existing_map: Path) -> Language:
-    """Choose a fitted map's language: that of the existing map, or otherwise that of the records."""
+    """Choose the language in which to write a fitted journey map.
+
+    This is the language of the existing map, or otherwise that of the records.
+    """
     columns = [name for name in ("need", "place") if name in log.tickets.columns]
     names = [
         name
@@ -357,14 +362,17 @@ _CALL_CENTRE_WORDS = re.compile(
 
 
 def choose_channel_wording(log: Log, language: Language) -> Language:
-    """Return the language variant whose wording suits the log: a phone queue or a ticket queue."""
+    """Choose between call centre wording and branch wording, depending on the kind of log."""
     variant = MapLanguage(language)
     variant.waiting_style = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
     return cast(Language, variant)
 
 
 def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
-    """Translate the generated names in a fit, leaving the names from the records unchanged."""
+    """Translate the automatically generated names in a fitted branch model.
+
+    Names that come from the records are left unchanged.
+    """
     if language == "en":
         return fit
     _ = get_translations(language).gettext

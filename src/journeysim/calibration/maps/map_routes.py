@@ -24,7 +24,10 @@ _MIN_PROBABILITY = 0.0001
 
 
 def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]]:
-    """Return the routing keys of a touchpoint, and the comment lines that follow them."""
+    """Build the YAML entries that say where customers go after a service point.
+
+    The comment lines that follow the entries are also returned.
+    """
     route, keys, above = place.route, list[MapEntry](), list[str]()
     if route.fails is not None:
         note = _("{:,} services: {}").format(route.fails.n, format_interval(route.fails, ".4f"))
@@ -54,7 +57,7 @@ def build_outcome_sections(fit: BranchFit) -> list[MapEntry]:
 
 
 def find_reachable(fit: BranchFit) -> set[str]:
-    """Return the touchpoints that the fitted routes lead to."""
+    """Return the service points that customers can reach under the estimated routing rules."""
 
     def list_targets(name: str) -> Iterator[str]:
         if name in fit.places:
@@ -108,7 +111,7 @@ def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[
 
 
 def _format_return(return_visit: ReturnVisitFit, condition: str) -> str:
-    """Format the rule for cases that continue on a later day."""
+    """Format the YAML routing rule for customers who return on a later day."""
     note = _("{:,} returned; {}; {}").format(
         return_visit.count, format_interval(return_visit.share, ".4f"), format_intervals(return_visit.delay)
     )
@@ -120,10 +123,10 @@ def _format_return(return_visit: ReturnVisitFit, condition: str) -> str:
 
 
 def _format_probability(share: IntervalEstimate) -> str:
-    """Format a rule's probability so that rounding makes it neither impossible nor certain."""
+    """Format a routing probability without rounding it to exactly 0 or 1."""
     return f"{min(max(share.value, _MIN_PROBABILITY), 1 - _MIN_PROBABILITY) if share.value < 1 else 1:.4f}"
 
 
 def _describe_share(share: IntervalEstimate) -> str:
-    """Return the sample size and confidence interval of a share."""
+    """Describe the sample size and confidence interval of an estimated proportion."""
     return join_clauses(_("{:,} customers").format(share.n), format_interval(share, ".4f"))

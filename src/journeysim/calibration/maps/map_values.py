@@ -12,12 +12,12 @@ from journeysim.language import _
 
 
 def format_assumption(sentence: str) -> str:
-    """Mark a sentence as an assumption, for something that the records do not show."""
+    """Label a comment in a journey map as an assumption rather than a measurement."""
     return f"{_('ASSUMED')}: {sentence}"
 
 
 def format_interval(measured: IntervalEstimate, form: str) -> str:
-    """Format a confidence interval, with ``form`` as the format specification of both ends."""
+    """Format both ends of a confidence interval with the given number format."""
     return _("{} to {}").format(f"{measured.low:{form}}", f"{measured.high:{form}}")
 
 
@@ -61,5 +61,5 @@ def format_distribution(fitted: DistributionFit) -> str:
 
 
 def _name_shape(family: str) -> str:
-    """Return the key of a family's shape parameter in a map."""
+    """Return the YAML key for the shape parameter of a probability distribution."""
     return "sigma" if family == "lognormal" else "shape"

@@ -49,7 +49,7 @@ _ZEROED_KEYS = ("count", "share")
 
 @dataclass
 class MapMerge:
-    """The result of merging a new fit into an existing map, with the key paths that were affected."""
+    """The result of merging new estimates into a journey map, including which keys were affected."""
 
     text: str = ""  # the merged map
     # the new fit without user edits, saved as the base of the next merge
@@ -74,7 +74,7 @@ def merge_map(
     renamed_needs: Mapping[str, str] | None = None,
     wages: Mapping[str, float] | None = None,
 ) -> MapMerge:
-    """Merge a new fit into an existing map, preserving the user's edits.
+    """Merge newly estimated values into an existing journey map, preserving the user's edits.
 
     Parameters
     ----------
@@ -154,7 +154,10 @@ def add_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | 
 
 
 def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[str, MapEntry]:
-    """Restore entries that are no longer in the records but that the user's edits still refer to."""
+    """Restore removed journey map entries that the user's edits still refer to.
+
+    These entries no longer occur in the records.
+    """
     root = yaml.compose(format_map(entries.values()), Loader=YAML_LOADER)
     assert root is not None
     needed = [(section, node.value) for node, section in find_name_nodes(root)]
@@ -182,7 +185,10 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Copy the ``trust`` rating into the merge base, so that it is not seen as a user edit."""
+    """Copy a journey map's validation rating so that a merge does not treat it as a user edit.
+
+    The ``trust`` key is copied into the merge base.
+    """
     entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
     if "trust" in edited.entries:
         above = base.entries.get("trust", MapEntry()).above
@@ -191,12 +197,15 @@ def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
 
 
 def get_companion_path(path: Path, suffix: str) -> Path:
-    """Return the path of a map's companion file, such as the previous fit (suffix ``fitted``)."""
+    """Return the path of a file that accompanies a journey map, such as its unedited copy.
+
+    The copy written by the previous fit has the suffix ``fitted``.
+    """
     return get_generated_folder(path) / f"{path.stem}-{suffix}{path.suffix}"
 
 
 def read_last_fitted_map(path: Path) -> str | None:
-    """Return the text that the previous fit wrote for a map, or None if it is not available.
+    """Return a journey map's text as last generated, before any user edits, or None if missing.
 
     The text is in the map's companion file. If the map is a copy, the original's companion file is found
     through the data files that both refer to.
@@ -241,7 +250,10 @@ def _iter_leaves(entry: MapEntry) -> Iterator[MapEntry]:
 
 
 def _is_measured(entry: MapEntry) -> bool:
-    """Return whether an entry is a measured value, as shown by a sample size or interval in its comment."""
+    """Return whether a journey map entry was estimated from data, judging by its comment.
+
+    The comment of a measured value has a sample size or an interval.
+    """
     return any(letter.isdigit() for letter in entry.comment)
 
 
@@ -324,7 +336,9 @@ def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozen
 
 
 def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
-    """Remove the given customer needs from all ``by_need`` entries of a map.
+    """Remove the settings for the given types of customer request from a journey map.
+
+    All ``by_need`` entries are affected.
 
     `_merge_mapping` removes the needs themselves.
     """
@@ -343,7 +357,7 @@ def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
 
 
 def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
-    """Reduce the typical day's arrival rates by the share of customers who came for the given needs."""
+    """Reduce a journey map's arrival rates to exclude customers with the given request types."""
 
     def get_share(need: str) -> float:
         of_need = root.data["needs"].get(need, {}).get("share", 0)
@@ -366,7 +380,7 @@ def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
 
 
 def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str]) -> MapEntry:
-    """Rescale the unedited shares in a section so that all its shares sum to 1."""
+    """Rescale the customer shares in a journey map section to sum to 1, keeping edited values."""
     shares = {
         key: entry.entries["share"].data if "share" in entry.entries else entry.data.get("share")
         for key, entry in section.entries.items()
@@ -404,7 +418,10 @@ def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str])
 def _merge_mapping(
     base: MapEntry, edited: MapEntry, fitted: MapEntry, path: tuple[str, ...], merge: MapMerge
 ) -> dict[str, MapEntry]:
-    """Merge the entries of a mapping, inserting each new key after the key that precedes it in the fit."""
+    """Merge a newly generated YAML mapping with the version that the user edited.
+
+    Each new key is inserted after the key that precedes it in the fit.
+    """
     new: dict[str, dict[str, MapEntry]] = {}
     before = ""
     for key, entry in fitted.entries.items():
@@ -424,7 +441,10 @@ def _merge_mapping(
 def _merge_entry(
     base: MapEntry | None, edited: MapEntry, fitted: MapEntry | None, path: tuple[str, ...], merge: MapMerge
 ) -> MapEntry | None:
-    """Merge one entry of a map and return the result, or None if the entry is to be removed."""
+    """Merge one newly generated journey map entry with the version that the user edited.
+
+    Return None if the entry is to be removed.
+    """
     where = ".".join(path)
     is_named = len(path) == 2 and path[0] in NAMED_SECTIONS
     is_edited = base is None or base.data != edited.data
@@ -453,7 +473,9 @@ def _merge_entry(
 
 
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Rewrite the ``by_need`` keys of a new fit to match those of the existing map.
+    """Rewrite the request type keys of a newly fitted journey map to match the existing map.
+
+    This applies to the keys under ``by_need``.
 
     This is necessary when the key ``other`` now stands for a different need.
 
@@ -477,7 +499,9 @@ def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
-    """Set a staff count or demand share to 0 if its group or need has left the records.
+    """Set a journey map value to 0 if its staff group or request type is no longer in the logs.
+
+    The value is a staff count or a demand share.
 
     A value that the user edited is left unchanged.
     """

@@ -31,7 +31,10 @@ _MAX_SLOTS_WITHOUT_BREAK = 12
 
 @dataclass(frozen=True)
 class _InferredShift:
-    """A shift worked by one or more people. ``break_length`` and ``break_window`` are 0 without a break."""
+    """A work shift inferred from a log, worked by one or more people.
+
+    ``break_length`` and ``break_window`` are 0 without a break.
+    """
 
     people: int
     span: Span
@@ -153,7 +156,10 @@ def infer_shifts(counts: IntArray) -> list[_InferredShift]:
 
 
 def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
-    """Convert headcounts to shifts, where the nth person works whenever the headcount is at least n."""
+    """Convert staff counts over the day to individual work shifts.
+
+    The nth person works whenever the headcount is at least n.
+    """
     spans = Counter[Span]()
     for number in range(1, int(counts.max(initial=0)) + 1):
         for is_there, run in groupby(enumerate(counts >= number), lambda item: bool(item[1])):
@@ -167,7 +173,7 @@ def _stack_shifts(counts: IntArray) -> Iterator[_InferredShift]:
 
 
 def _group_weekdays_by_staffing(presence: Presence, weekdays: Sequence[int]) -> Iterable[list[int]]:
-    """Group weekdays that have the same hours, separating those whose staffing clearly differs."""
+    """Group the weekdays that have the same opening hours and similar staffing."""
     on_duty = presence.people.sum(axis=0).mean(axis=1)
     weekday_of = np.array([day.weekday() for day in presence.dates])
     headcounts = on_duty[np.isin(weekday_of, weekdays)]

@@ -47,7 +47,7 @@ _INVESTIGATE_Z_THRESHOLD, _UNEXPLAINED_Z_THRESHOLD = 3.0, 3.7
 
 @dataclass(frozen=True)
 class CauseImpact:
-    """The effect of one cause on the number of customers served within the target wait."""
+    """The effect of one cause, such as a staff shortage, on the number of customers served on time."""
 
     cause: Cause
     lost_per_day: float  # customers per day no longer served within the target; negative for a gain
@@ -57,7 +57,7 @@ class CauseImpact:
 
     @property
     def is_significant(self) -> bool:
-        """Whether the impact is large and certain enough to report."""
+        """Whether a cause's effect on the service level is large and certain enough to report."""
         threshold = max(_MIN_IMPACT_PER_DAY, _MIN_IMPACT_SHARE * self.service_level.arrivals_per_day)
         z_score = self.service_level.z_score * math.copysign(1, self.lost_per_day)
         return (
@@ -69,7 +69,7 @@ class CauseImpact:
 
 @dataclass(frozen=True)
 class Diagnosis:
-    """A comparison of a branch's month with the preceding days, and the causes of the difference."""
+    """An explanation of why a branch's service level in one month differs from the period before."""
 
     service_level: ServiceLevelGap  # service level over the whole month
     impacts: tuple[CauseImpact, ...] = ()
@@ -79,7 +79,7 @@ class Diagnosis:
 
     @property
     def ongoing_cause_dates(self) -> list[date]:
-        """The start dates of the significant causes that are still in effect."""
+        """The start dates of the ongoing changes that significantly affect a branch's service level."""
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
     def find_main_impact(self, sign: int = 1) -> CauseImpact | None:
@@ -209,7 +209,7 @@ ObservedShifts = Sequence[ObservedShift]
 
 
 class MonthReplay:
-    """A simulation of a recorded month that can be rerun with selected causes removed."""
+    """A simulation of a recorded month that can be rerun without a change, such as a staff absence."""
 
     def __init__(self, branch: BranchHistory, pools: Sequence[ServerPool]) -> None:
         self._dates = [day for day in branch.dates if day >= branch.month.first]
@@ -235,7 +235,7 @@ class MonthReplay:
 
 
 class _PoolReplay:
-    """The replay of one month for the customers of one pool of servers."""
+    """A simulation of one recorded month for one group of staff who cover for each other."""
 
     def __init__(self, branch: BranchHistory, pool: ServerPool, dates: Sequence[date]) -> None:
         self._month, self._pool, self._dates, tickets = branch.month, pool, dates, pool.tickets
@@ -351,7 +351,7 @@ class _PoolReplay:
         return shifts
 
     def _sample_reference_spans(self, day: date, who: Sequence[str], u: float) -> Spans:
-        """Sample a server's working hours from an earlier date on the same weekday.
+        """Sample a staff member's working hours from an earlier date with the same day of the week.
 
         The server is one of the given servers, or any server if none are given.
         """
@@ -361,7 +361,10 @@ class _PoolReplay:
 
 
 def _infer_breaks(services: pl.DataFrame) -> Spans:
-    """Infer a server's usual breaks as the times at which they rarely start a service on full days."""
+    """Infer a staff member's usual breaks from the times at which they rarely start serving.
+
+    Only full working days are used.
+    """
     edges = np.arange(0, 2 * 1440 + 1, _BREAK_STEP_MIN)
     begun = np.histogram((services["arrived"] + services["wait"]).to_numpy(), edges)[0]
     median = float(np.median(begun[begun > 0])) if begun.any() else 0.0
@@ -376,7 +379,7 @@ def _simulate_within_target(
     work_min: FloatArray,
     target_min: float,
 ) -> IntArray:
-    """Simulate the queue and return the number of customers served within the target on each day.
+    """Simulate a queue and count each day's customers who are served within the target wait.
 
     Parameters
     ----------
@@ -410,7 +413,10 @@ def _simulate_within_target(
 
 
 def _compute_offsets(parts: Sequence[Sequence[object]]) -> IntArray:
-    """Return the start offset of each sequence when all are concatenated, followed by the total length."""
+    """Return the index at which each of several arrays starts when they are concatenated.
+
+    The total length is appended.
+    """
     return np.array([0, *accumulate(map(len, parts))], dtype=np.int64)
 
 
@@ -459,7 +465,9 @@ def _subtract_spans(spans: Spans, breaks: Spans) -> Spans:
 
 
 def _infer_duty_spans(day: pl.DataFrame) -> dict[str, Spans]:
-    """Infer each server's periods on duty on one day, excluding idle time while customers were waiting.
+    """Infer when each staff member was on duty on one day.
+
+    Time spent idle while customers were waiting is excluded.
 
     Parameters
     ----------

@@ -105,7 +105,10 @@ class BranchFigures:
 
     @property
     def with_known_outcome(self) -> int:
-        """The number of customers with a known wait or abandonment, or 0 if the records have no waits."""
+        """The number of customers whose wait or abandonment of the queue was recorded.
+
+        This is 0 if the records have no waits.
+        """
         return self.served + self.abandoned if self.served else 0
 
     def __add__(self, other: BranchFigures) -> BranchFigures:
@@ -159,7 +162,7 @@ def review_branch_month(
     since: date,
     language: Language | None,
 ) -> BranchMonth:
-    """Review a branch's performance in one month and refit its map.
+    """Review a branch's performance in one month and update its journey map from the new logs.
 
     The existing map is first validated on days to which it was not fitted.
 
@@ -253,7 +256,7 @@ _CHANGES_BY_CAUSE = {
 
 @dataclass(frozen=True)
 class FlaggedBranch:
-    """A branch that got worse or better, and the main reason."""
+    """A branch whose service got worse or better in a month, with the main reason."""
 
     branch: BranchMonth
     impact: CauseImpact
@@ -305,7 +308,9 @@ def review_bank_month(
     on_status: Callable[[str], None] = lambda _: None,
     progress: Callable[[int, int], None] = lambda _done, _all: None,
 ) -> BankMonth:
-    """Review the latest month in a bank folder and refit every branch's map, preserving manual edits.
+    """Review the latest month of a bank's logs and update the journey map of every branch.
+
+    Manual edits to the maps are preserved.
 
     Parameters
     ----------
@@ -432,7 +437,10 @@ def _evaluate_implemented_options(
 
 
 def _add_recent_changes(month: BankMonth) -> BankMonth:
-    """Add the changes found by comparing branches, and drop changes that are old or already reported."""
+    """Update the list of recent changes at each branch for the monthly review.
+
+    Changes found by comparing branches are added, and old or already reported ones are dropped.
+    """
     arrivals = {branch.name: branch.arrivals for branch in month.branches if branch.arrivals}
     comparison = compare_with_peers(arrivals, {branch.name: branch.changes for branch in month.branches})
     since = (
@@ -467,7 +475,7 @@ def _add_recent_changes(month: BankMonth) -> BankMonth:
 
 
 def _write_branch_records(branch: BranchRows, folder: Path, number: int) -> list[Path]:
-    """Write one branch's records to a folder of their own, together with any custom column names."""
+    """Write one branch's log rows to a separate folder, together with any custom column names."""
     own = folder / str(number)
     own.mkdir()
     if branch.names:
@@ -499,7 +507,7 @@ class EffectSummary:
 
 @dataclass(frozen=True)
 class SummarySection:
-    """A section of the monthly summary: a heading and the sentences of one kind, such as ``changed``."""
+    """A section of a bank's monthly summary, with a heading and sentences on one topic."""
 
     kind: str
     heading: str
@@ -530,7 +538,9 @@ class MonthSummary:
 
 
 def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummary]) -> None:
-    """Save the monthly summary from ``build_summary`` in every language, replacing the previous one.
+    """Save a bank's monthly summary in every language, replacing the previous summary.
+
+    The text comes from ``build_summary``.
 
     The dates of lasting changes are saved for all months, because the next month is compared with the days
     since the last change.
@@ -551,7 +561,10 @@ def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummar
 
 
 def load_change_dates(bank: Path, before: date) -> dict[str, date]:
-    """Return the date of each branch's last lasting change that was reported before the given month."""
+    """Return the date of the latest reported change at each branch, such as new opening hours.
+
+    Only lasting changes that were reported before the given month count.
+    """
     since: dict[str, date] = {}
     for first, branches in sorted(_read_month_file(bank).get(_SINCE_KEY, {}).items()):
         if date.fromisoformat(first) < before:

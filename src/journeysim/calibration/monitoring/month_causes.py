@@ -30,7 +30,7 @@ _FULL_DAY_RATIO = 0.6
 
 @dataclass(frozen=True)
 class ReviewMonth:
-    """The month under review, in which each branch is compared with its preceding days."""
+    """The calendar month for which the performance of a bank's branches is reviewed."""
 
     first: date
     last: date
@@ -42,7 +42,7 @@ class ReviewMonth:
 
 @dataclass(frozen=True)
 class ServiceLevelGap:
-    """The observed service level on some days, compared with the level expected from the baseline."""
+    """The observed service level on some days, compared with the level expected from earlier days."""
 
     arrivals_per_day: float = 0.0  # mean customers per day
     share: float = 0.0  # observed service level
@@ -52,7 +52,7 @@ class ServiceLevelGap:
 
     @property
     def lost_per_day(self) -> float:
-        """The extra number of customers per day who missed the target wait, relative to the baseline."""
+        """How many more customers per day waited too long than in the earlier reference period."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 
@@ -122,11 +122,14 @@ class BranchHistory:
 
     @property
     def has_enough_days(self) -> bool:
-        """Whether both the baseline and the month have enough days for a comparison."""
+        """Whether the reviewed month and the period before it both have enough days to compare."""
         return bool(self.in_baseline.sum() >= MIN_STABLE_DAYS and self.in_month.sum() >= MIN_REPORTED_DAYS)
 
     def _fit_baseline(self) -> None:
-        """Regress the baseline's daily service level on arrivals, to predict it from expected demand."""
+        """Fit a regression of a branch's daily service level on its arrivals in the reference period.
+
+        The regression predicts the service level from expected demand.
+        """
         full, before = self._is_full_day, self.in_baseline
         level = np.log(self.arrivals[before & full]).mean()
         columns = [np.ones(full.size), *([1.0 - full] if (before & ~full).sum() >= 2 else [])]
@@ -146,7 +149,7 @@ class BranchHistory:
         return np.array([since <= day <= until for day in self.dates], dtype=np.bool_)
 
     def compare_service_level(self, since: date, until: date) -> ServiceLevelGap:
-        """Compare the service level between two dates of the month with the baseline's prediction."""
+        """Compare a branch's service level over a date range with the level predicted from earlier days."""
         days = self.in_month & self.select_days(since, until)
         if not days.any():
             return ServiceLevelGap()
@@ -299,7 +302,10 @@ def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int
 def _find_changed_servers(
     present: Mapping[date, frozenset[str]], earlier: Sequence[date], days: Sequence[date], sign: int
 ) -> list[str]:
-    """Return the servers who were missing (``sign`` -1) or new (``sign`` 1) on the given days."""
+    """Return the staff members who were absent, or newly present, on the given days.
+
+    ``sign`` is -1 for missing servers and 1 for new ones.
+    """
 
     def count_expected_days(name: str) -> float:
         attendance = (
@@ -328,7 +334,9 @@ class ServerPool:
 
 
 def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> ServerPool:
-    """Build a server pool, estimating each server's pace and detecting changes in pace and headcount.
+    """Summarise the service speed and headcount of a group of staff who cover for each other.
+
+    Each server's pace is estimated, and changes in pace and headcount are detected.
 
     If exactly one server has just left, a new server is compared with that predecessor.
 

@@ -38,14 +38,17 @@ ArrivalsByBranch = Mapping[str, Mapping[date, int]]
 
 
 def _tabulate_log_arrivals(arrivals: ArrivalsByBranch) -> pl.DataFrame:
-    """Tabulate arrivals by branch and date, with their logarithm in ``level``."""
+    """Tabulate the number of customer arrivals, and its logarithm, by branch and date.
+
+    The logarithm is in the column ``level``.
+    """
     rows = [(name, day, count) for name, of_branch in arrivals.items() for day, count in of_branch.items()]
     schema = {"branch": pl.String, "date": pl.Date, "customers": pl.Float64}
     return pl.DataFrame(rows, schema, orient="row").with_columns(level=(pl.col("customers") + 0.5).log())
 
 
 def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_BRANCHES) -> pl.DataFrame:
-    """Return the median of the branches' log arrivals (``level``) on each date.
+    """Return each date's median, across branches, of the logarithm of customer arrivals.
 
     Dates on which too few branches were open are omitted.
     """
@@ -56,7 +59,9 @@ def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_B
 def find_review_month(
     arrivals: ArrivalsByBranch, target_min: float, before: date = date.max
 ) -> ReviewMonth | None:
-    """Return the latest month with enough recorded days, with its bank-wide demand, or None.
+    """Find the latest month that has enough recorded days for a review of the bank's branches.
+
+    Return the month with its bank-wide demand, or None.
 
     A month needs at least `MIN_REPORTED_DAYS` days of records.
     """
@@ -202,7 +207,10 @@ def detect_migrations(arrivals: ArrivalsByBranch) -> Iterator[CustomerMigration]
 
 
 def _compare_around_closure(arrivals: ArrivalsByBranch, last: date) -> pl.DataFrame:
-    """Return each branch's mean daily arrivals before (``usual``) and after (``now``) a closure date."""
+    """Return each branch's mean daily arrivals before and after another branch closed.
+
+    The columns are ``usual`` (before) and ``now`` (after).
+    """
     is_before = pl.col("date") <= last
     near = pl.col("date").is_between(last - _CLOSURE_WINDOW, last + _CLOSURE_WINDOW, closed="right")
     before = pl.when(is_before).then("customers")
@@ -247,7 +255,10 @@ class ExportGap:
 
 
 def find_export_gaps(arrivals: ArrivalsByBranch) -> list[ExportGap]:
-    """Find long gaps in the records, first those of the whole bank and then those of each branch."""
+    """Find long periods that are missing from a bank's ticket logs.
+
+    Bank-wide gaps come first, followed by those of each branch.
+    """
     days = {branch: sorted(by_date) for branch, by_date in arrivals.items() if by_date}
     branches_by_date = Counter(day for own in days.values() for day in own)
     if not branches_by_date:
@@ -273,7 +284,7 @@ def find_export_gaps(arrivals: ArrivalsByBranch) -> list[ExportGap]:
 def _find_branch_gaps(
     branch: str, own: Sequence[date], branches_by_date: Mapping[date, int], others: int
 ) -> Iterator[ExportGap]:
-    """Yield a branch's recent gaps: runs of normal opening days without records.
+    """Yield the recent periods of normal opening days that are missing from a branch's logs.
 
     Parameters
     ----------

@@ -60,7 +60,7 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, to_ticks
 
 @dataclass(frozen=True)
 class OptionForecast:
-    """A run's forecast of an option's service level, cost and revenue."""
+    """The simulated service level, cost and revenue of a proposed change to a branch."""
 
     option: str
     # today, share: the service level without and with the option
@@ -80,7 +80,7 @@ class OptionForecast:
         return self.share - self.today
 
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
-        """Estimate an option's 3-year net present value from its measured effect on service level.
+        """Estimate the 3-year net present value of a branch change from its effect on service level.
 
         Return the low, mean and high estimates.
 
@@ -99,7 +99,10 @@ def _get_forecast_path(question: Path) -> Path:
 
 
 def save_forecasts(run: Run, question: Path) -> None:
-    """Save a run's forecasts for a scenario in a bank folder, except for options already implemented."""
+    """Save the forecast effects of proposed changes, for later comparison with actual results.
+
+    The forecasts are saved for a scenario in a bank folder. Options already implemented are skipped.
+    """
     if not is_bank_folder(question.parent):
         return
     forecasts = {forecast.option: forecast for forecast in load_forecasts(question)}
@@ -117,7 +120,10 @@ def save_forecasts(run: Run, question: Path) -> None:
 
 
 def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
-    """Yield a run's forecast for each option except the baseline."""
+    """Yield the forecast effect of each proposed change in a simulation run.
+
+    The baseline is skipped.
+    """
     shares = {
         option.name: option.metrics[SERVICE_LEVEL].mean
         for option in run.options
@@ -161,7 +167,7 @@ def load_forecasts(question: Path) -> list[OptionForecast]:
 
 @dataclass(frozen=True)
 class ImplementedChange:
-    """Options that a branch implemented on one date, with their forecasts and measured effect."""
+    """A set of changes that a branch made on one date, with the forecast and measured effects."""
 
     branch: str  # the branch's name; empty until the options have been evaluated
     options: tuple[str, ...]  # option names; options that began together share one effect
@@ -177,7 +183,9 @@ class ImplementedChange:
 def find_implemented_options(
     folder: Path, maps: Collection[Path]
 ) -> tuple[dict[Path, list[ImplementedChange]], dict[str, str]]:
-    """Find the options with a ``since`` date in the scenarios of a bank folder.
+    """Find the proposed changes that a bank's scenario files mark as implemented.
+
+    An implemented option has a ``since`` date.
 
     Returns
     -------
@@ -220,7 +228,10 @@ def find_implemented_options(
 
 
 def _has_implemented_option(question: Mapping[str, Any]) -> bool:
-    """Return whether any option in an unvalidated scenario has a ``since`` date."""
+    """Return whether a raw scenario file marks any proposed change as implemented.
+
+    An implemented option has a ``since`` date.
+    """
     options = question.get("options")
     return isinstance(options, dict) and any("since" in (option or ()) for option in options.values())
 
@@ -232,7 +243,9 @@ def evaluate_changes(
     options: Sequence[ImplementedChange],
     control_arrivals: Mapping[date, int],
 ) -> list[ImplementedChange]:
-    """Estimate the realised effects of a branch's options, combining those that began on the same date.
+    """Estimate the actual effects of the changes that a branch has implemented.
+
+    Options that began on the same date are combined.
 
     The options come from `find_implemented_options`.
     """
@@ -270,7 +283,7 @@ def evaluate_changes(
 
 
 def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
-    """Fit a map to the records of one period, using the same names as the branch's map."""
+    """Fit a journey map to one period of a branch's logs, reusing the names in its existing map."""
     language = load_journey(journey).spoken()
     fit = translate_fit_names(language, fit_branch(rows))
     write_map(path, fit, [], recorded=(fit.steps, fit.presence), language=language)
@@ -293,7 +306,7 @@ _SHORT_DAY_MARGIN_MIN = 90
 
 @dataclass(frozen=True)
 class RealisedEffect:
-    """The recorded service level, and the level that would have been achieved without a change."""
+    """A branch's recorded service level after a change, and the estimated level without the change."""
 
     recorded: float
     counterfactual: float
@@ -355,7 +368,10 @@ def estimate_realised_effect(
 
 @dataclass(frozen=True)
 class _ReplayPeriod:
-    """The customers and rosters of a recorded or counterfactual period, ready to be simulated."""
+    """The customers and staff rosters needed to simulate a past period at a branch.
+
+    The period is either as recorded or counterfactual.
+    """
 
     # With ``date``, ``minute``, ``segment``, ``need``, ``wait_min``, ``outcome`` and a service time column
     # for each touchpoint, as in `RecordedArrivals`.
@@ -365,7 +381,7 @@ class _ReplayPeriod:
 
     @classmethod
     def from_journey(cls, journey: Journey, target_min: float) -> _ReplayPeriod:
-        """Create a period from the recorded days of a map."""
+        """Create a period to simulate from the recorded customers and rosters in a journey map."""
         recorded = build_journey(use_recorded_days(journey.document))
         arrivals = recorded.arrivals.recorded
         assert arrivals is not None
@@ -386,7 +402,7 @@ class _ReplayPeriod:
 
     @property
     def day_count(self) -> int:
-        """The number of days in the period."""
+        """The number of days in the simulated period."""
         return self.customers["date"].n_unique()
 
     @property
@@ -409,13 +425,16 @@ class _ReplayPeriod:
 
     @property
     def recorded_service_level(self) -> float:
-        """The share of customers served within the target, among those whose wait was recorded."""
+        """The share of customers in the log who were served within the target wait.
+
+        Only customers whose wait was recorded count.
+        """
         noted = self.customers.filter(pl.col("wait_min").is_not_nan())
         within_target = (pl.col("outcome") == "served") & (pl.col("wait_min") <= self.target_min)
         return float(noted.select(within_target.mean()).item())
 
     def simulate_service_level(self, journey: Journey, replication: int) -> float:
-        """Simulate one replication of the period with a map, and return the service level."""
+        """Simulate a past period once with a journey map, and return the service level."""
         dates = self.customers["date"].unique().sort().to_list()
         service = {
             name: self.customers[name].to_numpy() for name in journey.touchpoints if name in self.customers
@@ -458,7 +477,7 @@ def _plan_rosters(journey: Journey, dates: Iterable[date]) -> dict[str, dict[dat
 def _remove_added_staff(
     period_after: _ReplayPeriod, before: Journey, changes: Mapping[str, Any]
 ) -> dict[str, dict[date, StepFunction]]:
-    """Return the recorded rosters minus the staff that a change adds to a typical day."""
+    """Return the recorded staff rosters without the extra staff that an implemented change added."""
     usual = build_journey(use_typical_days(before.document))
     dates = period_after.customers["date"].unique().to_list()
     baseline, with_change = _plan_rosters(usual, dates), _plan_rosters(usual.patched(changes), dates)
@@ -514,7 +533,9 @@ def _resample_month(
     control_arrivals: Mapping[date, float],
     replication: int,
 ) -> _ReplayPeriod:
-    """Build a counterfactual period by resampling customers from the same weekdays before the change.
+    """Build a month of customers as if a change had not been made, by resampling earlier days.
+
+    Customers are drawn from the same weekdays before the change.
 
     If ``needs`` is not empty, only the customers with those needs are resampled.
     """

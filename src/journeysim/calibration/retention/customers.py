@@ -72,7 +72,7 @@ ShareT = TypeVar("ShareT", float, FloatArray)
 
 @dataclass(frozen=True)
 class FittedParameter:
-    """A behaviour parameter estimated from the bank's own data."""
+    """A parameter of customer behaviour, such as annual churn, estimated from the bank's own data."""
 
     path: str  # such as ``leaving.per_year``
     value: float  # the value to write to the behaviour
@@ -103,7 +103,7 @@ class CustomerFit(Mapping[str, Any]):
 
     @property
     def parameters(self) -> dict[str, float]:
-        """The estimates by their paths in the behaviour, such as ``leaving.spread``."""
+        """The estimated customer behaviour parameters, keyed by dotted name such as ``leaving.spread``."""
         return {parameter.path: parameter.value for parameter in self.found}
 
     @property
@@ -199,12 +199,15 @@ def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> Cust
 
 
 def _describe_source(source: Any) -> str:
-    """Return the path of a file source, or the type name of any other source, for use in messages."""
+    """Return a name for a data source to show in messages: its file path or its Python type."""
     return str(source) if isinstance(source, str | os.PathLike) else type(source).__name__
 
 
 def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedParameter], list[LifeTable]]:
-    """Read a file or DataFrame, and return the estimates from its monthly tables and its life tables."""
+    """Estimate customer behaviour parameters from the tables in one file or DataFrame.
+
+    Both monthly tables and life tables are used.
+    """
     estimates, tables, unrecognised = list[FittedParameter](), list[LifeTable](), []
     sheets = [
         sheet for sheet in _read_cells(source) if any(cell is not None for row in sheet for cell in row)
@@ -245,7 +248,10 @@ def _to_cell(value: object) -> Cell:
 
 
 def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
-    """Identify the columns of a monthly table from their headings, and return their indices."""
+    """Identify the columns in a table of monthly customer figures from their headings.
+
+    Return the column indices.
+    """
     headings = [normalise_name(str(cell or "")) for cell in header]
     at: dict[str, int] = {}
     for name, words in get_known_names("customers").items():
@@ -258,14 +264,16 @@ def _find_monthly_columns(header: Sequence[Cell]) -> dict[str, int]:
 
 
 def _find_monthly_header(sheet: Sheet) -> int | None:
-    """Return the index of a monthly table's header row, or None if the sheet has none."""
+    """Return the index of the header row in a sheet of monthly customer figures, or None."""
     columns = [_find_monthly_columns(row) for row in sheet[:MAX_HEADER_ROWS]]
     heads = [at for at, names in enumerate(columns) if "month" in names]
     return max(heads, key=lambda at: len(columns[at]), default=None)
 
 
 def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
-    """Read a monthly table into ``month``, ``segment`` and `_NUMERIC_COLUMNS`, with null for blanks.
+    """Read a sheet of monthly customer figures into a table with standard column names.
+
+    The columns are ``month``, ``segment`` and `_NUMERIC_COLUMNS`, with null for blanks.
 
     If the table gives a churn rate instead of the number of accounts closed, the rate is in ``churn``.
     """
@@ -303,7 +311,9 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
 
 
 def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[FittedParameter]:
-    """Yield the parameters estimated from a monthly table, and append any inconsistencies to ``notes``.
+    """Yield the churn and survey estimates from a table of monthly customer figures.
+
+    Any inconsistencies are appended to ``notes``.
 
     The table comes from `_read_monthly_table`.
     """
@@ -373,7 +383,7 @@ def _annualise(monthly: ShareT) -> ShareT:
 
 
 def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter:
-    """Estimate annual churn from each month's customers at the ``start`` and accounts ``closed``."""
+    """Estimate the annual churn rate from monthly counts of customers and closed accounts."""
     start, lost = (by_month[name].to_numpy() for name in ("start", "closed"))
     monthly = ratio_of_means(lost, start)
     # A few months can agree more closely than chance implies, so use the Poisson error as a minimum.
@@ -392,7 +402,7 @@ def _estimate_annual_churn(by_month: pl.DataFrame, file: str) -> FittedParameter
 
 
 def _format_month_range(months: pl.Series) -> str:
-    """Describe a series of months by their number and their first and last month."""
+    """Describe a series of months by giving the first month, the last month and the count."""
     if len(months) == 1:
         return f"{months[0]:%Y-%m}"
     return lazy_format("{} months, {:%Y-%m} to {:%Y-%m}", len(months), months[0], months[-1])
@@ -438,7 +448,7 @@ def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedP
 
 
 def _describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
-    """Yield the parameters estimated from life tables, with their confidence intervals."""
+    """Yield the churn parameters estimated from customer life tables, with confidence intervals."""
     names = ", ".join(table.name for table in fit.tables)
     months = max(table.end.max() for table in fit.tables)
     source = f"{files}: {'' if names == files else f'cohorts {names}, '}{months:.0f} months"
@@ -511,7 +521,7 @@ preset: {DEFAULT_PRESET}
 
 
 def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
-    """Write the fitted parameters to a behaviour file, and return the loaded behaviour.
+    """Write the estimated customer behaviour parameters to a YAML file, and return them as loaded.
 
     A new file takes all other parameters from the preset. An existing file keeps its other parameters.
 
@@ -533,7 +543,10 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
 
 
 def _set_parameter(text: str, parameter: FittedParameter) -> str:
-    """Set a parameter in a behaviour's text, replacing its line or adding one to its section."""
+    """Set one parameter in the YAML text of a customer behaviour file.
+
+    The parameter's line is replaced, or a line is added to its section.
+    """
     document, lines = parse_document(text, "behaviour"), text.splitlines()
     section, key = parameter.path.split(".")
     line = f"{f'  {key}: {parameter.value:g}':<33} # {parameter.source}"
@@ -549,7 +562,10 @@ def _set_parameter(text: str, parameter: FittedParameter) -> str:
 def customers_text(
     fit: CustomerFit, loaded: LoadedBehaviour, path: Path, language: Language | None = None
 ) -> str:
-    """Describe the fitted parameters, the file they were written to, and the remaining assumptions."""
+    """Describe for the user which customer behaviour parameters were estimated from their data.
+
+    The text also names the file that was written and the remaining assumptions.
+    """
     with use_language(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]

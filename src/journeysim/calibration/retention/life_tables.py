@@ -41,7 +41,7 @@ _FULL_SHARE_VALUES = (1.0, 100.0)
 
 @dataclass(frozen=True)
 class LifeTable:
-    """The number of customers in a cohort who were at risk, and who churned, in each period of tenure."""
+    """Counts of remaining and churned customers in a cohort, by time since they joined the bank."""
 
     name: str  # name of the cohort or the file
     period_months: int
@@ -54,19 +54,24 @@ class LifeTable:
     def from_periods(
         cls, name: str, period_months: int, at_risk: FloatArray, lost: FloatArray, *, has_counts: bool = True
     ) -> LifeTable:
-        """Create a life table from per-period counts starting at tenure 0, dropping unobserved periods."""
+        """Create a life table from counts of customers in each period since they joined the bank.
+
+        The counts start at tenure 0, and unobserved periods are dropped.
+        """
         seen = (at_risk > 0) & ~np.isnan(lost)
         start = (np.flatnonzero(seen) * period_months).astype(np.float64)
         return cls(name, period_months, at_risk[seen], lost[seen], start, has_counts)
 
     @property
     def end(self) -> FloatArray:
-        """The tenure in months at which each period ends."""
+        """The end of each period of the life table, in months since the customers joined."""
         return self.start + self.period_months
 
 
 def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable] | None:
-    """Return a sheet's life tables, or None if it has neither cohorts nor one row per customer.
+    """Read life tables of customer churn from a spreadsheet.
+
+    Return None if the sheet has neither cohorts nor one row per customer.
 
     Notes on assumptions and skipped rows are appended to ``notes``.
 
@@ -94,7 +99,9 @@ def parse_number(cell: Cell) -> float | None:
 
 
 def _find_cohorts(rows: Sheet) -> Sheet | None:
-    """Return a cohort table with periods from 0 in its first column, or None if the sheet has no cohorts.
+    """Find a table of customer retention by cohort in a sheet, or return None.
+
+    The first column of the result holds the periods, starting from 0.
 
     The sheet can also have one cohort per row, with the years or months across the top, optionally after a
     column of cohort sizes.
@@ -129,7 +136,10 @@ def _parse_period(cell: Cell) -> float | None:
 
 
 def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
-    """Return a life table for each cohort column, treating blank cells as periods not yet reached."""
+    """Return a life table of churn for each cohort of customers in a sheet.
+
+    Each cohort is a column. Blank cells are periods not yet reached.
+    """
     period = 1 if _MONTH_HEADING.search(str(rows[0][0])) else MONTHS_PER_YEAR
     tables = []
     for at, heading in enumerate(rows[0][1:], start=1):
@@ -238,7 +248,10 @@ def _read_customers(
 
 
 def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) -> float:
-    """Return the number of months per unit of a tenure column, adding a note if the unit is guessed."""
+    """Return the length in months of the time unit used in a column of customer tenures.
+
+    A note is added if the unit is guessed.
+    """
     for words, months in _MONTHS_PER_UNIT.items():
         if re.search(words, heading, re.IGNORECASE):
             return months
@@ -253,7 +266,10 @@ def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) ->
 
 
 def _tabulate(name: str, unit: float, tenure: FloatArray, churned: BoolArray, entry: FloatArray) -> LifeTable:
-    """Count the customers at risk and churned in each period, given tenures in units of ``unit`` months."""
+    """Count the remaining and the churned customers in each period since joining the bank.
+
+    Tenures are given in units of ``unit`` months.
+    """
     is_whole = unit >= 1 and not (tenure % 1).any()
     period = int(unit) if is_whole else 1
     tenure, entry = (np.round(each * unit / period, 9) for each in (tenure, entry))

@@ -23,7 +23,10 @@ _PARAMETER_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0,
 
 @dataclass(frozen=True)
 class RetentionFit:
-    """A churn-by-tenure curve (`TenureCurve`) fitted to life tables."""
+    """A fitted curve of how customer churn varies with time since joining the bank.
+
+    The curve is a `TenureCurve`, fitted to life tables.
+    """
 
     tables: Sequence[LifeTable]
     shape: TenureCurve  # supplies the parameters that are not fitted
@@ -31,7 +34,7 @@ class RetentionFit:
 
     @property
     def curve(self) -> TenureCurve:
-        """The fitted churn-by-tenure curve."""
+        """The fitted curve of customer churn against time since joining the bank."""
         return _make_curve(self.shape, self.parameters)
 
     @property
@@ -41,11 +44,14 @@ class RetentionFit:
 
     @property
     def has_spread(self) -> bool:
-        """Whether the tables cover enough periods to estimate the spread of churn between customers."""
+        """Whether the data cover enough periods to estimate how much churn risk varies among customers."""
         return self.parameters.size > 2
 
     def compute_interval(self, quantity: Callable[[TenureCurve], float]) -> tuple[float, float] | None:
-        """Return a quantity's 95% confidence interval by the delta method, or None without counts."""
+        """Return the 95% confidence interval of a quantity derived from the fitted churn curve.
+
+        The interval uses the delta method. Return None if the tables have no customer counts.
+        """
         if not all(table.has_counts for table in self.tables):
             return None
         at_risk = np.concatenate([table.at_risk for table in self.tables])
@@ -121,7 +127,7 @@ def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:
 
 
 def _predict_churn(curve: TenureCurve, tables: Sequence[LifeTable]) -> FloatArray:
-    """Return the probability of churn in each period of the tables, conditional on reaching the period."""
+    """Predict the probability that a remaining customer churns in each period of the life tables."""
     start, end = (np.concatenate([getattr(table, name) for table in tables]) for name in ("start", "end"))
     return np.asarray(
         np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, 1 - 1e-9)

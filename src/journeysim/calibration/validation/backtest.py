@@ -253,7 +253,7 @@ def _compute_out_of_turn_share(measured: FloatArray) -> float:
 
 
 def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
-    """Add each ticket's staff ``group`` if the map has separate groups for slower staff."""
+    """Label each ticket with its server's staff group if slower staff are modelled separately."""
     slower = {name: group for name, group in journey.staff.items() if group.time_factor > 1}
     servers = compare_server_speeds(tickets) if slower else None
     if servers is None or not servers.slower:
@@ -272,7 +272,9 @@ def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame
 
 
 def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
-    """Split rows into the test period, by default the last calendar month, and the month before it.
+    """Split log rows into a test period and the month before that period.
+
+    By default, the test period is the last calendar month.
 
     The default is never more than one month, because users validate monthly. `select_holdout_days` can choose
     a longer period to test a new map.
@@ -340,12 +342,15 @@ class DayReplayer:
 
 
 def rule_of(map_text: str) -> Rule:
-    """Return the staffing `Rule` that an earlier version recorded in a map's comments."""
+    """Read the legacy rule for inferring staffing from the comments of an older journey map."""
     return next((rule for rule in Rule if f'"{rule.value}"' in map_text), Rule.WAITING)
 
 
 def parse_last_fitted_day(map_text: str) -> date | None:
-    """Return the last day of a map's data as stated in its header comment, or None if it is not stated."""
+    """Return the last date of the data to which a journey map was fitted, or None if unknown.
+
+    The date is read from the map's header comment.
+    """
     if match := re.search(r" 至 (\d{4}-\d\d-\d\d)。$", map_text, re.MULTILINE):
         return date.fromisoformat(match[1])
     match = re.search(r" usual days, (?:.* to )?(\d+ \w+ \d{4})\.$", map_text, re.MULTILINE)
@@ -353,7 +358,9 @@ def parse_last_fitted_day(map_text: str) -> date | None:
 
 
 def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
-    """Sum customers, waits, abandonments and out-of-turn calls by date, hour of arrival and need.
+    """Sum the queueing statistics of tickets by date, hour of arrival and type of request.
+
+    The statistics are customers, waits, abandonments and out-of-turn calls.
 
     Parameters
     ----------
@@ -377,7 +384,9 @@ def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Seque
 def match_tickets_to_map(
     journey: Journey, tickets: pl.DataFrame, counters: CounterSetup
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Select the tickets that fit the map, and add each ticket's queue in the column ``line``.
+    """Select the tickets that a journey map can simulate, and label each with its queue.
+
+    The queue is in the column ``line``.
 
     See `match_customers_to_map` for the selection.
     """
@@ -387,7 +396,9 @@ def match_tickets_to_map(
 
 
 def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Select the tickets that match the map's needs, segments and hours, with notes on the rest.
+    """Select the tickets whose request type, segment and arrival time exist in a journey map.
+
+    Notes on the remaining tickets are also returned.
 
     The columns ``minute``, ``hour``, ``opens`` and ``closes`` are added.
     """
@@ -434,7 +445,10 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
 def build_recorded_arrivals(
     journey: Journey, customers: pl.DataFrame, dates: Sequence[date]
 ) -> RecordedArrivals:
-    """Convert customers who have been matched to a map into the engine's `RecordedArrivals`."""
+    """Convert the customers in a log to the arrival arrays that the simulation engine replays.
+
+    The customers must already be matched to a map.
+    """
     names = {"date": dates, "segment": [*journey.segments], "need": [*journey.needs]}
     day, segment, need = (
         customers.select(encode_as_index(column, of_column).fill_null(0)).to_series().to_numpy()
@@ -477,7 +491,7 @@ def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFr
 
 
 def _look_up_by_kind(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
-    """Look up a value for each ticket by its segment and need."""
+    """Look up a value for each ticket by its customer segment and type of request."""
     rows = [(segment, need, number) for (segment, need), number in value.items()]
     table = pl.DataFrame(rows, schema=["segment", "need", "value"], orient="row")
     known = tickets.join(table, on=["segment", "need"], how="left", maintain_order="left")
@@ -601,7 +615,9 @@ class TypicalDayDeviation:
 def compare_with_typical_day(
     journey: Journey, customers: pl.DataFrame, presence: Presence, busy_s: Mapping[tuple[str, str], float]
 ) -> TypicalDayDeviation:
-    """Compare recorded days with the arrival rates, need shares and rosters of a map's typical day.
+    """Compare the demand and staffing of recorded days with a journey map's typical day.
+
+    The comparison covers arrival rates, need shares and rosters.
 
     Parameters
     ----------

@@ -61,7 +61,7 @@ _MIN_ACTIVITY_SHARE = 0.005
 
 @dataclass(frozen=True)
 class CaseTest:
-    """Observed and simulated totals for the cases of a step log.
+    """Observed and simulated totals for multi-step cases, such as loan applications.
 
     Parameters
     ----------
@@ -87,12 +87,15 @@ class CaseTest:
 
     @property
     def cases(self) -> int:
-        """The number of cases that began in the test period."""
+        """The number of cases, such as loan applications, that began in the test period."""
         return int(self.observed[COUNT, :, 0].sum())
 
 
 def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> CaseTest:
-    """Simulate the cases of a log that began on or after a date, and compare them with the records."""
+    """Simulate a log's multi-step cases, such as loan applications, and compare them with the log.
+
+    Only cases that began on or after the given date are used.
+    """
     steps = to_steps(steps)
     _check_activities(journey, steps)
     known, notes = match_customers_to_map(journey, steps.filter("begins"))
@@ -158,7 +161,7 @@ def _aggregate_previous_period(
 
 
 def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
-    """Reject a log in which most steps are at activities that are not touchpoints of the map."""
+    """Reject a log in which most activities are missing from the journey map."""
     is_known = steps["place"].is_in(list(journey.touchpoints))
     if is_known.sum() < steps.height / 2:
         examples = ", ".join(steps.filter(~is_known)["place"].unique().sort().head(3).to_list())
@@ -230,7 +233,7 @@ _WORK_MEASURES = frozenset({"activities", "repeats"})
 
 @dataclass(frozen=True)
 class CaseVerdict:
-    """The verdict on a map from a backtest on the cases of a step log.
+    """The result of validating a journey map against logged cases, such as loan applications.
 
     A map is valid for workload if activities and repeats per case are within 10% of the records. It is valid
     for duration if the delays between days of work, the time from start to end and the waits for staff are
@@ -240,7 +243,10 @@ class CaseVerdict:
     test: CaseTest
 
     def off_by(self, row: int) -> Estimate:
-        """Return the relative error of a measure or activity, with its 95% confidence interval."""
+        """Return the relative error of one simulated statistic, with its 95% confidence interval.
+
+        The statistic is a measure or an activity.
+        """
         return jackknife_relative_error(self.test.simulated[:, :, row], self.test.observed[:, :, row])
 
     @cached_property
@@ -274,28 +280,31 @@ class CaseVerdict:
 
     @property
     def standing(self) -> ValidityScope:
-        """The kinds of question for which the map is valid."""
+        """The kinds of planning question that the validated journey map can answer."""
         if _WORK_MEASURES.isdisjoint(self._large_errors):
             return ValidityScope.WORK if self._large_errors else ValidityScope.WORK_AND_TIME
         return ValidityScope.TIME if _WORK_MEASURES.issuperset(self._large_errors) else ValidityScope.NEITHER
 
     def fits(self, *, again: bool = False) -> bool | None:  # noqa: ARG002 - refitting does not apply to cases
-        """Return whether the map is valid for all what-ifs, or None if the test is inconclusive."""
+        """Return whether the journey map is accurate enough for all kinds of what-if analysis.
+
+        Return None if the test is inconclusive.
+        """
         return None if self._large_errors and self._is_inconclusive else not self._large_errors
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether none of the large errors is statistically significant."""
+        """Whether chance could explain all the large differences between the simulation and the log."""
         return all(estimate.low < 0 < estimate.high for estimate in self._large_errors.values())
 
     @property
     def trust(self) -> Trust:
-        """The trust rating that this test gives the map."""
+        """The rating of how far the journey map can be trusted, based on its validation."""
         return classify_trust(self.fits(), self.test.free_ratio, math.nan)
 
     @property
     def sentence(self) -> str:
-        """The verdict in one sentence."""
+        """The result of validating the journey map, in one sentence."""
         differences = join_with_and(
             [lazy_format(_REASON_TEMPLATES[name], error.mean) for name, error in self._large_errors.items()]
         )
@@ -308,7 +317,7 @@ class CaseVerdict:
 
     @property
     def advice(self) -> str:
-        """The most useful next step, as a sentence for the user."""
+        """A sentence that tells the user what to do next after validating the journey map."""
         if self.standing is ValidityScope.WORK:
             row = self.measures[next(iter(self._large_errors))]
         else:
@@ -337,12 +346,12 @@ class CaseVerdict:
         return {name: getattr(self.test, name) for name in ("observed", "simulated", "before")}
 
     def _compute_means(self, row: int) -> dict[str, float]:
-        """Return the observed, simulated and previous-period mean of a measure or activity."""
+        """Return the mean of one statistic in the log, in the simulation and in the previous period."""
         return {name: float(by_row(sums.sum(axis=1), TOTAL)[row]) for name, sums in self._sums.items()}
 
     @property
     def document(self) -> dict[str, Any]:
-        """The full verdict as JSON-compatible data."""
+        """The full validation result as JSON-compatible data."""
         test = self.test
         return {
             "sentence": self.sentence,

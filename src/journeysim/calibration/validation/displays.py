@@ -76,7 +76,7 @@ def read_snapshots(
     until: date | None = None,
     place: str | None = None,
 ) -> CleanRows:
-    """Read and clean snapshots of a ticket system's queue displays.
+    """Read and clean periodic snapshots of the screens that show a branch's queue lengths.
 
     Parameters
     ----------
@@ -127,7 +127,7 @@ def read_snapshots(
 
 
 def _note_unused_readings(cleaning: LogCleaner) -> None:
-    """Add data quality findings for the readings that contribute no customers."""
+    """Report the queue length readings from which no customer arrivals could be inferred."""
     usable = _difference_readings(cleaning.rows)
     reading = pl.struct("file", "row")
     is_usable = reading.is_in(usable.select(reading).to_series().implode())
@@ -299,7 +299,10 @@ def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ..
 
 
 def _estimate_service_mean(readings: pl.DataFrame) -> IntervalEstimate | None:
-    """Estimate a counter group's mean service time in seconds, or return None if queues were rare."""
+    """Estimate the mean service time of a group of counters from queue length readings.
+
+    The result is in seconds, or None if queues were rare.
+    """
     spans = (
         readings.filter(pl.col("length_s").is_between(1, _MAX_READING_GAP_S))
         .group_by("date", "at")
@@ -325,7 +328,10 @@ def build_counter_presence(
     open_s: int,
     close_s: int,
 ) -> Presence:
-    """Return the number of open counters at each time step of each date, from the latest reading."""
+    """Return the number of open counters throughout each day, from snapshots of the queue screens.
+
+    Each time step uses the latest reading.
+    """
     steps = np.arange(open_s, close_s, STEP_S) + STEP_S / 2
     people: FloatArray = np.zeros((len(groups), len(dates), steps.size))
     second = (pl.col("at") - pl.col("date").cast(pl.Datetime("us"))).dt.total_seconds()
@@ -447,7 +453,7 @@ def _sum_waiting_hours(steps: pl.DataFrame, dates: Sequence[date], needs: Sequen
 def _estimate_service_ratio(
     snapshots: pl.DataFrame, counters: CounterSetup, customers: FloatArray, needs: Sequence[str]
 ) -> float:
-    """Return the ratio of the service times estimated from the snapshots to those in the map."""
+    """Return the ratio of service times estimated from queue snapshots to those in the journey map."""
     places = fit_displays(snapshots).places
     service_s: Mapping[str, float] = {
         need: places[need].service[ANY][ANY].fitted.mean_s.value for need in places

@@ -37,7 +37,10 @@ def by_row(sums: FloatArray, which: int) -> FloatArray:
 
 
 def over_days(sums: FloatArray, which: int) -> Estimate:
-    """Estimate the mean wait or abandonment rate and its confidence interval from sums of shape (3, days)."""
+    """Estimate the mean wait or abandonment rate, with a confidence interval, from daily totals.
+
+    The totals have shape (3, days).
+    """
     has_arrivals = sums[CUSTOMERS] > 0
     return ratio_of_means(sums[which][has_arrivals], sums[CUSTOMERS][has_arrivals])
 
@@ -115,7 +118,10 @@ class Closeness:
 
     @property
     def closer_rivals(self) -> tuple[str, ...]:
-        """The names of the benchmark forecasts that are at least as accurate by hour as the map."""
+        """The names of the simple benchmark forecasts that do at least as well as the simulation.
+
+        Accuracy is compared by hour.
+        """
         own, *others = self.errors
         return tuple(name for name, error in zip(BENCHMARK_NAMES, others, strict=True) if error <= own)
 
@@ -145,7 +151,9 @@ _MAX_LISTED_HOURS = 3
 
 
 def classify_trust(is_fit: bool | None, free_ratio: float, wait_s: float) -> Trust:
-    """Return a map's trust rating from its backtest result and the nature of its recorded waits.
+    """Rate how far a journey map can be trusted, based on its validation against a log.
+
+    The rating depends on the backtest result and the nature of the recorded waits.
 
     Parameters
     ----------
@@ -165,7 +173,10 @@ def classify_trust(is_fit: bool | None, free_ratio: float, wait_s: float) -> Tru
 
 
 class MapFitness(StrEnum):
-    """The result of a backtest: valid for what-ifs, valid after a refit, invalid, or inconclusive."""
+    """The conclusion on whether a journey map is accurate enough for what-if analysis.
+
+    The map is valid, valid after a refit or invalid, or the test is inconclusive.
+    """
 
     FIT = "what-ifs"
     AGAIN = "what-ifs once made again"
@@ -174,7 +185,7 @@ class MapFitness(StrEnum):
 
 
 class ValidityScope(StrEnum):
-    """The kinds of question for which a map is valid."""
+    """The kinds of planning question that a validated journey map can answer."""
 
     BOTH = "waits and giving up"
     WAITS = "waits"
@@ -188,7 +199,10 @@ class ValidityScope(StrEnum):
 
 @dataclass(frozen=True)
 class BacktestAssessment:
-    """The assessment of a map from a backtest on tickets or displays. `Verdict` adds the wording."""
+    """An assessment of how well a journey map reproduces a branch's recorded queues.
+
+    The records are tickets or queue display snapshots. `Verdict` adds the wording.
+    """
 
     test: BackTest
 
@@ -204,12 +218,15 @@ class BacktestAssessment:
 
     @cached_property
     def _wait_at_observed_pace(self) -> Closeness:
-        """The accuracy of the mean wait when service times are scaled to those of the test days."""
+        """The accuracy of the simulated mean wait after correcting for the actual speed of service.
+
+        Service times are scaled to those of the test days.
+        """
         return Closeness.of(self.test, WAIT_S, self.test.at_own_level)
 
     @cached_property
     def verdict(self) -> MapFitness:
-        """The conclusion on whether the map is valid for what-ifs."""
+        """The conclusion on whether the journey map is accurate enough for what-if analysis."""
         if self._has_negligible_waits:
             return MapFitness.FIT
         if self._has_non_queue_waits:
@@ -239,7 +256,7 @@ class BacktestAssessment:
 
     @property
     def _has_non_queue_waits(self) -> bool:
-        """Whether customers waited just as long when a server was idle."""
+        """Whether recorded waits were just as long when a server was idle as when all were busy."""
         return self.test.free_ratio >= _NO_QUEUE_THRESHOLD
 
     @property
@@ -263,7 +280,7 @@ class BacktestAssessment:
         )
 
     def fits(self, *, again: bool = False) -> bool | None:
-        """Return whether the map is valid for what-ifs, or None if the test is inconclusive.
+        """Return whether the journey map is accurate enough for what-if analysis, or None if unclear.
 
         If ``again`` is true, the answer is for the map after a refit that includes the test days.
         """
@@ -277,7 +294,7 @@ class BacktestAssessment:
 
     @property
     def trust(self) -> Trust:
-        """The trust rating that this test gives the map."""
+        """The rating of how far the journey map can be trusted, based on its validation."""
         wait_s = math.nan if self.test.of_displays else self.wait.observed
         return classify_trust(self.fits(), self.test.free_ratio, wait_s)
 

@@ -96,7 +96,10 @@ class CleanedRecords:
     by_speed: bool = False  # whether a fit puts slower staff into separate groups
 
     def fit(self) -> BranchFit:
-        """Estimate all the parameters of a map; see `fit_branch` and `fit_displays`."""
+        """Estimate all the parameters of a journey map from the cleaned log.
+
+        See `fit_branch` and `fit_displays`.
+        """
         if self.kind is LogKind.DISPLAYS:
             return fit_displays(self.rows, self.country)
         recurring = self.log.returning if self.kind is LogKind.TICKETS else None

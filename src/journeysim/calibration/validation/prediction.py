@@ -59,12 +59,15 @@ _VERDICT_SYMBOLS = {
 
 
 def build_verdict(test: BackTest | CaseTest) -> AnyVerdict:
-    """Return the verdict for a backtest on tickets, displays or cases."""
+    """Build the validation result of a journey map from a comparison of simulated and logged days.
+
+    The backtest can be on tickets, displays or cases.
+    """
     return CaseVerdict(test) if isinstance(test, CaseTest) else Verdict(test)
 
 
 def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
-    """Save a map's validation result in the file of monthly results.
+    """Add a journey map's validation result to its saved history of monthly results.
 
     Any saved verdict that covers the same days is replaced.
 
@@ -191,7 +194,10 @@ def get_fitted_days(journey: Journey) -> tuple[date, ...]:
 
 
 def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> BackTest | CaseTest:
-    """Run the backtest that suits the kind of records; see `predict_days`."""
+    """Compare a journey map's simulated results with a log, using the test for that kind of log.
+
+    See `predict_days`.
+    """
     if records.kind is LogKind.STEPS:
         return backtest_cases(journey, records.rows, replay)
     if records.kind is LogKind.DISPLAYS:
@@ -204,12 +210,14 @@ _MAX_TRAINING_DAYS = 250
 
 
 def choose_replication_count(visits: int) -> int:
-    """Return the number of replications for a set of recorded visits, using more for small samples."""
+    """Choose how many times to simulate the recorded visits, using more runs for small logs."""
     return min(max(30_000 // visits, 1), 20)
 
 
 def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay) -> AnyVerdict | None:
-    """Validate a fit by predicting its last days from up to `_MAX_TRAINING_DAYS` earlier days.
+    """Validate a journey map by fitting it to earlier days of a log and predicting the last days.
+
+    At most `_MAX_TRAINING_DAYS` earlier days are used.
 
     Parameters
     ----------
@@ -238,7 +246,7 @@ def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay)
 
 
 def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
-    """Return the trust rating for a newly fitted map.
+    """Rate how far a newly fitted journey map can be trusted.
 
     Parameters
     ----------

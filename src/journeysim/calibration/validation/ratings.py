@@ -25,7 +25,10 @@ _NOT_RATED, _MAX_SHORT_SCALE = 0, 5
 
 @dataclass(frozen=True)
 class SatisfiedShare:
-    """The recorded and simulated share of satisfied customers for one touchpoint or wait band."""
+    """The recorded and simulated share of satisfied customers in one group of visits.
+
+    The group is a touchpoint or a range of waiting times.
+    """
 
     touchpoint: str  # empty for all touchpoints
     wait_min: tuple[float, float] | None  # lower and upper bound of the wait; None for all waits
@@ -47,7 +50,9 @@ class RatingComparison:
 
 
 def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
-    """Map each rating value in a log to whether it means satisfied, omitting values that are not ratings.
+    """Classify each distinct customer rating in a log as satisfied or not satisfied.
+
+    Values that are not ratings are omitted.
 
     On a numeric scale, the better half counts as satisfied. The better end is the one nearer the most common
     rating, because most customers at a counter are satisfied.
@@ -72,7 +77,10 @@ def classify_ratings(ratings: pl.Series) -> dict[str, bool]:
 
 
 def estimate_satisfied_share(customers: pl.DataFrame) -> IntervalEstimate | None:
-    """Estimate the satisfied share from a log's ratings, or return None if they are too few or identical."""
+    """Estimate the share of satisfied customers from the ratings in a log.
+
+    Return None if the ratings are too few or identical.
+    """
     if "rating" not in customers.columns:
         return None
     ratings = customers.filter("served")["rating"]
@@ -86,7 +94,9 @@ def estimate_satisfied_share(customers: pl.DataFrame) -> IntervalEstimate | None
 
 
 def compare_ratings(journey: Journey, customers: pl.DataFrame) -> RatingComparison | None:
-    """Compare a log's ratings with the model's scores for the same days, or return None without ratings.
+    """Compare the customer ratings in a log with the simulated satisfaction on the same days.
+
+    Return None if the log has no ratings.
 
     Parameters
     ----------
@@ -140,7 +150,10 @@ def _simulate_ratings(journey: Journey, visits: int) -> pl.DataFrame:
 
 
 def _compare_shares(rated: pl.DataFrame, simulated: pl.DataFrame) -> Iterator[SatisfiedShare]:
-    """Yield recorded and simulated satisfied shares: overall, by touchpoint and by wait band."""
+    """Yield the recorded and simulated shares of satisfied customers, overall and by group.
+
+    The groups are touchpoints and ranges of waiting times.
+    """
 
     def compare_subset(
         touchpoint: str, wait_min: tuple[float, float] | None, which: pl.Expr

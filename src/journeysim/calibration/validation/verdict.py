@@ -35,11 +35,14 @@ _ADVICE = {
 
 
 class Verdict(BacktestAssessment):
-    """The verdict on a map from a backtest on tickets or queue displays."""
+    """The result of validating a journey map against a branch's recorded queues.
+
+    The records are tickets or queue display snapshots.
+    """
 
     @property
     def sentence(self) -> str:
-        """The verdict as a short answer for the user."""
+        """The result of validating the journey map, as a short answer for the user."""
         test, days = self.test, len(self.test.dates)
         if self._has_negligible_waits:
             return lazy_format("Almost no customers wait, either in the records or in the simulation.")
@@ -81,7 +84,10 @@ class Verdict(BacktestAssessment):
 
     @property
     def _fit_template(self) -> str:
-        """The message for a valid map, with a caveat if the test days are few or were used in the fit."""
+        """The message template for a journey map that passed validation.
+
+        It has a caveat if the test days are few or were used in the fit.
+        """
         if self.test.seen:
             return gettext_noop(
                 "The map is reliable enough for what-if analysis, based on a test on days that it was "
@@ -118,7 +124,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def advice(self) -> str:
-        """The most useful next step, as a sentence for the user."""
+        """A sentence that tells the user what to do next after validating the journey map."""
         if self.test.seen:
             return lazy_format(
                 "Test the map on later days first: it was fitted to {} of these days.", self.test.seen
@@ -151,12 +157,15 @@ class Verdict(BacktestAssessment):
 
     @property
     def hours_text(self) -> list[str]:
-        """The hours with the largest errors, formatted as ranges such as 09–10, in time order."""
+        """The hours of the day in which simulated waits are least accurate, as text such as 09–10.
+
+        The ranges are in time order.
+        """
         return [f"{hour:02}–{hour + 1:02}" for hour in sorted(self.worst_hours)]
 
     @property
     def standing(self) -> ValidityScope:
-        """The kinds of question for which the map is valid."""
+        """The kinds of planning question that the validated journey map can answer."""
         abandonment_matches = self.test.gives_up and self.gave_up.is_within
         if self.verdict is not MapFitness.FIT:
             return ValidityScope.GIVING_UP if abandonment_matches else ValidityScope.NEITHER
@@ -166,7 +175,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def fit_for(self) -> str:
-        """The kinds of question for which the map is valid, as a string for the JSON output.
+        """The kinds of planning question that the journey map can answer, as a string for JSON output.
 
         See `standing` and `document`.
         """
@@ -174,7 +183,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def against_waits(self) -> tuple[str, ...]:
-        """The reasons why the map is not valid for waits, or an empty tuple if it is valid."""
+        """The reasons why the journey map cannot be trusted to predict waiting times, if any."""
         return () if self.verdict is MapFitness.FIT else (self.sentence,)
 
     @property
@@ -204,7 +213,7 @@ class Verdict(BacktestAssessment):
 
     @property
     def document(self) -> dict[str, Any]:
-        """The full verdict as JSON-compatible data."""
+        """The full validation result as JSON-compatible data."""
         test = self.test
         at_observed_pace = {
             name: Closeness.of(test, which, test.at_own_level).simulated
@@ -241,7 +250,7 @@ class Verdict(BacktestAssessment):
     def _build_rows(
         self, key: str, names: Sequence[Any], arrivals: FloatArray, sums: dict[str, FloatArray]
     ) -> list[dict[str, Any]]:
-        """Build table rows that compare observed and simulated results by hour or by need.
+        """Build table rows that compare observed and simulated results by hour or by type of request.
 
         Each row also has the number of customers and the means from the Erlang A model.
         """
