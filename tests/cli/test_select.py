@@ -106,7 +106,4 @@ def test_package_version_change_is_reported_once(shared_cli, chosen):
     (fresh,) = (shared_cli.folder / "runs").glob("*best-again*/run.json")
     fresh.write_text(fresh.read_text(encoding="utf-8").replace('"0.1"', f'"{np.__version__}"'))
     again = shared_cli(*CHOICE, "--jobs", "1")
-    assert (
-        again.stderr.count("note: the run was started with different package versions: numpy was 0.1")
-        == 1
-    )
+    assert again.stderr.count("note: the run was started with different package versions: numpy was 0.1") == 1
