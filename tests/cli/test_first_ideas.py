@@ -19,7 +19,7 @@ def busy_map(cli):
 def test_bare_map_gets_two_suggested_options(cli, busy_map):
     shown = cli("run", busy_map, "--replications", "4", "--report", "--lang", "en").stdout
     assert "Small branch\nThe worst hour is from 10:00 to 11:00: " in shown
-    assert re.search(r"\nOne more of the tellers from (09:00 to 11|09:30 to 11|10:00 to 12):\d0 ", shown)
+    assert re.search(r"\nOne more of the tellers from (09:00 to 11|09:30 to 11|10:00 to 12):\d0\s", shown)
     assert "\nOne more of the tellers all day " in shown
     assert "scenario" not in shown.partition("Next steps ")[0]
     (folder,) = (cli.folder / "runs").iterdir()

@@ -263,7 +263,7 @@ def read_table(
     ragged = {row: ", ".join(cell or "" for cell in cells.row(row)) for row in has_extra_cells.arg_true()}
     ragged = {} if default_names else ragged
     if ragged and not keep_ragged:
-        raise ValueError(f"more cells than the table has headings: {next(iter(ragged.values()))}")
+        raise ValueError(f"more cells than the table has columns: {next(iter(ragged.values()))}")
     cells = cells.select(pl.nth(at).alias(name) for at, name in enumerate(chosen))
     if ragged:
         cells = cells.with_columns(pl.when(~has_extra_cells).then(pl.all()).name.keep())

@@ -203,9 +203,9 @@ def test_non_arrival_rows_are_ignored_with_warning(tmp_path: Path) -> None:
     warnings = [str(warning) for warning in journey.warnings]
     assert all(warning.startswith("maps/map.yaml:") for warning in warnings)
     for words in (
-        "more cells than the table has headings (1): left out, such as maps/log.csv, row 14: B13, 2027",
+        "more cells than the table has columns (1): left out, such as maps/log.csv, row 14: B13, 2027",
         "a record with no arrival, start or end time (1): left out, such as maps/log.csv, row 13: B12",
-        "no time at all, as in totals, titles and empty rows (1): left out, such as maps/log.csv, row 42",
+        "no timestamp, as in totals, titles and empty rows (1): left out, such as maps/log.csv, row 42",
         "a duplicate ticket (1): left out",
         (
             "a date more than 31 days away from all other dates (1): left out, such as maps/log.csv, row 12: "
