@@ -50,7 +50,7 @@ DISPLAYED = {
     ("docs/zh/every-month.md", ""): "likewise",
     (
         "docs/how-to/sensitivity.md",
-        "The share served",
+        "The service level",
     ): "tests/docs/test_search_pages.py compares it with the program's answer",
 }
 """Display-only blocks, keyed by page and opening text, with the test that covers each."""
