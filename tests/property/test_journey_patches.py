@@ -76,8 +76,10 @@ def test_set_is_reversible(data: Data, draw: st.DataObject, value: Any) -> None:
 def test_remove_deletes_one_entry_and_preserves_locations(data: Data, draw: st.DataObject) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
     document = parse_document(to_text(data), "map.yaml")
+    # A generated map can use one dict in several places; the parsed copy does not.
+    expected = copy.deepcopy(document.data)
+    assert expected == data
     after = apply_patches(document, [Patch(path_of(data, loc), REMOVE)])
-    expected = copy.deepcopy(data)
     del get_nested(expected, loc[:-1])[loc[-1]]
     assert after.data == expected
     lines = to_text(data).splitlines()
