@@ -1,0 +1,52 @@
+"""Assembly of a self-contained web page from a template, a style sheet, scripts and data."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from journeysim.language import get_translations
+
+_PAGE_FOLDER = Path(__file__).parent / "page"
+_STRING_LITERAL = re.compile(r'"((?:[^"\\\n]|\\.)*)"')
+
+
+def assemble_page(
+    template: str, style: str, scripts: Sequence[str], document: Mapping[str, Any], languages: Iterable[str]
+) -> str:
+    """Return one HTML file that contains a page's style sheet, scripts, data and translations.
+
+    Parameters
+    ----------
+    template, style, scripts : file names, relative to ``page/``. Every page also gets ``theme.css`` and
+        ``common.js``.
+    document : the data that the scripts read as ``pageData``.
+    languages : the languages that the page can show. Any string literal in the scripts that has a translation
+        is treated as a message, and is listed in ``pageData.words``.
+    """
+    code = _read_files("common.js", *scripts)
+    literals = dict.fromkeys(filter(None, _STRING_LITERAL.findall(code)))
+    words = {
+        str(language): {
+            text: translation
+            for text in literals
+            if (translation := get_translations(language).gettext(text)) != text
+        }
+        for language in languages
+    }
+    embedded = json.dumps(
+        {**document, "words": words}, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=str
+    )
+    parts = {
+        "style": _read_files("theme.css", style),
+        "document": embedded.replace("<", "\\u003c"),
+        "code": code,
+    }
+    return re.sub(r"\{(\w+)\}", lambda match: parts[match[1]], _read_files(template))
+
+
+def _read_files(*names: str) -> str:
+    return "\n".join((_PAGE_FOLDER / name).read_text(encoding="utf-8") for name in names)
