@@ -21,6 +21,7 @@ from journeysim.answer.comparison import (
 from journeysim.answer.descriptions import OptionDescriber
 from journeysim.answer.effects import EffectSize, MetricEffect
 from journeysim.answer.metric_columns import add_full_stop, join_names
+from journeysim.answer.notes import TechnicalNote
 from journeysim.answer.results import OptionResult
 from journeysim.answer.uncertainty import NO_STAFF_PARAMETER, PayoffVerdict, get_parameter_guide
 from journeysim.language import _, gettext_noop, translate_plural
@@ -113,7 +114,8 @@ class Adviser(OptionDescriber):
                 names = {"option": remedy.name, "event": event.name, "baseline": self.baseline.name}
                 # Quoting keeps the name valid YAML whatever it contains, even if a narrow terminal wraps it.
                 line = f"baseline: {json.dumps(event.name, ensure_ascii=False)}"
-                return [sentence.format(**names, line=line)]
+                finding = _("{option} includes {event}, but {baseline} does not.").format(**names)
+                return [TechnicalNote(sentence.format(**names, line=line), finding)]
         return []
 
     @property
@@ -140,7 +142,8 @@ class Adviser(OptionDescriber):
     def advise_too_few_replications(self) -> Recommendation:
         """Return a message that the run has too few replications to compare what-if options."""
         sentence = _("There are too few simulations to tell whether any change helps. Run more replications.")
-        return Recommendation(None, (sentence,))
+        finding = _("There are too few simulations to tell whether any change helps.")
+        return Recommendation(None, (TechnicalNote(sentence, finding),))
 
     def get_deciding_metric(self, advice: Recommendation) -> str:
         """Return the metric by which reports rank and plot the options."""
@@ -274,7 +277,8 @@ class Adviser(OptionDescriber):
             if self.reader == "terminal"
             else _("{n} simulations would show whether this holds under other plausible assumptions.")
         )
-        return [sentence.format(n=count)]
+        finding = _("Other plausible assumptions could give a different result.")
+        return [TechnicalNote(sentence.format(n=count), finding)]
 
     def suggest_replications(self, count: int) -> str:
         """Return a sentence that suggests running ``count`` replications."""
@@ -283,7 +287,9 @@ class Adviser(OptionDescriber):
             if self.reader == "terminal"
             else _("Running {n} simulations may settle this.")
         )
-        return sentence.format(n=count)
+        return TechnicalNote(
+            sentence.format(n=count), _("The simulations so far do not settle the question.")
+        )
 
     def describe_verdict(self, option: OptionResult, name: str = "") -> str:
         """Return whether an option pays off, by how much, and in how many of the simulations.
@@ -391,7 +397,8 @@ class Adviser(OptionDescriber):
     def _describe_unpriced_successes(self, option: OptionResult) -> list[str]:
         if not self.has_unpriced_gain(option):
             return []
-        return [_("The NPV does not include the extra successes: give each outcome in the map a value.")]
+        sentence = _("The NPV does not include the extra successes: give each outcome in the map a value.")
+        return [TechnicalNote(sentence, _("The NPV does not include the extra successes."))]
 
     def _describe_other_costs(self, option: OptionResult) -> list[str]:
         """Return sentences on an option's one-off cost and customer acquisition cost."""
@@ -417,7 +424,9 @@ class Adviser(OptionDescriber):
                 if has_own_cost
                 else _("The model adds {cost} for acquiring the new customers (behaviour.money.acquisition).")
             )
-            sentences.append(sentence.format(cost=self.format_amount(acquisition)))
+            cost = self.format_amount(acquisition)
+            finding = _("The model adds {cost} for acquiring the new customers.").format(cost=cost)
+            sentences.append(TechnicalNote(sentence.format(cost=cost), finding))
         return sentences
 
     def format_money_range(self, low: float, high: float) -> str:
@@ -490,8 +499,10 @@ class Adviser(OptionDescriber):
                 "The result depends heavily on {what}. A bank's records do not show this, so pilot the "
                 "change at one branch first."
             )
-        texts = {"setting": parameter.setting, "key": parameter.key}
-        return [sentence.format(what=_(self.format_key(parameter.description)), **texts)]
+        what = _(self.format_key(parameter.description))
+        text = sentence.format(what=what, setting=parameter.setting, key=parameter.key)
+        finding = _("The most useful thing to find out is {what}.").format(what=what)
+        return [TechnicalNote(text, finding) if parameter.setting else text]
 
     def _describe_close_alternatives(self, best: OptionResult) -> list[str]:
         """Return a sentence on options nearly tied with the best, preferring those at no extra cost."""

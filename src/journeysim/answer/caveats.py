@@ -23,6 +23,7 @@ from journeysim.answer.comparison import (
     OutputMedium,
 )
 from journeysim.answer.metric_columns import join_names
+from journeysim.answer.notes import TechnicalNote
 from journeysim.answer.npv_notes import list_long_horizon_options
 from journeysim.answer.remarks import describe_measured_gaps, estimate_realised_effect
 from journeysim.answer.results import OptionResult
@@ -360,11 +361,12 @@ class _CaveatWriter(Adviser):
             or self.run.recorded_days
         ):
             return []
-        return [
+        line = (
             _("so few simulations can be misleading: run more with --replications")
             if self.reader == "terminal"
             else _("so few simulations can be misleading: run more replications")
-        ]
+        )
+        return [TechnicalNote(line, _("so few simulations can be misleading"))]
 
     def describe_sample_size(self) -> list[str]:
         """Describe a run's sample size and how many replications would reveal the key assumptions."""
@@ -379,11 +381,8 @@ class _CaveatWriter(Adviser):
                 if self.reader == "terminal"
                 else _("to find out which assumption matters most, run {n} simulations")
             )
-            lines.append(
-                more.format(
-                    setting=f"--replications {MIN_SAMPLES_FOR_INFLUENCE}", n=MIN_SAMPLES_FOR_INFLUENCE
-                )
-            )
+            count = MIN_SAMPLES_FOR_INFLUENCE
+            lines.append(TechnicalNote(more.format(setting=f"--replications {count}", n=count)))
         return lines
 
     def note_waits_cover_all_visits(self) -> str:
@@ -434,7 +433,8 @@ class _CaveatWriter(Adviser):
             "the simulated days, {first} to {last}, include no {days}: set first_day, or simulate more days"
         )
         names = join_names(missing, _("or"))
-        return [line.format(days=names, first=days[0].date, last=days[-1].date)]
+        finding = _("the simulated days include no {days}").format(days=names)
+        return [TechnicalNote(line.format(days=names, first=days[0].date, last=days[-1].date), finding)]
 
     def describe_assumed_behaviour(self) -> list[str]:
         """Return lines on the assumed churn rate and margin, and on how to enter the actual churn."""
@@ -462,7 +462,7 @@ class _CaveatWriter(Adviser):
                     "scenario"
                 )
             )
-            lines.append(hint.format(setting=parameter.setting, key=parameter.key))
+            lines.append(TechnicalNote(hint.format(setting=parameter.setting, key=parameter.key)))
         return lines
 
     def _format_assumed_churn(self) -> str:
@@ -559,7 +559,7 @@ class _CaveatWriter(Adviser):
         if market is None or realised is None:
             return ""
         line = _("after {months} months, satisfaction shows about {share} of the long-run effect")
-        return line.format(months=market.months, share=f"{realised:.0%}")
+        return TechnicalNote(line.format(months=market.months, share=f"{realised:.0%}"))
 
 
 _ROSTER_WEEKS = 4

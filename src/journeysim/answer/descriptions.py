@@ -25,6 +25,7 @@ from journeysim.answer.comparison import (
 )
 from journeysim.answer.effects import MEAN_WAIT, EffectSize, MetricEffect
 from journeysim.answer.metric_columns import add_full_stop, format_currency, format_name_preview, join_names
+from journeysim.answer.notes import TechnicalNote
 from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Exclusion
@@ -243,7 +244,7 @@ class OptionDescriber(SideEffectDescriber):
         decimals = 1 if min(abs(effect.low), abs(effect.high)) < 0.02 else effect.decimals
         low, high = (format_signed(100 * end, decimals) for end in (effect.low, effect.high))
         sentence = _("The 95% confidence interval of the difference is {low} to {high} percentage points.")
-        return [] if low == high else [sentence.format(low=low, high=high)]
+        return [] if low == high else [TechnicalNote(sentence.format(low=low, high=high))]
 
     # Costs
 
@@ -301,10 +302,11 @@ class OptionDescriber(SideEffectDescriber):
         if reason is Exclusion.INERT:
             return self._explain_no_effect(first, names)
         if self.short_log is not None and reason is Exclusion.SHORT_LOG:
-            return _(
+            text = _(
                 "The options are not ranked: the log covers {days} days, but the slowest cases need a "
                 "warm-up of {warm_up} days. Use a longer log, or give arrivals per hour instead of the log."
             ).format(days=self.short_log.log_days, warm_up=self.short_log.warm_up_days)
+            return TechnicalNote(text, _("The options are not ranked, because the log covers too few days."))
         if reason is Exclusion.UNNAMED_EXIT:
             exits = dict.fromkeys(name for option in options for name in self.find_changed_exits(option))
             return _(
@@ -324,9 +326,10 @@ class OptionDescriber(SideEffectDescriber):
         keys, days = find_option_effect(after, before), after.days
         if keys.is_inert:
             sentence = _("{option} cannot affect the simulation: {reason}. Hint: {hint}.")
-            return sentence.format(
+            text = sentence.format(
                 option=names, reason=translate_lazy(keys.reason), hint=translate_lazy(keys.hint)
             )
+            return TechnicalNote(text, _("{option} cannot affect the simulation.").format(option=names))
         sentence = _("{option} changes nothing on the simulated days, {first} to {last}.")
         return sentence.format(option=option.name, first=days[0].date, last=days[-1].date)
 

@@ -6,14 +6,33 @@ To add a kind of note, write a function that yields translated sentences and lis
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from typing import Self
 
 from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.npv_notes import note_long_horizon
 from journeysim.scenario import describe_changes_for_all_banks
 
+
+class TechnicalNote(str):
+    """A sentence with statistical detail, or with instructions for the person who runs the simulation.
+
+    A report's first page shows only the ``finding`` that a decision maker needs, which can be empty. The
+    report's appendix and every other output show the whole sentence.
+    """
+
+    __slots__ = ("finding",)
+    finding: str
+
+    def __new__(cls, text: str, finding: str = "") -> Self:
+        """Mark a sentence as technical."""
+        note = super().__new__(cls, text)
+        note.finding = finding
+        return note
+
+
 _NOTE_WRITERS: tuple[Callable[[ComparedRun], Iterable[str]], ...] = (
     lambda run: describe_changes_for_all_banks(run.scenario),
-    lambda run: note_long_horizon(run.scenario),
+    lambda run: map(TechnicalNote, note_long_horizon(run.scenario)),
 )
 
 

@@ -19,6 +19,7 @@ from journeysim.answer.comparison import (
     format_signed,
 )
 from journeysim.answer.metric_columns import format_name_preview, join_names
+from journeysim.answer.notes import TechnicalNote
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import FormattedRange, Scorecard
 from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
@@ -287,7 +288,8 @@ def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
         if line := suggest_closure_pay_line(after, before):
             lines.setdefault(line, []).append(option.name)
     if lines:
-        yield _describe_unpaid_hours(lines)
+        finding = _("The costs assume that staff are not paid while the branch is closed.")
+        yield TechnicalNote(_describe_unpaid_hours(lines), finding)
 
 
 def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
