@@ -21,7 +21,14 @@ from pathlib import Path
 from typing import Any, Self, TypeVar
 
 from journeysim.control_characters import escape_controls
-from journeysim.language import LazyMessage, gettext_noop, join_with_commas, lazy_format, render_message
+from journeysim.language import (
+    LazyMessage,
+    gettext_noop,
+    join_with_commas,
+    lazy_format,
+    render_message,
+    without_labels,
+)
 
 T = TypeVar("T")
 
@@ -69,7 +76,7 @@ class Problem:
         )
         file = render_message(language, self.file)
         place = f"{file}:{self.line}:{self.column}" if self.line else file
-        line = " ".join(render_message(language, text).splitlines())
+        line = " ".join(render_message(without_labels(language), text).splitlines())
         return escape_controls(f"{place}: {line}" if place else line)
 
 
@@ -78,7 +85,7 @@ class JourneySimError(Exception):
 
     def in_language(self, language: str) -> str:
         """Return the error message in the given language."""
-        return render_message(language, lazy_format(self.args[0]))
+        return render_message(without_labels(language), lazy_format(self.args[0]))
 
     def _render_traceback_(self) -> list[str]:
         """Return the lines that a notebook shows instead of a traceback, which is only the message."""

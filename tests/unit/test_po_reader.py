@@ -3,7 +3,8 @@
 import pytest
 from hypothesis import given, strategies as st
 
-from journeysim.language import CatalogueError, get_translations, parse_po, read_po_folder
+from journeysim.language import get_translations
+from journeysim.language.po_files import CatalogueError, parse_po, read_po_folder
 
 VALID = 'msgid "day"\nmsgstr "天"\n\n'
 PLURAL = 'msgid "{n} hour"\nmsgid_plural "{n} hours"\n'

@@ -15,6 +15,10 @@ Errors are created before the output language is known. Their messages need no m
 inserted with `lazy_format` so that the message can still be translated::
 
     raise InputError.at(file, lazy_format("a number above {} is required", minimum), found, "remove it")
+
+The language that `Scenario.spoken` or `Journey.spoken` returns also carries display labels and the map's own
+words (see ``wording``). Messages then use these words, and a name inserted into a message is shown by its
+label. Names that are shown outside a message need `translate_name`.
 """
 
 from __future__ import annotations
@@ -24,151 +28,48 @@ import functools
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from gettext import NullTranslations
 from pathlib import Path
 from typing import Literal, cast, get_args
 
+from journeysim.language.po_files import read_po_folder
+from journeysim.language.wording import (
+    LabelledTemplate,
+    Noun as Noun,
+    Wording as Wording,
+    capitalise as capitalise,
+)
+
 Language = Literal["en", "zh"]
 LANGUAGES: tuple[Language, ...] = get_args(Language)
 
 
 class Catalogue(NullTranslations):
-    """A message catalogue for a language that has no plural forms, such as Chinese."""
+    """The messages of one language, worded to suit a journey map if the language is a `MapLanguage`.
 
-    waiting_style = ""
-    """The style of waiting that selects the vocabulary; see `MapLanguage`."""
+    Only languages without plural forms, such as Chinese, can have translations.
+    """
 
-    def __init__(self, by_sentence: dict[str, str]) -> None:
+    def __init__(self, by_sentence: dict[str, str], language: str = "") -> None:
         super().__init__()
         self.sentences = by_sentence
+        self._language = language
 
     def gettext(self, message: str) -> str:
         """Return the translation of a message, or the English message if it has none."""
-        return _apply_waiting_vocabulary(self.waiting_style, self.sentences.get(message) or message)
+        return _adapt_message(self._language, self.sentences.get(message) or message)
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
         """Return the translation of a message that has singular and plural forms in English."""
-        return self.gettext(msgid1) if msgid1 in self.sentences else super().ngettext(msgid1, msgid2, n)
-
-
-_PO_LINE = re.compile(r'([^\s"]*)\s*"([^"\\]*(?:\\[nt"\\][^"\\]*)*)"')
-"""A line of a ``.po`` file: an optional keyword, and a quoted string with only the supported escapes."""
-_PO_ESCAPES = {r"\n": "\n", r"\t": "\t", r"\"": '"', r"\\": "\\"}
-_NEXT_PO_KEYWORDS = {
-    "msgid": ("msgstr", "msgid_plural"),
-    "msgid_plural": ("msgstr[0]",),
-    "msgstr": ("msgid",),
-    "msgstr[0]": ("msgid",),
-}
-"""The supported ``.po`` keywords, each with the keywords that can follow it."""
-
-
-class CatalogueError(ValueError):
-    """An error for a ``.po`` file that is malformed or uses a gettext feature that is not supported."""
-
-    def __init__(self, file: str, line: int, reason: str) -> None:
-        super().__init__(f"{file}:{line}: {reason}")
-
-
-def parse_po(text: str, file: str = "<text>") -> dict[str, str]:
-    """Parse the text of a ``.po`` file into translations by English message.
-
-    Only the subset of the format that a language without plural forms needs is supported. An entry with a
-    plural is keyed by its singular. Comments, obsolete entries (``#~``) and the header are skipped.
-
-    Parameters
-    ----------
-    file : the file name to show in errors.
-
-    Raises
-    ------
-    CatalogueError
-        If the text is malformed, or has a fuzzy entry, ``msgctxt``, a plural form other than ``msgstr[0]``,
-        an unknown keyword or a duplicate message.
-    """
-    return _parse_po_files({file: text})
-
-
-def read_po_folder(folder: Path) -> dict[str, str]:
-    """Read all ``.po`` files in a folder into translations by English message.
-
-    Raises
-    ------
-    CatalogueError
-        If a file is invalid (see `parse_po`), or if a message appears in more than one file.
-    """
-    paths = sorted(folder.glob("*.po"))
-    return _parse_po_files({str(path): path.read_text(encoding="utf-8") for path in paths})
-
-
-def _parse_po_files(texts: Mapping[str, str]) -> dict[str, str]:
-    """Merge the entries of ``.po`` texts, given by file name, and reject duplicate messages."""
-    translations: dict[str, str] = {}
-    positions: dict[str, tuple[str, int]] = {}
-    for file, text in texts.items():
-        for line, message, translation in _iter_po_entries(text, file):
-            if message in positions:
-                first_file, first_line = positions[message]
-                raise CatalogueError(
-                    file, line, f"duplicate msgid {message!r}, first defined at {first_file}:{first_line}"
-                )
-            if message:  # the header has an empty msgid
-                translations[message], positions[message] = translation, (file, line)
-    return translations
-
-
-def _iter_po_entries(text: str, file: str) -> Iterator[tuple[int, str, str]]:
-    """Yield (line, English message, translation) for each ``.po`` entry, checking the order of keywords."""
-    expected: tuple[str, ...] = ("msgid",)
-    entry_line, message = 0, ""
-    for line, keyword, value in _read_po_fields(text, file):
-        if keyword not in _NEXT_PO_KEYWORDS:
-            supported = ", ".join(_NEXT_PO_KEYWORDS)
-            raise CatalogueError(file, line, f"{keyword} is not supported; use only {supported}")
-        if keyword not in expected:
-            raise CatalogueError(file, line, f"expected {' or '.join(expected)}, found {keyword}")
-        expected = _NEXT_PO_KEYWORDS[keyword]
-        if keyword == "msgid":
-            entry_line, message = line, value
-        elif keyword != "msgid_plural":
-            yield entry_line, message, value
-    if "msgid" not in expected:
-        raise CatalogueError(file, entry_line, f"this entry has no {expected[0]}")
-
-
-def _read_po_fields(text: str, file: str) -> list[tuple[int, str, str]]:
-    """Return (line, keyword, string) for each keyword in a ``.po`` text, joining continued strings."""
-    fields: list[tuple[int, str, str]] = []
-    for line, content in enumerate(map(str.strip, text.split("\n")), 1):
-        if content.startswith("#,") and "fuzzy" in re.split(r"[\s,]+", content):
-            raise CatalogueError(file, line, "fuzzy entries are not supported; review and remove the flag")
-        if not content or content.startswith("#"):
-            continue
-        match = _PO_LINE.fullmatch(content)
-        if match is None:
-            escapes = " ".join(_PO_ESCAPES)
-            raise CatalogueError(file, line, f"expected one quoted string, with only the escapes {escapes}")
-        keyword, value = match.groups()
-        if "\\" in value:
-            value = re.sub(r"\\.", lambda escape: _PO_ESCAPES[escape[0]], value)
-        if keyword:
-            fields.append((line, keyword, value))
-        elif fields:
-            first_line, keyword, start = fields[-1]
-            fields[-1] = first_line, keyword, start + value
-        else:
-            raise CatalogueError(file, line, "expected msgid before this string")
-    return fields
+        return self.gettext(msgid1 if n == 1 or msgid1 in self.sentences else msgid2)
 
 
 def get_translations(language: str) -> NullTranslations:
     """Return the gettext translations object for a language, with ``gettext`` and ``ngettext``."""
-    return _build_translations(
-        str(language), language.waiting_style if isinstance(language, MapLanguage) else ""
-    )
+    return Catalogue(_read_translations(str(language)), language)
 
 
 _CURRENT_LANGUAGE: ContextVar[str] = ContextVar("spoken", default="en")
@@ -204,36 +105,44 @@ def translate_lazy(text: str) -> str:
     return render_message(_CURRENT_LANGUAGE.get(), text)
 
 
-@functools.cache
-def _build_translations(language: str, waiting_style: str) -> NullTranslations:
-    if language == "en":
-        return NullTranslations()
-    catalogue = copy.copy(_read_catalogue(language))
-    catalogue.waiting_style = waiting_style
-    return catalogue
+def translate_name(name: str) -> str:
+    """Return the display label of a name, description or action, or the text itself if it has no label.
+
+    The labels come from the current language; see `MapLanguage`.
+    """
+    language = _CURRENT_LANGUAGE.get()
+    return language.wording.get_label(name) if isinstance(language, MapLanguage) else name
 
 
 @functools.cache
-def _read_catalogue(language: str) -> Catalogue:
-    return Catalogue(read_po_folder(Path(__file__).parent / language))
+def _read_translations(language: str) -> dict[str, str]:
+    return {} if language == "en" else read_po_folder(Path(__file__).parent / language)
 
 
-def read_catalogue_text(language: str) -> str:
-    """Return the concatenated text of all ``.po`` files of a language."""
-    files = sorted((Path(__file__).parent / language).glob("*.po"))
-    return "\n".join(path.read_text(encoding="utf-8") for path in files)
-
-
-class MapLanguage(str):
-    """A language code that also records how customers wait, for choosing the Chinese wording.
+class MapLanguage(str):  # noqa: SLOT000 -- slots cannot have defaults
+    """A language code that also carries the vocabulary of a journey map or scenario.
 
     Attributes
     ----------
     waiting_style : ``ticket`` for numbered tickets, ``phone`` for calls, or "" for an ordinary queue.
+    wording : the display labels, and the map's own words for its place, customers and staff.
     """
 
-    __slots__ = ("waiting_style",)
-    waiting_style: str
+    waiting_style = ""
+    wording = Wording()
+
+    def with_wording(self, wording: Wording) -> MapLanguage:
+        """Return the same language and style of waiting with other labels and words."""
+        language = copy.copy(self)
+        language.wording = wording
+        return language
+
+
+def without_labels(language: str) -> str:
+    """Return a language that shows names as they are written, for messages about the user's files."""
+    if not isinstance(language, MapLanguage):
+        return language
+    return language.with_wording(Wording(words=language.wording.words))
 
 
 _WAITING_VOCABULARY = {
@@ -252,22 +161,25 @@ _WAITING_VOCABULARY = {
 """Chinese terms to substitute for each style of waiting. English uses the same terms for all styles."""
 
 
-def _apply_waiting_vocabulary(waiting_style: str, text: str) -> str:
-    for default_term, replacement in _WAITING_VOCABULARY.get(waiting_style, {}).items():
-        text = text.replace(default_term, replacement)
-    return text
+def _adapt_message(language: str, message: str) -> str:
+    """Adapt a translated message to the vocabulary of a `MapLanguage`; other languages change nothing."""
+    if not isinstance(language, MapLanguage):
+        return message
+    for default_term, replacement in _WAITING_VOCABULARY.get(language.waiting_style, {}).items():
+        message = message.replace(default_term, replacement)
+    message = language.wording.reword(message, language)
+    if not (language.wording.labels and "{" in message):
+        return message
+    template = LabelledTemplate(message)
+    template.wording = language.wording
+    return template
 
 
 class LocalisedText(dict[str, str]):
-    """A text with a translation for each language, worded to suit how the branch's customers wait."""
+    """A text with a translation for each language, worded to suit the journey map."""
 
     def __getitem__(self, language: str) -> str:
-        text = super().__getitem__(language)
-        return (
-            _apply_waiting_vocabulary(language.waiting_style, text)
-            if isinstance(language, MapLanguage)
-            else text
-        )
+        return _adapt_message(language, super().__getitem__(language))
 
 
 def detect_system_language() -> Language:
@@ -321,8 +233,7 @@ def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
     """Format a message in English and keep its parts for later translation by `render_message`.
 
     A value is translated with the message only if it also comes from `lazy_format`. Other values, such as
-    names
-    and user input, are inserted unchanged.
+    names and user input, are not translated.
     """
     if isinstance(sentence, LazyMessage):
         return sentence

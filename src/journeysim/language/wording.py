@@ -1,0 +1,162 @@
+"""Display labels for names, and a journey map's own words for its place, customers and staff.
+
+Messages are written for a bank branch. `Wording` adapts a message before any values are inserted, so the
+names that users choose are never reworded.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from string import Formatter
+from typing import Any, NamedTuple
+
+
+def capitalise(text: str) -> str:
+    """Return a text with its first letter in upper case and all other letters unchanged."""
+    return text[:1].upper() + text[1:]
+
+
+class Noun(NamedTuple):
+    """The singular and plural forms of a noun."""
+
+    singular: str
+    plural: str
+
+    @classmethod
+    def from_singular(cls, singular: str) -> Noun:
+        """Create a noun by the usual rules for English plurals."""
+        head, separator, rest = singular.partition(" of ")  # as in "member of staff"
+        for ending, replacement in _PLURAL_ENDINGS:
+            plural, count = re.subn(f"{ending}$", replacement, head, count=1)
+            if count:
+                return cls(singular, plural + separator + rest)
+        return cls(singular, f"{head}s{separator}{rest}")
+
+
+_PLURAL_ENDINGS = (
+    (r"(\b[Cc])hild", r"\1hildren"),
+    (r"([Pp])erson", r"\1eople"),
+    (r"([Ww]o)man", r"\1men"),
+    (r"(?<=[^aeiouA-Z])y", "ies"),
+    (r"(s|x|z|ch|sh)", r"\1es"),
+)
+_VOWEL_SOUND = re.compile(r"[AEFHILMNORSX](?![a-z])|(?i:(?!uni|u[rst][aeiou]|eu|one\b)[aeiou]|hour)")
+"""The start of a word that takes "an", including abbreviations such as "MRI" that are spelt out."""
+
+_CODE = r"\{[^{}]*\}|`[^`]*`|(?<![\w-])--[a-z-]+|[\w-]+(?:[./=][\w{]+)+|\w+(?:-\w+)*-(?:branch|teller)\b"
+"""The parts of a message that users type: placeholders, flags, paths of keys, files and example names."""
+_ENGLISH_TERMS = re.compile(
+    rf"{_CODE}|\bbank holiday|"
+    r"\b(?:(?P<article>an?)(?P<space>\s))?"
+    r"(?P<term>(?:bank )?branch|bank|customer|teller)(?P<plural>e?s)?\b(?![./=]\w)(?P<apostrophe>'(?!s))?",
+    re.IGNORECASE,
+)
+_ROLE_BY_ENGLISH_TERM = {
+    "bank branch": "place",
+    "branch": "place",
+    "bank": "organisation",
+    "customer": "customer",
+    "teller": "staff",
+}
+_CHINESE_REPLACEMENTS = {
+    "place": {"本行网点": "本{}", "贵行网点": "贵{}", "银行网点": "{}", "网点": "{}", "到店": "到访"},
+    "organisation": {"银行": "{}", "本行": "本{}", "贵行": "贵{}", "他行": "其他{}", "全行": "全部{}"},
+    "customer": {
+        "客户": "{}", "厅堂": "{}", "客群": "{}群体", "客流量": "{}数量", "客流": "{}数量", "获客": "{}获取",
+    },
+    "staff": {"柜员": "{}"},
+}  # fmt: skip
+"""For each role, the banking terms of the Chinese messages and their replacements."""
+_CHINESE_TERMS = re.compile(
+    r"`[^`]*`|[a-z_]+\.\w+\.[a-z_]+|\w+=|其他行|"
+    + "|".join(term for terms in _CHINESE_REPLACEMENTS.values() for term in terms)
+)
+
+
+@dataclass(frozen=True)
+class Wording:
+    """The display labels and the words of a journey map or scenario, in one language."""
+
+    # the label of each name, description and action, by the text that it replaces
+    labels: Mapping[str, str] = field(default_factory=dict)
+    # the map's own nouns, by role: place, organisation, customer or staff
+    words: Mapping[str, Noun] = field(default_factory=dict)
+
+    def with_labels(self, labels: Mapping[str, str]) -> Wording:
+        """Return a copy with more labels, which take precedence over the existing ones."""
+        added = {_normalise_name(name): label for name, label in labels.items() if name}
+        return Wording({**self.labels, **added}, self.words)
+
+    def get_label(self, name: str) -> str:
+        """Return the display label of a name, or the name itself if it has no label."""
+        return self.labels.get(_normalise_name(name), name) if self.labels else name
+
+    def reword(self, message: str, language: str) -> str:
+        """Replace the banking terms in a message template with the journey map's own words."""
+        if not self.words:
+            return message
+        if language == "zh":
+            return _CHINESE_TERMS.sub(self._replace_chinese_term, message)
+        return _ENGLISH_TERMS.sub(self._replace_english_term, message)
+
+    def _replace_english_term(self, match: re.Match[str]) -> str:
+        term = match["term"]
+        noun = term and self.words.get(_ROLE_BY_ENGLISH_TERM[term.lower()])
+        if not noun:
+            return match[0]
+        word = noun.plural if match["plural"] else noun.singular
+        text = capitalise(word) if term[0].isupper() else word
+        if match["apostrophe"]:
+            text += "'s" if match["plural"] and not word.endswith("s") else "'"
+        if match["article"]:
+            return match["article"][0] + ("n" if _VOWEL_SOUND.match(word) else "") + match["space"] + text
+        return text
+
+    def _replace_chinese_term(self, match: re.Match[str]) -> str:
+        for role, noun in self.words.items():
+            if replacement := _CHINESE_REPLACEMENTS[role].get(match[0]):
+                return replacement.format(noun.singular)
+        return match[0]
+
+
+def _normalise_name(name: str) -> str:
+    """Return the form in which names are compared, with single spaces in place of underscores."""
+    return " ".join(name.replace("_", " ").split())
+
+
+_BEFORE_CODE = re.compile(r"""(?:--[a-z-]+ ['"]?|[a-z_]\.|=)$""")
+_AFTER_CODE = re.compile(r"\.[a-z_{]|=")
+
+
+class LabelledTemplate(str):
+    """A message template whose `format` method shows display labels in place of names.
+
+    A name stays unchanged where users must type it, as in ``--option {name}`` or ``staff.{group}.count``.
+    """
+
+    __slots__ = ("wording",)
+    wording: Wording
+
+    def format(self, *args: Any, **kwargs: Any) -> str:
+        """Insert values into the template, replacing each value that is a name with its label."""
+        formatter, pieces = Formatter(), list[str]()
+        fields, literals, position = list(formatter.parse(self)), "", 0
+        for index, (literal, key, specification, conversion) in enumerate(fields):
+            pieces.append(literal)
+            literals += literal
+            if key is None:
+                continue
+            value = formatter.get_field(key or str(position), args, kwargs)[0]
+            position += not key
+            following = fields[index + 1][0] if index + 1 < len(fields) else ""
+            is_code = literals.count("`") % 2 or _BEFORE_CODE.search(literal) or _AFTER_CODE.match(following)
+            if isinstance(value, str) and not is_code:
+                value = self.wording.get_label(value)
+            pieces.append(
+                format(
+                    formatter.convert_field(value, conversion), (specification or "").format(*args, **kwargs)
+                )
+            )
+        return "".join(pieces)
