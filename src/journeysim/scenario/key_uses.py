@@ -225,9 +225,9 @@ _SELF_SERVICE = Requirement(
 )
 _QUEUE_CONDITION = Requirement(
     lambda change: any(
-        change.path[-1] in queue.conditions
+        any(change.path[-1] in queue.conditions for queue in each.queues.values())
+        or (change.path[-1] == "seated" and any(area.seats for area in each.waiting_areas.values()))
         for each in change.iter_journeys()
-        for queue in each.queues.values()
     ),
     gettext_noop("{key} only applies to queues with this condition, and the map has none"),
     _make_hint(gettext_noop("add the condition to queues.NAME.conditions")),
@@ -317,7 +317,7 @@ _OPEN_RIVAL = Requirement(
 
 _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (
     # The map.
-    ((), "", "country days hours queues outcomes recorded"),
+    ((), "", "country days hours queues waiting_areas outcomes recorded"),
     ((DESCRIPTIVE,), "", "journey description currency language"),
     ((_OBSERVED,), "", "trust limitations rating measured arrivals.from_log.observed"),
     ((_CALIBRATION,), "", "assumed"),
@@ -331,10 +331,10 @@ _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (
     ((_RATES,), "arrivals.", "day_cv"),
     ((_RATES, _NO_MARKET), "arrivals.", "steadiness"),
     ((), "staff.*.", "count shifts people more absent sick serves takes kind cost_per_hour time_factor"),
-    ((), "staff.*.", "attentive breakdown"),
+    ((), "staff.*.", "speeds_up attentive breakdown"),
     ((), "touchpoints.*.", "lane queue service cost fails if_failed if_balked if_reneged if_rejected"),
     ((), "touchpoints.*.", "kano reason moment_of_truth wrap_up next"),
-    ((DESCRIPTIVE,), "touchpoints.*.", "stage next.*.name"),
+    ((DESCRIPTIVE,), "touchpoints.*.", "stage action next.*.name"),
     ((_SELF_SERVICE,), "touchpoints.*.", "channel"),
     # The behaviour.
     ((DESCRIPTIVE,), "behaviour.", "behaviour description preset"),

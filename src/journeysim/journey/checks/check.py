@@ -473,7 +473,8 @@ def _check_overflow_windows(checker: MapChecker) -> None:
     """
     journey = checker.journey
     for name, group in journey.staff.items():
-        for inner, queue, length in group.served_from():
+        for inner, queue, _ in group.served_from():
+            length = group.from_length(queue)
             if not length or queue not in journey.queues:
                 continue
             loc: Loc = ("staff", name, "serves", *inner, "from_length")

@@ -41,6 +41,7 @@ from journeysim.journey.schema.demand import (
 )
 from journeysim.journey.schema.distributions import Distribution, Empirical
 from journeysim.journey.schema.limitations import Limitation
+from journeysim.journey.schema.queue_rules import WaitingArea
 from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift, WorkRules, to_day_keys
 from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, find_skippable_touchpoints
@@ -288,6 +289,12 @@ class Journey(StrictModel):
     )
     queues: dict[Id, Queue] = Field(
         {}, max_length=500, description="Queues in which customers wait.", examples=[{"counter_line": {}}]
+    )
+    waiting_areas: dict[Id, WaitingArea] = Field(
+        {},
+        max_length=500,
+        description="Halls or waiting rooms whose space and seats are shared by several queues.",
+        examples=[{"hall": {"queues": ["counter_line", "advice_line"], "capacity": 30, "seats": 12}}],
     )
     touchpoints: dict[Id, Touchpoint] = Field(
         min_length=1,
@@ -689,22 +696,43 @@ class Journey(StrictModel):
             return (touchpoint.queue,)
         return self.line_groups().get(touchpoint.queue, ())
 
+    def find_waiting_area(self, queue: str) -> str | None:
+        """Return the name of the waiting area in which a queue's customers wait, or None."""
+        names = {queue, self.queues[queue].line_group}
+        return next((name for name, area in self.waiting_areas.items() if names & set(area.queues)), None)
+
+    def can_turn_away(self, queue: str) -> bool:
+        """Return whether a queue turns customers away when it is full or has no more tickets."""
+        line, area = self.queues[queue], self.find_waiting_area(queue)
+        area_capacity = None if area is None else self.waiting_areas[area].capacity
+        limits = (line.capacity, line.last_ticket_min, line.tickets_per_day, area_capacity)
+        return any(limit is not None for limit in limits)
+
+    def is_reserve_line(self, queue: str) -> bool:
+        """Return whether a queue belongs to a line group and opens only when that line group is long."""
+        groups = [self.staff[name] for name in self.groups_serving([queue])]
+        return (
+            self.queues[queue].line_group is not None
+            and all(group.get_threshold(queue) for group in groups)
+            and any(group.from_length(queue) for group in groups)
+        )
+
     def groups_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
         """Return the staff groups that serve at least one of the given queues, in file order."""
         wanted = set(lines)
         return tuple(name for name, group in self.staff.items() if wanted & set(group.serves))
 
     def groups_always_serving(self, lines: Iterable[str]) -> tuple[str, ...]:
-        """Return the staff groups that serve the given queues regardless of queue length.
+        """Return the staff groups that serve the given queues regardless of queue length and waits.
 
-        If there are none, return the groups that help only when a queue is long.
+        If there are none, return the groups that help only when a queue or a wait is long.
         """
         wanted = set(lines)
         serving = self.groups_serving(wanted)
         always = tuple(
             name
             for name in serving
-            if not all(self.staff[name].from_length(line) for line in wanted & set(self.staff[name].serves))
+            if not all(map(self.staff[name].get_threshold, wanted & set(self.staff[name].serves)))
         )
         return always or serving
 

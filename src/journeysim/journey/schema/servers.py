@@ -22,6 +22,7 @@ from journeysim.journey.calendar.days import (
     is_by_day,
 )
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.queue_rules import SpeedUp
 from journeysim.journey.schema.shift_work import (
     COUNT_OR_NAMES,
     Contract,
@@ -45,6 +46,7 @@ from journeysim.journey.yaml.scalars import (
     Names,
     NonNegative,
     PositiveCount,
+    PositiveDuration,
     Share,
     StrictModel,
     Text,
@@ -248,13 +250,31 @@ Roster = Annotated[
 
 
 class QueueThreshold(StrictModel):
-    """The queue length at which a staff group starts to help with a queue."""
+    """The queue length or the wait at which a staff group starts to help with a queue."""
 
-    from_length: PositiveCount = Field(
+    from_length: PositiveCount | None = Field(
+        None,
         description="Queue length at which the group starts to serve the queue. It continues until the "
-        "queue is empty.",
+        "queue is empty. For a queue of a line group that has no regular staff, the customers in all queues "
+        "of the line group are counted.",
         examples=[6],
     )
+    from_wait_min: PositiveDuration | None = Field(
+        None,
+        alias="from_wait",
+        description="The group serves any customer who has been in the queue for this long. The customer "
+        "stays in the same queue, and their patience does not restart.",
+        examples=["1 min"],
+    )
+
+    def _list_constraints(self) -> Iterable[FieldConstraint]:
+        return (
+            FieldConstraint(
+                self.from_length is None and self.from_wait_min is None,
+                "from_length or from_wait is required",
+                "for example {from_length: 6} or {from_wait: 5 min}",
+            ),
+        )
 
 
 ServedQueue = Annotated[
@@ -316,7 +336,8 @@ class StaffGroup(StrictModel):
     served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
         alias="serves",
         description="Queues that the group serves, in order of preference. With `from_length`, the group "
-        "helps once the queue reaches that length and continues until it is empty.",
+        "helps once the queue reaches that length and continues until it is empty. With `from_wait`, the "
+        "group helps customers who have waited that long.",
         examples=[["vip_line", "counter_line"], ["advice_line", {"counter_line": {"from_length": 6}}]],
     )
     takes: Literal["by_preference", "longest_wait"] = Field(
@@ -338,6 +359,11 @@ class StaffGroup(StrictModel):
         "longer.",
         examples=[1.4],
     )
+    speeds_up: SpeedUp | None = Field(
+        None,
+        description="Shorter service times while the queue is long.",
+        examples=[{"from_length": 3, "time_factor": 0.8}],
+    )
     attentive: Share | None = Field(
         None,
         description="Probability that a service encounter is attentive rather than indifferent. By default, "
@@ -358,23 +384,28 @@ class StaffGroup(StrictModel):
         return tuple(queue for _, queue, _ in self.served_from())
 
     def from_length(self, queue: str) -> int:
-        """Return the queue length at which the group starts serving a queue, or 0 if it always serves it.
+        """Return the queue length at which the group starts serving a queue, or 0 if none is set.
 
         Once started, the group serves the queue until it is empty.
         """
-        return next((length for _, served, length in self.served_from() if served == queue), 0)
+        threshold = self.get_threshold(queue)
+        return 0 if threshold is None else threshold.from_length or 0
 
-    def served_from(self) -> Iterator[tuple[Loc, str, int]]:
-        """Yield each queue that the staff group serves, with the length at which it starts serving.
+    def get_threshold(self, queue: str) -> QueueThreshold | None:
+        """Return the length or wait from which the group helps with a queue, or None if it has neither."""
+        return next((threshold for _, served, threshold in self.served_from() if served == queue), None)
 
-        Each item is (location under ``serves``, queue, ``from_length`` or 0).
+    def served_from(self) -> Iterator[tuple[Loc, str, QueueThreshold | None]]:
+        """Yield each queue that the staff group serves, with the threshold at which it starts serving.
+
+        Each item is (location under ``serves``, queue, threshold or None).
         """
         for number, entry in enumerate(self.served):
             if isinstance(entry, str):
-                yield (number,), entry, 0
+                yield (number,), entry, None
             else:
                 for queue, rule in entry.items():
-                    yield (number, queue), queue, rule.from_length
+                    yield (number, queue), queue, rule
 
     def roster_on(
         self,

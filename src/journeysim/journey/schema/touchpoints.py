@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Annotated, Any, Literal, Self, TypeVar
 
-from pydantic import Field, PrivateAttr, model_validator
+from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.queue_rules import Callback, ExtraWait, ExtraWaitForm
 from journeysim.journey.yaml.scalars import (
     Boolean,
     Count,
@@ -23,6 +24,7 @@ from journeysim.journey.yaml.scalars import (
     Share,
     StrictModel,
     Text,
+    TimeOfDay,
     as_calendar_days,
     discriminate_by_shape,
     is_duration,
@@ -121,6 +123,51 @@ class Queue(StrictModel):
         "segments and needs are sampled from the shares.",
         examples=[{"touchpoint": "till", "count": 3}],
     )
+    extra_wait: ExtraWaitForm | None = Field(
+        None,
+        description="Fixed wait before a customer takes a place in this queue, even if a server is free. "
+        "Customers can abandon during the extra wait, and it counts against the service level.",
+        examples=["5 min", {"once_per_visit": "5 min"}],
+    )
+    calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
+        None,
+        description="Calling ratio: how many customers of each segment (or each need) are called in turn. A "
+        "segment with nobody waiting loses its turn. The name `other` covers all that are not listed.",
+        examples=[{"vip": 1, "regular": 3}],
+    )
+    no_show_time_min: Duration = Field(
+        0.0,
+        alias="no_show_time",
+        description="Time that a server loses by calling the ticket of a customer who has abandoned the "
+        "queue.",
+        examples=["2 min"],
+    )
+    last_ticket_min: TimeOfDay | None = Field(
+        None,
+        alias="last_ticket",
+        description="Time of day from which new customers are turned away from this queue. Customers with "
+        "an appointment are still admitted.",
+        examples=["16:30"],
+    )
+    tickets_per_day: PositiveCount | None = Field(
+        None,
+        description="Number of customers admitted to this queue per day, after which new customers are "
+        "turned away. Customers with an appointment need no ticket.",
+        examples=[120],
+    )
+    callback: Callback | None = Field(
+        None,
+        description="Offer of a callback (a virtual queue). Customers who accept keep their place and do not "
+        "abandon the queue. Only their time on hold counts as waiting.",
+        examples=[{"after": "1 min", "probability": 0.6}],
+    )
+
+    @property
+    def extra_waits_min(self) -> tuple[float, float]:
+        """The extra wait before this queue in minutes, as (every time, once per visit)."""
+        if isinstance(self.extra_wait, ExtraWait):
+            return self.extra_wait.every_time_min, self.extra_wait.once_per_visit_min
+        return self.extra_wait or 0.0, 0.0
 
     @property
     def patience(self) -> Distribution | None:
@@ -338,6 +385,13 @@ class RoutingRule(StrictModel):
         return (self.when is None or self.when.is_empty) and self.probability == 1
 
 
+def _require_one_line(text: str) -> str:
+    """Return a text without surrounding white space, and reject a text of several lines."""
+    if len(text.strip().splitlines()) > 1:
+        raise make_value_error("one line of text is required", "remove the line breaks")
+    return text.strip()
+
+
 class Touchpoint(StrictModel):
     """A step of the journey at which the customer interacts with the bank.
 
@@ -346,6 +400,12 @@ class Touchpoint(StrictModel):
 
     stage: Text = Field(
         description="Stage of the customer journey to which the touchpoint belongs.", examples=["Transact"]
+    )
+    action: Annotated[Text, Field(max_length=200), AfterValidator(_require_one_line)] = Field(
+        "",
+        description="What the customer does at this touchpoint, in one line. The text is only shown in "
+        "drawings and does not affect the simulation.",
+        examples=["Takes a ticket and waits to be called"],
     )
     lane: Literal["front", "back"] = Field(
         "front",
@@ -380,7 +440,10 @@ class Touchpoint(StrictModel):
         examples=["counter", {"call": 0.3, "leave": 0.7}],
     )
     if_rejected: Name = Field(
-        LEAVE, description="Destination of customers who find the queue full.", examples=["counter"]
+        LEAVE,
+        description="Destination of customers who are turned away, because the queue or its waiting area is "
+        "full or no more tickets are issued.",
+        examples=["counter"],
     )
     kano: Literal["must_be", "linear", "attractive"] = Field(
         "linear",
