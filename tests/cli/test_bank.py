@@ -147,7 +147,7 @@ def test_refit_uses_only_the_days_since_a_staff_change(cli):
     text = " ".join(fitted.stdout.split())
     assert text.startswith("bank, April 2027: 1 of 3 branches got worse: Ashton (fewer staff) Ashton: ")
     assert "1 employee fewer since 12 April (desk 2)." in text
-    assert "customers a day are served within 5 min; one more employee would add" in text
+    assert "more customers a day are served late (after 5 min) or not at all." in text
     assert "the branch was closed or an export is missing: Garton, no records since 1 April." in text
     assert "no customers come for" not in text
     assert f"{log.height:,} customers" in text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 from datetime import date, timedelta
+from types import SimpleNamespace
 
 import pytest
 
@@ -37,7 +38,10 @@ FIGURES = BranchFigures(4400, 4000, 20_000.0, 3300, 400, 1000, 950)
 
 
 def cost(kind: CauseKind, a_day: float = 60, **cause) -> CauseImpact:
-    return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, SERVICE_LEVEL_GAP)
+    recorded = replace(
+        SERVICE_LEVEL_GAP, share=0.8 - a_day / 200, z_score=a_day / 10, more_late_per_day=a_day
+    )
+    return CauseImpact(Cause(kind, date(2027, 4, 12), APRIL.last, **cause), a_day, 3, recorded)
 
 
 STAFF_LOSS = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
@@ -45,7 +49,7 @@ STAFF_LOSS = cost(CauseKind.PEOPLE, size=-1, servers=("u1153",))
 
 def branch(name: str, *costs: CauseImpact, came=DAILY_ARRIVALS) -> BranchMonth:
     told = Diagnosis(ServiceLevelGap(arrivals_per_day=200), costs, 71.0) if came is DAILY_ARRIVALS else None
-    return BranchMonth(name, None, came, FIGURES, replace(FIGURES, customers=4100), told)
+    return BranchMonth(name, None, came, FIGURES, replace(FIGURES, customers=4100), told, trust="what-ifs")
 
 
 def lines(folder, *branches: BranchMonth, **settings) -> str:
@@ -60,24 +64,76 @@ def test_branch_that_lost_staff_is_named_in_the_first_line(tmp_path):
     text = lines(tmp_path, branch("Elche", STAFF_LOSS), branch("León"))
     assert text.startswith(
         "Banco, April 2027: 1 of 2 branches got worse: Elche (fewer staff) Elche: 1 employee fewer since 12 "
-        "April. 60 fewer customers a day are served within 10 min; one more employee would add 71."
+        "April. 60 more customers a day are served late (after 10 min) or not at all. With one more "
+        "employee, about 71 more a day would be served in time."
     )
     with use_language("zh"):
         text = lines(tmp_path, branch("Elche", STAFF_LOSS))
-    assert (
-        "Elche：4月12日起少了 1 人。每天少 60 位客户在 10 分钟内得到受理；增加 1 人，每天可多 71 位。" in text
+    assert "Elche：4月12日起少了 1 人。每天多 60 位客户没能在 10 分钟内得到受理。增加 1 人" in text
+
+
+@pytest.mark.parametrize(
+    "doubt",
+    [
+        {"trust": "today"},
+        {"trust": "too-few-days"},
+        {"trust": None},
+        {"limitations": ("shared-servers",)},
+        {"verdict": SimpleNamespace(fits=lambda **_: False, sentence="The map is not reliable.")},
+    ],
+)
+def test_nothing_is_promised_from_an_unreliable_map(tmp_path, doubt):
+    text = lines(tmp_path, replace(branch("Elche", STAFF_LOSS), **doubt))
+    assert "60 more customers a day are served late" in text
+    assert "one more employee" not in text
+
+
+def test_nobody_is_named_if_the_whole_team_slowed_down(tmp_path):
+    team = cost(CauseKind.PACE, size=0.41, servers=("Ana", "Ben", "Cai"), is_whole_team=True)
+    text = lines(tmp_path, branch("Vigo", team), staff_names="yes")
+    assert "Vigo: the whole team of 3 taking about 41% longer per customer since 12 April." in text
+    assert "Ana" not in text
+    pair = cost(CauseKind.PACE, size=0.41, servers=("Ana", "Ben"))
+    assert "2 employees (Ana, Ben) taking" in lines(tmp_path, branch("Vigo", pair), staff_names="yes")
+
+
+def test_several_causes_are_listed_with_their_recorded_total_effect(tmp_path):
+    causes = (
+        replace(STAFF_LOSS, lost_per_day=45),
+        replace(cost(CauseKind.CUSTOMERS, size=0.2), lost_per_day=20),
     )
+    assert (
+        "Elche: 1 employee fewer since 12 April; 20% more customers since 12 April. 60 more customers a day"
+        in lines(tmp_path, branch("Elche", *causes))
+    )
+
+
+def test_table_is_sorted_by_and_marks_what_got_worse(tmp_path):
+    slipped = replace(branch("Dénia"), figures=replace(FIGURES, within_target=3200))
+    improved = branch("Alcala", cost(CauseKind.PEOPLE, -30, size=1))
+    worst = branch("Vigo", cost(CauseKind.PEOPLE, 90, size=-2))
+    branches = (improved, branch("Burgos"), slipped, branch("Elche", STAFF_LOSS), worst)
+    month = BankMonth(tmp_path, branches, month=APRIL, previous_month=MARCH)
+    table = build_month_summary(month).figures
+    assert [row[0] for row in table.rows] == ["all", "Vigo", "Elche", "Dénia", "Burgos", "Alcala"]
+    assert table.trends == ("", "worse", "worse", "", "", "better")
+    assert lines(tmp_path, *branches).endswith(
+        "95 (95) improved Maps fitted 5 branches, 45,000 customers, 1 March to 30 April 2027"
+    )
+    (tmp_path / "made").mkdir()
+    save_month_summary(month, lambda: build_month_summary(month))
+    assert write_month_page(tmp_path, tmp_path / "page.html").read_text().count("▼ got worse") == 2
 
 
 def test_staff_are_named_only_if_enabled(tmp_path):
     slow = cost(CauseKind.PACE, size=0.71, servers=("VIG30",), is_new=True)
     both = branch("Elche", STAFF_LOSS), branch("Vigo", slow)
     text = lines(tmp_path, *both)
-    assert "Vigo: a new employee taking 71% longer per customer since 12 April." in text
+    assert "Vigo: a new employee taking about 71% longer per customer since 12 April." in text
     assert not any(name in text for name in ("u1153", "VIG30"))
     text = lines(tmp_path, *both, staff_names="yes")
     assert "1 employee fewer since 12 April (u1153)." in text
-    assert "a new employee (VIG30) taking 71% longer" in text
+    assert "a new employee (VIG30) taking about 71% longer" in text
 
 
 def test_only_the_three_worst_branches_get_their_own_sentence(tmp_path):
@@ -92,15 +148,15 @@ def test_ended_causes_are_listed_last(tmp_path):
     leave = replace(cost(CauseKind.PEOPLE, 90, size=-1), is_over=True)
     text = lines(tmp_path, branch("Alcala", leave), branch("Elche", STAFF_LOSS))
     assert "Elche (fewer staff), Alcala (fewer staff)" in text
-    assert "1 employee fewer from 12 to 30 April. 90 fewer customers a day were served" in text
+    assert "1 employee fewer from 12 to 30 April. 90 more customers a day were served late" in text
     assert "but this has ended." in text
 
 
 def test_improved_branches_are_named_if_none_got_worse(tmp_path):
-    more = replace(cost(CauseKind.PEOPLE, -58, size=1), service_level=replace(SERVICE_LEVEL_GAP, z_score=-6))
+    more = cost(CauseKind.PEOPLE, -38, size=1)
     text = lines(tmp_path, branch("Elche"), branch("León", more))
     assert "none of the 2 branches got clearly worse; improved: León (more staff)" in text
-    assert "58 more customers a day are served within 10 min." in text
+    assert "38 fewer customers a day are served late (after 10 min) or not at all." in text
     assert "improved" not in lines(tmp_path, branch("Elche"))
 
 
@@ -118,14 +174,35 @@ def test_branches_with_missing_records_are_flagged(tmp_path):
 def test_branch_figures_include_the_previous_month(tmp_path):
     text = lines(tmp_path, branch("Elche"))
     assert "April 2027 (in brackets: March 2027)" in text
-    assert "Elche 4,400 (4,100) 5.0 (5.0) 75 (75) 9 (9) 95 (95)" in text
+    assert "Elche 75 (75) 9 (9) 5.0 (5.0) 4,400 (4,100) 95 (95)" in text
+
+
+@pytest.mark.slow
+def test_every_figure_is_visible_on_a_phone(tmp_path, browser):
+    api = pytest.importorskip("playwright.sync_api")
+    branches = (branch("Northampton Railway Station", STAFF_LOSS), branch("高新技术开发区支行"))
+    month = BankMonth(tmp_path, branches, month=APRIL, previous_month=MARCH)
+    (tmp_path / "made").mkdir()
+    save_month_summary(month, lambda: build_month_summary(month))
+    with api.sync_playwright() as driver:
+        page = driver.chromium.launch(executable_path=browser).new_page(
+            viewport={"width": 390, "height": 800}
+        )
+        for language in ("en", "zh"):
+            with use_language(language):
+                page.goto(write_month_page(tmp_path, tmp_path / f"{language}.html").as_uri())
+            edges = page.locator("td").evaluate_all(
+                "cells => cells.map(c => c.getBoundingClientRect().right)"
+            )
+            assert len(edges) == 15
+            assert max(edges) <= 390
 
 
 def test_first_month_reports_the_customer_count(tmp_path):
     first = replace(branch("Elche"), diagnosis=None, previous_figures=BranchFigures())
     text = lines(tmp_path, first)
     assert text.startswith("Banco, April 2027: 4,400 customers visited.")
-    assert "Elche 4,400 5.0 75 9 95" in text
+    assert "Elche 75 9 5.0 4,400 95" in text
 
 
 @pytest.mark.parametrize("language", ["en", "zh"])
@@ -137,16 +214,20 @@ def test_saved_summary_matches_the_printed_one(tmp_path, language):
         assert format_month(load_month_summary(tmp_path)) == format_month(build_month_summary(month))
 
 
-def test_summary_saved_by_an_earlier_version_still_loads(tmp_path):
-    """The file has the format that version 0.2.1 wrote."""
+@pytest.mark.parametrize("has_table", [False, True])
+def test_summary_saved_by_an_earlier_version_still_loads(tmp_path, has_table):
+    """The file has the format that version 0.2.1 wrote, or that of version 0.4.1 with a table."""
     (tmp_path / "made").mkdir()
     sections = [
         {"kind": "changed", "heading": "What changed", "texts": ["Ashton: since 2 April 3 people serve"]}
     ]
     told = {"bank": "b", "summary": "2 branches, 11,739 customers.", "effects": [], "sections": sections}
+    if has_table:
+        told["figures"] = {"title": "April", "head": ["", "customers"], "rows": [["Ashton", "4,211"]]}
     (tmp_path / "made" / "month.json").write_text(json.dumps({"en": told, "zh": told}))
     page = write_month_page(tmp_path, tmp_path / "page.html").read_text(encoding="utf-8")
     assert "2 branches, 11,739 customers." in page
+    assert ("4,211" in page) == has_table
     assert load_change_messages(tmp_path) == ("Ashton: since 2 April 3 people serve",)
     assert load_change_dates(tmp_path, date.max) == {}
 

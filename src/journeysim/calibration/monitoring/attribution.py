@@ -82,18 +82,35 @@ class Diagnosis:
         """The start dates of the ongoing changes that significantly affect a branch's service level."""
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
+    def find_further_impacts(self, main: CauseImpact) -> list[CauseImpact]:
+        """Return the other significant causes that add to the main cause of a change in service level."""
+        return [
+            impact
+            for impact in self.impacts
+            if impact is not main
+            and impact.is_significant
+            and impact.lost_per_day * main.lost_per_day > 0
+            and not (impact.is_over or main.is_over)
+        ]
+
     def find_main_impact(self, sign: int = 1) -> CauseImpact | None:
         """Return the cause that lowered the service level most, or None if no cause is clear.
 
-        If ``sign`` is -1, return the impact of the most beneficial cause instead.
+        If ``sign`` is -1, return the impact of the most beneficial cause instead. A cause does not count if
+        its effect was offset, so that the recorded number of late customers hardly changed.
         """
         significant = [
-            impact for impact in self.impacts if impact.is_significant and sign * impact.lost_per_day > 0
+            impact
+            for impact in self.impacts
+            if impact.is_significant
+            and min(sign * impact.lost_per_day, sign * impact.service_level.more_late_per_day)
+            > _MIN_IMPACT_PER_DAY / 2
         ]
         if significant:
             return max(significant, key=lambda impact: abs(impact.lost_per_day))
         overall = self.service_level
-        if sign * overall.z_score >= _UNEXPLAINED_Z_THRESHOLD and sign * overall.lost_per_day >= max(
+        change = min(sign * overall.lost_per_day, sign * overall.more_late_per_day)
+        if sign * overall.z_score >= _UNEXPLAINED_Z_THRESHOLD and change >= max(
             _MIN_IMPACT_PER_DAY, _MIN_IMPACT_SHARE * overall.arrivals_per_day
         ):
             return CauseImpact(
@@ -141,8 +158,11 @@ def diagnose_month(
     # Model one extra server as the removal of a cause in which one server was missing every day.
     full_days = {day: -1 for day in branch.dates if day.weekday() in branch.full_weekdays}
     missing = Cause(CauseKind.PEOPLE, month.first, last, pool=0, headcount_change=full_days)
-    gain = replay.count_within_target([missing], since, last) - replay.count_within_target((), since, last)
-    return Diagnosis(overall, tuple(impacts), float(gain.mean()))
+    late, still_late = (float(replay.count_late(of, since, last).mean()) for of in ((), [missing]))
+    # Apply the simulated reduction to the recorded number, so that the gain cannot exceed that number.
+    recorded = branch.compare_service_level(since, last)
+    gain = (1 - still_late / late) * recorded.arrivals_per_day * (1 - recorded.share) if late else 0.0
+    return Diagnosis(overall, tuple(impacts), gain)
 
 
 def _attribute_impacts(
@@ -154,10 +174,10 @@ def _attribute_impacts(
         for number in range(len(causes)):
             for removed_causes in combinations(others, number):
                 with_cause, without_cause = (
-                    replay.count_within_target(of, cause.since, cause.until)
+                    replay.count_late(of, cause.since, cause.until)
                     for of in (removed_causes, (*removed_causes, cause))
                 )
-                per_day += (without_cause - with_cause) / len(causes) / math.comb(len(others), number)
+                per_day += (with_cause - without_cause) / len(causes) / math.comb(len(others), number)
         size_error = cause.error / abs(cause.size) if cause.error else 0.0
         error = math.hypot(
             float(per_day.std(ddof=1)), float(per_day.mean()) * math.hypot(size_error, _MODEL_RELATIVE_ERROR)
@@ -216,8 +236,8 @@ class MonthReplay:
         self._arrivals = branch.arrivals[len(branch.dates) - len(self._dates) :]
         self._pools = [_PoolReplay(branch, pool, self._dates) for pool in pools]
 
-    def count_within_target(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
-        """Return how many customers per day are served within the target wait in each replication.
+    def count_late(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
+        """Return how many customers per day are not served within the target wait in each replication.
 
         The count is the mean over the days between two dates.
 
@@ -231,7 +251,7 @@ class MonthReplay:
             for number, pool in enumerate(self._pools)
         ]
         within_target, arrivals = np.sum(pool_totals, axis=0)[..., days].sum(axis=2)
-        return np.asarray(self._arrivals[days].mean() * within_target / arrivals)
+        return np.asarray(self._arrivals[days].mean() * (1 - within_target / arrivals))
 
 
 class _PoolReplay:
@@ -336,10 +356,8 @@ class _PoolReplay:
             if not cause.since <= day <= cause.until:
                 continue
             if cause.kind is CauseKind.PACE:
-                pace = math.exp(cause.pace_before)
-                shifts = [
-                    replace(shift, pace=pace) if shift.name in cause.servers else shift for shift in shifts
-                ]
+                earlier = {name: math.exp(pace) for name, pace in cause.pace_before.items()}
+                shifts = [replace(shift, pace=earlier.get(shift.name, shift.pace)) for shift in shifts]
             # The change in headcount is non-zero only for staffing causes.
             by = cause.headcount_change.get(day, 0)
             for turn in range(-by):

@@ -136,6 +136,12 @@ class BranchMonth:
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
     quality: tuple[QualityFinding, ...] = ()  # data quality rules that changed or dropped rows
 
+    @property
+    def supports_staffing_forecast(self) -> bool:
+        """Whether the branch's records have passed every test needed to predict the effect of more staff."""
+        has_failed = self.verdict is not None and self.verdict.fits(again=True) is False
+        return self.trust == "what-ifs" and not has_failed and "shared-servers" not in self.limitations
+
 
 def read_branch_records(
     path: Path, files: Sequence[Path], read_options: LogReadOptions, language: Language | None
@@ -260,6 +266,13 @@ class FlaggedBranch:
 
     branch: BranchMonth
     impact: CauseImpact
+    further: tuple[CauseImpact, ...] = ()  # other causes that add to the main one
+
+    @property
+    def more_late_per_day(self) -> float:
+        """The recorded rise in customers a day not served within the target wait, since all causes began."""
+        latest = max((self.impact, *self.further), key=lambda impact: impact.cause.since)
+        return latest.service_level.more_late_per_day
 
 
 @dataclass(frozen=True)
@@ -282,20 +295,21 @@ class BankMonth:
 
     @property
     def flagged_branches(self) -> list[FlaggedBranch]:
-        """The branches whose service got worse or, if there are none, those that improved.
+        """The branches whose service got worse or, if there are none, those that improved."""
+        return self.find_changed_branches(1) or self.find_changed_branches(-1)
+
+    def find_changed_branches(self, sign: int) -> list[FlaggedBranch]:
+        """Return the branches whose service got worse, or those that improved if ``sign`` is -1.
 
         Branches with ongoing causes come first, and then the order is by impact.
         """
-        for sign in (1, -1):
-            flagged = [
-                FlaggedBranch(branch, impact)
-                for branch in self.branches
-                if branch.diagnosis is not None
-                and (impact := branch.diagnosis.find_main_impact(sign)) is not None
-            ]
-            if flagged:
-                return sorted(flagged, key=lambda one: (one.impact.is_over, -abs(one.impact.lost_per_day)))
-        return []
+        flagged = [
+            FlaggedBranch(branch, impact, tuple(branch.diagnosis.find_further_impacts(impact)))
+            for branch in self.branches
+            if branch.diagnosis is not None
+            and (impact := branch.diagnosis.find_main_impact(sign)) is not None
+        ]
+        return sorted(flagged, key=lambda one: (one.impact.is_over, -abs(one.more_late_per_day)))
 
 
 def review_bank_month(
@@ -521,6 +535,8 @@ class SummaryTable:
     title: str
     head: tuple[str, ...]
     rows: tuple[tuple[str, ...], ...]
+    # for each row, "worse", "better" or "" if there is no clear change; missing in earlier versions
+    trends: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

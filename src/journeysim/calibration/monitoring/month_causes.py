@@ -13,6 +13,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.calibration.estimation.change_points import MIN_STABLE_DAYS, ChangePoint
+from journeysim.calibration.monitoring.service_pace import estimate_paces
 from journeysim.journey import merge_overlapping_sets
 from journeysim.units import BoolArray, FloatArray
 
@@ -49,6 +50,8 @@ class ServiceLevelGap:
     expected: float = 0.0  # service level expected from the baseline
     error: float = 0.0  # standard error of `lost_per_day`
     z_score: float = 0.0  # positive if the service level is worse than expected
+    # recorded rise in the daily number of customers not served within the target wait, on the same weekdays
+    more_late_per_day: float = 0.0
 
     @property
     def lost_per_day(self) -> float:
@@ -112,6 +115,9 @@ class BranchHistory:
         self.arrivals, self._service_level, self.log_expected, self._is_full_day = (
             days[name].to_numpy() for name in ("came", "in_time", "expected", "full")
         )
+        late = pl.col("came") * (1 - pl.col("in_time"))
+        late_before = pl.when(usual, before).then(late).mean().over(weekday)
+        self._more_late = days.select(late - late_before).to_series().to_numpy()
         usual &= pl.col("expected").is_not_null()
         self.in_baseline, self.in_month = (
             days.select(usual & side).to_series().to_numpy() for side in (before, ~before)
@@ -160,9 +166,9 @@ class BranchHistory:
         effective_days = arrivals.sum() ** 2 / (arrivals**2).sum()  # Kish's effective sample size
         error = self._residual_sd * math.sqrt(1 / effective_days + 1 / before)
         significance = t_to_z_score(-residual / error, before - 3) if error else 0.0
-        return ServiceLevelGap(
-            float(arrivals.mean()), share, share - residual, error * float(arrivals.mean()), significance
-        )
+        per_day = float(arrivals.mean())
+        more_late = float(self._more_late[days].mean())
+        return ServiceLevelGap(per_day, share, share - residual, error * per_day, significance, more_late)
 
 
 def t_to_z_score(t_value: float, dof: int) -> float:
@@ -184,20 +190,9 @@ _SKILL_SHARE_THRESHOLD = 0.05
 """Minimum share of a server's customers with a need for the server to count as serving that need."""
 _MIN_SERVED_ON_DUTY = 3
 """Minimum number of customers served in a day for a server to count as on duty."""
-_PRIOR_SERVICES = 10
-"""Prior weight, in services at the typical pace, that keeps small samples from looking fast or slow."""
-_MIN_EXPERIENCED_SERVICES = 100
-"""Minimum number of services before the month for a server not to count as new."""
-_MIN_PACE_SERVICES = 60
-"""Minimum number of services needed to estimate a server's pace."""
-_MIN_PACE_CHANGE = math.log(1.12)
-_PACE_Z_THRESHOLD = 5.0
-"""Minimum z-score of a change in a server's pace. It is high because many servers are tested."""
 _MIN_DEMAND_CHANGE = math.log(1.06)
 _DEMAND_Z_THRESHOLD, _PARTIAL_MONTH_Z_THRESHOLD = 3.2, 4.0
 """Minimum z-scores of a change in demand over the whole month, and of one that starts within the month."""
-_REPLACEMENT_WINDOW = timedelta(weeks=2)
-"""A new server counts as a replacement if they start within this time after another server left."""
 
 
 class CauseKind(Enum):
@@ -224,7 +219,9 @@ class Cause:
     is_new: bool = False  # whether those servers joined during the month
     pool: int | None = None  # index of the affected server pool; None for all pools
     headcount_change: Mapping[date, int] = field(default_factory=dict)  # extra staff by date
-    pace_before: float = 0.0  # log of the earlier relative service time
+    is_whole_team: bool = False  # whether the pace changed in the whole pool, so that nobody is singled out
+    # by server, the log of the earlier relative service time
+    pace_before: Mapping[str, float] = field(default_factory=dict)
     hours: ChangePoint | None = None  # the change in hours, for a cause of kind ``HOURS``
 
 
@@ -336,72 +333,29 @@ class ServerPool:
 def _build_server_pool(branch: BranchHistory, tickets: pl.DataFrame, pool: int) -> ServerPool:
     """Summarise the service speed and headcount of a group of staff who cover for each other.
 
-    Each server's pace is estimated, and changes in pace and headcount are detected.
-
-    If exactly one server has just left, a new server is compared with that predecessor.
-
     Parameters
     ----------
     tickets, pool : the tickets of one pool, and the pool's index.
     """
-    services = tickets.filter("served", pl.col("service") > 0, pl.col("server").is_not_null())
-    services = services.with_columns(work=pl.col("service").log())
-    before = pl.col("date") < branch.month.first
-    usual = services.filter(before).group_by("need").agg(usual=pl.col("work").mean(), n=pl.len())
-    services = services.join(usual.filter(pl.col("n") >= 20), on="need")
-    services = services.with_columns(pl.col("work") - pl.col("usual")).sort("date", maintain_order=True)
-    spread = float(services["work"].to_numpy().std(ddof=1)) if services.height > 1 else 0.0
-    by_server = services.filter(before).group_by("server").agg(pl.col("work").mean(), pl.len())
-    earlier = {name: (mean, n) for name, mean, n in by_server.iter_rows()}
-    last_seen = dict(services.group_by("server").agg(pl.col("date").max()).iter_rows())
-    current_pace: dict[str, float] = {}
-    causes = [*_detect_headcount_causes(branch, tickets, pool)]
-    for (name,), own in services.filter(~before).partition_by("server", as_dict=True).items():
-        work, dates = own["work"].to_numpy(), own["date"].to_list()
-        current_pace[name] = float(work.sum()) / (work.size + _PRIOR_SERVICES)
-        mean, n = earlier.get(name, (0.0, 0))
-        is_new = n < _MIN_EXPERIENCED_SERVICES
-        if is_new:
-            departed = [
-                pace
-                for other, pace in earlier.items()
-                if pace[1] >= _MIN_EXPERIENCED_SERVICES
-                and timedelta() < dates[0] - last_seen[other] < _REPLACEMENT_WINDOW
-            ]
-            mean, error = (
-                (departed[0][0], spread / math.sqrt(departed[0][1])) if len(departed) == 1 else (0.0, 0.08)
-            )
-        else:
-            error = spread / math.sqrt(n)
-        begins = [0] if is_new else [at for at in range(work.size) if at == 0 or dates[at] != dates[at - 1]]
-        parts = [(dates[at], work[at:] - mean) for at in begins if work.size - at >= _MIN_PACE_SERVICES]
-        if not parts:
-            continue
-        since, part = max(parts, key=lambda of_part: abs(of_part[1].sum()) / math.sqrt(of_part[1].size))
-        shift = float(part.mean())
-        sampling_error = math.hypot(spread / math.sqrt(part.size), 0.0 if is_new else error)
-        if abs(shift) > _MIN_PACE_CHANGE and abs(shift) > _PACE_Z_THRESHOLD * sampling_error:
-            current_pace[name] = mean + shift
-            causes.append(
-                Cause(
-                    CauseKind.PACE,
-                    since,
-                    branch.dates[-1],
-                    math.expm1(shift),
-                    math.hypot(sampling_error, error),
-                    abs(shift) / sampling_error,
-                    (name,),
-                    is_new,
-                    pool,
-                    pace_before=mean,
-                )
-            )
-    return ServerPool(
-        tickets,
-        current_pace,
-        {name: mean * n / (n + _PRIOR_SERVICES) for name, (mean, n) in earlier.items()},
-        tuple(causes),
+    paces = estimate_paces(tickets, branch.month.first)
+    pace_causes = (
+        Cause(
+            CauseKind.PACE,
+            change.since,
+            branch.dates[-1],
+            math.expm1(change.shift),
+            change.error,
+            change.z_score,
+            tuple(change.pace_before),
+            change.is_new,
+            pool,
+            is_whole_team=change.is_whole_team,
+            pace_before=change.pace_before,
+        )
+        for change in paces.changes
     )
+    causes = (*_detect_headcount_causes(branch, tickets, pool), *pace_causes)
+    return ServerPool(tickets, paces.now, paces.before, causes)
 
 
 def detect_demand_cause(branch: BranchHistory) -> Iterator[Cause]:

@@ -19,9 +19,11 @@ LATER = pl.col("date") >= SINCE
 
 
 @cache
-def generate_tickets(people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1) -> pl.DataFrame:
+def generate_tickets(
+    people: int = 3, per_hour: float = 24, days: int = 45, seed: int = 1, service_min: float = 6.0
+) -> pl.DataFrame:
     """Generate tickets with times in minutes, by default for March and April."""
-    log = tickets(days, per_hour, ((9, people),), seed=seed)
+    log = tickets(days, per_hour, ((9, people),), service_min=service_min, seed=seed)
     return to_minute_columns(log.with_columns(called=pl.coalesce("started", "left")))
 
 
@@ -121,6 +123,36 @@ def test_new_employee_is_compared_with_the_predecessor():
     (cause,) = [cost.cause for cost in result.impacts]
     assert (cause.kind, cause.servers, cause.is_new) == (CauseKind.PACE, ("new",), True)
     assert 0.4 < cause.size < 0.8
+
+
+@pytest.mark.parametrize("factor", [1.18, 1.4])
+def test_slowdown_of_the_whole_team_is_one_cause(factor):
+    """At 18%, chance would let only some of the three servers pass a test of their own."""
+    (impact,) = diagnosis(changed(generate_tickets(service_min=6 * factor))).impacts
+    assert (impact.cause.kind, impact.cause.is_whole_team) == (CauseKind.PACE, True)
+    assert len(impact.cause.servers) == 3
+    assert impact.cause.size == pytest.approx(factor - 1, abs=0.06)
+    assert impact.lost_per_day == pytest.approx(
+        true_daily_loss(generate_tickets(service_min=6 * factor)), rel=0.35
+    )
+
+
+@pytest.mark.parametrize("slower", [("desk 1",), ("desk 0", "desk 2")])
+def test_only_the_employees_who_slowed_down_are_named(slower):
+    factor = pl.when(pl.col("server").is_in(slower)).then(1.5).otherwise(1.0)
+    (impact,) = diagnosis(changed(generate_tickets().with_columns(pl.col("service") * factor))).impacts
+    assert (impact.cause.servers, impact.cause.is_whole_team) == (slower, False)
+
+
+def test_rise_in_late_customers_is_the_one_in_the_records():
+    log = changed(generate_tickets(per_hour=34))
+    impact = diagnosis(log).find_main_impact()
+    late = (~pl.col("served") | (pl.col("wait") > 10)).sum() / pl.col("date").n_unique()
+    before, after = (
+        log.filter(days).select(late).item()
+        for days in (pl.col("date") < APRIL.first, pl.col("date") >= impact.cause.since)
+    )
+    assert impact.service_level.more_late_per_day == pytest.approx(after - before, abs=2)
 
 
 def test_no_diagnosis_without_earlier_days():
