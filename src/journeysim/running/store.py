@@ -57,6 +57,7 @@ from journeysim.scenario import (
     RESULTS,
     Scenario,
     compute_run_id,
+    drop_display_keys,
     find_differences,
     format_folder_name,
     format_saved_scenario,
@@ -623,9 +624,20 @@ def _initialise_folder(folder: RunFolder, header: RunHeader, scenario: Scenario)
         folder.reopen()
     if not folder.result_path.exists():
         folder.write_scenario(scenario.resolved)
-    elif scenario.stop_rule is None:
+        return
+    if document is not None:
+        _update_labels(folder, document.data, scenario)
+    if scenario.stop_rule is None:
         # With a stop rule, the number of replications is known only at the end.
         extend_finished_run(folder, scenario)
+
+
+def _update_labels(folder: RunFolder, saved: Mapping[str, Any], scenario: Scenario) -> None:
+    """Save the scenario's display labels and words with a finished run, if they have changed."""
+    updated = {key: value for key, value in scenario.resolved.items() if key not in KEYS_EXCLUDED_FROM_ID}
+    updated |= {key: value for key, value in saved.items() if key in KEYS_EXCLUDED_FROM_ID}
+    if any(find_differences(dict(saved), updated)):
+        folder.write_scenario(updated)
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
@@ -655,7 +667,9 @@ def _find_scenario_differences(saved: Document, scenario: Scenario) -> list[tupl
     """Return (path, saved value, new value) for each scenario difference that can affect results."""
     return [
         (path, before, now)
-        for path, before, now in find_differences(dict(saved.data), dict(scenario.resolved))
+        for path, before, now in find_differences(
+            drop_display_keys(saved.data), drop_display_keys(scenario.resolved)
+        )
         if path.partition(".")[0] not in KEYS_EXCLUDED_FROM_ID
     ]
 

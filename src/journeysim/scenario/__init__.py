@@ -29,12 +29,14 @@ from journeysim.scenario.effects import (
     find_option_effect,
 )
 from journeysim.scenario.file_format import DEFAULT_FIRST_DAY, Patches, PatchPath
+from journeysim.scenario.markets import DEFAULT_RIVALS
 from journeysim.scenario.options import resolve_extends
 from journeysim.scenario.resolved import (
     CUSTOM_RULES_FILE,
     KEYS_EXCLUDED_FROM_ID,
     RESULTS,
     compute_run_id,
+    drop_display_keys,
     find_differences,
     format_folder_name,
     format_rules_source,
@@ -70,6 +72,7 @@ __all__ = [
     "CUSTOM_RULES_FILE",
     "DEFAULT_FIRST_DAY",
     "DEFAULT_OPTION_NAME",
+    "DEFAULT_RIVALS",
     "KEYS_EXCLUDED_FROM_ID",
     "RESULTS",
     "VARIANTS_IGNORED_WARNING",
@@ -88,6 +91,7 @@ __all__ = [
     "compute_run_id",
     "derive_fresh_seed",
     "describe_changes_for_all_banks",
+    "drop_display_keys",
     "find_differences",
     "find_option_effect",
     "format_folder_name",

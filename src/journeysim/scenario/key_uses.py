@@ -318,7 +318,7 @@ _OPEN_RIVAL = Requirement(
 _USES: tuple[tuple[tuple[Requirement, ...], str, str], ...] = (
     # The map.
     ((), "", "country days hours queues waiting_areas outcomes recorded"),
-    ((DESCRIPTIVE,), "", "journey description currency language"),
+    ((DESCRIPTIVE,), "", "journey description currency language words labels"),
     ((_OBSERVED,), "", "trust limitations rating measured arrivals.from_log.observed"),
     ((_CALIBRATION,), "", "assumed"),
     ((_ROSTER_RULE,), "", "rules staff.*.people.*.keys"),

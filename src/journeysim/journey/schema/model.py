@@ -45,6 +45,7 @@ from journeysim.journey.schema.queue_rules import WaitingArea
 from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift, WorkRules, to_day_keys
 from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, find_skippable_touchpoints
+from journeysim.journey.schema.wording import Labels, Words, build_wording
 from journeysim.journey.yaml.reader import Document, Loc
 from journeysim.journey.yaml.scalars import (
     MAX_KINDS,
@@ -345,6 +346,17 @@ class Journey(StrictModel):
         "differs from them, and which parameter could explain the difference.",
         examples=[{"counter": {"wait": "7 min"}}],
     )
+    words: dict[Language, Words] = Field(
+        {},
+        description="The map's own words for the place, its customers and its staff, by language. They "
+        "replace branch, bank, customer and teller in answers, reports, drawings and lessons.",
+        examples=[{"en": {"place": "clinic", "customer": "patient", "staff": "nurse"}}],
+    )
+    labels: dict[Language, Labels] = Field(
+        {},
+        description="Display labels for the map's names, by language.",
+        examples=[{"zh": {"names": {"counter": "柜台"}}}],
+    )
     _document: Document = PrivateAttr(default_factory=lambda: Document({}, ""))
     _warnings: tuple[Problem, ...] = PrivateAttr(())
     _has_other_hours: bool = PrivateAttr(False)
@@ -508,7 +520,7 @@ class Journey(StrictModel):
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Return the output language, with wording for either a phone line or a physical branch.
+        """Return the output language, with the journey map's own words and display labels.
 
         The default is the map's own language.
 
@@ -521,7 +533,10 @@ class Journey(StrictModel):
             is_informed = any("informed" in self.queues[line].conditions for line in self._staffed_queues)
             # Branches in China use numbered tickets.
             map_language.waiting_style = "ticket" if is_informed or self.language == "zh" else ""
-        return cast(Language, map_language)
+        code = cast(Language, str(map_language))
+        actions = {name: point.action for name, point in self.touchpoints.items()}
+        labels = self.labels.get(code, Labels()).list_by_text({self.name: self.description}, actions)
+        return cast(Language, map_language.with_wording(build_wording(self.words.get(code), labels, code)))
 
     @cached_property
     def _has_night_shifts(self) -> bool:
