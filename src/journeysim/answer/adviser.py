@@ -24,7 +24,7 @@ from journeysim.answer.metric_columns import add_full_stop, join_names
 from journeysim.answer.notes import TechnicalNote
 from journeysim.answer.results import OptionResult
 from journeysim.answer.uncertainty import NO_STAFF_PARAMETER, PayoffVerdict, get_parameter_guide
-from journeysim.language import _, gettext_noop, translate_plural
+from journeysim.language import _, capitalise, gettext_noop, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
 
@@ -385,7 +385,7 @@ class Adviser(OptionDescriber):
         ):
             clauses.append(self._describe_customer_change(option, with_range=False))
         return [
-            *(add_full_stop(clause[:1].upper() + clause[1:]) for clause in clauses),
+            *(add_full_stop(capitalise(clause)) for clause in clauses),
             *self.describe_word_of_mouth(option),
             *self.describe_trade_off(option),
             *self.describe_day_effect(option),

@@ -30,7 +30,7 @@ from journeysim.answer.remarks import format_days_phrase
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Exclusion
 from journeysim.answer.side_effects import SideEffectDescriber
-from journeysim.language import _, translate_lazy, translate_plural
+from journeysim.language import _, capitalise, translate_lazy, translate_plural
 from journeysim.scenario import find_option_effect
 
 _PRECEDENCE = {
@@ -225,7 +225,7 @@ class OptionDescriber(SideEffectDescriber):
         if day is None or not day.is_significant:
             return []
         clause = self._format_day_clause(option, day)
-        return [add_full_stop(clause[:1].upper() + clause[1:])]
+        return [add_full_stop(capitalise(clause))]
 
     def describe_trade_off(self, option: OptionResult) -> list[str]:
         """Return a sentence on what an option makes worse, if anything."""

@@ -41,7 +41,7 @@ from journeysim.market import (
     is_modified_preset,
     list_parameters,
 )
-from journeysim.scenario import Scenario
+from journeysim.scenario import DEFAULT_RIVALS, Scenario
 from journeysim.statistics import CONFIDENCE, MIN_IDENTICAL_REPLICATIONS
 from journeysim.units import FloatArray, format_duration
 
@@ -480,3 +480,13 @@ def _format_measured_value(measurement: TouchpointMeasurement, value: float) -> 
 def _format_mean_duration(minutes: float) -> str:
     """Format a mean duration to the nearest second below 1 min, and otherwise to 0.1 min."""
     return format_duration(round(60 * minutes) / 60 if minutes < 1 else round(minutes, 1))
+
+
+def has_assumed_rivals(scenario: Scenario) -> bool:
+    """Return whether a scenario's market has the default rivals because the user entered none."""
+    market, resolved = scenario.baseline_option.market, scenario.resolved
+    if market is None or "rivals" in resolved["market"]:
+        return False
+    if any(path.startswith("market.rivals") for path in resolved.get("set", ())):
+        return False
+    return {bank.name for bank in market.banks[1:]} >= DEFAULT_RIVALS.keys()

@@ -46,6 +46,7 @@ from journeysim.language import (
 
 if TYPE_CHECKING:
     from journeysim.journey import Journey
+    from journeysim.scenario import Scenario
 
 EXIT_OK = 0
 EXIT_INTERNAL_ERROR = 1
@@ -285,15 +286,19 @@ def format_resume_command(arguments: list[str]) -> str:
     return format_command(*arguments, *more)
 
 
-def choose_language(journey: Journey, lang: Language | None, *, as_json: bool = False) -> Language:
+def choose_language(subject: Journey | Scenario, lang: Language | None, *, as_json: bool = False) -> Language:
     """Choose the output language from ``--lang``, the map and the system locale, in that order.
 
-    The system locale is used only if stdout is a terminal. JSON output is always in English.
+    The system locale is used only if stdout is a terminal. JSON output is always in English, without
+    display labels.
     """
+    from journeysim.journey import Journey
+
     if as_json:
         return "en"
+    journey = subject if isinstance(subject, Journey) else subject.baseline_option.journey
     is_unspecified = lang is None and "language" not in journey.model_fields_set
-    return journey.spoken(detect_system_language() if is_unspecified and sys.stdout.isatty() else lang)
+    return subject.spoken(detect_system_language() if is_unspecified and sys.stdout.isatty() else lang)
 
 
 def guess_language(files: Iterable[str | Path], lang: str | None) -> Language:

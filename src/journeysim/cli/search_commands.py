@@ -114,7 +114,7 @@ def golden(
         return
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded, lang, as_json=json_)):
         if budget is not None:
             from journeysim.search import budget_document, spend
 
@@ -187,7 +187,7 @@ def select(
 
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, lang=lang)
-    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             metric = metric or usual_metric(loaded)
             lead = usual_lead(loaded, metric) if lead is None else lead
@@ -280,7 +280,7 @@ def sensitivity(
         finished = None if set_ or months is not None or seed is not None or is_earlier else run
     execution = make_execution(out, seed=seed, jobs=jobs, cluster=cluster, resume=resume)
     loaded = read_scenario(scenario, set_, seed, months=months, lang=lang)
-    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             result = search(
                 loaded,
@@ -449,7 +449,7 @@ def staff(
     if (week or absence or journey.people) and journey.arrivals.recorded is not None:
         # Plan for expected arrivals, because the recorded days are in the past.
         loaded = load_scenario(scenario, changes=set_ or (), seed=seed, on_recorded_days=False)
-    with use_language(choose_language(loaded.baseline_option.journey, lang, as_json=json_)):
+    with use_language(choose_language(loaded, lang, as_json=json_)):
         with show_search_progress(loaded, execution, lang) as execution:
             first = week.date() if week else None
             staffing = search(

@@ -182,7 +182,7 @@ def read_scenario(
         raise InputError.at(str(path), "a scenario about a single branch is required", "", hint)
     horizon = [] if months is None else [f"market.months={months}"]
     scenario = load_scenario(path, changes=(*(changes or ()), *horizon), replications=replications, seed=seed)
-    with use_language(choose_language(scenario.baseline_option.journey, lang)):
+    with use_language(choose_language(scenario, lang)):
         if is_shipped(path):
             copy = format_command("new", "--example", path, _("my-{name}").format(name=path.stem))
             note = lazy_format("{} is a built-in example; to make an editable copy, run: {}", path, copy)
@@ -244,6 +244,6 @@ def show_search_progress(
     ------
     A copy of ``execution`` that reports its progress to the terminal.
     """
-    language = choose_language(scenario.baseline_option.journey, lang)
+    language = choose_language(scenario, lang)
     with show_stages(scenario.name, language=language) as watchers:
         yield replace(execution, watchers=watchers)

@@ -15,6 +15,7 @@ from journeysim.journey import (
     Boolean,
     Count,
     DateText,
+    Labels,
     MapOrFile,
     Number,
     Positive,
@@ -28,7 +29,7 @@ from journeysim.journey import (
     parse_duration,
     union_tag,
 )
-from journeysim.language import lazy_format
+from journeysim.language import Language, lazy_format
 from journeysim.market import (
     HYPERCUBE_SIZE,
     PRESETS,
@@ -330,4 +331,9 @@ class ScenarioFile(StrictModel):
         description="Alternative models, networks or other assumptions, by name. `run` simulates all "
         "options under each variant and reports whether the best option changes.",
         examples=[{"Cascade": {}, "Threshold": {"set": {"market.word_of_mouth.model": "threshold"}}}],
+    )
+    labels: dict[Language, Labels] = Field(
+        {},
+        description="Display labels by language, in addition to those of the journey map.",
+        examples=[{"zh": {"names": {"Today": "现状"}}}],
     )
