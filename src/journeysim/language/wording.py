@@ -42,7 +42,7 @@ _PLURAL_ENDINGS = (
     (r"(?<=[^aeiouA-Z])y", "ies"),
     (r"(s|x|z|ch|sh)", r"\1es"),
 )
-_VOWEL_SOUND = re.compile(r"[AEFHILMNORSX](?![a-z])|(?i:(?!uni|u[rst][aeiou]|eu|one\b)[aeiou]|hour)")
+_VOWEL_SOUND = re.compile(r"[AEFHILMNORSX](?![a-z])|(?i:(?!uni|u[rst][aeiou]|eu|one\b)[aeiou]|hour|heir)")
 """The start of a word that takes "an", including abbreviations such as "MRI" that are spelt out."""
 
 _CODE = r"\{[^{}]*\}|`[^`]*`|(?<![\w-])--[a-z-]+|[\w-]+(?:[./=][\w{]+)+|\w+(?:-\w+)*-(?:branch|teller)\b"
@@ -70,7 +70,7 @@ _CHINESE_REPLACEMENTS = {
 }  # fmt: skip
 """For each role, the banking terms of the Chinese messages and their replacements."""
 _CHINESE_TERMS = re.compile(
-    r"`[^`]*`|[a-z_]+\.\w+\.[a-z_]+|\w+=|其他行|"
+    r"\{[^{}]*\}|`[^`]*`|[a-z_]+\.\w+\.[a-z_]+|\w+=|其他行|"
     + "|".join(term for terms in _CHINESE_REPLACEMENTS.values() for term in terms)
 )
 

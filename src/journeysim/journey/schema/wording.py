@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import copy
 import re
-from collections.abc import Mapping
-from typing import Annotated
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Annotated, Any
 
 from pydantic import AfterValidator, Field, Strict
 
+from journeysim.errors import Problem, find_closest_name
+from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested
 from journeysim.journey.yaml.scalars import (
     Name,
     StrictModel,
@@ -16,7 +20,7 @@ from journeysim.journey.yaml.scalars import (
     make_value_error,
     union_tag,
 )
-from journeysim.language import Noun, Wording
+from journeysim.language import Noun, Wording, gettext_noop, lazy_format
 
 _WORD = re.compile(r"[^\W_](?:[^\W_]|[ '&.\u2019-]){0,39}")
 
@@ -38,7 +42,7 @@ def _check_label(label: str) -> str:
 _Word = Annotated[str, Strict(), AfterValidator(_check_word)]
 WordForms = Annotated[
     Annotated[_Word, union_tag("text")]
-    | Annotated[tuple[_Word, ...], Field(min_length=2, max_length=2), union_tag("list")],
+    | Annotated[list[_Word], Field(min_length=2, max_length=2), union_tag("list")],
     discriminate_by_shape(
         "a noun is required, or a list of its singular and plural",
         "for example patient, or [child, children]",
@@ -67,6 +71,9 @@ class Words(StrictModel):
 class Labels(StrictModel):
     """Display labels in one language. Commands, data files and `--json` keep the original names."""
 
+    description: Label | None = Field(
+        None, description="The text shown for the description of the file.", examples=["一家市区网点。"]
+    )
     names: dict[Name, Label] = Field(
         {},
         description="The label for each name: the title, options, touchpoints, stages, channels, queues, "
@@ -75,8 +82,8 @@ class Labels(StrictModel):
     )
     descriptions: dict[Name, Label] = Field(
         {},
-        description="The text shown for a description, by the title or the name of the option or variant.",
-        examples=[{"City branch": "一家城市网点。"}],
+        description="The text shown for a what-if option's description, by option.",
+        examples=[{"Fifth teller": "全天多排一位柜员。"}],
     )
     actions: dict[Name, Label] = Field(
         {},
@@ -96,12 +103,114 @@ class Labels(StrictModel):
         return texts | self.names
 
 
+Originals = Mapping[str, Mapping[str, str]]
+"""The texts that can have labels, by section of `Labels` and by name."""
+
+_NAMED_SECTIONS = ("segments", "needs", "staff", "queues", "waiting_areas", "touchpoints", "outcomes", "days")
+
+
+def _get_entries(data: Any, key: str) -> dict[str, Any]:
+    """Return the mapping under a key of unvalidated YAML data, or an empty one."""
+    entries = get_nested(data, (key,))
+    return entries if isinstance(entries, dict) else {}
+
+
+def collect_map_texts(data: Any) -> Originals:
+    """Return the names and actions that can have labels in a journey map's YAML data."""
+    points, title = _get_entries(data, "touchpoints"), get_nested(data, ("journey",))
+    names = [
+        title,
+        *(name for section in _NAMED_SECTIONS for name in _get_entries(data, section)),
+        *(get_nested(point, (key,)) for point in points.values() for key in ("stage", "channel")),
+        *(
+            name
+            for group in _get_entries(data, "staff").values()
+            for name in (*_get_entries(group, "shifts"), *_get_entries(group, "people"))
+        ),
+    ]
+    actions = {name: get_nested(point, ("action",)) for name, point in points.items()}
+    return {
+        "names": {name: name for name in names if isinstance(name, str)},
+        "descriptions": {},
+        "actions": {name: action for name, action in actions.items() if action},
+    }
+
+
+def match_labels(labels: Labels | None, originals: Originals, description: str) -> dict[str, str]:
+    """Return the display labels by the text that each one replaces, given the file's own description."""
+    if labels is None:
+        return {}
+    texts = {
+        originals[section][name]: label
+        for section in ("descriptions", "actions")
+        for name, label in getattr(labels, section).items()
+        if name in originals[section]
+    }
+    return texts | ({description: labels.description} if labels.description else {}) | labels.names
+
+
+def _iter_labels(data: Any) -> Iterator[tuple[str, str, str]]:
+    """Yield (language, section, name) for each display label in unvalidated YAML data."""
+    for language, sections in _get_entries(data, "labels").items():
+        for section in _UNUSED_LABEL_PROBLEMS:
+            yield from ((language, section, name) for name in _get_entries(sections, section))
+
+
+_UNUSED_LABEL_PROBLEMS = {
+    "names": gettext_noop("this label is never shown, because nothing has this name"),
+    "descriptions": gettext_noop(
+        "this label is never shown, because no option with this name has a description"
+    ),
+    "actions": gettext_noop("this label is never shown, because no touchpoint with this name has an action"),
+}
+
+
+def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[Problem]:
+    """Yield a warning for each display label that refers to a name that does not exist.
+
+    Labels that are inherited from another file are not checked.
+    """
+    for language, section, name in _iter_labels(document.data):
+        loc, known = ("labels", language, section, name), originals[section]
+        place = document.where_key(loc)
+        if name not in known and place.file == document.where(("labels",)).file:
+            unlabelled = known.keys() - get_nested(document.data, loc[:-1]).keys()
+            close = find_closest_name(name, [each for each in known if each in unlabelled])
+            hint = (
+                lazy_format("use the name as it is written elsewhere in the file, or remove the label")
+                if close is None
+                else lazy_format("did you mean {}?", close)
+            )
+            problem = _UNUSED_LABEL_PROBLEMS[section]
+            yield Problem(place.file, place.line, place.column, format_loc(loc), problem, "", hint)
+
+
+def drop_outdated_labels(before: Document, after: Document) -> Document:
+    """Remove from a changed journey map the labels of any names and texts that the changes replaced."""
+    if not _get_entries(after.data, "labels"):
+        return after
+    old, new = collect_map_texts(before.data), collect_map_texts(after.data)
+    outdated: list[Loc] = [
+        ("labels", language, section, name)
+        for language, section, name in _iter_labels(after.data)
+        if name in old[section] and old[section][name] != new[section].get(name)
+    ]
+    if before.data.get("description") != after.data.get("description"):
+        outdated += [("labels", language, "description") for language in after.data["labels"]]
+    data = {**after.data, "labels": copy.deepcopy(after.data["labels"])} if outdated else after.data
+    for loc in outdated:
+        label = get_nested(data, loc)
+        if label is not None and label == get_nested(before.data, loc):  # keep a label that was just set
+            del get_nested(data, loc[:-1])[loc[-1]]
+    return replace(after, data=data)
+
+
 _DEFAULT_STAFF = {"en": "employee", "zh": "员工"}
 
 
 def build_wording(words: Words | None, labels: Mapping[str, str], language: str) -> Wording:
     """Combine a journey map's words and labels in one language, filling in the default words."""
-    written = {} if words is None else words.model_dump(exclude_none=True)
+    written = {} if words is None else {role: forms for role, forms in words if forms}
     if "place" in written:
         written = {"organisation": written["place"], "staff": _DEFAULT_STAFF[language], **written}
     nouns = {
