@@ -107,7 +107,7 @@ class ReplicationProgressBar:
         left = format_time_left(self._estimator.estimate_seconds(done, total, self._now()))
         if self._shown or self._now() - self._start_time >= BAR_DELAY_SECONDS:
             self._shown = True
-            self._screen.show(done, total, f"{done}/{total} replications{left}")
+            self._screen.show(done, total, f"{done}/{total} simulations{left}")
 
     def close(self) -> None:
         """Remove the progress bar if it was shown."""

@@ -120,7 +120,7 @@ def test_bar_appears_only_for_slow_runs():
     bar.update(0, 10)
     assert screen.shown == []
     bar.update(5, 10)
-    assert screen.shown == ["5/10 replications, about 1 s left"]
+    assert screen.shown == ["5/10 simulations, about 1 s left"]
     bar.close()
     assert screen.shown[-1] == ""
     quick = Screen()

@@ -39,6 +39,7 @@ from journeysim.journey.schema.touchpoints import (
     RuleCondition,
     Touchpoint,
 )
+from journeysim.journey.schema.wording import collect_map_texts, warn_of_unused_labels
 from journeysim.journey.yaml.reader import Document, Loc, get_nested
 from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -94,6 +95,7 @@ def check_journey(
         check_working_days(checker)
     if is_valid and not checker.errors:
         warn_of_uncounted_outcomes(checker)
+        checker.warnings += warn_of_unused_labels(document, collect_map_texts(document.data))
         if journey.empties_at_midnight:
             checker.warn(
                 ("hours",),

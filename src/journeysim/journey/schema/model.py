@@ -45,7 +45,7 @@ from journeysim.journey.schema.queue_rules import WaitingArea
 from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
 from journeysim.journey.schema.shift_work import Employee, Shift, WorkRules, to_day_keys
 from journeysim.journey.schema.touchpoints import CaseOutcome, Queue, Touchpoint, find_skippable_touchpoints
-from journeysim.journey.schema.wording import Labels, Words, build_wording
+from journeysim.journey.schema.wording import Labels, Words, build_wording, collect_map_texts, match_labels
 from journeysim.journey.yaml.reader import Document, Loc
 from journeysim.journey.yaml.scalars import (
     MAX_KINDS,
@@ -534,8 +534,7 @@ class Journey(StrictModel):
             # Branches in China use numbered tickets.
             map_language.waiting_style = "ticket" if is_informed or self.language == "zh" else ""
         code = cast(Language, str(map_language))
-        actions = {name: point.action for name, point in self.touchpoints.items()}
-        labels = self.labels.get(code, Labels()).list_by_text({self.name: self.description}, actions)
+        labels = match_labels(self.labels.get(code), collect_map_texts(self.document.data), self.description)
         return cast(Language, map_language.with_wording(build_wording(self.words.get(code), labels, code)))
 
     @cached_property

@@ -27,6 +27,7 @@ from journeysim.errors import InputError, Problem, preview_value, suggest_name
 from journeysim.journey.calendar.days import find_overriding_keys
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import get_entry_type, get_model_fields, iter_model_types
+from journeysim.journey.schema.wording import drop_outdated_labels
 from journeysim.journey.yaml.reader import (
     MAX_DEPTH,
     Document,
@@ -170,12 +171,8 @@ def apply_patches(document: Document, patches: Iterable[Patch], model: type[Base
         patcher.apply(patch)
     if patcher.problems:
         raise InputError(patcher.problems)
-    return replace(
-        document,
-        data=patcher.data,
-        marks=patcher.marks,
-        refused=frozenset(patcher.refused),
-    )
+    patched = replace(document, data=patcher.data, marks=patcher.marks, refused=frozenset(patcher.refused))
+    return drop_outdated_labels(document, patched) if model is Journey else patched
 
 
 class _PathError(Exception):
