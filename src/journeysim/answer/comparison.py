@@ -15,7 +15,7 @@ from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, 
 from journeysim.answer.results import Comparison, MetricKey, OptionResult, group_values_by_metric
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
-from journeysim.language import _, gettext_noop
+from journeysim.language import _, gettext_noop, translate_name
 from journeysim.market import CALIBRATED_PRESET_LABEL
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
 from journeysim.scenario import Option, find_option_effect
@@ -466,8 +466,8 @@ class OptionComparer:
         return _(_PRESET_LABELS[behaviour]) if behaviour in _PRESET_LABELS else behaviour
 
     def format_key(self, key: str) -> str:
-        """Format a key of the map for display, with spaces instead of underscores."""
-        return key.replace("_", " ")
+        """Format a key of the map for display: its label, or the key with spaces for underscores."""
+        return translate_name(key.replace("_", " "))
 
 
 def format_signed(value: float, decimals: int = 0) -> str:

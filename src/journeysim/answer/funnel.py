@@ -12,7 +12,7 @@ from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.results import OptionResult
 from journeysim.answer.tables import DataTable
 from journeysim.branch import format_exit_name, format_unserved_cause
-from journeysim.language import _, gettext_noop
+from journeysim.language import _, gettext_noop, translate_name
 
 FunnelRowKind = Literal["reached", "success", "loss", "unnamed"]
 
@@ -67,7 +67,8 @@ def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Fun
     shown = [option for option in options if _CASES in option.metrics and option.metrics[_CASES].mean > 0]
     groups = (shown[first : first + _OPTIONS_PER_TABLE] for first in range(0, len(shown), _OPTIONS_PER_TABLE))
     return [
-        Funnel(tuple(option.name for option in group), tuple(_build_rows(run, group))) for group in groups
+        Funnel(tuple(translate_name(option.name) for option in group), tuple(_build_rows(run, group)))
+        for group in groups
     ]
 
 
@@ -105,7 +106,7 @@ def _build_rows(run: ComparedRun, options: Sequence[OptionResult]) -> Iterator[F
     steps = dict.fromkeys(name for each in reached for name in each if not name.startswith(branch_prefixes))
     causes = list(_list_exit_causes(run))
     for step in steps:
-        parts: list[tuple[str, FunnelRowKind, str]] = [(step, "reached", step)]
+        parts: list[tuple[str, FunnelRowKind, str]] = [(translate_name(step), "reached", step)]
         parts += [(label, kind, format_exit_name(step, cause)) for cause, label, kind in causes]
         for label, kind, name in parts:
             estimates = reached if kind == "reached" else ended

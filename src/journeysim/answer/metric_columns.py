@@ -11,8 +11,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from journeysim.answer.results import Comparison, ContrastResult, Estimates, OptionResult
-from journeysim.language import _, get_language, gettext_noop
+from journeysim.language import _, get_language, gettext_noop, translate_name
 from journeysim.metric_table import METRICS
+from journeysim.scenario import DEFAULT_RIVALS
 from journeysim.statistics import SIGNIFICANCE_LEVEL, Difference, Estimate, to_interval_tuple
 
 MISSING_CELL = "-"
@@ -357,7 +358,8 @@ def add_full_stop(clause: str) -> str:
 
 
 def join_names(names: Sequence[str], conjunction: str = "and") -> str:
-    """Join names with commas, and with a conjunction such as "and" before the last name."""
+    """Join the display labels of names with commas, and with a conjunction before the last one."""
+    names = list(map(translate_name, names))
     comma, gap = ("、", "") if get_language() == "zh" else (", ", " ")
     return f"{gap}{conjunction}{gap}".join([comma.join(names[:-1]), names[-1]] if len(names) > 1 else names)
 
@@ -375,6 +377,9 @@ PART_NAMES = (
 def format_part_name(name: str) -> str:
     """Return the display name of a loyalty tier, churn reason or bank."""
     words = "dormant" if name == "freezing" else name.replace("_", " ")
+    # A channel called "branch" must not lend its label to the churn reason of the same name.
+    if (label := translate_name(name)) != name and (name in DEFAULT_RIVALS or words not in PART_NAMES):
+        return label
     return _(words) if words in PART_NAMES else name
 
 
@@ -447,7 +452,7 @@ def format_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
 def format_name_preview(names: Sequence[str]) -> str:
     """Join the first three names, and add a count of any remaining names."""
     if (more := len(names) - 3) > 0:
-        return _("{names} and {n} more").format(names=_(", ").join(names[:3]), n=more)
+        return _("{names} and {n} more").format(names=_(", ").join(map(translate_name, names[:3])), n=more)
     return join_names(names, _("and"))
 
 

@@ -29,7 +29,7 @@ from journeysim.language import (
     get_language,
     gettext_noop,
     lazy_format,
-    translate_lazy,
+    render_message,
     translate_plural,
 )
 from journeysim.market import (
@@ -304,7 +304,8 @@ SET_BY_SCENARIO = (
 
 def format_source(source: str) -> str:
     """Translate a parameter's source note. Comments from a user's own files are returned unchanged."""
-    return translate_lazy(lazy_format(source))
+    # The sources are about banks, so a map's own words would misquote them.
+    return render_message(str(get_language()), lazy_format(source))
 
 
 _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"

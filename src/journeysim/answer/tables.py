@@ -35,11 +35,17 @@ from journeysim.answer.metric_columns import (
     list_visited_parts,
     prioritise_difference_columns,
 )
-from journeysim.answer.remarks import SIGNIFICANCE_NOTE, UNADJUSTED_NOTE, describe_option_costs
+from journeysim.answer.remarks import (
+    SIGNIFICANCE_NOTE,
+    UNADJUSTED_NOTE,
+    describe_option_costs,
+    has_assumed_rivals,
+)
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
 from journeysim.journey import format_day_key
-from journeysim.language import _, get_language, gettext_noop, translate_plural
+from journeysim.language import _, get_language, gettext_noop, translate_name, translate_plural
+from journeysim.scenario import DEFAULT_RIVALS
 from journeysim.statistics import CONFIDENCE, Estimate
 from journeysim.units import WEEKDAYS
 
@@ -92,7 +98,7 @@ def assemble_table(
     """
     columns = sorted(cells, key=order.index)
     head = (first_heading, *(column.heading_in() for column in columns))
-    rows = tuple(zip(names, *(cells[column] for column in columns), strict=True))
+    rows = tuple(zip(map(translate_name, names), *(cells[column] for column in columns), strict=True))
     return DataTable(
         caption, head, rows, tuple(notes), importance=tuple(1 + columns.index(column) for column in cells)
     )
@@ -198,13 +204,13 @@ def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> 
     }
     notes = [f"{_SIGNIFICANCE_MARK} {_(UNADJUSTED_NOTE)}{_('.')}"]
     for result in run.contrasted:
-        of, less = result.contrast.of, result.contrast.less
-        notes.append(f"{result.contrast.name}: ({of[0]} - {of[1]}) - ({less[0]} - {less[1]}).")
+        names = (result.contrast.name, *result.contrast.of, *result.contrast.less)
+        notes.append("{}: ({} - {}) - ({} - {}).".format(*map(translate_name, names)))
     caption = _("Differences of differences ± half-width of the {confidence} confidence interval").format(
         confidence=f"{CONFIDENCE:.0%}"
     )
-    names = [result.contrast.name for result in run.contrasted]
-    return assemble_table(caption, _("contrast"), names, cells, order, notes)
+    contrasts = [result.contrast.name for result in run.contrasted]
+    return assemble_table(caption, _("contrast"), contrasts, cells, order, notes)
 
 
 def build_observed_table(run: ComparedRun) -> DataTable:
@@ -241,7 +247,7 @@ def build_observed_table(run: ComparedRun) -> DataTable:
         else ()
     )
     caption = _("Observed and simulated, {option}").format(option=run.scenario.baseline)
-    rows = ((_("all") if name == "all" else name for name in names), *cells)
+    rows = ((_("all") if name == "all" else translate_name(name) for name in names), *cells)
     return DataTable(caption, tuple(head), tuple(zip(*rows, strict=True)), notes)
 
 
@@ -384,7 +390,7 @@ def _build_market_tables(run: ComparedRun, months: int) -> list[DataTable]:
         _build_word_of_mouth_table(
             run.options, _("Complaints and word of mouth over {months}").format(months=horizon)
         ),
-        _build_bank_table(run, _("Banks over {months}").format(months=horizon)),
+        _build_bank_table(run, horizon),
     ]
     money, caption = build_money_columns(run.options, run.scenario.baseline_option.journey.currency)
     if money:
@@ -430,7 +436,7 @@ def _build_churn_reason_table(options: Sequence[OptionResult], caption: str) -> 
     rows = []
     for place, (option, estimates) in enumerate(lost.items()):
         total = sum(estimate.mean for estimate in estimates)
-        rows.append((option, *(cells[place] for cells in by_reason)))
+        rows.append((translate_name(option), *(cells[place] for cells in by_reason)))
         shares = (f"{estimate.mean / total:.0%}" if total else "-" for estimate in estimates)
         rows.append((f"  {_('of all lost')}", *shares))
     return DataTable(caption, (_("option"), *(_format_part_heading(name) for name in names)), tuple(rows))
@@ -452,16 +458,27 @@ def _build_word_of_mouth_table(options: Sequence[OptionResult], caption: str) ->
     return build_estimates_table(caption, option, rows, (*columns, *_WORD_OF_MOUTH_COLUMNS))
 
 
-def _build_bank_table(run: ComparedRun, caption: str) -> DataTable:
+def _build_bank_table(run: ComparedRun, horizon: str) -> DataTable:
+    """Build the table of market shares. Rivals that the user did not enter appear only in a note."""
     people = sum(metrics["customers_end"].mean for metrics in run.baseline.by("bank").values())
     columns = (
         MetricColumn("customers_end", gettext_noop("share at\nthe end %"), 100 / people if people else 1.0),
         MetricColumn("gained", gettext_noop("gained")),
         MetricColumn("lost", "lost"),
     )
-    return _build_breakdown_table(
-        run, caption, "bank", _collect_part_estimates(run, "bank", "customers_end"), columns
+    banks = _collect_part_estimates(run, "bank", "customers_end")
+    if not has_assumed_rivals(run.scenario):
+        caption = _("Banks over {months}").format(months=horizon)
+        return _build_breakdown_table(run, caption, "bank", banks, columns)
+    entered = {name: by_option for name, by_option in banks.items() if name not in DEFAULT_RIVALS}
+    note = _(
+        "No rivals were entered, so the simulation assumes two rivals with {share} of the market, whose "
+        "service is as good as ours today. To enter the real rivals, use market.rivals."
+    ).format(share=f"{sum(rival['share'] for rival in DEFAULT_RIVALS.values()):.0%}")
+    table = _build_breakdown_table(
+        run, _("Market share over {months}").format(months=horizon), "bank", entered, columns
     )
+    return replace(table, notes=(note,))
 
 
 def _build_monthly_tables(run: ComparedRun, months: int) -> list[DataTable]:

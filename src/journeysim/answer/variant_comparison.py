@@ -32,7 +32,7 @@ from journeysim.answer.variant_verdict import VariantChoice, VariantVerdict, fin
 from journeysim.errors import suggest_name
 from journeysim.files import format_json
 from journeysim.journey import Journey
-from journeysim.language import _, use_language
+from journeysim.language import _, translate_name, use_language, without_labels
 from journeysim.running import (
     Execution,
     Progress,
@@ -100,12 +100,17 @@ class VariantComparison:
         return f"VariantComparison({self.name!r}: {self.answer})"
 
     @property
+    def scenario(self) -> Scenario:
+        """The scenario of the first model variant, which supplies the display labels."""
+        return next(iter(self.runs.values())).scenario
+
+    @property
     def journey(self) -> Journey:
         """The baseline journey map of the first model variant.
 
         This map sets the language and the currency.
         """
-        return next(iter(self.runs.values())).scenario.baseline_option.journey
+        return self.scenario.baseline_option.journey
 
     @property
     def best(self) -> dict[str, str | None]:
@@ -127,7 +132,7 @@ class VariantComparison:
 
         The sentence is in the map's language.
         """
-        with use_language(self.journey.spoken()):
+        with use_language(without_labels(self.journey.spoken())):
             return self.write_answer()
 
     @property
@@ -177,7 +182,7 @@ class VariantComparison:
         """The document that ``--json`` prints, as plain data."""
         return {
             "scenario": self.name,
-            "seed": next(iter(self.runs.values())).scenario.seed,
+            "seed": self.scenario.seed,
             "run": None if self.folder is None else str(self.folder),
             "comparison": {
                 "verdict": self.verdict,
@@ -222,14 +227,14 @@ class VariantComparison:
         columns = self._find_columns()
         rows: list[tuple[str, ...]] = []
         for variant, run in self.runs.items():
-            rows.append((variant, *[""] * len(columns), ""))
+            rows.append((translate_name(variant), *[""] * len(columns), ""))
             compared = run.on_equal_terms
             for option in sorted(compared.options, key=lambda each: each is not compared.baseline):
                 cells = [
                     _format_cell(option, each, is_baseline=option is compared.baseline) for each in columns
                 ]
                 mark = _("recommended") if self.best[variant] == option.name else ""
-                rows.append((f"  {option.name}", *cells, mark))
+                rows.append((f"  {translate_name(option.name)}", *cells, mark))
         head = (_("variant and option"), *(each.heading_in() for each in columns), "")
         if all(len(run.options) == 1 for run in self.runs.values()):
             return DataTable("", head, tuple(rows))
@@ -241,7 +246,7 @@ class VariantComparison:
 
     @property
     def _has_market(self) -> bool:
-        return next(iter(self.runs.values())).scenario.baseline_option.market is not None
+        return self.scenario.baseline_option.market is not None
 
     @cached_property
     def _choices(self) -> dict[str, VariantChoice]:

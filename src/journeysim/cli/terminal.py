@@ -27,10 +27,14 @@ from journeysim.journey import get_nested, read_document
 from journeysim.language import (
     Language,
     _,
+    get_language,
     gettext_noop,
     lazy_format,
+    render_message,
     translate_lazy,
+    translate_name,
     use_language,
+    without_labels,
 )
 from journeysim.running import (
     Execution,
@@ -112,7 +116,7 @@ def progress_bar(
     pace = RemainingTimeEstimator()
     # The bar replaces stdout and stderr with its own streams, which would let escape sequences through.
     with bar, escape_output():
-        task = bar.add_task(escape_controls(title), total=None, state="")
+        task = bar.add_task(escape_controls(translate_name(title)), total=None, state="")
 
         def update_progress(done: int, total: int) -> None:
             now = time.monotonic()
@@ -220,7 +224,9 @@ def choose_run_folder(folder: Path, lang: Language | None) -> Path:
 def print_notes(notes: Iterable[str]) -> None:
     """Print notes to stderr, omitting duplicates."""
     for note in dict.fromkeys(notes):
-        print_stderr(translate_lazy(lazy_format("note: {}", lazy_format(note))))
+        print_stderr(
+            render_message(without_labels(get_language()), lazy_format("note: {}", lazy_format(note)))
+        )
 
 
 def make_execution(out: Path, **options: Any) -> Execution:

@@ -12,6 +12,7 @@ from journeysim.cli.printed_answer import (
     compute_label_indent,
     format_answer,
     format_run_tables,
+    format_title,
 )
 from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _
@@ -32,7 +33,7 @@ def format_comparison(comparison: VariantComparison, width: int, *, details: boo
     indent = compute_label_indent(answer, notes, basis, commands)
     table = comparison.format_table()
     blocks = [
-        [comparison.name, *wrap_text(" ".join(comparison.description.split()), "", width)],
+        format_title(comparison.name, comparison.description, width),
         format_labelled(answer, [comparison.write_answer()], indent, width),
         [
             *TextTable("", table.head, table.rows).format_lines(width),

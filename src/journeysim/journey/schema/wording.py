@@ -91,17 +91,6 @@ class Labels(StrictModel):
         examples=[{"counter": "在柜台办理业务"}],
     )
 
-    def list_by_text(self, descriptions: Mapping[str, str], actions: Mapping[str, str]) -> dict[str, str]:
-        """Return every label by the text that it replaces, given the original descriptions and actions."""
-        sections = ((descriptions, self.descriptions), (actions, self.actions))
-        texts = {
-            originals[name]: label
-            for originals, labels in sections
-            for name, label in labels.items()
-            if name in originals
-        }
-        return texts | self.names
-
 
 Originals = Mapping[str, Mapping[str, str]]
 """The texts that can have labels, by section of `Labels` and by name."""

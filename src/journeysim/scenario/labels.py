@@ -1,0 +1,109 @@
+"""The display labels of a scenario, which add to those of its journey maps."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, cast
+
+from journeysim.journey import Journey, Labels, Originals, collect_map_texts, get_nested, match_labels
+from journeysim.language import MapLanguage, Wording
+
+if TYPE_CHECKING:
+    from journeysim.scenario.scenario import Option, Scenario
+
+
+def _list_maps(options: Iterable[Option]) -> list[Journey]:
+    """Return the distinct journey maps of our own branches in all what-if options."""
+    maps: dict[int, Journey] = {}
+    for option in options:
+        branches = () if option.market is None else option.market.banks[0].branches
+        maps |= {id(each): each for each in (option.journey, *(branch.journey for branch in branches))}
+    return list(maps.values())
+
+
+def collect_scenario_texts(scenario: Scenario) -> Originals:
+    """Return the names, descriptions and actions that can have display labels in a scenario."""
+    markets = [option.market for option in scenario.options if option.market is not None]
+    names = [
+        scenario.name,
+        *(each.name for each in scenario.variants),
+        *(each.name for each in scenario.options),
+        *(each.name for each in scenario.contrasts),
+        *scenario.resolved.get("market", {}).get("branches", ()),
+        *(bank.name for market in markets for bank in market.banks),
+        *(branch.name for market in markets for branch in market.banks[0].branches),
+    ]
+    texts = {
+        "names": {name: name for name in names if name},
+        "descriptions": {each.name: each.description for each in scenario.options if each.description},
+        "actions": {},
+    }
+    # The baseline comes first, so that an action's label belongs to the baseline's text.
+    for journey in _list_maps((scenario.baseline_option, *scenario.options)):
+        of_map = collect_map_texts(journey.document.data)
+        texts = {section: {**of_map[section], **own} for section, own in texts.items()}
+    return texts
+
+
+def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
+    """Return a language that carries the words and display labels of a scenario and all its maps."""
+    baseline = scenario.baseline_option
+    of_baseline = cast(MapLanguage, baseline.journey.spoken(language))
+    maps = _list_maps((baseline, *scenario.options))
+    wording = of_baseline.wording
+    for journey in reversed([each for each in maps if language in each.labels]):
+        wording = wording.with_labels(cast(MapLanguage, journey.spoken(language)).wording.labels)
+    if written := scenario.resolved.get("labels", {}).get(language):
+        labels, originals = Labels.model_validate(written), collect_scenario_texts(scenario)
+        wording = wording.with_labels(match_labels(labels, originals, scenario.description))
+        title = _find_written_title(scenario.name, labels.names)
+        if scenario.name not in labels.names and title != scenario.name:
+            variant, _title, suffix = scenario.name.rpartition(title)
+            prefix = variant and f"{wording.get_label(variant.removesuffix(': '))}: "
+            wording = wording.with_labels({scenario.name: prefix + wording.get_label(title) + suffix})
+    if wording.labels and baseline.market is not None and baseline.branches > 1:
+        branches = [branch.name for branch in baseline.market.banks[0].branches]
+        wording = wording.with_labels(_label_branches(wording, branches, maps))
+    return of_baseline.with_wording(wording)
+
+
+def _find_written_title(title: str, labelled: Iterable[str]) -> str:
+    """Return the title in the scenario file, which a variant or a search has extended to ``title``."""
+    return next(
+        (name for name in labelled if title.endswith(f": {name}") or title.startswith(f"{name}, ")), title
+    )
+
+
+def _label_branches(wording: Wording, branches: Iterable[str], maps: Sequence[Journey]) -> dict[str, str]:
+    """Return labels for the names that results derive from branches: "Branch 2" and "Branch 2: counter"."""
+    parts = {name for journey in maps for name in (*journey.touchpoints, *journey.staff)}
+    labels = {}
+    for branch in branches:
+        written, _space, number = branch.rpartition(" ")
+        is_numbered = number.isdigit() and wording.get_label(branch) == branch
+        labels[branch] = (
+            f"{wording.get_label(written)} {number}" if is_numbered else wording.get_label(branch)
+        )
+        labels |= {f"{branch}: {part}": f"{labels[branch]}: {wording.get_label(part)}" for part in parts}
+    return labels
+
+
+def merge_labels(base: Mapping[str, Any], scenario: Mapping[str, Any]) -> Any:
+    """Return the ``labels`` of a scenario, merged with those of the scenario that it extends.
+
+    The label of a description is not inherited if the scenario replaces that description.
+    """
+    inherited, options = copy.deepcopy(base["labels"]), scenario.get("options")
+    for labels in inherited.values() if isinstance(inherited, dict) else ():
+        if isinstance(labels, dict) and "description" in scenario:
+            labels.pop("description", None)
+        if isinstance(texts := get_nested(labels, ("descriptions",)), dict) and isinstance(options, dict):
+            labels["descriptions"] = {name: text for name, text in texts.items() if name not in options}
+    return _merge_mappings(inherited, scenario.get("labels", {}))
+
+
+def _merge_mappings(base: Any, own: Any) -> Any:
+    if not (isinstance(base, dict) and isinstance(own, dict)):
+        return own
+    return base | {key: _merge_mappings(base.get(key), value) for key, value in own.items()}
