@@ -128,6 +128,7 @@ queues:
 touchpoints:
   regular:
     stage: Serve
+    action: Calls about an account
     channel: phone
     queue: regular line
     service:
@@ -142,6 +143,7 @@ touchpoints:
       lognormal: {mean: 6.558 s, sigma: 0.4996}    # 47,783 services; mean 6.517 s to 6.599 s, sigma 0.496 to 0.503
   prospective:
     stage: Serve
+    action: Asks about becoming a customer
     channel: phone
     queue: prospective line
     service:
@@ -150,6 +152,7 @@ touchpoints:
       lognormal: {mean: 6.603 s, sigma: 0.4955}    # 7,006 services; mean 6.498 s to 6.708 s, sigma 0.487 to 0.504
   securities:
     stage: Serve
+    action: Calls to trade securities
     channel: phone
     queue: securities line
     service:
@@ -160,6 +163,7 @@ touchpoints:
       lognormal: {mean: 6.662 s, sigma: 0.5037}    # 6,486 services; mean 6.549 s to 6.774 s, sigma 0.495 to 0.512
   internet help:
     stage: Serve
+    action: Asks for help with online banking
     channel: phone
     queue: internet help line
     service:
@@ -168,3 +172,33 @@ touchpoints:
         - {share: 0.0546, of: {constant: 3.216 s}}    # ended at once: 0.0450 to 0.0662
     wrap_up:    # between two services while somebody waited
       lognormal: {mean: 6.963 s, sigma: 0.48}    # 628 services; mean 6.605 s to 7.322 s, sigma 0.453 to 0.507
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    names:
+      Call centre: 客服中心
+      customer: 全部客户
+      regular: 常规业务
+      prospective: 新客户咨询
+      securities: 证券业务
+      call back: 回电
+      internet help: 网银支持
+      english: 英语服务
+      prospective and regular and securities: 新客户、常规和证券坐席
+      internet help and prospective and regular: 网银、新客户和常规坐席
+      all lines: 全能坐席
+      internet help and regular and securities: 网银、常规和证券坐席
+      prospective and regular: 新客户和常规坐席
+      regular and securities: 常规和证券坐席
+      internet help and regular: 网银和常规坐席
+      regular line: 常规业务线
+      prospective line: 新客户线
+      securities line: 证券业务线
+      internet help line: 网银支持线
+      Serve: 接听
+      phone: 电话
+    actions:
+      regular: 来电办理账户业务
+      prospective: 来电咨询开户
+      securities: 来电办理证券交易
+      internet help: 来电咨询网银问题

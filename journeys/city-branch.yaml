@@ -191,6 +191,7 @@ queues:                           # all conditions are assumptions
 touchpoints:
   welcome:
     stage: Arrive
+    action: Tells the greeter what they need
     queue: door
     service:                      # model
       exponential:
@@ -218,6 +219,7 @@ touchpoints:
 
   kiosk:
     stage: Transact
+    action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
     service:                      # model
@@ -231,6 +233,7 @@ touchpoints:
 
   counter:
     stage: Transact
+    action: Takes a ticket and sees a teller
     channel: counter
     queue: counter_line
     service:                      # model
@@ -266,6 +269,7 @@ touchpoints:
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
+    action: Is called first to a teller
     channel: counter
     queue: vip_line
     service:
@@ -301,6 +305,7 @@ touchpoints:
 
   approval:                       # the supervisor checks the screen and the form, then signs
     stage: Transact
+    action: Waits for the supervisor to sign
     lane: back
     queue: approval_line
     service:                      # assumption
@@ -323,6 +328,7 @@ touchpoints:
 
   adviser:
     stage: Advise
+    action: Talks to an adviser
     channel: desk
     queue: adviser_line
     service:                      # model
@@ -336,6 +342,7 @@ touchpoints:
 
   vip_adviser:
     stage: Advise
+    action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
     service:
@@ -349,6 +356,7 @@ touchpoints:
 
   appointment:                    # the same advisers, with reserved time
     stage: Advise
+    action: Meets the adviser as booked
     channel: desk
     queue: booked_line
     service:                      # assumption
@@ -362,6 +370,7 @@ touchpoints:
 
   complaint_room:
     stage: Complain
+    action: Explains what went wrong
     channel: desk
     queue: complaint_line
     service:                      # assumption
@@ -374,6 +383,7 @@ touchpoints:
 
   form_check:                     # assumption, not in the model: head office checks the signed form while the
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
+    action: Waits while the form is checked
     lane: back
     service:
       lognormal:
@@ -381,3 +391,61 @@ touchpoints:
         cv: 0.5
     kano: must_be
     reason: product
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一家零售网点：大堂经理迎宾，自助设备办不了的业务转到柜台；柜台贵宾优先、主管授权；另有理财经理（可预约）、贵宾窗口和投诉接待室。
+    names:
+      City branch: 市区网点
+      regular: 普通客户
+      vip: 贵宾客户
+      cash: 现金和转账
+      advice: 理财咨询
+      booked_advice: 预约咨询
+      complaint: 投诉
+      greeters: 大堂经理
+      machines: 自助设备
+      tellers: 柜员
+      supervisor: 授权主管
+      advisers: 理财经理
+      vip_window: 贵宾窗口
+      full day: 全天班
+      lunch help: 午间支援
+      manager: 网点负责人顶班
+      door: 门口
+      kiosk_line: 自助设备队
+      counter_line: 柜台队
+      vip_line: 贵宾柜台队
+      adviser_line: 理财队
+      vip_adviser_line: 贵宾理财队
+      booked_line: 预约队
+      approval_line: 授权队
+      complaint_line: 投诉队
+      Arrive: 到店
+      Transact: 办理
+      Advise: 咨询
+      Complain: 投诉处理
+      Leave: 离店
+      self-service: 自助
+      counter: 柜台
+      desk: 面谈
+      welcome: 迎宾分流
+      kiosk: 自助办理
+      vip_counter: 贵宾柜台
+      approval: 主管授权
+      adviser: 理财洽谈
+      vip_adviser: 贵宾理财
+      appointment: 预约面谈
+      complaint_room: 投诉接待
+      form_check: 后台审核
+    actions:
+      welcome: 向大堂经理说明来意
+      kiosk: 在自助设备上办理
+      counter: 取号后到柜台办理
+      vip_counter: 优先叫号，到柜台办理
+      approval: 在窗口等候主管授权
+      adviser: 与理财经理面谈
+      vip_adviser: 与贵宾理财经理面谈
+      appointment: 按预约与理财经理面谈
+      complaint_room: 说明遇到的问题
+      form_check: 等候总行审核单据

@@ -46,6 +46,7 @@ queues:
 touchpoints:
   machine:
     stage: Transact
+    action: Uses the cash machine
     channel: self-service
     queue: machine_line
     service:                      # assumption
@@ -56,6 +57,7 @@ touchpoints:
 
   teller:
     stage: Transact
+    action: Sees a teller
     channel: counter
     queue: teller_line
     service:
@@ -63,3 +65,24 @@ touchpoints:
         low: 2.5 min
         mode: 6 min
         high: 11 min
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 教科书里的银行：四位柜员、一台取款机，排队人数有上限。
+    names:
+      Classic bank: 教科书里的银行
+      customer: 全部客户
+      cash: 取款
+      counter_business: 柜台业务
+      machines: 自助设备
+      tellers: 柜员
+      machine_line: 取款机队
+      teller_line: 柜台队
+      Transact: 办理
+      self-service: 自助
+      counter: 柜台
+      machine: 取款机
+      teller: 柜台办理
+    actions:
+      machine: 在取款机上办理
+      teller: 到柜台办理

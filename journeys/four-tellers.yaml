@@ -60,6 +60,7 @@ queues:
 touchpoints:
   counter:
     stage: Transact
+    action: Queues and sees a teller
     channel: counter
     queue: line
     service:
@@ -68,3 +69,17 @@ touchpoints:
         cv: 0.7
     reason: staff
     moment_of_truth: true
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 四个窗口，排一条队，先到先办。
+    names:
+      Four tellers: 四位柜员
+      customer: 全部客户
+      cash: 现金和转账
+      tellers: 柜员
+      line: 柜台队
+      Transact: 办理
+      counter: 柜台
+    actions:
+      counter: 排队后到柜台办理

@@ -7,6 +7,10 @@
 journey: Machine repair
 description: Ten machines that break, are mended and break again, and two mechanics.
 
+words:                            # shown instead of branch, customer and teller
+  en: {place: workshop, customer: machine, staff: mechanic}
+  zh: {place: 车间, customer: 设备, staff: 维修工}
+
 hours:                            # never closes, so broken machines carry over to the next day
   open: 00:00
   close: 24:00
@@ -39,7 +43,22 @@ queues:
 touchpoints:
   workshop:
     stage: Repair
+    action: Is repaired by a mechanic
     queue: broken_machines
     service:
       exponential:
         mean: 1 h
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 十台设备轮番出故障，由两位维修工修理。
+    names:
+      Machine repair: 设备维修
+      machine: 设备
+      repair: 故障维修
+      mechanics: 维修工
+      broken_machines: 待修设备
+      Repair: 维修
+      workshop: 维修间
+    actions:
+      workshop: 由维修工修理

@@ -121,6 +121,7 @@ queues:                           # all conditions are assumptions
 touchpoints:
   welcome:
     stage: Arrive
+    action: Tells the greeter what they need
     queue: door
     service:                      # model
       exponential:
@@ -142,6 +143,7 @@ touchpoints:
 
   kiosk:
     stage: Transact
+    action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
     service:                      # model
@@ -155,6 +157,7 @@ touchpoints:
 
   counter:
     stage: Transact
+    action: Takes a ticket and sees a teller
     channel: counter
     queue: counter_line
     service:                      # model
@@ -178,6 +181,7 @@ touchpoints:
 
   vip_counter:                    # the same windows and work, but a separate queue for VIPs
     stage: Transact
+    action: Is called first to a teller
     channel: counter
     queue: vip_line
     service:
@@ -201,6 +205,7 @@ touchpoints:
 
   adviser:
     stage: Advise
+    action: Talks to an adviser
     channel: desk
     queue: adviser_line
     service:                      # model
@@ -214,6 +219,7 @@ touchpoints:
 
   vip_adviser:
     stage: Advise
+    action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
     service:
@@ -227,6 +233,7 @@ touchpoints:
 
   form_check:                     # assumption, not in the model: head office checks the signed form while the
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
+    action: Waits while the form is checked
     lane: back
     service:
       lognormal:
@@ -234,3 +241,45 @@ touchpoints:
         cv: 0.5
     kano: must_be
     reason: product
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一家零售网点：大堂经理迎宾，自助设备办不了的业务转到柜台；柜台贵宾优先；另有理财经理和贵宾窗口。
+    names:
+      Measured branch: 基准网点
+      regular: 普通客户
+      vip: 贵宾客户
+      cash: 现金和转账
+      advice: 理财咨询
+      greeters: 大堂经理
+      machines: 自助设备
+      tellers: 柜员
+      advisers: 理财经理
+      vip_window: 贵宾窗口
+      door: 门口
+      kiosk_line: 自助设备队
+      counter_line: 柜台队
+      vip_line: 贵宾柜台队
+      adviser_line: 理财队
+      vip_adviser_line: 贵宾理财队
+      Arrive: 到店
+      Transact: 办理
+      Advise: 咨询
+      Leave: 离店
+      self-service: 自助
+      counter: 柜台
+      desk: 面谈
+      welcome: 迎宾分流
+      kiosk: 自助办理
+      vip_counter: 贵宾柜台
+      adviser: 理财洽谈
+      vip_adviser: 贵宾理财
+      form_check: 后台审核
+    actions:
+      welcome: 向大堂经理说明来意
+      kiosk: 在自助设备上办理
+      counter: 取号后到柜台办理
+      vip_counter: 优先叫号，到柜台办理
+      adviser: 与理财经理面谈
+      vip_adviser: 与贵宾理财经理面谈
+      form_check: 等候总行审核单据

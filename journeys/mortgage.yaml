@@ -74,6 +74,7 @@ queues:
 touchpoints:
   apply:
     stage: Apply
+    action: Fills in the form in the app
     channel: app
     service:
       gamma:
@@ -97,6 +98,7 @@ touchpoints:
 
   advice:
     stage: Advise
+    action: Talks through rates and terms
     channel: phone
     queue: advice_line
     service:
@@ -122,6 +124,7 @@ touchpoints:
 
   credit_check:
     stage: Decide
+    action: Waits for the credit decision
     lane: back
     queue: credit_files
     service:
@@ -134,6 +137,7 @@ touchpoints:
 
   decision_call:
     stage: Decide
+    action: Hears the decision
     channel: phone
     queue: call_list
     service:
@@ -159,6 +163,7 @@ touchpoints:
 
   signing:
     stage: Sign
+    action: Signs the contract
     channel: branch
     queue: signing_desk
     service:
@@ -168,3 +173,40 @@ touchpoints:
     next:
       - to: leave
         outcome: signed
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 从在手机银行上申请，经过信贷审批，到在网点签约。
+    names:
+      Mortgage across app, phone and branch: 房贷：从手机银行、电话到网点
+      applicants: 申请人
+      mortgage: 房贷
+      signed: 已签约
+      not submitted: 未提交
+      not interested: 不再考虑
+      declined: 未获批准
+      phone_advisers: 电话顾问
+      underwriters: 审批员
+      branch_advisers: 网点客户经理
+      advice_line: 咨询热线
+      credit_files: 待审材料
+      call_list: 待回电名单
+      signing_desk: 签约队
+      Apply: 申请
+      Advise: 咨询
+      Decide: 审批
+      Sign: 签约
+      app: 手机银行
+      phone: 电话
+      branch: 网点
+      apply: 在线申请
+      advice: 电话咨询
+      credit_check: 信贷审批
+      decision_call: 告知结果
+      signing: 网点签约
+    actions:
+      apply: 在手机银行填写申请
+      advice: 电话咨询利率和期限
+      credit_check: 等候审批结果
+      decision_call: 接听审批结果电话
+      signing: 到网点签订合同

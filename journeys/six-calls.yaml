@@ -124,6 +124,7 @@ touchpoints:
 
   application:
     stage: Apply
+    action: Calls to apply for a mortgage
     channel: phone
     queue: application_line
     if_reneged: dials_again
@@ -149,6 +150,7 @@ touchpoints:
 
   dials_again:                    # the customer hung up before the call was answered
     stage: Apply
+    action: Hangs up and dials again
     channel: phone
     service:
       constant: 10 s
@@ -161,6 +163,7 @@ touchpoints:
 
   asks_about_offer:
     stage: Apply
+    action: Calls to ask about the offer
     channel: phone
     queue: help_line
     service:                      # log: a call on a later day
@@ -180,6 +183,7 @@ touchpoints:
 
   file_check:
     stage: Papers
+    action: Waits while the file is checked
     lane: back
     queue: file_tray
     service:                      # log: file check
@@ -203,6 +207,7 @@ touchpoints:
 
   missing_call:
     stage: Papers
+    action: Hears that a document is missing
     channel: phone
     queue: call_list
     service:                      # log: call about missing documents
@@ -236,6 +241,7 @@ touchpoints:
 
   late_reminder_call:
     stage: Papers
+    action: Is reminded after the deadline
     channel: phone
     queue: help_line
     service:                      # log: call about missing documents
@@ -259,6 +265,7 @@ touchpoints:
 
   lost_copy_call:                 # "I sent it a week ago." The customer sends the copy again
     stage: Papers
+    action: Sends a lost copy again
     channel: phone
     queue: help_line
     service:                      # assumption: the same as a call about missing documents
@@ -276,6 +283,7 @@ touchpoints:
 
   recheck:
     stage: Papers
+    action: Waits for a second check
     lane: back
     queue: file_tray
     service:                      # log: file check
@@ -294,6 +302,7 @@ touchpoints:
 
   complete_call:
     stage: Decide
+    action: Hears that the file is complete
     channel: phone
     queue: call_list
     service:                      # assumption
@@ -319,6 +328,7 @@ touchpoints:
 
   valuation_call:
     stage: Decide
+    action: Hears the valuation of the house
     channel: phone
     queue: adviser_list
     service:                      # log: a call on a later day
@@ -337,6 +347,7 @@ touchpoints:
 
   lower_offer:                    # in the same call
     stage: Decide
+    action: Is offered a smaller loan
     channel: phone
     queue: adviser_list
     service:                      # assumption: takes as long as the first offer
@@ -353,6 +364,7 @@ touchpoints:
 
   signature:
     stage: Sign
+    action: Signs the contract
     channel: desk
     queue: adviser_list
     service:                      # assumption
@@ -365,3 +377,54 @@ touchpoints:
     next:
       - to: leave
         outcome: signed
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一笔房贷从申请到签约：材料不全、复印件丢失、提醒来得太晚，还有房产评估。
+    names:
+      Six calls to a mortgage: 办一笔房贷要联系六次
+      employed: 工薪客户
+      self_employed: 个体经营客户
+      purchase: 购房贷款
+      refinance: 转按揭
+      signed: 已签约
+      never got through: 始终未接通
+      advisers: 客户经理
+      agents: 电话坐席
+      file_checkers: 材料审核员
+      application_line: 申请热线
+      help_line: 咨询热线
+      adviser_list: 客户经理待办
+      call_list: 待回电名单
+      file_tray: 待审材料
+      Apply: 申请
+      Papers: 材料
+      Decide: 审批
+      Sign: 签约
+      phone: 电话
+      desk: 面谈
+      application: 提出申请
+      dials_again: 再次拨打
+      asks_about_offer: 询问方案
+      file_check: 审核材料
+      missing_call: 通知补材料
+      late_reminder_call: 提醒来晚了
+      lost_copy_call: 复印件丢了
+      recheck: 再次审核
+      complete_call: 材料齐了
+      valuation_call: 房产评估
+      lower_offer: 额度降低
+      signature: 签订合同
+    actions:
+      application: 来电申请房贷
+      dials_again: 挂断后重新拨打
+      asks_about_offer: 来电询问贷款方案
+      file_check: 等候材料审核
+      missing_call: 得知缺一份材料
+      late_reminder_call: 过了期限才接到提醒
+      lost_copy_call: 重新寄送丢失的复印件
+      recheck: 等候再次审核
+      complete_call: 得知材料已齐
+      valuation_call: 得知房产评估结果
+      lower_offer: 得知贷款额度降低
+      signature: 签订合同

@@ -52,3 +52,16 @@ contrasts:
   Echo of word of mouth:
     of: [Bad month, Today]
     less: ["Bad month, silent", Silent]
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一个月服务不好要付出多大代价？其中多少来自口碑的扩散？
+    names:
+      Bad month: 糟糕的一个月
+      Today: 现状
+      Silent: 无人传播
+      Bad month, silent: 糟糕的一个月，无人传播
+      Echo of word of mouth: 口碑的放大效应
+    descriptions:
+      Bad month: 第三个月整月少两位柜员。
+      Silent: 与现状相同，但没有人传播口碑，也没有人跟着亲友离开。

@@ -36,3 +36,12 @@ options:
   Two tellers all day:
     set:
       staff.tellers.count: 2
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 全市每家网点都全天安排两位柜员，能多留住多少客户？
+    names:
+      A city: 一座城市
+      Today: 现状
+      Two tellers all day: 全天两位柜员
+      Branch: 网点

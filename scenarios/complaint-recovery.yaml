@@ -34,3 +34,16 @@ options:
     cost_per_year: 45000          # assumption: the same clerk, plus compensation payments
     set:
       behaviour.complaints.recovery: fast
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 解决投诉值多少钱？慢慢解决和当场解决差多少？
+    names:
+      Complaint recovery: 投诉补救
+      Unanswered: 无人答复
+      Answered slowly: 慢慢解决
+      Answered at once: 当场解决
+    descriptions:
+      Unanswered: 投诉只登记，没有人答复。
+      Answered slowly: 几周内解决；一位员工每周处理两天。
+      Answered at once: 在柜台或当天解决；每位柜员都有权补救。

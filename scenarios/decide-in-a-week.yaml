@@ -29,3 +29,14 @@ options:
     set:
       touchpoints.apply.next.stops.probability: 0.1
     cost_per_year: 120000
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 把信贷审批从三周缩短到一周，划算吗？
+    names:
+      Decide in a week: 一周内审批
+      Today: 现状
+      Simpler form in the app: 简化手机银行申请表
+    descriptions:
+      Decide in a week: 加急评估，并增加第三位审批员。
+      Simpler form in the app: 提交前中止申请的客户减少一半。

@@ -45,3 +45,19 @@ options:
     # This shortens the wait for a file check by minutes, but the delays of weeks arise elsewhere.
     set:
       staff.file_checkers.count: 3
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 哪种办法最能减少联系次数？哪种最能缩短天数？
+    names:
+      Fewer calls: 少打几次电话
+      Today: 现状
+      Checklist with the offer: 随方案附材料清单
+      Copies into the file at once: 复印件直接入档
+      Reminder in time: 及时提醒
+      All three: 三项一起做
+      Third file checker: 增加第三位审核员
+    descriptions:
+      Checklist with the offer: 为这位客户列出所需材料；材料不全的申请减少一半。
+      Copies into the file at once: 客户自己上传复印件；每五十份丢失一份。
+      Reminder in time: 在到期之前提醒，而不是过期之后。

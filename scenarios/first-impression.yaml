@@ -48,3 +48,19 @@ contrasts:
   Cold greetings on first visits:
     of: [Cold greeting, Today]
     less: ["Cold, and any visit counts the same", Any visit counts the same]
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一声问候值多少钱？第一次到店又有多重要？
+    names:
+      First impression: 第一印象
+      Today: 现状
+      Warm greeting: 热情问候
+      Cold greeting: 冷淡问候
+      Any visit counts the same: 每次到店同等重要
+      Cold, and any visit counts the same: 冷淡问候，每次到店同等重要
+      Cold greetings on first visits: 首次到店遇冷的影响
+    descriptions:
+      Warm greeting: 二十次里有十九次，大堂经理抬头微笑，指引准确。
+      Cold greeting: 五次问候里只有一次用心。
+      Any visit counts the same: 与现状相同，但第一次到店对印象的影响不比其他各次大。

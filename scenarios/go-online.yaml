@@ -33,6 +33,7 @@ set:
       - to: welcome
   touchpoints.app:
     stage: At home
+    action: Uses the app
     channel: app
     service:                      # assumption
       lognormal:
@@ -68,3 +69,22 @@ options:
         09:00: 4
         12:00: 4
         14:00: 3
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 一部分业务转到手机银行，办不成的再来网点，会怎样？
+    names:
+      Go online: 业务上线
+      Today: 现状
+      App: 推广手机银行
+      Shaky app: 手机银行不稳定
+      App, one teller fewer after lunch: 推广手机银行，午后减一位柜员
+      At home: 在家
+      at_home: 选择渠道
+      app: 手机银行
+    descriptions:
+      App: 四成客户在手机银行办理；每五十次有一次办不成，转来网点。
+      Shaky app: 同上，但每五次就有一次办不成。
+      App, one teller fewer after lunch: 柜台省下的工作量用来减少人手。
+    actions:
+      app: 在手机银行办理

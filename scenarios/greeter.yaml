@@ -58,3 +58,14 @@ options:
       - touchpoints.welcome.queue
       - staff.greeters
       - queues.door
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 大堂经理对后面的各条队伍有什么作用？
+    names:
+      Greeter: 大堂经理的作用
+      One greeter: 一位大堂经理
+      Two greeters at lunch: 午间两位大堂经理
+      Greeter explains machines: 大堂经理辅导自助设备
+      Two explain machines at lunch: 午间两人辅导自助设备
+      Sign instead of a greeter: 用指示牌代替大堂经理

@@ -50,3 +50,18 @@ options:
       staff.greeters.attentive: 0.5
       staff.advisers.attentive: 0.5
       staff.vip_window.attentive: 0.5
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 培训员工能多留住多少客户？应该先培训谁？
+    names:
+      Indifferent staff: 态度冷淡的员工
+      Today: 现状
+      Tellers trained: 培训柜员
+      Greeter trained: 培训大堂经理
+      Everybody trained: 全员培训
+      Everybody indifferent: 全员冷淡
+    descriptions:
+      Today: 五次接待里有四次用心；理财经理十次里有九次。
+      Tellers trained: 每年培训一天，并在柜台安排辅导员。
+      Everybody indifferent: 一半的接待态度冷淡。

@@ -44,3 +44,15 @@ options:
         counter: 0.25
       touchpoints.kiosk.fails: 0.02
     cost_per_year: 15000
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 是增加自助设备，还是把现有的用好？
+    names:
+      Machines: 自助设备怎么配
+      Three machines: 三台自助设备
+      One more machine: 加一台自助设备
+      One machine fewer: 减一台自助设备
+      More use of the machines: 多引导使用自助设备
+      Fewer failures: 降低失败率
+      Both of these: 多引导并降低失败率

@@ -53,3 +53,19 @@ options:
     description: A fourth machine.
     set:
       staff.machines.count: 4
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 午间柜台排起长队。哪种办法最有效？能留住哪些客户？要花多少钱？
+    names:
+      Lunch-hour relief: 缓解午间排队
+      Today: 现状
+      Fifth teller at lunch: 午间增加一位柜员
+      VIP window opened to all: 贵宾窗口对所有客户开放
+      One more machine: 加一台自助设备
+      Rival A: 甲银行
+      Rival B: 乙银行
+    descriptions:
+      Fifth teller at lunch: 每天多排一位柜员，两个小时。
+      VIP window opened to all: 没有人等候理财咨询时，贵宾窗口的理财经理支援柜台。
+      One more machine: 增加第四台自助设备。

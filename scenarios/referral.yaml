@@ -27,3 +27,13 @@ options:
       market.programmes.Referral:
         referral: 0.003           # assumption: 3 in 1,000 recommendations make a rival's customer switch
         cost_each: 300
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 奖励推荐新客户划算吗？多少次推荐须带来一位新客户？
+    names:
+      Referral programme: 推荐有奖
+      Today: 现状
+      Reward of 300: 奖励 300 元
+    descriptions:
+      Reward of 300: 每成功推荐一位新客户奖励 300 元，活动运营每年 2 万元。

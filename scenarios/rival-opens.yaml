@@ -52,3 +52,18 @@ options:
 
   No rival opens:
     compare_only: true
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 新开的银行会带走我们多少客户？怎样应对？
+    names:
+      A rival opens: 他行新开网点
+      We train our staff first: 提前培训员工
+      We add a teller at lunch: 午间增加一位柜员
+      No rival opens: 没有他行开业
+      Rival A: 甲银行
+      Rival B: 乙银行
+      New bank: 新开的银行
+    descriptions:
+      We train our staff first: 他行开业；从一月起，我们十次接待里有九次用心。
+      We add a teller at lunch: 他行开业；我们在 12:00 至 14:00 安排第五位柜员。

@@ -52,3 +52,14 @@ options:
             lognormal:
               median: 7.42 days
               sigma: 0.69
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 与一次长谈相比，办一笔房贷联系六次会多流失多少客户？
+    names:
+      Six contacts against one talk: 联系六次还是一次谈完
+      Six contacts: 联系六次
+      One long talk: 一次谈完
+    descriptions:
+      Six contacts: 与现状相同。
+      One long talk: 带齐全部材料，一次长谈办完。

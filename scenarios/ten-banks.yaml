@@ -62,3 +62,23 @@ options:
   Two tellers fewer:
     set:
       staff.tellers.count: 2
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 每家银行都有九个对手时，更好的服务能赢得什么？
+    names:
+      Ten banks: 十家银行
+      Today: 现状
+      Everybody trained: 全员培训
+      Two tellers fewer: 减两位柜员
+      Second bank: 第二家银行
+      Third bank: 第三家银行
+      Fourth bank: 第四家银行
+      Fifth bank: 第五家银行
+      Sixth bank: 第六家银行
+      Seventh bank: 第七家银行
+      Eighth bank: 第八家银行
+      Ninth bank: 第九家银行
+      Tenth bank: 第十家银行
+    descriptions:
+      Everybody trained: 十次接待里有九次用心。

@@ -54,3 +54,20 @@ options:
         - vip_line
         - adviser_line
         - counter_line
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 贵宾客户应该怎样接待？谁会因此等得更久？
+    names:
+      VIP window: 贵宾窗口怎么开
+      VIPs first everywhere: 各窗口贵宾优先
+      Window only for VIPs: 贵宾专用窗口
+      VIP window helps others: 贵宾窗口兼顾其他客户
+      Nobody first: 一律不优先
+      Adviser helps the counter: 理财经理支援柜台
+      vip_teller: 贵宾柜员
+    descriptions:
+      Window only for VIPs: 四位柜员中有一位只接待贵宾客户。
+      VIP window helps others: 没有贵宾等候时，贵宾柜员也接待其他客户；另外三位柜员不接待贵宾。
+      Nobody first: 贵宾与其他客户排同一条队，先到先办。
+      Adviser helps the counter: 贵宾窗口的理财经理也办理柜台业务，贵宾优先。

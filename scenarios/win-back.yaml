@@ -33,3 +33,15 @@ options:
         win_back: 0.05            # assumption
         after_months: 3
         cost_each: 30
+
+labels:                           # shown with --lang zh; commands and data files keep the names above
+  zh:
+    description: 联系要离开的客户划算吗？须挽回多少才够本？
+    names:
+      Win-back: 挽回客户
+      Today: 现状
+      Save call: 电话挽留
+      Later offer: 事后优惠
+    descriptions:
+      Save call: 理财经理给每位即将转投他行的客户打电话。
+      Later offer: 客户离开三个月后，寄信提供优惠。
