@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -53,6 +54,12 @@ class ReputationSnapshot:
         return all(map(np.array_equal, mine, theirs))
 
 
+def share_snapshot(memo: DrawCache, month: int, take: Callable[[], ReputationSnapshot]) -> ReputationSnapshot:
+    """Return the baseline's reputations in a month, calling ``take`` if the month's cache lacks them."""
+    snapshot: ReputationSnapshot = memo.get_or_compute(("reputation", month), take)
+    return snapshot
+
+
 def compute_counterfactual_flows(
     option: OptionState,
     banks: BankChoiceSet,
@@ -69,9 +76,7 @@ def compute_counterfactual_flows(
     -------
     The expected flows, or None if the option's word of mouth is identical to the baseline's.
     """
-    baseline: ReputationSnapshot = memo.get_or_compute(
-        ("reputation", month), lambda: ReputationSnapshot.from_option(option)
-    )
+    baseline = share_snapshot(memo, month, lambda: ReputationSnapshot.from_option(option))
     if baseline.source is option or baseline.matches(option):
         return None
     state = replace(

@@ -115,50 +115,101 @@ def project_options(
     One projection per option, in the order of ``options`` or ``only``. An option's results do not depend on
     the other options.
     """
-    streams, options = RandomStreams(seed, replication), _lengthen_warm_up(options, baseline)
-    timeline = options[baseline].market.timeline
-    baseline_spec = _calibrate_churn_level(options[baseline], streams, target_wait_min)
-    option_state = replace(
-        build_initial_state(baseline_spec, timeline, streams, target_wait_min), threads=threads
-    )
-    baseline_cases = _run_warm_up(option_state, timeline, streams)
-    calibrate_segment_churn(option_state, streams)
+    warm = warm_up_market(options[baseline], RandomStreams(seed, replication), target_wait_min, threads)
     chosen = range(len(options)) if only is None else only
     # The baseline always runs first, because the other options compare their word of mouth with it.
     order = [baseline, *(number for number in chosen if number != baseline)]
-    option_states = [option_state.fork(options[number], keep_steps) for number in order]
-    for option_state in option_states if trace else ():
-        ours = np.flatnonzero(option_state.state.bank == OURS)
-        at_start = {"person": ours, "tenure": option_state.state.tenure[ours]}
-        option_state.trace = ReplayTrace([] if trace == "stories" else None, at_start=at_start)
+    option_states = [warm.fork(options[number], keep_steps=keep_steps, trace=trace) for number in order]
     months: list[list[MonthRecord]] = [[] for _ in option_states]
-    memo = DrawCache()
-    for month in range(timeline.horizon, len(timeline.months)):
+    for month in warm.horizon_months:
+        memo = DrawCache()
         for option_state, records in zip(option_states, months, strict=True):
-            update_prices_and_access(option_state, streams, month, month - timeline.horizon)
-            add_new_customers(option_state, streams, month - timeline.horizon)
-            records.append(simulate_month(option_state, timeline, month, streams, memo))
-        memo.clear()
-    baseline_projection, *others = (
-        Projection(option_state, tuple(records), baseline_cases * compute_visit_ratio(option_state))
-        for option_state, records in zip(option_states, months, strict=True)
-    )
-    projections = [baseline_projection, *(replace(option, baseline=baseline_projection) for option in others)]
+            records.append(warm.advance(option_state, month, memo))
+    projections = [warm.build_projection(option_states[0], months[0])]
+    projections += [
+        warm.build_projection(option_state, records, projections[0])
+        for option_state, records in zip(option_states[1:], months[1:], strict=True)
+    ]
     return [projections[order.index(number)] for number in chosen]
 
 
-def _lengthen_warm_up(options: Sequence[MarketOption], baseline: int) -> Sequence[MarketOption]:
-    """Return the options with a warm-up that is long enough for the baseline to reach steady state.
+@dataclass(frozen=True)
+class WarmMarket:
+    """One replication of a market at the end of the warm-up, from which every what-if option continues."""
+
+    option_state: OptionState  # the baseline's state, which later simulations never modify
+    streams: RandomStreams
+    timeline: Timeline
+    baseline_cases: FloatArray  # see `Projection.baseline_cases`
+
+    @property
+    def horizon_months(self) -> range:
+        """The months after the warm-up, counted from the start of the warm-up."""
+        return range(self.timeline.horizon, len(self.timeline.months))
+
+    def fork(self, option: MarketOption, *, keep_steps: bool = False, trace: str = "") -> OptionState:
+        """Return a copy of the warmed-up market that continues under a what-if option.
+
+        See `project_options` for the parameters.
+        """
+        option_state = self.option_state.fork(_set_warm_up(option, self.timeline.horizon), keep_steps)
+        if trace:
+            ours = np.flatnonzero(option_state.state.bank == OURS)
+            at_start = {"person": ours, "tenure": option_state.state.tenure[ours]}
+            option_state.trace = ReplayTrace([] if trace == "stories" else None, at_start=at_start)
+        return option_state
+
+    def advance(self, option_state: OptionState, month: int, memo: DrawCache) -> MonthRecord:
+        """Simulate one month after the warm-up under a what-if option, and return the month's record."""
+        elapsed = month - self.timeline.horizon
+        update_prices_and_access(option_state, self.streams, month, elapsed)
+        add_new_customers(option_state, self.streams, elapsed)
+        return simulate_month(option_state, self.timeline, month, self.streams, memo)
+
+    def build_projection(
+        self, option_state: OptionState, months: Sequence[MonthRecord], baseline: Projection | None = None
+    ) -> Projection:
+        """Combine a what-if option's final state and monthly records into the option's results."""
+        cases = self.baseline_cases * compute_visit_ratio(option_state)
+        return Projection(option_state, tuple(months), cases, baseline)
+
+
+def warm_up_market(
+    baseline: MarketOption, streams: RandomStreams, target_wait_min: float, threads: int = 1
+) -> WarmMarket:
+    """Simulate the history and the warm-up period of one replication of a market.
+
+    See `project_options` for the parameters.
+    """
+    baseline = _set_warm_up(baseline, _count_warm_up_months(baseline))
+    timeline = baseline.market.timeline
+    calibrated = _calibrate_churn_level(baseline, streams, target_wait_min)
+    option_state = build_initial_state(calibrated, timeline, streams, target_wait_min)
+    option_state.threads = threads
+    baseline_cases = _run_warm_up(option_state, timeline, streams)
+    calibrate_segment_churn(option_state, streams)
+    return WarmMarket(option_state, streams, timeline, baseline_cases)
+
+
+def _count_warm_up_months(baseline: MarketOption) -> int:
+    """Return the length of a warm-up that is long enough for the baseline to reach steady state.
 
     Slow cases, delayed win-back programmes and a spread of churn propensities can each lengthen it.
     """
-    baseline_market = options[baseline].market
-    months = max(count_case_warm_up_months(baseline_market), count_win_back_warm_up_months(baseline_market))
-    if options[baseline].behaviour.leaving.spread != UNKNOWN:
-        months = max(months, SPREAD_WARM_UP_MONTHS)
-    if months <= baseline_market.burn_in_months:
-        return options
-    return [replace(option, market=replace(option.market, burn_in_months=months)) for option in options]
+    market = baseline.market
+    return max(
+        market.burn_in_months,
+        count_case_warm_up_months(market),
+        count_win_back_warm_up_months(market),
+        0 if baseline.behaviour.leaving.spread == UNKNOWN else SPREAD_WARM_UP_MONTHS,
+    )
+
+
+def _set_warm_up(option: MarketOption, months: int) -> MarketOption:
+    """Return a what-if option whose market has a warm-up period of the given length."""
+    if option.market.burn_in_months == months:
+        return option
+    return replace(option, market=replace(option.market, burn_in_months=months))
 
 
 def _calibrate_churn_level(

@@ -1,0 +1,69 @@
+"""A simulated baseline that is kept in memory, so that what-if options can be added one at a time.
+
+An option's results equal those of `project_options`, which simulates all options side by side.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+
+import numpy as np
+
+from journeysim.branch import DrawCache
+from journeysim.market.dynamics.attribution import ReputationSnapshot, share_snapshot
+from journeysim.market.projection.replication import Projection, WarmMarket
+from journeysim.market.settings import MarketOption
+
+Checkpoint = Callable[[], None]
+"""A function that is called before each simulated month, and can cancel the simulation by raising."""
+
+
+@dataclass(frozen=True)
+class StoredBaseline:
+    """One replication of a market's baseline, with everything that a further what-if option needs."""
+
+    warm: WarmMarket
+    projection: Projection  # the baseline's results
+    # the baseline's word of mouth in each month, against which an option's word of mouth is measured
+    snapshots: tuple[ReputationSnapshot, ...]
+
+    @classmethod
+    def simulate(cls, warm: WarmMarket, baseline: MarketOption, checkpoint: Checkpoint) -> StoredBaseline:
+        """Simulate the baseline's months after the warm-up of a market, and store the results."""
+        option_state, records, snapshots = warm.fork(baseline), [], []
+        take_snapshot = partial(ReputationSnapshot.from_option, option_state)
+        for month in warm.horizon_months:
+            checkpoint()
+            memo = DrawCache()
+            records.append(warm.advance(option_state, month, memo))
+            snapshots.append(_convert_switches(share_snapshot(memo, month, take_snapshot), np.int16))
+        return cls(warm, warm.build_projection(option_state, records), tuple(snapshots))
+
+    def project(self, option: MarketOption, checkpoint: Checkpoint, trace: str = "") -> Projection:
+        """Simulate one more what-if option from the stored warm-up; see `project_options` for ``trace``."""
+        option_state, records = self.warm.fork(option, trace=trace), []
+        for month, snapshot in zip(self.warm.horizon_months, self.snapshots, strict=True):
+            checkpoint()
+            memo = DrawCache()
+            share_snapshot(memo, month, partial(_convert_switches, snapshot, np.int64))
+            records.append(self.warm.advance(option_state, month, memo))
+        return self.warm.build_projection(option_state, records, self.projection)
+
+    def count_bytes(self) -> int:
+        """Return the memory that the stored arrays of people and ties occupy, in bytes."""
+        start, end = self.warm.option_state, self.projection.option_state
+        holders = (start, start.state, start.layout, start.network, end.state, *self.snapshots)
+        values = (value for holder in holders for value in vars(holder).values())
+        return sum(value.nbytes for value in values if isinstance(value, np.ndarray))
+
+
+def _convert_switches(snapshot: ReputationSnapshot, dtype: type[np.integer]) -> ReputationSnapshot:
+    """Return a reputation snapshot whose bank and month numbers have another integer type.
+
+    The simulation needs 64 bits, but 16 bits hold every value and save 30% of a snapshot's memory.
+    """
+    return replace(
+        snapshot, left_bank=snapshot.left_bank.astype(dtype), left_month=snapshot.left_month.astype(dtype)
+    )
