@@ -1,0 +1,165 @@
+"""The figures of a what-if, computed from the replications that have finished so far.
+
+Replications differ mainly in their sample of the uncertain parameters, so a few of them can be far from the
+mean of all. Until all have finished, each missing result is therefore predicted from the replication's
+reaction to a reference change, which was simulated during the warm-up (a ratio estimator). The final figures
+use no predictions.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from math import isnan, nan
+
+import numpy as np
+
+from journeysim.answer.comparable_metrics import compute_metric_factors, get_comparable_metric
+from journeysim.answer.uncertainty import GainDistribution
+from journeysim.exploration.pool import WarmUp
+from journeysim.exploration.preview import QUEUE_STEP_MIN, Preview, average_metrics
+from journeysim.exploration.replications import STAFF_NPV, Measurement
+from journeysim.exploration.results import BranchFigures, EffectRange, MarketEffect, MarketFigures, Town
+from journeysim.scenario import Scenario
+from journeysim.units import FloatArray
+
+_UNSERVED_METRICS = ("balked_fraction", "reneged_fraction", "rejected_fraction", "closed_fraction")
+_MIN_WEIGHT = 0.1
+"""The smallest reaction to the reference change that predictions use, as a share of the mean reaction."""
+
+
+def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenario: Scenario) -> BranchFigures:
+    """Convert mean metrics to the figures for waiting and feelings, with a preview's queue lengths."""
+    visits = _or_none(metrics["visits_per_day"]) or 0.0
+    unserved = sum(_or_none(metrics[name]) or 0.0 for name in _UNSERVED_METRICS)
+    unhappy = 1 - metrics["good_visits_fraction"]
+    # The Net Promoter Score is the share of happy visits minus the share of unhappy ones.
+    happy = float(np.clip(metrics["visit_promoter_score"] + unhappy, 0.0, 1 - unhappy))
+    return BranchFigures(
+        visits_per_day=visits,
+        wait_mean_min=_or_none(metrics[get_comparable_metric("wait_mean_min", scenario)]),
+        service_level=_or_none(metrics[get_comparable_metric("wait_within_target_fraction", scenario)]),
+        unserved_per_day=visits * unserved,
+        queue_start_min=preview.queue_start_min,
+        queue_step_min=QUEUE_STEP_MIN,
+        queue_length=preview.queue_length,
+        unhappy=_or_none(unhappy),
+        neutral=_or_none(1 - unhappy - happy),
+        happy=_or_none(happy),
+        successes_per_day=_or_none(metrics.get("successes_per_day", nan)),
+        success_fraction=_or_none(metrics.get("success_fraction", nan)),
+    )
+
+
+def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -> dict[str, float]:
+    """Estimate a what-if's branch metrics by adding the difference between two previews to today's metrics.
+
+    The two rows of figures then differ only by the what-if's effect, although today's are already final.
+    """
+    shifted = {}
+    for name, value in after.metrics.items():
+        estimate = today.get(name, nan) + value - before.metrics.get(name, nan)
+        low = -1.0 if "score" in name else 0.0
+        high = 1.0 if "score" in name or name.endswith("_fraction") else np.inf
+        shifted[name] = value if isnan(estimate) else float(np.clip(estimate, low, high))
+    return shifted
+
+
+def average_what_if(replications: Sequence[Mapping[str, float]], scenario: Scenario) -> dict[str, float]:
+    """Return the mean metrics of a scenario's last option, adjusted for a fair comparison as in `run`."""
+    factors = compute_metric_factors(scenario).get(scenario.options[-1].name, {})
+    return {name: mean * factors.get(name, 1.0) for name, mean in average_metrics(replications).items()}
+
+
+@dataclass(frozen=True)
+class MarketEstimator:
+    """A calculator of the word-of-mouth, churn and money figures of a warmed-up market."""
+
+    warm_up: WarmUp
+    customers: int  # our number of customers today
+
+    @property
+    def today(self) -> list[Measurement]:
+        """Today's results in every replication."""
+        return [each.today for each in self.warm_up.replications]
+
+    def summarise_today(self) -> MarketFigures:
+        """Return today's final figures for word of mouth and churn."""
+        return self.estimate(self.today, self.warm_up.town)[0]
+
+    def estimate(self, finished: Sequence[Measurement], town: Town) -> tuple[MarketFigures, MarketEffect]:
+        """Return a what-if's figures and effects, given its results in some or all replications."""
+        today = average_metrics([each.metrics for each in self.today])
+
+        def predict(name: str) -> FloatArray:
+            return self._predict(finished, lambda each: each.metrics[name])
+
+        def predict_mean(name: str) -> float:
+            return max(today[name] + float(predict(name).mean()), 0.0)
+
+        staff = self._predict(finished, lambda each: each.metrics[STAFF_NPV], is_constant=True)
+        income = self._predict(finished, lambda each: each.metrics["worth_3_years"] - each.metrics[STAFF_NPV])
+        cost = self._predict(finished, lambda each: each.metrics["staff_cost_per_year"], is_constant=True)
+        retained_today = np.mean([each.retained for each in self.today], axis=0)
+        by_month = [_summarise(month) for month in self._predict(finished, lambda each: each.retained).T]
+
+        def count_retained(changes: Sequence[float]) -> tuple[float, ...]:
+            return tuple((np.clip(retained_today + changes, 0.0, 1.0) * self.customers).tolist())
+
+        figures = MarketFigures(
+            told_good=predict_mean("told_good"),
+            told_bad=predict_mean("told_bad"),
+            satisfied_customers=_or_none(min(predict_mean("satisfied_fraction"), 1.0)),
+            lost=predict_mean("lost"),
+            customers_end=predict_mean("customers_end"),
+            retained=count_retained([month.mean for month in by_month]),
+            town=town,
+        )
+        customers = _summarise(predict("customers_end"))
+        word_of_mouth = _summarise(predict("customers_by_word_of_mouth"))
+        share = word_of_mouth.mean / customers.mean if abs(customers.mean) >= 1 else nan
+        return figures, MarketEffect(
+            customers=customers,
+            lost=_summarise(predict("lost")),
+            word_of_mouth=word_of_mouth,
+            word_of_mouth_share=abs(share) if 0 <= share <= 1 else None,
+            npv=_summarise(income + staff),
+            annual_cost=float(cost.mean()),
+            retained_low=count_retained([month.low for month in by_month]),
+            retained_high=count_retained([month.high for month in by_month]),
+        )
+
+    def _predict(
+        self,
+        finished: Sequence[Measurement],
+        read: Callable[[Measurement], float | FloatArray],
+        *,
+        is_constant: bool = False,
+    ) -> FloatArray:
+        """Return a what-if's difference from today in every replication, predicting the missing ones.
+
+        Parameters
+        ----------
+        read : returns the quantity to compare, which is a number or a monthly series.
+        is_constant : whether the difference is about the same in all replications, as for staff costs.
+        """
+        today = np.array([read(each) for each in self.today])
+        reference = np.array([read(each.reference) for each in self.warm_up.replications])
+        reaction = np.nan_to_num(np.abs(reference - today)).reshape(len(today), -1)[:, -1]
+        weight = np.maximum(reaction, _MIN_WEIGHT * reaction.mean())
+        if is_constant or not weight.any():
+            weight = np.ones_like(weight)
+        rows = [each.replication for each in finished]
+        measured = np.array([read(each) for each in finished]) - today[rows]
+        differences = np.multiply.outer(weight, measured.sum(axis=0) / weight[rows].sum())
+        differences[rows] = measured
+        return np.asarray(differences)
+
+
+def _summarise(differences: FloatArray) -> EffectRange:
+    gains = GainDistribution(differences)
+    return EffectRange(gains.mean, *gains.range)
+
+
+def _or_none(value: float) -> float | None:
+    return None if isnan(value) else value

@@ -1,0 +1,406 @@
+"""The public class that evaluates one what-if at a time on replications that stay warmed up."""
+
+from __future__ import annotations
+
+import json
+import threading
+import weakref
+from collections import OrderedDict
+from collections.abc import Callable, Generator, Iterator, Mapping
+from contextlib import closing, suppress
+from dataclasses import asdict, dataclass, replace
+from numbers import Integral
+from typing import Any, Self
+
+from journeysim.errors import InputError, StoppedEarly, preview_value
+from journeysim.exploration.estimates import (
+    MarketEstimator,
+    average_what_if,
+    build_branch_figures,
+    shift_metrics,
+)
+from journeysim.exploration.pool import WarmPool
+from journeysim.exploration.preview import Preview, average_metrics, preview_branch, select_overall
+from journeysim.exploration.replications import Measurement
+from journeysim.exploration.results import OptionFigures, Snapshot
+from journeysim.exploration.scenarios import MODELS, Baseline, Source, load_baseline
+from journeysim.exploration.sliders import Slider, check_values, convert_to_changes, list_sliders
+from journeysim.exploration.workers import Cancelled, make_checkpoint
+from journeysim.journey import has_outcomes
+from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.running.tasks import build_branch_tasks
+from journeysim.scenario import Scenario
+from journeysim.scenario.options import count_our_customers
+from journeysim.scenario.python_values import convert_value
+
+_MAX_CACHED_RESULTS = 64
+_MIN_REPLICATIONS = 2
+"""Replications for a first estimate. One replication alone is often more than 20% from the final result."""
+_REFERENCE_STEPS = {"service_time": 20, "attentive": -10}
+"""The reference change, which shows how strongly customers react to worse service in each replication."""
+
+
+@dataclass(frozen=True)
+class _Request:
+    """One what-if to evaluate."""
+
+    baseline: Baseline
+    values: dict[str, int]  # the slider values that differ from today
+    changes: dict[str, Any]  # the what-if's ``set`` in the scenario
+    checkpoint: Checkpoint
+
+    @property
+    def key(self) -> str:
+        """A text that identifies the what-if's results."""
+        return json.dumps([self.baseline.model, self.values, self.changes], default=repr)
+
+
+class Explorer:
+    """An interactive what-if analysis that keeps a market warmed up and evaluates one what-if at a time.
+
+    The final figures of a what-if equal those of `run` for the scenario from `format_scenario`. Each further
+    what-if takes about a third of the time of such a run, and preliminary figures are available much sooner.
+
+    The first what-if starts the warm-up in the background. Call `close`, or use a ``with`` block, to end the
+    worker processes. The methods can be called from any thread.
+
+    Parameters
+    ----------
+    source : a journey map or a scenario, as a file, an example's name, a dict or a loaded object. A
+        scenario's baseline becomes today, and its other options are ignored. The market runs for 12 months.
+    customers : our number of customers. By default, this is the number in the scenario's market, or else an
+        estimate from the visits. A map that cannot have a market gives only the figures for the branch.
+    model : the word-of-mouth model: ``cascade``, ``threshold``, ``well_mixed`` or ``none``. By default, the
+        scenario's model is used.
+    replications : the number of replications; by default 16, or 30 without a market.
+    jobs : the maximum number of worker processes, by default 2. With 1, the work stays in this process.
+
+    Raises
+    ------
+    InputError
+        If the source or an argument is invalid.
+
+    Notes
+    -----
+    The warmed-up replications are limited so that all processes together need less than 1 GB. A market of
+    more than about 12,000 customers keeps only some replications, and repeats the warm-up of the others.
+
+    Examples
+    --------
+    >>> import journeysim
+    >>> with journeysim.Explorer("city-branch", customers=2000, replications=2, jobs=1) as explorer:
+    ...     result = explorer.evaluate({"staff.tellers": 3})
+    >>> explorer.sliders[0]
+    Slider(name='staff.tellers', kind='staff', group='tellers', today=4, values=(2, 3, 4, 5, 6))
+    >>> result.what_if.branch.service_level < result.today.branch.service_level
+    True
+    >>> result.effect.customers.mean < 0
+    True
+    """
+
+    def __init__(
+        self,
+        source: Source = "city-branch",
+        *,
+        customers: int | None = None,
+        model: str | None = None,
+        replications: int | None = None,
+        jobs: int | None = None,
+    ) -> None:
+        for name, count in (("customers", customers), ("replications", replications), ("jobs", jobs)):
+            if count is not None and (
+                isinstance(count, bool) or not isinstance(count, Integral) or count < 1
+            ):
+                raise InputError.at(name, "a whole number of 1 or more is required", preview_value(count))
+        baseline = load_baseline(source, customers, convert_value(replications))
+        self._baseline = baseline if model is None else baseline.with_model(model)
+        self._jobs = jobs
+        self._today = preview_branch(baseline.scenario, make_checkpoint())
+        self._sliders = list_sliders(baseline.scenario.baseline_option, self._today.utilisation)
+        self._lock = threading.RLock()
+        self._cancellation = threading.Event()  # of the latest request
+        self._pool: WarmPool | None = None
+        self._close_pool: Callable[[], object] = lambda: None
+        self._results: OrderedDict[str, Snapshot] = OrderedDict()
+
+    def __repr__(self) -> str:
+        return f"Explorer({self.scenario.name!r}: {self.scenario.size})"
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    @property
+    def scenario(self) -> Scenario:
+        """The scenario that describes today, including the market."""
+        return self._baseline.scenario
+
+    @property
+    def sliders(self) -> tuple[Slider, ...]:
+        """The settings that a what-if can vary, starting with the staff group that works most."""
+        return self._sliders
+
+    def describe(self) -> dict[str, Any]:
+        """Return the journey map's name, the market's size and the sliders, as data for a user interface."""
+        baseline, today = self._baseline, self.scenario.baseline_option
+        market, journey = today.market, today.journey
+        return {
+            "name": journey.name,
+            "currency": journey.currency or "",
+            "target_wait_min": self.scenario.target_wait_min,
+            "has_market": market is not None,
+            "no_market_reason": baseline.no_market_reason,
+            "customers": None if market is None else count_our_customers(market),
+            "customers_assumed": baseline.customers_assumed,
+            "months": None if market is None else market.months,
+            "replications": self.scenario.replications,
+            "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
+            "has_outcomes": has_outcomes(journey),
+            "model": baseline.model,
+            "models": [] if market is None else list(MODELS),
+            "sliders": [asdict(slider) | {"values": list(slider.values)} for slider in self._sliders],
+        }
+
+    def check(self, values: Mapping[str, int] | None) -> dict[str, int]:
+        """Validate slider values, and return only the values that differ from today.
+
+        Raises
+        ------
+        InputError
+            If a slider's name is unknown, or a value is not among the slider's values.
+        """
+        return check_values(self._sliders, {} if values is None else values)
+
+    def format_scenario(
+        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+    ) -> str:
+        """Return the YAML of a scenario for which ``journeysim run`` gives a what-if's final figures.
+
+        See `stream` for the parameters.
+        """
+        return self._baseline.format_scenario(self._list_changes(self.check(values), changes))
+
+    def stream(
+        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+    ) -> Iterator[Snapshot]:
+        """Evaluate a what-if, and yield increasingly accurate results until they are final.
+
+        The first result has only the figures for the branch. Further results report the progress of the
+        warm-up, and then the estimate after each replication.
+
+        A call cancels the previous what-if, whose iterator then ends without a final result.
+
+        Parameters
+        ----------
+        values : slider values by name, such as ``{"staff.tellers": 3}``. Other sliders keep today's value.
+        changes : further changes, as new values by path, such as ``{"staff.machines.time_factor": 0.8}``.
+
+        Raises
+        ------
+        InputError
+            If a slider value is invalid or, during the iteration, if the what-if cannot be simulated.
+        """
+        checked = self.check(values)
+        listed = self._list_changes(checked, changes)
+        with self._lock:
+            self.cancel()
+            return self._serve(_Request(self._baseline, checked, listed, make_checkpoint(self._cancellation)))
+
+    def evaluate(
+        self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
+    ) -> Snapshot:
+        """Evaluate a what-if and return the final results; see `stream` for the parameters.
+
+        Raises
+        ------
+        InputError
+            If the what-if is invalid.
+        StoppedEarly
+            If another thread cancels the what-if.
+        """
+        for snapshot in self.stream(values, changes=changes):
+            if snapshot.final:
+                return snapshot
+        raise StoppedEarly("the what-if was cancelled")
+
+    def warm_up(self, progress: Callable[[int, int], object] | None = None) -> None:
+        """Warm up the market, and wait until the warm-up has finished.
+
+        Parameters
+        ----------
+        progress : called with the numbers of finished steps and of all steps.
+
+        Raises
+        ------
+        StoppedEarly
+            If another thread switches the word-of-mouth model or closes the explorer.
+        """
+        if self._baseline.model is None:
+            return
+        report, checkpoint = progress or (lambda *_: None), make_checkpoint()
+        pool = self._open_pool(checkpoint)
+        try:
+            for done in pool.follow_warm_up(checkpoint):
+                report(done, pool.steps)
+        except Cancelled:
+            raise StoppedEarly("the warm-up was cancelled") from None
+        report(pool.steps, pool.steps)
+
+    def set_model(self, model: str) -> None:
+        """Switch to another word-of-mouth model, which cancels the current what-if and needs a new warm-up.
+
+        Raises
+        ------
+        InputError
+            If the model is unknown or there is no market.
+        """
+        with self._lock:
+            if model != self._baseline.model:
+                self._baseline = self._baseline.with_model(model)
+                self.close()
+
+    def cancel(self) -> None:
+        """Cancel the what-if that is being evaluated. The warm-up of the market continues."""
+        with self._lock:
+            self._cancellation.set()
+            self._cancellation = threading.Event()
+
+    def close(self) -> None:
+        """End all simulations and worker processes. A later what-if would warm up the market again."""
+        with self._lock:
+            self.cancel()
+            self._close_pool()
+            self._pool = None
+
+    def _list_changes(self, values: Mapping[str, int], changes: Mapping[str, Any] | None) -> dict[str, Any]:
+        if changes is not None and not isinstance(changes, Mapping):
+            problem, hint = (
+                "a mapping of paths to values is required",
+                'for example {"staff.tellers.count": 5}',
+            )
+            raise InputError.at("changes", problem, preview_value(changes), hint)
+        further: dict[str, Any] = convert_value(changes or {})
+        return convert_to_changes(self._sliders, values, self.scenario.baseline_option) | further
+
+    def _open_pool(self, checkpoint: Checkpoint) -> WarmPool:
+        """Return the workers of the current word-of-mouth model, starting their warm-up if necessary."""
+        with self._lock:
+            checkpoint()
+            if self._pool is None or self._pool.error is not None:
+                self._close_pool()
+                values = {
+                    each.name: each.today + _REFERENCE_STEPS.get(each.kind, 0) for each in self._sliders
+                }
+                reference = self._baseline.build_scenario(self._list_changes(values, None))
+                self._pool = WarmPool(reference, self._jobs)
+                self._close_pool = weakref.finalize(self, self._pool.close)
+            return self._pool
+
+    def _serve(self, request: _Request) -> Iterator[Snapshot]:
+        """Yield the cached or newly simulated results of a what-if, until they are final or cancelled."""
+        with self._lock:
+            cached = self._results.get(request.key)
+        with suppress(Cancelled):
+            if cached is not None:
+                yield cached
+                if request.baseline.model is not None:
+                    self._open_pool(request.checkpoint)
+                return
+            with closing(self._simulate(request)) as snapshots:
+                for snapshot in snapshots:
+                    if snapshot.final:
+                        self._remember(request.key, snapshot)
+                    request.checkpoint()
+                    yield snapshot
+
+    def _remember(self, key: str, snapshot: Snapshot) -> None:
+        with self._lock:
+            self._results[key] = snapshot
+            if len(self._results) > _MAX_CACHED_RESULTS:
+                self._results.popitem(last=False)
+
+    def _simulate(self, request: _Request) -> Generator[Snapshot]:
+        request.checkpoint()
+        baseline = request.baseline
+        scenario = baseline.build_scenario(request.changes)
+        preview = (
+            preview_branch(scenario, request.checkpoint, self._today) if request.changes else self._today
+        )
+        first = Snapshot(
+            values=request.values,
+            model=baseline.model,
+            final=False,
+            warm_up=float(baseline.model is None),
+            replications_done=0,
+            replications=scenario.replications,
+            scenario_yaml=baseline.format_scenario(request.changes),
+            today=OptionFigures(build_branch_figures(self._today.metrics, self._today, scenario)),
+            what_if=OptionFigures(build_branch_figures(preview.metrics, preview, scenario)),
+            effect=None,
+        )
+        if baseline.model is None:
+            yield first
+            yield self._finish_branch(first, scenario, preview, request.checkpoint)
+            return
+        if self._pool is None:
+            yield first  # before the workers start, which would delay it
+        pool = self._open_pool(request.checkpoint)
+        for done in pool.follow_warm_up(request.checkpoint):
+            yield replace(first, warm_up=done / pool.steps)
+        yield from self._simulate_market(first, scenario, preview, pool, request.checkpoint)
+
+    def _finish_branch(
+        self, first: Snapshot, scenario: Scenario, preview: Preview, checkpoint: Checkpoint
+    ) -> Snapshot:
+        """Simulate all replications of a scenario without a market, and return the final results."""
+        by_option: list[list[dict[str, float]]] = [[] for _ in scenario.options]
+        for task, replications in zip(build_branch_tasks(scenario), by_option, strict=True):
+            for replication in range(scenario.replications):
+                checkpoint()
+                replications.append(select_overall(task.run_replication(replication)[0].metrics))
+        today, what_if = average_metrics(by_option[0]), average_what_if(by_option[-1], scenario)
+        return replace(
+            first,
+            final=True,
+            replications_done=scenario.replications,
+            today=OptionFigures(build_branch_figures(today, self._today, scenario)),
+            what_if=OptionFigures(build_branch_figures(what_if, preview, scenario)),
+        )
+
+    def _simulate_market(
+        self, first: Snapshot, scenario: Scenario, preview: Preview, pool: WarmPool, checkpoint: Checkpoint
+    ) -> Iterator[Snapshot]:
+        """Yield the results of a what-if in a warmed-up market, as its replications finish."""
+        market, warm_up = scenario.baseline_option.market, pool.warm_up
+        assert market is not None
+        assert warm_up is not None
+        estimator = MarketEstimator(warm_up, count_our_customers(market))
+        metrics = average_metrics([each.metrics for each in estimator.today])
+        today = OptionFigures(
+            build_branch_figures(metrics, self._today, scenario), estimator.summarise_today()
+        )
+        warm = replace(first, warm_up=1.0, today=today)
+        if len(scenario.options) == 1:
+            _, effect = estimator.estimate(estimator.today, warm_up.town)
+            yield replace(warm, final=True, replications_done=warm.replications, what_if=today, effect=effect)
+            return
+        branch = build_branch_figures(shift_metrics(metrics, self._today, preview), preview, scenario)
+        yield replace(warm, what_if=OptionFigures(branch))
+        finished: list[Measurement] = []
+        town = None
+        for measurement in pool.measure(scenario, checkpoint):
+            finished = sorted([*finished, measurement], key=lambda each: each.replication)
+            town = town or measurement.town
+            is_final = len(finished) == warm.replications
+            if town is None or not (is_final or len(finished) >= _MIN_REPLICATIONS):
+                continue
+            if is_final:
+                means = average_what_if([each.metrics for each in finished], scenario)
+                branch = build_branch_figures(means, preview, scenario)
+            figures, effect = estimator.estimate(finished, town)
+            what_if = OptionFigures(branch, figures)
+            yield replace(
+                warm, final=is_final, replications_done=len(finished), what_if=what_if, effect=effect
+            )

@@ -1,0 +1,181 @@
+"""The warm-up of a market in the background, and the distribution of its replications over workers.
+
+Each replication always goes to the same worker, which keeps the replication's warm-up.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from queue import SimpleQueue
+from typing import TypeVar
+
+import numpy as np
+
+from journeysim.exploration.replications import Measurement, PreparedReplication, ReplicationStore
+from journeysim.exploration.results import Town
+from journeysim.exploration.workers import Job, LocalWorker, ProcessWorker, WorkerLost, make_checkpoint
+from journeysim.market.projection.stored_baseline import Checkpoint
+from journeysim.running.processors import count_cores
+from journeysim.running.tasks import MarketTask, build_market_task
+from journeysim.scenario import Scenario
+
+T = TypeVar("T")
+
+_MB = 1_000_000
+_WORKERS_BYTES = 750 * _MB
+"""Memory for all workers together, which leaves 250 MB of 1 GB for the main process and as a reserve."""
+_PROCESS_BYTES = 100 * _MB
+"""Memory that a worker process needs for Python and its libraries."""
+_WORKING_BYTES_PER_PERSON = 2_000
+"""Memory that a worker needs to simulate one replication, per person in the market."""
+_DEFAULT_JOBS = 2
+"""Further processes would leave too little memory for the warmed-up replications of a typical branch."""
+_POLL_SECONDS = 0.02
+_TYPICAL_QUANTILE = 0.4
+"""The quantile of the reactions to the reference change at which a replication counts as typical."""
+
+
+@dataclass(frozen=True)
+class WarmUp:
+    """Today's results in all replications of a warmed-up market."""
+
+    replications: tuple[PreparedReplication, ...]
+    order: tuple[int, ...]  # the replications, starting with those that are quickest and most typical
+    town: Town  # today's stories in the first replication of ``order``
+
+
+class WarmPool:
+    """A pool of workers that warms up a market in the background, and then simulates what-ifs on request.
+
+    Parameters
+    ----------
+    reference : a scenario with a market, whose options are today and the reference change.
+    jobs : the maximum number of worker processes; 1 uses none, and None uses two if there are two cores.
+    """
+
+    def __init__(self, reference: Scenario, jobs: int | None) -> None:
+        market = reference.baseline_option.market
+        assert market is not None
+        self._replications = reference.replications
+        self.steps = self._replications + 1
+        self._workers = _start_workers(
+            min(jobs or _DEFAULT_JOBS, count_cores(), self._replications), market.people
+        )
+        self._closed = threading.Event()
+        self._steps_done = 0
+        self.warm_up: WarmUp | None = None
+        self.error: Exception | None = None
+        task = build_market_task(reference)
+        threading.Thread(target=self._run_warm_up, args=(task,), daemon=True).start()
+
+    def follow_warm_up(self, checkpoint: Checkpoint) -> Iterator[int]:
+        """Yield the number of finished warm-up steps whenever it changes, until the market is warm."""
+        reported = -1
+        while self.warm_up is None:
+            checkpoint()
+            if self.error is not None:
+                raise self.error
+            if self._steps_done != reported:
+                reported = self._steps_done
+                yield reported
+            else:
+                time.sleep(_POLL_SECONDS)
+
+    def measure(self, scenario: Scenario, checkpoint: Checkpoint) -> Iterator[Measurement]:
+        """Simulate a scenario's what-if in every replication, and yield the results as they arrive."""
+        assert self.warm_up is not None
+        task, town = build_market_task(scenario), self.warm_up.town
+        neighbours = range(town.first_person, town.first_person + town.people)
+        jobs = {
+            number: partial(
+                ReplicationStore.measure,
+                task=task,
+                replication=number,
+                neighbours=neighbours if number == town.replication else None,
+            )
+            for number in self.warm_up.order
+        }
+        yield from self._run_jobs(jobs, checkpoint)
+
+    def close(self) -> None:
+        """Stop all simulations, end the worker processes and release the warmed-up replications."""
+        self._closed.set()
+        for worker in self._workers:
+            worker.close()
+
+    def _run_warm_up(self, task: MarketTask) -> None:
+        checkpoint = make_checkpoint(self._closed)
+        try:
+            prepared = []
+            jobs = {
+                number: partial(ReplicationStore.prepare, task=task, replication=number)
+                for number in range(self._replications)
+            }
+            for result in self._run_jobs(jobs, checkpoint):
+                prepared.append(result)
+                self._steps_done += 1
+            prepared.sort(key=lambda each: each.today.replication)
+            order = _order_replications(prepared)
+            find_town = partial(ReplicationStore.find_town, task=task, replication=order[0])
+            (town,) = self._run_jobs({order[0]: find_town}, checkpoint)
+            self.warm_up = WarmUp(tuple(prepared), order, town)
+        except Exception as error:  # noqa: BLE001 -- re-raised by `follow_warm_up`
+            self.error = error
+
+    def _run_jobs(self, jobs: Mapping[int, Job[T]], checkpoint: Checkpoint) -> Iterator[T]:
+        """Run each replication's job on the replication's worker, and yield the results as they arrive.
+
+        Closing the iterator cancels the remaining jobs.
+        """
+        results: SimpleQueue[T | Exception] = SimpleQueue()
+        abandoned = threading.Event()
+        check_pool = make_checkpoint(abandoned, self._closed)
+
+        def check_all() -> None:
+            check_pool()
+            checkpoint()
+
+        def work(index: int) -> None:
+            try:
+                for replication, job in jobs.items():
+                    if replication % len(self._workers) == index:
+                        results.put(self._workers[index].run(job, check_all))
+            except Exception as error:  # noqa: BLE001 -- re-raised in the calling thread
+                results.put(error)
+
+        for index in range(len(self._workers)):
+            threading.Thread(target=work, args=(index,), daemon=True).start()
+        try:
+            for _ in jobs:
+                result = results.get()
+                if isinstance(result, WorkerLost):
+                    self.error = result
+                if isinstance(result, Exception):
+                    raise result
+                yield result
+        finally:
+            abandoned.set()
+
+
+def _start_workers(jobs: int, people: int) -> Sequence[LocalWorker | ProcessWorker]:
+    """Start as many workers as fit into memory, up to ``jobs``, and divide the spare memory among them."""
+    working = people * _WORKING_BYTES_PER_PERSON
+    count = min(jobs, _WORKERS_BYTES // (_PROCESS_BYTES + working))
+    processes: list[ProcessWorker] = []
+    if count > 1:
+        with suppress(OSError):  # a container may limit the number of processes
+            while len(processes) < count:
+                processes.append(ProcessWorker(_WORKERS_BYTES // count - _PROCESS_BYTES - working))
+    return processes or [LocalWorker(_WORKERS_BYTES - working)]
+
+
+def _order_replications(prepared: Sequence[PreparedReplication]) -> tuple[int, ...]:
+    """Sort replications so that the first few give a quick and representative estimate."""
+    lost = np.array([each.reference.metrics["lost"] - each.today.metrics["lost"] for each in prepared])
+    distance = np.abs(lost - np.quantile(lost, _TYPICAL_QUANTILE))
+    return tuple(sorted(range(len(prepared)), key=lambda n: (not prepared[n].is_stored, distance[n])))

@@ -1,0 +1,131 @@
+"""The warmed-up replications of a market that one worker keeps, within a memory budget.
+
+A task holds today as its first option and a what-if as its last. All tasks have the same first option.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+import numpy as np
+
+from journeysim.branch import RandomStreams
+from journeysim.exploration.preview import select_overall
+from journeysim.exploration.results import Town
+from journeysim.exploration.town import build_town, choose_neighbourhood
+from journeysim.market import (
+    MONTHS_PER_YEAR,
+    MarketOption,
+    Projection,
+    apply_parameter_sample,
+    compute_discount_factors,
+)
+from journeysim.market.projection.long_horizon import compute_metrics_with_long_npv, extend_horizon
+from journeysim.market.projection.replication import warm_up_market
+from journeysim.market.projection.stored_baseline import Checkpoint, StoredBaseline
+from journeysim.running.tasks import MarketTask
+from journeysim.units import FloatArray
+
+STAFF_NPV = "staff_npv"
+"""The name under which a replication reports 3 years of its annual staff cost, discounted and negated."""
+
+
+@dataclass(frozen=True)
+class Measurement:
+    """The results of one what-if option in one replication of a market."""
+
+    replication: int
+    metrics: dict[str, float]  # the overall metrics of `run`, and `STAFF_NPV`
+    retained: FloatArray  # shape (months + 1,), the share of the initial customers who remain
+    town: Town | None = None
+
+
+@dataclass(frozen=True)
+class PreparedReplication:
+    """Today's results in a warmed-up replication, and the results of a reference change."""
+
+    today: Measurement
+    reference: Measurement  # shows how strongly customers react to worse service in this replication
+    is_stored: bool  # whether the warm-up fitted into the memory budget
+
+
+@dataclass
+class ReplicationStore:
+    """A store of warmed-up replications, which simulates further what-if options from them.
+
+    A replication that does not fit into the budget is warmed up again whenever it is needed.
+    """
+
+    budget_bytes: int
+    # by replication and number of simulated months
+    _baselines: dict[tuple[int, int], StoredBaseline] = field(default_factory=dict)
+
+    def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
+        """Warm up one replication of a market, then simulate today and the task's reference change."""
+        simulator = _Simulator(self, task, replication, checkpoint)
+        today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
+        is_stored = (replication, task.alternatives[0].market.months) in self._baselines
+        return PreparedReplication(today, reference, is_stored)
+
+    def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
+        """Return today's stories among neighbours who are typical, both today and in the task's what-if."""
+        simulator = _Simulator(self, task, replication, checkpoint)
+        projections = [simulator.project(task.alternatives, number, "stories") for number in (0, -1)]
+        return build_town(projections[0], replication, choose_neighbourhood(projections))
+
+    def measure(
+        self, checkpoint: Checkpoint, task: MarketTask, replication: int, neighbours: range | None
+    ) -> Measurement:
+        """Simulate a task's what-if in one replication, with the stories among any given neighbours."""
+        return _Simulator(self, task, replication, checkpoint).measure(len(task.alternatives) - 1, neighbours)
+
+    def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:
+        """Return a replication's stored baseline with the given number of months, or None."""
+        return self._baselines.get((replication, months))
+
+    def add_baseline(self, replication: int, months: int, baseline: StoredBaseline) -> None:
+        """Store a replication's simulated baseline, unless that would exceed the memory budget."""
+        if sum(each.count_bytes() for each in (baseline, *self._baselines.values())) <= self.budget_bytes:
+            self._baselines[replication, months] = baseline
+
+
+@dataclass
+class _Simulator:
+    """A simulator of a task's options in one replication, which warms up at most once for each horizon."""
+
+    store: ReplicationStore
+    task: MarketTask
+    replication: int
+    checkpoint: Checkpoint
+    _baselines: dict[int, StoredBaseline] = field(default_factory=dict)  # by number of months
+
+    def measure(self, number: int, neighbours: range | None = None) -> Measurement:
+        """Return the results of the task's option with the given index."""
+        options = self.task.alternatives
+        projection = self.project(options, number, "" if neighbours is None else "stories")
+        (rows,) = compute_metrics_with_long_npv(
+            [projection], [number], lambda _: [self.project(extend_horizon(options, 0), number)]
+        )
+        metrics, state = select_overall(rows), projection.option_state
+        years = float(compute_discount_factors(state.behaviour.money).sum()) / MONTHS_PER_YEAR
+        metrics[STAFF_NPV] = -metrics["staff_cost_per_year"] * years
+        initial = max(float(state.initial_customers.sum()), 1.0)
+        retained = np.array([initial, *(month["retained"] for month in projection.months)]) / initial
+        town = None if neighbours is None else build_town(projection, self.replication, neighbours)
+        return Measurement(self.replication, metrics, retained, town)
+
+    def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
+        """Simulate one of the options with the replication's sample of the uncertain parameters."""
+        task, months = self.task, options[0].market.months
+        sampled, _ = apply_parameter_sample(options, 0, task.seed, self.replication, task.sampling)
+        baseline = self._baselines.get(months) or self.store.get_baseline(self.replication, months)
+        if baseline is None:
+            warm = warm_up_market(
+                sampled[0], RandomStreams(task.seed, self.replication), task.target_wait_min
+            )
+            baseline = self._baselines[months] = StoredBaseline.simulate(warm, sampled[0], self.checkpoint)
+            self.store.add_baseline(self.replication, months, baseline)
+        if number == 0 and not trace:
+            return baseline.projection
+        return baseline.project(sampled[number], self.checkpoint, trace)

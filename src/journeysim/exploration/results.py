@@ -1,0 +1,172 @@
+"""The figures that an `Explorer` returns: how customers wait, feel, tell others and leave."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+from typing import Any
+
+
+@dataclass(frozen=True)
+class BranchFigures:
+    """How long the customers of a branch wait, and how they feel about their visits.
+
+    A mean or a share is None if there is nothing to measure.
+
+    Attributes
+    ----------
+    visits_per_day : mean number of visits per open day.
+    wait_mean_min : mean wait, in minutes.
+    service_level : share of customers who are served within the scenario's target wait.
+    unserved_per_day : customers per day who abandon a queue, balk, find a queue full or are sent home.
+    queue_start_min, queue_step_min : start and length of the intervals of ``queue_length``, in minutes.
+    queue_length : mean number of customers in all queues, by time of day. This curve always comes from a
+        separate simulation of the first weeks at the first branch, without churn.
+    unhappy, neutral, happy : shares of visits with a score below 0, from 0 to 0.3, and of 0.3 or more.
+    successes_per_day, success_fraction : cases that end in a success; None for a map without outcomes.
+    """
+
+    visits_per_day: float
+    wait_mean_min: float | None
+    service_level: float | None
+    unserved_per_day: float
+    queue_start_min: int
+    queue_step_min: int
+    queue_length: tuple[float, ...] = field(repr=False)
+    unhappy: float | None
+    neutral: float | None
+    happy: float | None
+    successes_per_day: float | None
+    success_fraction: float | None
+
+
+@dataclass(frozen=True)
+class Town:
+    """The stories about our bank that reach one neighbourhood in one replication of a market.
+
+    The stories are rows of ``run.trace(replication).stories``.
+
+    Attributes
+    ----------
+    replication : the replication, which responds to changes in a typical way.
+    people, first_person : the size of the neighbourhood, and the first of its consecutive person numbers.
+    stories : for each month, ``(sender, recipient, sign, depth)`` as in `Run.stories`. People are numbered
+        from 0 within the neighbourhood, and the sender is -1 for an outsider or the media.
+    """
+
+    replication: int
+    people: int
+    first_person: int
+    stories: tuple[tuple[tuple[int, int, int, int], ...], ...] = field(repr=False)
+
+
+@dataclass(frozen=True)
+class MarketFigures:
+    """What the customers of a bank tell others, and how many of them leave during the simulated months.
+
+    Attributes
+    ----------
+    told_good, told_bad : number of people who are told about a good or a bad visit.
+    satisfied_customers : share of customers who are satisfied at the end.
+    lost : number of customers who leave.
+    customers_end : number of customers at the end, including new customers.
+    retained : number of today's customers who remain after 0, 1, 2, ... months.
+    town : the stories in one neighbourhood.
+    """
+
+    told_good: float
+    told_bad: float
+    satisfied_customers: float | None
+    lost: float
+    customers_end: float
+    retained: tuple[float, ...] = field(repr=False)
+    town: Town = field(repr=False)
+
+
+@dataclass(frozen=True)
+class OptionFigures:
+    """The results for today or for a what-if.
+
+    Attributes
+    ----------
+    branch : waits and feelings.
+    market : word of mouth and churn; None without a market, or until the first estimate is available.
+    """
+
+    branch: BranchFigures
+    market: MarketFigures | None = None
+
+
+@dataclass(frozen=True)
+class EffectRange:
+    """The mean of an effect across replications, with the range in which the effect is likely to lie.
+
+    Attributes
+    ----------
+    mean : the mean effect.
+    low, high : the 10th and 90th percentiles, or the minimum and maximum of fewer than 10 replications.
+    """
+
+    mean: float
+    low: float
+    high: float
+
+
+@dataclass(frozen=True)
+class MarketEffect:
+    """The differences in customers and money between a what-if and today.
+
+    Attributes
+    ----------
+    customers : change in the number of customers at the end.
+    lost : change in the number of customers who leave. The rest of ``customers`` is a change in acquisition.
+    word_of_mouth : the part of ``customers`` that is caused by word of mouth.
+    word_of_mouth_share : ``word_of_mouth`` as a share of ``customers``; None if the change is less than one
+        customer or the share is not between 0 and 1.
+    npv : the 3-year net present value of the what-if.
+    annual_cost : change in the annual staff cost.
+    retained_low, retained_high : the likely range of the what-if's `MarketFigures.retained`, given today's.
+    """
+
+    customers: EffectRange
+    lost: EffectRange
+    word_of_mouth: EffectRange
+    word_of_mouth_share: float | None
+    npv: EffectRange
+    annual_cost: float
+    retained_low: tuple[float, ...] = field(repr=False)
+    retained_high: tuple[float, ...] = field(repr=False)
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """The preliminary or final results of one what-if, next to today's results.
+
+    Attributes
+    ----------
+    values : the values of the sliders that differ from today.
+    model : the word-of-mouth model; None without a market.
+    final : whether all replications have finished. Until then, every figure is preliminary.
+    warm_up : the progress of the market's warm-up, from 0 to 1.
+    replications_done, replications : the numbers of finished replications and of all replications.
+    scenario_yaml : a scenario for which ``journeysim run`` gives the final figures.
+    today, what_if : the figures without and with the changes.
+    effect : the differences in customers and money; None as long as ``what_if.market`` is None.
+    """
+
+    values: dict[str, int]
+    model: str | None
+    final: bool
+    warm_up: float
+    replications_done: int
+    replications: int
+    scenario_yaml: str = field(repr=False)
+    today: OptionFigures
+    what_if: OptionFigures
+    effect: MarketEffect | None
+
+    def to_dict(self) -> dict[str, Any]:
+        """Return the results of the what-if as nested dictionaries and lists that can be saved as JSON."""
+        # `asdict` would take ten times as long for the thousands of stories.
+        document: dict[str, Any] = json.loads(json.dumps(self, default=vars, allow_nan=False))
+        return document

@@ -1,0 +1,221 @@
+"""The scenario behind each what-if: today's map and market, and one option with the what-if's changes.
+
+The simulated scenario and the YAML for ``journeysim run`` come from the same data, so they cannot differ.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any, get_args
+
+from journeysim.answer.comparable_metrics import count_open_days_per_year
+from journeysim.errors import InputError, preview_value
+from journeysim.examples import find_shipped_file, resolve_file
+from journeysim.journey import REMOVE, Document, Journey
+from journeysim.language import lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
+from journeysim.running.tasks import build_first_weeks_task
+from journeysim.scenario import (
+    DEFAULT_OPTION_NAME,
+    Scenario,
+    apply_arguments,
+    load_scenario,
+    scenario_from_document,
+    scenario_from_journey,
+    to_yaml,
+)
+from journeysim.scenario.python_values import convert_value
+from journeysim.scenario.scenario_loader import parse_change
+
+Source = Scenario | Journey | str | Path | Mapping[str, Any]
+"""A journey map or a scenario, either loaded or given as a file name or a dict."""
+
+WHAT_IF = "What if"
+MODELS: tuple[str, ...] = get_args(WordOfMouthForm.model_fields["model"].annotation)
+"""The names of the word-of-mouth models."""
+
+_VISITS_PER_CUSTOMER_PER_YEAR = 6.85
+"""Assumption: customers visit as often as at the example city branch, which has 12,000 customers."""
+_MIN_ASSUMED_CUSTOMERS = 100
+_COMPARISON_KEYS = ("description", "options", "baseline", "grid", "contrasts", "variants", "replications")
+"""The keys of a scenario that describe its own comparison, which the what-if replaces."""
+_DATED_OPTION_KEYS = ("period", "half_life_months", "new_customers")
+_FILE_KEYS = ("journey", "behaviour", "file")
+
+
+@dataclass(frozen=True)
+class Baseline:
+    """Today's journey map and market, as a scenario to which a what-if option can be added."""
+
+    data: Mapping[str, Any]  # the content of a scenario file, without the options
+    scenario: Scenario  # the loaded scenario, whose only option is today
+    customers_assumed: bool = False  # whether the number of customers was estimated from the visits
+    no_market_reason: str | None = None  # why the map cannot have a market
+
+    @property
+    def model(self) -> str | None:
+        """The name of the word-of-mouth model, or None without a market."""
+        market = self.scenario.baseline_option.market
+        return None if market is None else market.word_of_mouth.model
+
+    def build_scenario(self, changes: Mapping[str, Any]) -> Scenario:
+        """Return the scenario that compares a what-if with today, or today alone if nothing changes.
+
+        Raises
+        ------
+        InputError
+            If a change is invalid, or would also change today's results.
+        """
+        if not changes:
+            return self.scenario
+        scenario = apply_arguments(self.scenario, None, {"options": _build_options(changes)})
+        before, after = self.scenario.baseline_option, scenario.baseline_option
+        # A new rival joins the baseline's list of banks, and some changes rule out a map's recorded days.
+        banks = [0 if each.market is None else len(each.market.banks) for each in (before, after)]
+        if banks[0] != banks[1] or before.journey.document.data != after.journey.document.data:
+            problem = "these changes require today to be simulated differently"
+            raise InputError.at("changes", problem, ", ".join(changes), "compare them with journeysim.run")
+        return scenario
+
+    def format_scenario(self, changes: Mapping[str, Any]) -> str:
+        """Return the YAML of the scenario that compares a what-if with today."""
+        return to_yaml({**self.data, "options": _build_options(changes)})
+
+    def with_model(self, model: object) -> Baseline:
+        """Return today's scenario with another word-of-mouth model.
+
+        Raises
+        ------
+        InputError
+            If the model is unknown or there is no market.
+        """
+        if self.model is None:
+            raise InputError.at("model", "this key requires a market")
+        if model not in MODELS:
+            problem = lazy_format("one of the values {} is required", ", ".join(MODELS))
+            raise InputError.at("model", problem, preview_value(model))
+        settings = {**self.data["market"].get("word_of_mouth", {}), "model": model}
+        if model != "threshold":
+            settings.pop("threshold", None)
+        market = {**self.data["market"], "word_of_mouth": settings}
+        scenario = apply_arguments(self.scenario, None, {"market": market})
+        return replace(self, data={**self.data, "market": market}, scenario=scenario)
+
+
+def _build_options(changes: Mapping[str, Any]) -> dict[str, Any]:
+    return {DEFAULT_OPTION_NAME: {}} | ({WHAT_IF: {"set": convert_value(changes)}} if changes else {})
+
+
+def load_baseline(source: Source, customers: int | None, replications: int | None) -> Baseline:
+    """Load a journey map or a scenario's baseline, with a market of one year if the map can have one.
+
+    Parameters
+    ----------
+    source : the journey map or scenario.
+    customers : our number of customers; None for the scenario's number or an estimate from the visits.
+    replications : the number of replications; None for the default of ``journeysim run``.
+
+    Raises
+    ------
+    InputError
+        If the source or an argument is invalid.
+    """
+    if isinstance(source, str | Path):
+        source = resolve_file(source, "journeys")
+    if isinstance(source, Scenario):
+        original = source
+    else:
+        original = scenario_from_journey(source) if isinstance(source, Journey) else load_scenario(source)
+    data, document = _extract_today(original, source if isinstance(source, Path) else None)
+    if replications is not None:
+        data["replications"] = replications
+
+    def load(market: Mapping[str, Any] | None) -> Baseline:
+        written = data
+        if market is not None:
+            written = {key: value for key, value in data.items() if key != "days"} | {"market": market}
+        content = {**written, "options": _build_options({})}
+        return Baseline(written, scenario_from_document(replace(document, data=content)))
+
+    given = {} if customers is None else {"customers": convert_value(customers)}
+    if original.baseline_option.market is not None:
+        market = _move_market_changes(data, original) | given
+        try:
+            return load(market | {"months": MONTHS_PER_YEAR})
+        except InputError:  # a date, such as a rival's opening, can require the scenario's own months
+            return load(market)
+    market = {"customers": _estimate_customers(original), "months": MONTHS_PER_YEAR}
+    try:
+        assumed = load(market)
+    except InputError as error:
+        return replace(load(None), no_market_reason=error.problems[0].problem)
+    return load(market | given) if given else replace(assumed, customers_assumed=True)
+
+
+def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any], Document]:
+    """Return the settings of a scenario's baseline as plain data, and the document that they come from.
+
+    The baseline's own changes become changes for all options. ``file`` is the file that was loaded, if any.
+    """
+    source = original.source
+    if source is None:
+        raise InputError.at("scenario", "a scenario from a file or from what_if is required")
+    document = source.document
+    data = {key: value for key, value in document.data.items() if key not in _COMPARISON_KEYS}
+    if original.is_bare_map:
+        assert source.plan is not None
+        journey = source.plan.data if file is None else str(file.resolve())
+        data, document = {"scenario": original.name, "journey": journey}, Document({}, "", source.plan.folder)
+    entry = document.data.get("options", {}).get(original.baseline, {})
+    for key in _DATED_OPTION_KEYS:
+        if entry.get(key):
+            problem = lazy_format("a baseline with {} cannot be explored", key)
+            raise InputError.at(document.file, problem, original.baseline, "make another option the baseline")
+    patches = [parse_change(change) for change in source.changes]
+    changes = {each.path: each.value for each in patches if each.value is not REMOVE}
+    removals = [each.path for each in patches if each.value is REMOVE]
+    data["set"] = {**data.get("set", {}), **changes, **entry.get("set", {})}
+    data["remove"] = [*data.get("remove", []), *removals, *entry.get("remove", [])]
+    data = {key: value for key, value in data.items() if value or key not in ("set", "remove")}
+    return _make_paths_absolute(data, document.folder or Path()) | {"seed": original.seed}, document
+
+
+def _move_market_changes(data: dict[str, Any], original: Scenario) -> dict[str, Any]:
+    """Return a scenario's market, after moving into it any changes to its size, length and word of mouth.
+
+    Left under ``set`` in ``data``, these changes would override the explorer's own settings.
+    """
+    market, loaded = dict(data["market"]), original.baseline_option.market
+    assert loaded is not None
+    for path in list(data.get("set", ())):
+        if path in ("market.customers", "market.months"):
+            market[path.removeprefix("market.")] = data["set"].pop(path)
+        elif path.startswith("market.word_of_mouth"):
+            del data["set"][path]
+            market["word_of_mouth"] = loaded.word_of_mouth.model_dump(exclude_unset=True)
+    return market
+
+
+def _make_paths_absolute(data: Any, folder: Path, key: str = "") -> Any:
+    """Return scenario settings whose file names work in any folder. An example map keeps its short name."""
+    if isinstance(data, dict):
+        return {name: _make_paths_absolute(value, folder, name) for name, value in data.items()}
+    if not isinstance(data, str) or key.rpartition(".")[2] not in _FILE_KEYS:
+        return data
+    path = (folder / data).resolve()
+    if not path.is_file():
+        return data
+    example = find_shipped_file(path.stem, "journeys") if key == "journey" else None
+    return path.stem if example is not None and example.resolve() == path else path.as_posix()
+
+
+def _estimate_customers(scenario: Scenario) -> int:
+    """Estimate a branch's number of customers from its simulated visits, to two significant digits."""
+    today = scenario.baseline_option
+    (result,) = replace(build_first_weeks_task(scenario, today), keep_steps=False).run_replication(0)
+    visits = next(row.value for row in result.metrics if (row.scope, row.metric) == ("all", "visits_per_day"))
+    customers = visits * count_open_days_per_year(today) / _VISITS_PER_CUSTOMER_PER_YEAR
+    return max(_MIN_ASSUMED_CUSTOMERS, round(float(f"{customers:.2g}")))

@@ -1,0 +1,194 @@
+"""The sliders that a journey map offers, and the scenario changes that their values stand for."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from numbers import Integral
+from typing import Any, Literal
+
+from journeysim.branch import plan_day
+from journeysim.branch.model.day_plan import DayPlan
+from journeysim.errors import InputError, Problem, preview_value, raise_if_problems, suggest_name
+from journeysim.journey import Journey, StaffGroup, build_extra_wait_changes, join_path
+from journeysim.language import lazy_format
+from journeysim.market import OURS
+from journeysim.scenario import Option
+
+SliderKind = Literal["staff", "visits", "service_time", "attentive", "extra_wait"]
+
+_STAFF_STEPS = 2
+"""Number of steps by which a staff slider moves in each direction."""
+_VISIT_CHANGES = tuple(range(-50, 51, 5))
+_SERVICE_TIME_CHANGES = tuple(range(-30, 51, 5))
+_ATTENTIVE_SHARES = tuple(range(20, 101, 10))
+_EXTRA_WAITS_MIN = tuple(range(0, 21, 5))
+_TIME_FACTOR_LIMITS = 0.1, 10.0
+"""The range of ``time_factor`` that a journey map allows."""
+
+
+@dataclass(frozen=True)
+class Slider:
+    """A setting of a journey map that an `Explorer` can vary, with the values that the setting can take.
+
+    Attributes
+    ----------
+    name : the key for the slider's value, such as ``staff.tellers`` or ``visits``.
+    kind : ``staff`` (the usual number on duty), ``visits`` (change in how often the same customers come, in
+        percent), ``service_time`` (change in percent), ``attentive`` (percentage of attentive encounters) or
+        ``extra_wait`` (minutes added once per visit).
+    group : the name of the staff group for a ``staff`` slider, and otherwise None.
+    today : the value that changes nothing.
+    values : all allowed values, in ascending order.
+    """
+
+    name: str
+    kind: SliderKind
+    group: str | None
+    today: int
+    values: tuple[int, ...]
+
+
+def list_sliders(today: Option, utilisation: Mapping[str, float]) -> tuple[Slider, ...]:
+    """Return the sliders that can affect a journey map, starting with the staff group that works most.
+
+    Parameters
+    ----------
+    today : the baseline.
+    utilisation : the share of rostered time that each staff group is busy.
+    """
+    journey = today.journey
+    days = (plan_day(journey, day.date) for day in today.days if day.date in today.weeks)
+    plans = [plan for plan in days if plan is not None]
+    sliders = _list_staff_sliders(journey, plans, utilisation)
+    people = [each.group for each in sliders if each.group in _find_people(journey)]
+    if journey.arrivals.recorded is not None or any(any(plan.rates) for plan in plans):
+        sliders.append(Slider("visits", "visits", None, 0, _VISIT_CHANGES))
+    if journey.staff:
+        sliders.append(Slider("service_time", "service_time", None, 0, _SERVICE_TIME_CHANGES))
+    if people:
+        percent = round(100 * _get_attentive_share(journey.staff[str(people[0])], today))
+        levels = tuple(sorted({percent, *_ATTENTIVE_SHARES}))
+        sliders.append(Slider("attentive", "attentive", None, percent, levels))
+    if build_extra_wait_changes(journey, _EXTRA_WAITS_MIN[-1]):
+        sliders.append(Slider("extra_wait", "extra_wait", None, 0, _EXTRA_WAITS_MIN))
+    return tuple(sliders)
+
+
+def _list_staff_sliders(
+    journey: Journey, plans: Sequence[DayPlan], utilisation: Mapping[str, float]
+) -> list[Slider]:
+    """Return a slider for each staff group on duty: people before machines, and the busiest first."""
+    ranked = []
+    for index, (name, group) in enumerate(journey.staff.items()):
+        durations = _sum_ticks_by_headcount(plans, index)
+        if not durations:
+            continue
+        usual = durations.most_common(1)[0][0]
+        step = max(1, round(usual / 10))
+        counts = range(usual - _STAFF_STEPS * step, usual + _STAFF_STEPS * step + 1, step)
+        slider = Slider(f"staff.{name}", "staff", name, usual, tuple(count for count in counts if count > 0))
+        work = utilisation.get(name, 0.0) * sum(count * ticks for count, ticks in durations.items())
+        ranked.append((group.kind == "machine", -work, index, slider))
+    return [slider for *_, slider in sorted(ranked)]
+
+
+def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
+    """Return for how long a staff group has each positive number of servers on duty, in ticks."""
+    durations = Counter[int]()
+    for plan in plans:
+        roster = plan.paid_rosters[group]
+        ends = (*roster.ticks[1:], plan.closes)
+        for start, end, count in zip(roster.ticks, ends, roster.counts, strict=True):
+            if count:
+                durations[count] += end - start
+    return durations
+
+
+def _find_people(journey: Journey) -> dict[str, StaffGroup]:
+    """Return the staff groups of a journey map that are not machines."""
+    return {name: group for name, group in journey.staff.items() if group.kind != "machine"}
+
+
+def _get_attentive_share(group: StaffGroup, today: Option) -> float:
+    return today.behaviour.encounters.attentive_share if group.attentive is None else group.attentive
+
+
+def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
+    """Validate slider values, and return the values that differ from today in the order of the sliders.
+
+    Raises
+    ------
+    InputError
+        If a name is unknown, or a value is not one of the slider's values.
+    """
+    if not isinstance(values, Mapping):
+        problem = "a mapping of slider names to values is required"
+        raise InputError.at("values", problem, preview_value(values), 'for example {"visits": 20}')
+    by_name = {slider.name: slider for slider in sliders}
+    problems = []
+    for name, value in values.items():
+        if name not in by_name:
+            hint = suggest_name(str(name), by_name)
+            problems.append(Problem("values", 0, 0, "", "no slider has this name", preview_value(name), hint))
+        elif isinstance(value, bool) or not isinstance(value, Integral) or value not in by_name[name].values:
+            allowed = ", ".join(map(str, by_name[name].values))
+            problem = lazy_format("one of the values {} is required", allowed)
+            problems.append(Problem("values", 0, 0, name, problem, preview_value(value)))
+    raise_if_problems(problems)
+    return {
+        slider.name: int(values[slider.name])
+        for slider in sliders
+        if values.get(slider.name, slider.today) != slider.today
+    }
+
+
+def convert_to_changes(sliders: Sequence[Slider], values: Mapping[str, int], today: Option) -> dict[str, Any]:
+    """Convert valid slider values to the ``set`` entry of a what-if option in a scenario.
+
+    The sliders apply to all our branches. If the branches need different changes, each path names its branch.
+    """
+
+    def change_map(journey: Journey) -> dict[str, Any]:
+        return {
+            path: value
+            for slider in sliders
+            if (step := values.get(slider.name, slider.today) - slider.today)
+            for path, value in _iter_changes(slider, step, journey, today)
+        }
+
+    branches = () if today.market is None else today.market.banks[OURS].branches
+    common = change_map(today.journey)
+    by_branch = {branch.name: change_map(branch.journey) for branch in branches}
+    if all(changes == common for changes in by_branch.values()):
+        return common
+    return {
+        f"branches.{name}.{path}": value
+        for name, changes in by_branch.items()
+        for path, value in changes.items()
+    }
+
+
+def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) -> Iterator[tuple[str, Any]]:
+    """Yield the paths and new values in a journey map when a slider moves by ``step`` from today's value."""
+    match slider.kind:
+        case "staff":
+            if slider.group in journey.staff:
+                yield join_path("staff", slider.group, "count"), f"+{step}" if step > 0 else step
+        case "visits":
+            yield "arrivals.visit_frequency", round(journey.arrivals.visit_frequency * (1 + step / 100), 4)
+        case "service_time":
+            for name, group in (_find_people(journey) or journey.staff).items():
+                factor = _clip(group.time_factor * (1 + step / 100), *_TIME_FACTOR_LIMITS)
+                yield join_path("staff", name, "time_factor"), factor
+        case "attentive":
+            for name, group in _find_people(journey).items():
+                share = _clip(_get_attentive_share(group, today) + step / 100, 0.0, 1.0)
+                yield join_path("staff", name, "attentive"), share
+        case "extra_wait":
+            yield from build_extra_wait_changes(journey, step).items()
+
+
+def _clip(value: float, low: float, high: float) -> float:
+    return round(min(max(value, low), high), 4)
