@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import fields
 from math import inf
 from pathlib import Path
+from random import Random
 from typing import Any
 from zlib import crc32
 
@@ -13,6 +14,7 @@ import pytest
 from hypothesis import given, settings, strategies as st
 from tests.support.branch.days import (
     BUSY,
+    EVERYTHING,
     MONDAY,
     changed,
     differences,
@@ -20,6 +22,7 @@ from tests.support.branch.days import (
     make_tied_map,
     simulate_test_batches,
 )
+from tests.support.branch.queue_rules import add_queue_rules
 from tests.support.branch.random_maps import branch_maps
 from tests.support.strategies import FILES, journey_maps
 
@@ -139,8 +142,13 @@ class HashedRules(OwnRules):
 @given(journey_maps(per_hour=20, files=True), st.sampled_from([{}, {}, NEVER_CLOSED, BREAK_AT_NIGHT]))
 def test_engines_call_custom_rules_identically(data: dict[str, Any], change: dict[str, Any]) -> None:
     """The calls have the same order and are not repeated when a day is rerun with a larger buffer."""
+    assert_custom_rules_agree(changed(data, change))
+
+
+def assert_custom_rules_agree(data: dict[str, Any]) -> None:
+    """Assert that both engines make the same calls to custom rules, unless the map fails validation."""
     try:
-        journey = make_journey(changed(data, change), FILES)
+        journey = make_journey(data, FILES)
     except InputError:
         return
     rules = [HashedRules(journey) for _ in ENGINES]
@@ -164,6 +172,31 @@ def test_engines_agree_on_many_maps_with_all_features(maps: int) -> None:
         assert_agree_if_accepted(data, 5, at_once=at_once)
 
     agree()
+
+
+@pytest.mark.parametrize(
+    "maps", [10, pytest.param(60, marks=pytest.mark.slow), pytest.param(2000, marks=pytest.mark.claims)]
+)
+def test_engines_agree_on_maps_with_queue_rules(maps: int) -> None:
+    @settings(max_examples=maps)
+    @given(
+        journey_maps(per_hour=60, files=True, queue_rules=True),
+        st.sampled_from([{}, {}, NEVER_CLOSED, BREAK_AT_NIGHT]),
+        st.sampled_from(["plain", "at once", "custom rules"]),
+    )
+    def agree(data: dict[str, Any], change: dict[str, Any], mode: str) -> None:
+        if mode == "custom rules":
+            assert_custom_rules_agree(changed(data, change))
+        else:
+            assert_agree_if_accepted(changed(data, change), 2, at_once=mode == "at once")
+
+    agree()
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_engines_agree_on_busy_days_with_queue_rules(seed: int) -> None:
+    data = changed(EVERYTHING, {"hours.at_close": ("serve", "leave")[seed % 2]})
+    assert assert_agree(make_journey(add_queue_rules(data, Random(seed))), 2, at_once=seed % 3 == 0)
 
 
 @pytest.mark.claims

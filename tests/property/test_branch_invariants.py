@@ -47,7 +47,7 @@ def assert_rules_hold_on(batch: SimulatedDays) -> None:
     assert_visits_are_complete(batch, steps)
     for capacity, (first, last) in zip(batch.draws.capacity, bounds(batch), strict=True):
         mine = (steps.visit >= first) & (steps.visit < last)
-        day = StepArrays(*(getattr(steps, name)[mine] for name in StepArrays.__dataclass_fields__))
+        day = steps[mine]
         if not batch.arrivals.early_ticks.any():
             assert_queue_discipline(batch, day)
         assert_work_conserving(batch.plan, capacity, day)

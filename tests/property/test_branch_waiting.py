@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import fields
 from typing import Any
 
 import numpy as np
@@ -91,7 +90,7 @@ def test_poisson_arrivals_see_time_averages() -> None:
 
 
 def steps_where(steps: StepArrays, mine: np.ndarray) -> StepArrays:
-    return StepArrays(*(getattr(steps, f.name)[mine] for f in fields(StepArrays)))
+    return steps[mine]
 
 
 def steps_of(steps: StepArrays, first: int, last: int) -> StepArrays:

@@ -15,6 +15,7 @@ from typing import Any
 from hypothesis import strategies as st
 
 from journeysim.branch.engines.native import DISCIPLINES
+from tests.support.branch.queue_rules import add_queue_rules
 
 Data = dict[str, Any]
 
@@ -111,7 +112,14 @@ def distributions(
 
 
 @st.composite
-def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, files: bool = False) -> Data:
+def journey_maps(
+    draw: st.DrawFn,
+    *,
+    per_hour: int = 40,
+    further: bool = True,
+    files: bool = False,
+    queue_rules: bool = False,
+) -> Data:
     """Generate a complete map as a dictionary; nearly all generated maps are valid.
 
     Parameters
@@ -120,6 +128,7 @@ def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, f
     further : whether to include line groups, a queue at opening, head starts, wrap-up, breakdowns,
         held servers, follow-up contacts, a finite population and day-to-day variation.
     files : whether appointments and rosters can come from the files in `FILES`.
+    queue_rules : whether to add the optional queue rules, such as callbacks and calling ratios.
     """
     segments = draw(st.sampled_from([["regular"], ["regular", "vip"], ["普通", "No. 3", "urgent"]]))
     needs = draw(st.sampled_from([["cash"], ["cash", "advice"], ["cash", "贷款", "no"]]))
@@ -156,6 +165,8 @@ def journey_maps(draw: st.DrawFn, *, per_hour: int = 40, further: bool = True, f
         _add_finite_population(draw, data, segments)
     if files:
         _add_data_files(draw, data)
+    if queue_rules:
+        add_queue_rules(data, draw(st.randoms(use_true_random=True)))
     return data
 
 

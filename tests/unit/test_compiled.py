@@ -98,8 +98,9 @@ def test_both_engines_have_the_same_constants():
     assert enumeration("Stream") == [stream.upper().replace("-", "_") for stream in STEP_STREAMS]
     assert enumeration("Discipline") == [word.upper() for word in DISCIPLINES]
     assert enumeration("Rule") == [f"CUSTOM_{name.upper()}" for name in RULE_NAMES]
-    assert enumeration("Column") == [*(field.name.upper() for field in fields(StepArrays)), "COLUMNS"]
-    assert len(fields(StepArrays)) == compiled.STEP_COLUMN_COUNT
+    columns = [field.name.upper() for field in fields(StepArrays) if field.name != "effects"]
+    assert enumeration("Column") == [*columns, "COLUMNS"]
+    assert len(columns) == compiled.STEP_COLUMN_COUNT
     assert f"LEAVE = {LEAVE}, HOLDS_SERVER = 1 << 20, MAX_STEPS = {reference.MAX_STEPS}," in HEADERS
     assert f"REPORTED_STEPS = {compiled.REPORTED_STEPS} " in HEADERS
     assert HOLDS_SERVER == 1 << 20

@@ -37,6 +37,9 @@ DISTRIBUTION_DTYPE, RANK_DTYPE = make_struct_dtype("Distribution"), make_struct_
 TOUCHPOINT_DTYPE, QUEUE_DTYPE, GROUP_DTYPE = map(
     make_struct_dtype, ("TouchpointRules", "QueueRules", "GroupRules")
 )
+LINE_RULES_DTYPE, SERVER_RULES_DTYPE, RULE_DRAWS_DTYPE, RULE_EFFECTS_DTYPE = map(
+    make_struct_dtype, ("LineRules", "ServerRules", "RuleDraws", "RuleEffects")
+)
 
 
 class Family(IntEnum):
@@ -195,6 +198,7 @@ class EngineProgress(NamedTuple):
     status: EngineStatus  # why the engine stopped
     day: int  # the first day that has not been simulated
     steps: IntArray  # steps of the completed days, shape (`STEP_COLUMN_COUNT`, steps)
+    effects: StructArray  # `RuleEffects` of those steps; empty without optional queue rules
     rule_calls: int  # number of custom rule calls on the completed days
     route: list[int]  # the latest touchpoints of a visit stuck in a routing loop
 
@@ -210,9 +214,10 @@ def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EnginePro
     """
     out = np.empty((STEP_COLUMN_COUNT, buffer_size), dtype=np.int64)
     progress = np.array([first, 0, 0, *[0] * REPORTED_STEPS])
-    status = call("simulate_days", plan, out, buffer_size, progress, calls_back=bool(plan.call_rule))
+    effects = np.empty(0 if plan.lines is None else buffer_size, dtype=RULE_EFFECTS_DTYPE)
+    status = call("simulate_days", plan, out, effects, buffer_size, progress, calls_back=bool(plan.call_rule))
     day, steps, rule_calls, *route = progress.tolist()
-    return EngineProgress(EngineStatus(status), day, out[:, :steps], rule_calls, route)
+    return EngineProgress(EngineStatus(status), day, out[:, :steps], effects[:steps], rule_calls, route)
 
 
 def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, WordArray]:

@@ -5,7 +5,8 @@
 /* Columns of `sums`, as in VisitSum in branch/metrics.py. The first 7 columns count the outcomes. */
 enum VisitSum {
     COUNT = 7, JOINED_COUNT, WAITED, WAIT_TICKS, WITHIN_TARGET, QUEUED, SERVED_JOINED, SERVED_WAIT_TICKS,
-    SERVICES, SERVICE_TICKS, PRESENT_TICKS, QUEUE_TICKS, CASES, CONTACTS, CASE_DAYS, SUMS
+    SERVICES, SERVICE_TICKS, PRESENT_TICKS, QUEUE_TICKS, CASES, CONTACTS, CASE_DAYS, CALLBACKS, CALLBACK_TICKS,
+    SUMS
 };
 
 #define HALF_HOURS 48
@@ -15,6 +16,7 @@ typedef struct {
     /* by step: all columns of StepArrays in steps.py */
     const int64_t *visit, *step, *touchpoint, *queue, *joined, *started, *ended, *group, *server,
         *queue_length_seen, *outcome, *released, *follow_up;
+    const RuleEffects *effects; /* NULL if the map has no optional queue rules */
     int64_t steps;
     const int64_t *segment, *contact, *case_day; /* by visit */
     const uint32_t *day;
@@ -34,6 +36,7 @@ typedef struct {
 typedef struct {
     int64_t outcome, queued, joined, wait, within_target, served, service, present, in_queue, ends_case,
         contacts, case_days;
+    int64_t callback_wait; /* not part of `wait`, but counted against the service level */
     int64_t went_unserved; /* for a visit: whether it was not served at its last queue */
 } Tally;
 
@@ -42,13 +45,16 @@ static int64_t min_value(int64_t one, int64_t other) { return one < other ? one 
 
 INLINE Tally tally_step(const TotalsArgs *in, int64_t i) {
     Tally tally = {.outcome = in->outcome[i], .queued = in->queue[i] != NONE, .served = in->started[i] != NONE};
-    int turned_away = tally.outcome == BALKED || tally.outcome == REJECTED;
+    /* A customer who is turned away after an extra wait counts as having joined, so that the wait is counted. */
+    int turned_away = (tally.outcome == BALKED || tally.outcome == REJECTED) && in->ended[i] == in->joined[i];
     tally.joined = tally.queued && in->queue_length_seen[i] != NONE && !turned_away;
     tally.present = in->ended[i] - in->joined[i];
     if (tally.served) tally.service = in->ended[i] - in->started[i];
     if (tally.joined) {
         tally.wait = (tally.served ? in->started[i] : in->ended[i]) - in->joined[i];
         tally.within_target = tally.served && tally.wait <= in->target_wait;
+        if (in->effects) tally.callback_wait = in->effects[i].callback_wait;
+        tally.wait -= tally.callback_wait;
         int64_t until = min_value(in->joined[i] + tally.wait, in->closes);
         tally.in_queue = max_value(until - max_value(in->joined[i], in->opens), 0);
     }
@@ -63,6 +69,7 @@ INLINE void add_step(Tally *visit, const Tally *step) {
     visit->joined |= step->joined;
     visit->served |= step->served;
     visit->wait += step->wait;
+    visit->callback_wait += step->callback_wait;
     visit->service += step->service;
     visit->in_queue += step->in_queue;
 }
@@ -70,8 +77,8 @@ INLINE void add_step(Tally *visit, const Tally *step) {
 INLINE void end_visit(const TotalsArgs *in, Tally *visit, int64_t first, int64_t last) {
     int64_t number = in->visit[last];
     int got_service = visit->outcome == SERVED || visit->outcome == FAILED;
-    visit->present = in->ended[last] - in->joined[first];
-    visit->within_target = visit->queued && got_service && visit->wait <= in->target_wait;
+    visit->present = in->ended[last] - in->joined[first] - visit->callback_wait;
+    visit->within_target = visit->queued && got_service && visit->wait + visit->callback_wait <= in->target_wait;
     visit->ends_case = in->follow_up[last] == NONE;
     if (visit->ends_case) {
         visit->contacts = in->contact[number];
@@ -98,6 +105,10 @@ INLINE void add_to_unit(const TotalsArgs *in, int64_t unit, const Tally *tally) 
     sums[CASES] += tally->ends_case;
     sums[CONTACTS] += tally->contacts;
     sums[CASE_DAYS] += tally->case_days;
+    if (tally->callback_wait) {
+        sums[CALLBACKS]++;
+        sums[CALLBACK_TICKS] += tally->callback_wait;
+    }
     in->longest_wait[unit] = max_value(in->longest_wait[unit], tally->wait);
     if (tally->wait > 0)
         in->histogram[unit * (in->bins + 1) + min_value((tally->wait - 1) / in->bin_ticks, in->bins)]++;
@@ -110,11 +121,20 @@ INLINE void add_queue_length(
     in->longest_queue[touchpoint_unit] = max_value(in->longest_queue[touchpoint_unit], length);
 }
 
+INLINE void add_busy_time(const TotalsArgs *in, int64_t group, int64_t start, int64_t end) {
+    int64_t late = max_value(end - max_value(start, in->closes), 0);
+    in->late[group] += late;
+    in->busy[group] += end - start - late;
+}
+
+/* Adds the staff time of a step: its service, or the call of its abandoned ticket. */
 INLINE void add_work(const TotalsArgs *in, int64_t i) {
-    if (in->group[i] == NONE) return;
-    int64_t late = max_value(in->released[i] - max_value(in->started[i], in->closes), 0);
-    in->late[in->group[i]] += late;
-    in->busy[in->group[i]] += in->released[i] - in->started[i] - late;
+    if (in->group[i] != NONE) {
+        add_busy_time(in, in->group[i], in->started[i], in->released[i]);
+    } else if (in->effects && in->effects[i].no_show_time) {
+        int64_t called = in->ended[i] + in->effects[i].no_show_delay;
+        add_busy_time(in, in->effects[i].no_show_group, called, called + in->effects[i].no_show_time);
+    }
 }
 
 INLINE void add_to_half_hour(const TotalsArgs *in, int64_t arrived, const Tally *visit) {

@@ -140,6 +140,7 @@ class ExperiencePlan:
     encounter_weight: FloatArray  # shape (segments,), factor on the weight of encounters
     # shape (1 + queues,), perceived minutes per minute of waiting; the first entry is for no queue
     wait_factor: FloatArray
+    standing_factor: FloatArray  # like ``wait_factor``, for the time without a seat in a waiting area
     # shape (1 + groups,), probability of an attentive encounter; the first entry is for no group
     attentive: FloatArray
     is_machine: BoolArray  # shape (1 + groups,)
@@ -163,8 +164,12 @@ def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRule
         None: EncounterSubject.BY_SERVER,
     }
     truth_weight = rules.visits.moment_of_truth
-    conditions = [(), *(journey.queues[name].conditions for name in plan.queues)]
-    factors = np.array([condition_factor(queue_conditions, rules.waiting) for queue_conditions in conditions])
+    conditions = [(), *map(journey.list_conditions, plan.queues)]
+    standing = [tuple(name for name in names if name != "seated") for names in conditions]
+    factors, standing_factors = (
+        np.array([condition_factor(names, rules.waiting) for names in each])
+        for each in (conditions, standing)
+    )
     shares = [default_share if group.attentive is None else group.attentive for group in groups]
     return ExperiencePlan(
         rules=rules,
@@ -176,6 +181,7 @@ def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRule
         weight=np.array([truth_weight if point.moment_of_truth else 1.0 for point in points]),
         encounter_weight=np.array([segment.encounter_weight for segment in journey.segments.values()]),
         wait_factor=perceived_wait_min(np.ones(factors.size), factors, rules.waiting),
+        standing_factor=perceived_wait_min(np.ones(factors.size), standing_factors, rules.waiting),
         attentive=np.array([default_share, *shares]),
         is_machine=np.array([False, *(group.kind == "machine" for group in groups)]),
     )

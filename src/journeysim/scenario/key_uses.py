@@ -225,9 +225,9 @@ _SELF_SERVICE = Requirement(
 )
 _QUEUE_CONDITION = Requirement(
     lambda change: any(
-        any(change.path[-1] in queue.conditions for queue in each.queues.values())
-        or (change.path[-1] == "seated" and any(area.seats for area in each.waiting_areas.values()))
+        change.path[-1] in each.list_conditions(queue)
         for each in change.iter_journeys()
+        for queue in each.queues
     ),
     gettext_noop("{key} only applies to queues with this condition, and the map has none"),
     _make_hint(gettext_noop("add the condition to queues.NAME.conditions")),

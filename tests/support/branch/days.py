@@ -299,6 +299,8 @@ def differences(one: StepArrays, other: StepArrays) -> list[str]:
     found = []
     for f in fields(StepArrays):
         a, b = getattr(one, f.name), getattr(other, f.name)
+        if a is None and b is None:
+            continue
         if a.shape != b.shape:
             found.append(f"{f.name}: {a.size} against {b.size} rows")
         elif (a != b).any():

@@ -145,7 +145,9 @@ def build_visits(
     journey = make_journey(changed(BRANCH, map_changes or {}))
     plan = compile_map(journey)
     compiled = compile_experience(journey, plan, experience or rules(**PLAIN))
-    columns: dict[str, list[int]] = {name: [] for name in StepArrays.__dataclass_fields__}
+    columns: dict[str, list[int]] = {
+        name: [] for name in StepArrays.__dataclass_fields__ if name != "effects"
+    }
     for visit, steps in enumerate(visits):
         now = to_ticks(600)
         for number, step in enumerate(steps, start=1):

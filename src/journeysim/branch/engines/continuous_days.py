@@ -88,5 +88,6 @@ def _simulate_stretch(
     rosters = zip(*(each.draws.capacity[each.position] for each in stretch), strict=True)
     capacity = (tuple(map(MultiDaySchedule, rosters)),)
     plan = replace(first.draws.plan, day=day)
-    steps = engine(plan, Draws(plan, arrivals, capacity, first.draws.streams, midnight))
+    changeover = first.draws.plan.day.closes - TICKS_PER_DAY if len(stretch) > 1 else None
+    steps = engine(plan, Draws(plan, arrivals, capacity, first.draws.streams, midnight, changeover))
     return replace(steps.shift_earlier(midnight[steps.visit]), visit=visit[steps.visit])

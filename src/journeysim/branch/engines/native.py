@@ -15,7 +15,7 @@ from journeysim.branch.engines.custom_rules import OwnRules
 from journeysim.branch.engines.hook_adapter import USE_DEFAULT, VALUES_PER_STEP, RuleAdapter
 from journeysim.branch.engines.reference import MAX_STEPS, make_endless_route_error
 from journeysim.branch.engines.steps import StepArrays
-from journeysim.branch.model.day_plan import MultiDaySchedule, ServerSchedule
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, MultiDaySchedule, ServerSchedule
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.draws import Draws, compile_durations
 from journeysim.branch.sampling.durations import NO_DURATION, DurationTable
@@ -45,12 +45,12 @@ def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None)
     )
     while True:
         inputs = _build_engine_inputs(plan, draws, occurrences, callback)
-        status, day, steps, rule_calls, route = compiled.simulate_days(inputs, day, buffer_size)
-        parts.append(steps)
+        status, day, steps, effects, rule_calls, route = compiled.simulate_days(inputs, day, buffer_size)
+        parts.append(StepArrays(*steps, effects=None if plan.queue_rules is None else effects))
         if callback is not None:
             callback.prepare_retry(rule_calls)
         if status == EngineStatus.DONE:
-            return StepArrays(*(parts[0] if len(parts) == 1 else np.concatenate(parts, axis=1)))
+            return StepArrays.together(parts)
         if status == EngineStatus.ENDLESS_ROUTE:
             raise make_endless_route_error(plan, route)
         if status == EngineStatus.NO_MEMORY:
@@ -164,6 +164,10 @@ def _build_engine_inputs(
         days=len(draws.capacity),
         closes=plan.day.closes,
         serves_after_close=int(plan.day.serves_after_close),
+        **_pack_queue_rules(IdentityKey(plan.queue_rules)),
+        rule_draws=None if plan.queue_rules is None else draws.rule_draws,
+        day_start=draws.day_start,
+        calendar_days=(plan.day.closes - 1 - draws.day_start) // TICKS_PER_DAY + 1,
         call_rule=compiled.RuleCallback() if callback is None else callback.call_rule,
         rule_inputs=_EMPTY if callback is None else callback.rule_inputs,
         rule_mask=_EMPTY if callback is None else callback.rule_mask,
@@ -286,6 +290,26 @@ def _pack_rules(key: IdentityKey) -> dict[str, Any]:
         targets=targets.array,
         bounds=np.concatenate([point.route.bounds.ravel() for point in points]),
     )
+
+
+@lru_cache(maxsize=64)
+def _pack_queue_rules(key: IdentityKey) -> dict[str, Any]:
+    """Return the fields of `EngineInputs` that describe a map's optional queue rules."""
+    (rules,) = key.objects
+    if rules is None:
+        return {"lines": None, "servers": None, "from_wait": None, "call_tables": None, "area_count": 0}
+    tables = _RaggedArray(chain.from_iterable((line.calls, line.turn_of_class) for line in rules.lines))
+    lines = (
+        vars(line) | tables.get_bounds("calls", 2 * i) | tables.get_bounds("turns", 2 * i + 1)
+        for i, line in enumerate(rules.lines)
+    )
+    return {
+        "lines": _to_struct_rows(compiled.LINE_RULES_DTYPE, lines),
+        "servers": _to_struct_rows(compiled.SERVER_RULES_DTYPE, map(vars, rules.servers)),
+        "from_wait": np.array([group.from_wait for group in rules.servers], dtype=np.int64),
+        "call_tables": tables.array,
+        "area_count": 1 + max(line.area for line in rules.lines),
+    }
 
 
 def _to_struct_rows(kind: np.dtype[np.void], rules: Iterable[Mapping[str, Any]]) -> StructArray:

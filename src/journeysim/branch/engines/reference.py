@@ -3,7 +3,8 @@
 The engine is a deterministic function ``(plan, draws) -> steps``, and all times are integer ticks. It is
 written
 for readability and follows the numbered rules in docs/explanation/branch-day.md. The C engine,
-compiled/branch_day.c, mirrors its functions and produces the same steps many times faster.
+compiled/branch_day.c, mirrors its functions and produces the same steps many times faster. The optional
+queue rules are in ``reference_queue_rules``, and ``reference_hooks`` runs the engine.
 
 Notes
 -----
@@ -22,12 +23,10 @@ bench/textbook_simpy.py shows the conventional style, with processes and resourc
 
 from __future__ import annotations
 
-import gc
 from bisect import insort
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, replace
 from operator import attrgetter
 
 import numpy as np
@@ -39,7 +38,7 @@ from journeysim.branch.model.day_plan import CapacityChange
 from journeysim.branch.model.plan import BranchPlan, QueuePlan, Rank, StepOutcome, TouchpointPlan
 from journeysim.branch.model.routing import HOLDS_SERVER, LEAVE, RENEGED_SITUATION, FollowUp
 from journeysim.branch.sampling.draws import Draws, StepDraws
-from journeysim.compiled import REPORTED_STEPS
+from journeysim.compiled import REPORTED_STEPS, RULE_EFFECTS_DTYPE
 from journeysim.errors import RouteError
 from journeysim.language import lazy_format
 from journeysim.units import NEVER
@@ -52,39 +51,9 @@ MAX_STEPS = 1_000
 CLOSING = 0
 CAPACITY = 1 << 48
 END_OF_SERVICE = 2 << 48
-END_OF_PATIENCE = 3 << 48
-ARRIVAL = 4 << 48
-
-
-def simulate_days(plan: BranchPlan, draws: Draws) -> StepArrays:
-    """Simulate a batch of branch days with SimPy.
-
-    Returns
-    -------
-    Every step of every visit, ordered by visit and then by step. Visits are numbered as in ``draws``.
-
-    Raises
-    ------
-    RouteError
-        if a visit takes more than `MAX_STEPS` steps.
-    """
-    with gc_disabled():
-        return collect_steps(BranchDay(plan, draws, day).run() for day in range(len(draws.capacity)))
-
-
-@contextmanager
-def gc_disabled() -> Iterator[None]:
-    """Disable the cyclic garbage collector, which would take about 17% of the run time.
-
-    Visits contain no reference cycles.
-    """
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_enabled:
-            gc.enable()
+TIMER = 3 << 48
+END_OF_PATIENCE = 4 << 48
+ARRIVAL = 5 << 48
 
 
 QueuePosition = tuple[int, int, int]
@@ -117,6 +86,12 @@ class StepState:
     lending_step: StepState | None = None
     is_lent: bool = False
     departed_visit: VisitState | None = None
+    # effects of the optional queue rules, as in `RuleEffects` in branch_day.h
+    callback_wait: int = 0
+    standing: int = 0
+    no_show_delay: int = 0
+    no_show_time: int = 0
+    no_show_group: int = 0
 
 
 @dataclass(slots=True, eq=False)
@@ -125,6 +100,7 @@ class VisitState:
 
     Waiting time counts from ``wait_start``, which is the arrival or a later appointment time. In a queue, the
     lowest ``position`` is served first. ``held`` is an earlier step whose server is waiting for the customer.
+    ``entered`` is the tick at which the customer reached the current queue, after any extra wait.
     """
 
     number: int
@@ -133,6 +109,7 @@ class VisitState:
     wait_start: int
     start: int
     steps: list[StepState] = field(default_factory=list)
+    entered: int = 0
     waited: int = 0
     has_failed: bool = False
     position: QueuePosition = (0, 0, 0)
@@ -344,6 +321,7 @@ class BranchDay:
             touchpoint, self.draws.get_step_draws(touchpoint, occurrence), self.now, self.null_group
         )
         visit.steps.append(step)
+        visit.entered = self.now
         return step
 
     def advance_visit(self, visit: VisitState, touchpoint: int) -> None:
@@ -363,22 +341,33 @@ class BranchDay:
                 touchpoint = self.skip_courtesy(visit)
                 continue
             step.queue_length_seen = len(queue.waiting)
-            for group in queue.groups:
-                if group.free > 0 and group.is_serving(queue):
-                    self.start_service(visit, group)
-                    return
-            for group in queue.groups:
-                lending_step = self.find_held_server(visit, group)
-                if lending_step is not None and group.is_serving(queue):
-                    self.start_service(visit, group, lending_step)
-                    return
-            outcome = self.balk_or_reject(visit, queue)
+            outcome = self.reach_queue(visit, queue)
             if outcome is None:
-                self.join_queue(visit, queue)
                 return
-            self.end_unserved(visit, outcome)
-            touchpoint = point.if_rejected if outcome == StepOutcome.REJECTED else point.if_balked
+            touchpoint = self.turn_away(visit, outcome)
         self.schedule_return(visit)
+
+    def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
+        """Start a customer's service or wait at a queue, or else return REJECTED or BALKED."""
+        for group in queue.groups:
+            if group.free > 0 and group.is_serving(queue):
+                self.start_service(visit, group)
+                return None
+        for group in queue.groups:
+            lending_step = self.find_held_server(visit, group)
+            if lending_step is not None and group.is_serving(queue):
+                self.start_service(visit, group, lending_step)
+                return None
+        outcome = self.balk_or_reject(visit, queue)
+        if outcome is None:
+            self.join_queue(visit, queue)
+        return outcome
+
+    def turn_away(self, visit: VisitState, outcome: StepOutcome) -> int:
+        """End the step of a customer who balks or is rejected, and return where the customer goes next."""
+        point = self.plan.touchpoint_plans[visit.steps[-1].touchpoint]
+        self.end_unserved(visit, outcome)
+        return point.if_rejected if outcome == StepOutcome.REJECTED else point.if_balked
 
     # -- 3. dispatch ---------------------------------------------------------------------------------------
 
@@ -416,12 +405,16 @@ class BranchDay:
             self.start_service(visit, group)
         if group.free > 0:
             for queue in group.queues:
-                if not queue.waiting:
-                    queue.peak_length = queue.peak_floor
+                self.close_overflow_windows(queue)
         if group.stays_late and group.free > 0:
             group.stays_late = False
             group.free -= 1
         self.dispatch_held_servers(group)
+
+    def close_overflow_windows(self, queue: QueueState) -> None:
+        """Close the windows that opened for a long queue, if the queue is now empty."""
+        if not queue.waiting:
+            queue.peak_length = queue.peak_floor
 
     # -- 4. rosters and 9. machines ------------------------------------------------------------------------
 
@@ -495,14 +488,18 @@ class BranchDay:
         """
         return queue.plan.ranks[visit.steps[-1].touchpoint][self.draws.customer_class.item(visit.number)]
 
+    def count_ahead(self, visit: VisitState, queue: QueueState) -> int:
+        """Count the waiting customers whose priority is at least that of a customer who joins a queue."""
+        level = self.get_rank(visit, queue).level
+        return sum(other.position[0] <= level for other in queue.waiting)
+
     def is_expected_wait_too_long(self, visit: VisitState, queue: QueueState) -> bool:
         """Return whether the wait expected from the queue's length exceeds the acceptable wait.
 
         The comparison is in integer ticks, so it is exact.
         """
         acceptable = self.draws.acceptable_wait.item(visit.number)
-        level = self.get_rank(visit, queue).level
-        ahead = sum(other.position[0] <= level for other in queue.waiting)
+        ahead = self.count_ahead(visit, queue)
         if acceptable >= NEVER:
             return False
         acceptable += max(visit.wait_start - self.now, 0)
@@ -511,10 +508,14 @@ class BranchDay:
             queue.on_duty == 0 or (ahead + 1) * queue.plan.mean_service > acceptable * queue.effective_servers
         )
 
+    def is_full(self, visit: VisitState, queue: QueueState) -> bool:  # noqa: ARG002
+        """Return whether a queue has no room for a customer."""
+        return len(queue.waiting) >= queue.plan.capacity
+
     def balk_or_reject(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
         """Return REJECTED or BALKED if a customer does not join a queue, otherwise None."""
         plan, waiting = queue.plan, len(queue.waiting)
-        if waiting >= plan.capacity or queue.is_closed:
+        if self.is_full(visit, queue) or queue.is_closed:
             return StepOutcome.REJECTED
         may_balk = waiting >= plan.balk_length or (
             plan.balks_at_expected_wait and self.is_expected_wait_too_long(visit, queue)
@@ -528,26 +529,38 @@ class BranchDay:
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
         """Insert a customer into a queue, ordered by rank and joining time."""
-        rank, joined = self.get_rank(visit, queue), visit.steps[-1].joined
-        visit.position = rank.level, joined - rank.head_start, joined
+        rank = self.get_rank(visit, queue)
+        visit.position = rank.level, visit.entered - rank.head_start, visit.entered
         insort(queue.waiting, visit, key=attrgetter("position"))
         queue.peak_length = max(queue.peak_length, len(queue.waiting))
 
-    def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Add a customer to a queue and schedule their abandonment for when patience runs out."""
+    def start_patience(self, visit: VisitState) -> None:
+        """Schedule a customer's abandonment for when their patience runs out."""
         visit.reneges_at = max(self.now, visit.wait_start) + self.get_patience_ticks(visit)
-        self.enqueue(visit, queue)
         if visit.reneges_at < NEVER:
             self.schedule(visit.reneges_at, END_OF_PATIENCE + visit.order, self.renege, visit)
+
+    def join_queue(self, visit: VisitState, queue: QueueState) -> None:
+        """Add a customer to a queue, and open any overflow window that the longer queue calls for."""
+        self.start_patience(visit)
+        self.enqueue(visit, queue)
         length = len(queue.waiting)
         for group in queue.groups:
             if group.from_length[queue.number] == length:  # an overflow window opens now
                 self.dispatch(group)
 
+    def unlink(self, visit: VisitState) -> None:
+        """Take a customer out of their queue."""
+        self.queues[visit.steps[-1].queue].waiting.remove(visit)
+
     def dequeue(self, visit: VisitState) -> None:
         """Remove a customer from their queue and add the wait to their total."""
+        self.unlink(visit)
+        self.count_wait(visit)
+
+    def count_wait(self, visit: VisitState) -> None:
+        """Stop a customer's patience, and add the wait to their total."""
         step = visit.steps[-1]
-        self.queues[step.queue].waiting.remove(visit)
         visit.reneges_at = NEVER
         step.joined = max(step.joined, min(visit.wait_start, self.now))
         visit.waited += self.now - step.joined
@@ -606,9 +619,8 @@ class BranchDay:
 
     def jockey(self, visit: VisitState, line: QueueState) -> None:
         """Move a customer to another line, preserving their joining time and patience."""
-        step = visit.steps[-1]
-        self.queues[step.queue].waiting.remove(visit)
-        step.queue = line.number
+        self.unlink(visit)
+        visit.steps[-1].queue = line.number
         self.enqueue(visit, line)
 
     def jockey_from_unstaffed_lines(self) -> None:
@@ -621,23 +633,29 @@ class BranchDay:
                     break
                 self.jockey(visit, other)
 
+    def find_open_line(self, group: GroupState, queue: QueueState) -> QueueState | None:
+        """Return the line that a staff group currently serves in the line group of a queue, or None."""
+        lines = (line for line in group.queues if line.plan.line_group == queue.plan.line_group)
+        return next(filter(group.is_serving, lines), None)
+
     def jockey_to_idle_server(self, group: GroupState) -> VisitState | None:
         """Move a waiting customer from the longest adjacent line to an idle server.
 
         The first customer in that line is moved and returned.
         """
         adjacent = [line for line in group.adjacent if self.is_still_serving(group, line)]
-        lines = [line for line in adjacent if any(map(self.can_jockey, line.waiting))]
+        lines = [
+            line
+            for line in adjacent
+            if any(map(self.can_jockey, line.waiting)) and self.find_open_line(group, line)
+        ]
         if not lines:
             return None
         longest = max(lines, key=lambda line: len(line.waiting))
         visit = self.find_first_waiting(longest, self.can_jockey)
+        served = self.find_open_line(group, longest)
         assert visit is not None
-        served = next(
-            line
-            for line in group.queues
-            if line.plan.line_group == longest.plan.line_group and group.is_serving(line)
-        )
+        assert served is not None
         self.jockey(visit, served)
         return visit
 
@@ -646,6 +664,14 @@ class BranchDay:
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
         """Return the duration, in ticks, of the service that starts now."""
         return round(visit.steps[-1].draws.service.item(visit.number) * group.time_factor)
+
+    def claim_free_server(self, group: GroupState) -> int:
+        """Mark a staff group's first idle, working server as busy, and return its number."""
+        server = 1
+        while server in group.busy or server in group.down:
+            server += 1
+        group.busy.add(server)
+        return server
 
     def start_service(
         self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
@@ -658,10 +684,7 @@ class BranchDay:
         if lending_step is None:
             group.free -= 1
             if group is not self.null_group:
-                step.server = 1
-                while step.server in group.busy or step.server in group.down:
-                    step.server += 1
-                group.busy.add(step.server)
+                step.server = self.claim_free_server(group)
         else:
             group.held.remove(lending_step)
             lending_step.is_lent, step.lending_step = True, lending_step
@@ -843,16 +866,22 @@ def make_endless_route_error(plan: BranchPlan, latest: Sequence[int]) -> RouteEr
     )
 
 
-def collect_steps(days: Iterable[Sequence[VisitState]]) -> StepArrays:
+def collect_steps(plan: BranchPlan, days: Iterable[Sequence[VisitState]]) -> StepArrays:
     """Convert the steps of all simulated visits to `StepArrays`."""
-    rows = [
-        (
-            visit.number, index, step.touchpoint, step.queue, step.joined, step.started, step.ended,
-            step.group.number, step.server, step.queue_length_seen, step.outcome, step.released,
-            step.follow_up,
-        )
-        for visits in days
-        for visit in visits
-        for index, step in enumerate(visit.steps, start=1)
-    ]  # fmt: skip
-    return StepArrays(*np.ascontiguousarray(np.array(rows, dtype=np.int64).reshape(-1, 13).T))
+    rows, effects, get_effects = [], [], attrgetter(*RULE_EFFECTS_DTYPE.names or ())
+    for visits in days:
+        rows += [
+            (
+                visit.number, index, step.touchpoint, step.queue, step.joined, step.started, step.ended,
+                step.group.number, step.server, step.queue_length_seen, step.outcome, step.released,
+                step.follow_up,
+            )
+            for visit in visits
+            for index, step in enumerate(visit.steps, start=1)
+        ]  # fmt: skip
+        if plan.queue_rules is not None:
+            effects += [get_effects(step) for visit in visits for step in visit.steps]
+    steps = StepArrays(*np.ascontiguousarray(np.array(rows, dtype=np.int64).reshape(-1, 13).T))
+    return (
+        steps if plan.queue_rules is None else replace(steps, effects=np.array(effects, RULE_EFFECTS_DTYPE))
+    )

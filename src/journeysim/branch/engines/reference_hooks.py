@@ -1,27 +1,57 @@
-"""Extension of the SimPy reference engine that applies custom rules."""
+"""The entry point of the SimPy reference engine, and its extension that applies custom rules."""
 
 from __future__ import annotations
+
+import gc
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from journeysim.branch.engines.custom_rules import RULE_NAMES, OwnRules
 from journeysim.branch.engines.hook_adapter import USE_DEFAULT, RuleAdapter
 from journeysim.branch.engines.reference import BranchDay, GroupState, QueueState, VisitState, collect_steps
+from journeysim.branch.engines.reference_queue_rules import QueueRulesDay
 from journeysim.branch.engines.steps import NONE, StepArrays
 from journeysim.branch.model.plan import BranchPlan, Rank
 from journeysim.branch.sampling.draws import Draws
 
 
-def simulate_days_with_rules(plan: BranchPlan, draws: Draws, rules: OwnRules) -> StepArrays:
-    """Simulate a batch of branch days with the reference engine, applying custom rules.
+def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None) -> StepArrays:
+    """Simulate a batch of branch days with SimPy, applying any custom rules.
+
+    Returns
+    -------
+    Every step of every visit, ordered by visit and then by step. Visits are numbered as in ``draws``.
 
     Raises
     ------
+    RouteError
+        if a visit takes more than `MAX_STEPS` steps.
     RuleError
-        if a rule returns an invalid value.
+        if a custom rule returns an invalid value.
     """
-    adapter = RuleAdapter(rules, draws)
-    return collect_steps(
-        _CustomRulesDay(plan, draws, day, adapter).run() for day in range(len(draws.capacity))
-    )
+    days = range(len(draws.capacity))
+    if rules is not None:
+        adapter = RuleAdapter(rules, draws)
+        custom_day = _CustomRulesDay if plan.queue_rules is None else _CustomAndQueueRulesDay
+        return collect_steps(plan, (custom_day(plan, draws, day, adapter).run() for day in days))
+    branch_day = BranchDay if plan.queue_rules is None else QueueRulesDay
+    with gc_disabled():
+        return collect_steps(plan, (branch_day(plan, draws, day).run() for day in days))
+
+
+@contextmanager
+def gc_disabled() -> Iterator[None]:
+    """Disable the cyclic garbage collector, which would take about 17% of the run time.
+
+    Visits contain no reference cycles.
+    """
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
 
 
 class _CustomRulesDay(BranchDay):
@@ -87,3 +117,7 @@ class _CustomRulesDay(BranchDay):
         """Return where a customer goes after service, applying the custom ``goes_to`` rule."""
         custom = self.call_rule("goes_to", visit, visit.steps[-1].touchpoint)
         return super().next_touchpoint(visit) if custom is None else custom
+
+
+class _CustomAndQueueRulesDay(_CustomRulesDay, QueueRulesDay):
+    """Simulation of a branch day with both custom Python rules and optional queue rules."""

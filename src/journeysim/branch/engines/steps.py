@@ -13,6 +13,7 @@ from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan, StepOutcome
 from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
 from journeysim.branch.sampling.streams import ColumnArrays
+from journeysim.compiled import StructArray
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.units import BoolArray, FloatArray, IntArray, to_minutes
 
@@ -47,6 +48,9 @@ class StepArrays(ColumnArrays):
     # another customer, so that busy time is counted only once.
     released: IntArray
     follow_up: IntArray  # index of the plan's follow-up that this step leads to, or `NONE`
+    # Callback waits, standing times and no-show calls, with the fields of `RuleEffects` in branch_day.h; None
+    # if the map has no optional queue rules.
+    effects: StructArray | None = None
 
     def shift_earlier(self, ticks: IntArray) -> StepArrays:
         """Return a copy of the visit steps with their times moved earlier.
@@ -54,19 +58,36 @@ class StepArrays(ColumnArrays):
         ``ticks`` is the shift of each step, shape (steps,).
         """
         started = np.where(self.started == NONE, NONE, self.started - ticks)
-        shifted = {name: getattr(self, name) - ticks for name in ("joined", "ended", "released")}
-        return replace(self, started=started, **shifted)
+        joined, ended, released = self.joined - ticks, self.ended - ticks, self.released - ticks
+        return replace(self, joined=joined, started=started, ended=ended, released=released)
 
     @property
     def joined_queue(self) -> BoolArray:
         """Mask of the steps in which the customer joined a queue, even if served immediately."""
         turned_away = (self.outcome == StepOutcome.BALKED) | (self.outcome == StepOutcome.REJECTED)
+        turned_away &= self.ended == self.joined  # an extra wait counts as having joined
         joined: BoolArray = (self.queue != NONE) & (self.queue_length_seen != NONE) & ~turned_away
         return joined
 
+    @property
+    def callback_wait(self) -> IntArray:
+        """Each step's time in ticks from accepting a callback to being called, or 0 without a callback."""
+        return np.zeros_like(self.joined) if self.effects is None else self.effects["callback_wait"]
+
     def compute_waits(self) -> IntArray:
-        """Return each step's wait in ticks, until the service starts or the customer leaves."""
-        return np.where(self.started != NONE, self.started, self.ended) - self.joined
+        """Return each step's wait in ticks, until the service starts or the customer leaves or hangs up."""
+        return np.where(self.started != NONE, self.started, self.ended) - self.joined - self.callback_wait
+
+    def find_busy_spans(self, group: int) -> tuple[IntArray, IntArray, IntArray]:
+        """Return the visit, start and end of every service and no-show call of a staff group."""
+        rows = np.flatnonzero(self.group == group)
+        start, end = self.started[rows], self.released[rows]
+        if (effects := self.effects) is not None:
+            calls = np.flatnonzero((effects["no_show_time"] > 0) & (effects["no_show_group"] == group))
+            called = self.ended[calls] + effects["no_show_delay"][calls]
+            rows, start = np.append(rows, calls), np.append(start, called)
+            end = np.append(end, called + effects["no_show_time"][calls])
+        return self.visit[rows], start, end
 
 
 def build_steps_table(
@@ -143,8 +164,8 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
     -------
     The columns of ``steps`` that identify the visit, including the branch if there are several, followed by
     ``arrival_min`` and ``departure_min`` (minutes after midnight), ``steps`` (their count), ``wait_min``
-    (total
-    over all queues, 0 if none was joined), ``service_min`` (total over all services), ``outcome`` (see
+    (total over all queues, without waits for a callback),
+    ``service_min`` (total over all services), ``outcome`` (see
     `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``. The case outcome is null
     while the case continues, and for a map or saved run without outcomes.
     """
@@ -156,6 +177,8 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
     columns = (*STEPS_COLUMNS[: STEPS_COLUMNS.index("step")], "branch")
     identifying = [name for name in columns if name in steps.columns]
     wait = np.where(np.isnan(started), ended, started) - joined
+    if "callback_wait_min" in steps.columns:  # runs saved by earlier versions have no callbacks
+        wait -= steps["callback_wait_min"].to_numpy()
     service = np.where(np.isnan(started), 0.0, ended - started)
     visits = steps.select(identifying)[first]
     deciding = find_deciding_steps(

@@ -17,6 +17,7 @@ import numpy as np
 
 from journeysim.branch.model.day_plan import NO_DAY, DayPlan
 from journeysim.branch.model.funnel import list_possible_exits
+from journeysim.branch.model.queue_rules import QueueRulesPlan, compile_queue_rules
 from journeysim.branch.model.routing import LEAVE, FollowUp, RouteTable, compile_route, find_follow_ups
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import (
@@ -27,6 +28,7 @@ from journeysim.journey import (
     Population,
     Queue,
     RecordedArrivals,
+    StaffGroup,
     Touchpoint,
     compute_arrival_mix,
     compute_case_steps,
@@ -91,7 +93,8 @@ class GroupPlan:
     """Compiled queue assignments, speed and cost of one staff group."""
 
     serves: tuple[int, ...]  # queues in order of preference
-    # by queue, the length at which the group starts to serve it until it is empty; 0 means always
+    # by queue, the length at which the group starts to serve it until it is empty; 0 means always, and
+    # `NO_LIMIT` that the group helps only after a wait
     from_length: tuple[int, ...]
     # other lines of the same line groups, from which customers can jockey to this group
     adjacent: tuple[int, ...]
@@ -174,6 +177,7 @@ class BranchPlan:
     touchpoint_plans: tuple[TouchpointPlan, ...]
     queue_plans: tuple[QueuePlan, ...]
     group_plans: tuple[GroupPlan, ...]
+    queue_rules: QueueRulesPlan | None  # None if the map has no optional queue rules
     steps_per_visit: float  # expected mean, at least 1; follow-up contacts count towards the first visit
 
     def with_day(
@@ -251,6 +255,7 @@ def _compile_map(key: IdentityKey) -> BranchPlan:
         touchpoint_plans=_compile_touchpoints(journey, follow_ups),
         queue_plans=_compile_queues(journey, expected),
         group_plans=_compile_groups(journey),
+        queue_rules=compile_queue_rules(journey),
         steps_per_visit=min(max(1.0, float(expected.sum())), _MAX_EXPECTED_STEPS),
     )
 
@@ -316,7 +321,7 @@ def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, 
                     journey, [len(plans) in numbers for numbers in lines], expected
                 ),
                 groups=tuple(sorted(serving, key=lambda g: groups[g].serves.index(name))),
-                from_length=min((groups[g].from_length(name) for g in serving), default=0),
+                from_length=min((_find_opening_length(groups[g], name) for g in serving), default=0),
                 line_group=-1 if queue.line_group is None else line_groups.index(queue.line_group),
             )
         )
@@ -377,10 +382,18 @@ def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected
     return min(to_ticks(float((weights * means).sum() / weights.sum())), MAX_DURATION_TICKS)
 
 
+def _find_opening_length(group: StaffGroup, queue: str) -> int:
+    """Return the queue length from which a staff group serves all customers of a queue."""
+    threshold = group.get_threshold(queue)
+    return 0 if threshold is None else threshold.from_length or NO_LIMIT
+
+
 def _find_adjacent_lines(journey: Journey, group: str) -> tuple[int, ...]:
     staff = journey.staff[group]
-    always = [line for line in staff.serves if not staff.from_length(line)]
-    line_groups = {journey.queues[line].line_group for line in always} - {None}
+    own = [
+        line for line in staff.serves if staff.get_threshold(line) is None or journey.is_reserve_line(line)
+    ]
+    line_groups = {journey.queues[line].line_group for line in own} - {None}
     return tuple(
         number
         for number, (line, queue) in enumerate(journey.queues.items())
@@ -393,7 +406,7 @@ def _compile_groups(journey: Journey) -> tuple[GroupPlan, ...]:
     return tuple(
         GroupPlan(
             serves=tuple(queue_number[queue] for queue in group.serves),
-            from_length=tuple(group.from_length(queue) for queue in journey.queues),
+            from_length=tuple(_find_opening_length(group, queue) for queue in journey.queues),
             adjacent=_find_adjacent_lines(journey, name),
             takes_longest_wait=group.takes == "longest_wait",
             is_machine=group.kind == "machine",

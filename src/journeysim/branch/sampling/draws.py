@@ -23,7 +23,7 @@ from journeysim.branch.model.day_plan import (
 )
 from journeysim.branch.model.plan import BranchPlan, TouchpointPlan
 from journeysim.branch.sampling.absence import rosters_after_absence
-from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays, find_log_rows
+from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays, find_log_rows, is_booked_visit
 from journeysim.branch.sampling.durations import (
     NO_DURATION,
     DurationTable,
@@ -32,7 +32,7 @@ from journeysim.branch.sampling.durations import (
     look_up_minutes,
 )
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
-from journeysim.compiled import StructArray
+from journeysim.compiled import RULE_DRAWS_DTYPE, StructArray
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import Distribution, Journey
 from journeysim.units import (
@@ -88,6 +88,13 @@ class Draws:
     # shape (visits,), ticks from the first midnight to the midnight of each visit's own day; set only if
     # consecutive days are simulated as one
     midnight: IntArray | None = None
+    # time of day, in ticks, at which one day passes into the next; set together with ``midnight``
+    changeover: int | None = None
+
+    @property
+    def day_start(self) -> int:
+        """Time of day, in ticks, at which a new day begins for the purpose of issuing tickets."""
+        return self.plan.day.opens if self.changeover is None else self.changeover
 
     @cached_property
     def customer_class(self) -> IntArray:
@@ -99,6 +106,15 @@ class Draws:
         """Acceptable wait of each visit in ticks, or `NEVER` if the map gives none."""
         table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
         return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
+
+    @cached_property
+    def rule_draws(self) -> StructArray:
+        """Each visit's inputs to the optional queue rules, with the fields of `RuleDraws` in branch_day.h."""
+        arrivals = self.arrivals
+        draws = np.zeros(arrivals.tick.size, dtype=RULE_DRAWS_DTYPE)
+        draws["has_appointment"] = is_booked_visit(arrivals.case) & (arrivals.contact == 1)
+        draws["u_callback"] = self.streams.uniforms("callback/accepts", arrivals.draw_id)
+        return draws
 
     @cached_property
     def next_visit(self) -> IntArray:
@@ -219,6 +235,27 @@ class Draws:
 def _compile_acceptable_waits(by_class: IdentityKey) -> tuple[DurationTable, list[int]]:
     table = DurationTable()
     return table, table.add_by_class(by_class.objects[0], table.add_stream("acceptable wait"))
+
+
+def draw_acceptable_callback_min(
+    plan: BranchPlan, callers: ArrivalArrays, queue: IntArray, streams: RandomStreams
+) -> FloatArray:
+    """Draw the time until a callback, in minutes and above 0, that each of some customers finds acceptable.
+
+    ``queue`` holds the queue in which each customer accepted the callback.
+    """
+    table, by_queue = _compile_callback_waits(IdentityKey(plan.queue_rules))
+    number = by_queue[queue, callers.segment * len(plan.needs) + callers.need]
+    minutes = draw_table_minutes(table, number, table.make_keys(streams, [""]), callers.draw_id, streams)
+    return np.maximum(minutes, 1 / TICKS_PER_MINUTE)
+
+
+@lru_cache(maxsize=64)
+def _compile_callback_waits(key: IdentityKey) -> tuple[DurationTable, IntArray]:
+    """Return the distributions of acceptable waits for callbacks, and their indices by queue and class."""
+    table, by_queue = DurationTable(), [line.callback_acceptable for line in key.objects[0].lines]
+    stream, unset = table.add_stream("callback/acceptable"), [None] * max(map(len, by_queue))
+    return table, np.array([table.add_by_class(by_class or unset, stream) for by_class in by_queue])
 
 
 def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:

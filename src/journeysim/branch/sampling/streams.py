@@ -18,7 +18,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from hashlib import blake2b
-from typing import Self
+from typing import Any, Self
 
 import numpy as np
 
@@ -30,14 +30,14 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 class ColumnArrays:
     """Base class for dataclasses whose fields are equal-length arrays that can be indexed together.
 
-    A field can also be a `DrawId`.
+    A field can also be a `DrawId`, or None for a column that is absent.
     """
 
     def __getitem__(self, which: IntArray | BoolArray | slice) -> Self:
         if isinstance(which, slice):
-            return type(self)(*(column[which] for column in vars(self).values()))
+            return type(self)(*(None if each is None else each[which] for each in vars(self).values()))
         rows = np.flatnonzero(which) if which.dtype == np.bool_ else which
-        return type(self)(*(column.take(rows) for column in vars(self).values()))
+        return type(self)(*(None if each is None else each.take(rows) for each in vars(self).values()))
 
     def take(self, rows: IntArray) -> Self:
         """Select rows by index, like `numpy.take`, which is faster than fancy indexing."""
@@ -49,7 +49,13 @@ class ColumnArrays:
         if len(parts) == 1:
             return parts[0]
         columns = zip(*(vars(part).values() for part in parts), strict=True)
-        return cls(*(DrawId.together(c) if isinstance(c[0], DrawId) else np.concatenate(c) for c in columns))
+        return cls(*map(_concatenate_column, columns))
+
+
+def _concatenate_column(parts: Sequence[Any]) -> Any:
+    if parts[0] is None:
+        return None
+    return DrawId.together(parts) if isinstance(parts[0], DrawId) else np.concatenate(parts)
 
 
 @dataclass(frozen=True)

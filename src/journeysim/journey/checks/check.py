@@ -15,6 +15,7 @@ from journeysim.errors import Problem, preview_value
 from journeysim.journey.checks.check_days import check_days, warn_of_unserved_queues
 from journeysim.journey.checks.day_texts import describe_dates
 from journeysim.journey.checks.outcomes import check_outcomes, check_working_days, warn_of_uncounted_outcomes
+from journeysim.journey.checks.queue_rules import check_queue_rules
 from journeysim.journey.checks.routes import (
     MAX_STEPS,
     MAX_TOUCHPOINTS_SHOWN,
@@ -51,7 +52,8 @@ MAX_COMBINATIONS = 50_000
 _ROUTE_KEYS_BY_SECTION = {
     "segments": ("patience", "acceptable_wait"),
     "needs": ("start",),
-    "queues": ("capacity", "balk", "patience", "line_group", "start_with"),
+    "queues": ("capacity", "balk", "patience", "line_group", "start_with", "last_ticket", "tickets_per_day"),
+    "waiting_areas": ("queues", "capacity"),
     "touchpoints": tuple(Touchpoint.model_fields),
 }
 """The keys of each section that affect the routes that customers can take."""
@@ -81,6 +83,7 @@ def check_journey(
     _check_measured(checker)
     check_days(checker)
     _check_queues(checker)
+    check_queue_rules(checker)
     _check_servers(checker)
     _check_holds_and_delays(checker)
     _check_population(checker)
@@ -441,7 +444,6 @@ def _check_queues(checker: MapChecker) -> None:
             _check_balk(checker, (*loc, "balk"), queue.balk, queue.capacity)
         if queue.start_with is not None and queue.start_with.touchpoint in journey.touchpoints:
             _check_initial_queue(checker, (*loc, "start_with"), queue.start_with, queue.capacity)
-    _check_overflow_windows(checker)
     for group, lines in journey.line_groups().items():
         _check_line_group(checker, group, lines)
 
@@ -466,36 +468,6 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
             lazy_format("customers never balk, because the queue's capacity is only {n}", n=capacity),
             f"{balk.at_length}",
         )
-
-
-def _check_overflow_windows(checker: MapChecker) -> None:
-    """Warn about a backup counter that is a queue's only server or that can never open.
-
-    Such an overflow window opens only when the queue is long.
-    """
-    journey = checker.journey
-    for name, group in journey.staff.items():
-        for inner, queue, _ in group.served_from():
-            length = group.from_length(queue)
-            if not length or queue not in journey.queues:
-                continue
-            loc: Loc = ("staff", name, "serves", *inner, "from_length")
-            if name in journey.groups_always_serving([queue]):
-                message = lazy_format(
-                    "{queue} is not served until the queue reaches this length", queue=queue
-                )
-                checker.warn(
-                    loc, message, f"{length}", gettext_noop("add another staff group that serves this queue")
-                )
-            capacity = journey.queues[queue].capacity
-            if capacity is not None and capacity < length:
-                checker.warn(
-                    loc,
-                    lazy_format(
-                        "this window never opens, because the queue's capacity is only {n}", n=capacity
-                    ),
-                    f"{length}",
-                )
 
 
 def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:

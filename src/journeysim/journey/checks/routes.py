@@ -471,7 +471,7 @@ class RouteAnalysis:
             ]
             after_joining.append(_StateTransition(_RENEGED, tuple(chain.from_iterable(onward))))
         transitions = list(after_joining)
-        if any(line.capacity is not None for line in lines):
+        if any(map(self._journey.can_turn_away, self._journey.lines_of(touchpoint))):
             transitions.append(
                 _StateTransition(_REJECTED, self._build_targets(touchpoint.if_rejected, 1.0, failed))
             )

@@ -11,12 +11,13 @@ from itertools import pairwise
 import numpy as np
 
 from journeysim.journey.calendar.days import OpeningHours, StepFunction, get_step_value
+from journeysim.journey.checks.queue_rules import list_queue_rules
 from journeysim.journey.checks.routes import compute_case_state_steps, compute_destination_shares
 from journeysim.journey.schema.demand import BookedArrivals, ListedArrivals, Population
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.servers import RosterFile
 from journeysim.journey.schema.touchpoints import LEAVE, Touchpoint
-from journeysim.language import lazy_format
+from journeysim.language import join_with_commas, lazy_format
 from journeysim.units import FloatArray, format_end_time, format_time
 
 
@@ -216,6 +217,8 @@ def _compute_hourly_rates(
 
 
 LOAD_TOLERANCE = 1e-9
+_RULES_THAT_CHANGE_LOAD = ("last_ticket", "tickets_per_day", "waiting_areas", "no_show_time", "speeds_up")
+"""Queue rules whose effect on the workload only a simulation shows. The other rules only reorder the work."""
 
 
 @dataclass(frozen=True)
@@ -229,10 +232,18 @@ class Overload:
     days: tuple[date, ...]
     is_whole_day: bool  # whether capacity is exceeded over the whole day, not only in one period
     varies: bool = False  # whether the load is lower on some of these dates
+    ignored_rules: tuple[str, ...] = ()  # keys of the map's queue rules that ``load`` does not account for
 
     @property
     def description(self) -> str:
         """A warning text that says when and by how much the workload exceeds staff capacity."""
+        if not self.ignored_rules or self.load == math.inf:
+            return self._extent
+        rules = join_with_commas(self.ignored_rules)
+        return lazy_format("{load} (not accounting for {rules})", load=self._extent, rules=rules)
+
+    @property
+    def _extent(self) -> str:
         start, end = format_time(self.span[0]), format_end_time(self.span[1])
         if self.load == math.inf:
             return lazy_format("no staff on duty from {start} to {end}", start=start, end=end)
@@ -443,7 +454,10 @@ def _compute_overload(
         for name, touchpoint in journey.touchpoints.items()
         if touchpoint.queue is not None and queues.issuperset(journey.lines_of(touchpoint))
     )
-    return Overload(names, _compute_load(worst), worst[:2], days, is_whole_day=worst is all_day)
+    ignored = tuple(key for key in list_queue_rules(journey, queues) if key in _RULES_THAT_CHANGE_LOAD)
+    return Overload(
+        names, _compute_load(worst), worst[:2], days, is_whole_day=worst is all_day, ignored_rules=ignored
+    )
 
 
 def _compute_load(part: tuple[int, int, float, float]) -> float:

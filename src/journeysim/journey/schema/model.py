@@ -39,7 +39,7 @@ from journeysim.journey.schema.demand import (
     CountsFile,
     NeedShare,
 )
-from journeysim.journey.schema.distributions import Distribution, Empirical
+from journeysim.journey.schema.distributions import FALLBACK_KEY, Distribution, Empirical
 from journeysim.journey.schema.limitations import Limitation
 from journeysim.journey.schema.queue_rules import WaitingArea
 from journeysim.journey.schema.servers import Roster, RosterFile, StaffGroup
@@ -714,6 +714,25 @@ class Journey(StrictModel):
         """Return the name of the waiting area in which a queue's customers wait, or None."""
         names = {queue, self.queues[queue].line_group}
         return next((name for name, area in self.waiting_areas.items() if names & set(area.queues)), None)
+
+    def list_conditions(self, queue: str) -> tuple[str, ...]:
+        """Return a queue's waiting conditions, including ``seated`` if its waiting area has seats."""
+        conditions, area = self.queues[queue].conditions, self.find_waiting_area(queue)
+        has_seats = area is not None and bool(self.waiting_areas[area].seats)
+        return (*conditions, "seated") if has_seats and "seated" not in conditions else conditions
+
+    def is_calling_by_segment(self, queue: str) -> bool:
+        """Return whether a queue's calling ratio lists customer segments and not types of request."""
+        names = set(self.queues[queue].calls or ()) - {FALLBACK_KEY}
+        return len(names & set(self.segments)) >= len(names & set(self.needs))
+
+    def find_call_turn(self, queue: str, segment: str, need: str) -> int:
+        """Return the position of the entry in a queue's calling ratio that applies to a customer."""
+        names, name = (
+            list(self.queues[queue].calls or ()),
+            segment if self.is_calling_by_segment(queue) else need,
+        )
+        return names.index(name if name in names else FALLBACK_KEY)
 
     def can_turn_away(self, queue: str) -> bool:
         """Return whether a queue turns customers away when it is full or has no more tickets."""

@@ -335,7 +335,8 @@ def _format_bound(value: Any) -> Any:
 def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> str:
     """Return a hint that shows an example of a valid value for a field.
 
-    For an entry with only one required key, the example is for that key.
+    For an entry with only one required key, the example is for that key. For an entry with none, it is for
+    the first key.
     """
     parent = find_model(model, loc[:-1])
     examples = {
@@ -345,7 +346,8 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
     }
     if loc[-1] in examples:
         return lazy_format("for example {}: {}", loc[-1], preview_value(examples[str(loc[-1])]))
-    needed = [item for item in get_model_fields(find_model(model, loc)).items() if item[1].is_required()]
+    fields = list(get_model_fields(find_model(model, loc)).items())
+    needed = [item for item in fields if item[1].is_required()] or fields[:1]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
         return lazy_format("for example {}", f"{{{needed[0][0]}: {preview_value(needed[0][1].examples[0])}}}")
     return ""

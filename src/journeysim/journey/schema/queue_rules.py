@@ -70,6 +70,12 @@ class Callback(StrictModel):
         examples=[{"lognormal": {"median": "30 min", "sigma": 0.5}}],
     )
 
+    def resolve_acceptable_wait(self, segment: str, need: str) -> Distribution:
+        """Return the distribution of the acceptable time until a callback for one kind of customer."""
+        if self.acceptable_wait is None:
+            return Distribution.model_validate({"constant": DEFAULT_CALLBACK_WAIT})
+        return self.acceptable_wait.resolve(segment, need)
+
 
 class SpeedUp(StrictModel):
     """The queue length at which staff work faster, and their service times at that pace."""

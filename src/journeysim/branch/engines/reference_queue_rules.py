@@ -1,0 +1,445 @@
+"""Extension of the SimPy reference engine that applies the optional queue rules.
+
+The rules are numbered 13 to 19 in docs/explanation/branch-day.md. The C engine mirrors these functions in
+compiled/queue_rules.h.
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from operator import attrgetter
+
+from journeysim.branch.engines.reference import (
+    END_OF_SERVICE,
+    TIMER,
+    BranchDay,
+    GroupState,
+    QueuePosition,
+    QueueState,
+    StepState,
+    VisitState,
+)
+from journeysim.branch.engines.steps import NONE
+from journeysim.branch.model.day_plan import TICKS_PER_DAY
+from journeysim.branch.model.plan import BranchPlan, StepOutcome
+from journeysim.branch.model.queue_rules import LineRules
+from journeysim.branch.sampling.draws import Draws
+from journeysim.units import NEVER
+
+_TURNED_AWAY = (StepOutcome.BALKED, StepOutcome.REJECTED)
+
+
+@dataclass(slots=True, eq=False)
+class Ticket:
+    """A place in a queue's calling order, which can remain after its customer has abandoned the queue."""
+
+    visit: VisitState
+    step: StepState
+    position: QueuePosition
+    turn: int  # index into the queue's calling ratio
+    since: int  # tick from which the time in the queue counts
+    is_no_show: bool = False
+
+
+@dataclass(slots=True, eq=False)
+class WaitState:
+    """Mutable state of a customer between reaching a queue and the end of that wait."""
+
+    ticket: Ticket | None = None
+    issue: tuple[int, int] | None = None  # the day and queue from whose quota a ticket was taken
+    ready_at: int = NEVER  # end of an extra wait that is in progress
+    reneges_at: int | None = None  # end of the patience that began with an extra wait, once that is over
+    offer_at: int = NEVER  # tick at which the customer will accept a callback
+    hung_up_at: int = NEVER  # tick at which the customer accepted a callback
+    area: int = NONE  # the waiting area that the customer is in
+    stood_until: int = 0  # tick at which the customer found a seat or left without one
+
+
+@dataclass(slots=True, eq=False)
+class LineState:
+    """Mutable state of a queue's optional rules."""
+
+    rules: LineRules
+    tickets: list[Ticket] = field(default_factory=list)  # in calling order, including no-shows
+    # turn, calls_in_turn: the turn of the latest call, and its number of calls in a row
+    turn: int = 0
+    calls_in_turn: int = 0
+    delayed: int = 0  # customers in an extra wait
+    callbacks: int = 0  # customers in the queue who are waiting for a callback
+
+
+@dataclass(slots=True, eq=False)
+class AreaState:
+    """Mutable state of a waiting area."""
+
+    present: int = 0
+    standing: list[WaitState] = field(default_factory=list)  # the customer who has stood longest is first
+
+
+class QueueRulesDay(BranchDay):
+    """Simulation of one day in a branch whose journey map has optional queue rules."""
+
+    def __init__(self, plan: BranchPlan, draws: Draws, day: int) -> None:
+        super().__init__(plan, draws, day)
+        assert plan.queue_rules is not None
+        self.lines = [LineState(rules) for rules in plan.queue_rules.lines]
+        self.server_rules = plan.queue_rules.servers
+        self.waits: defaultdict[VisitState, WaitState] = defaultdict(WaitState)
+        self.areas: defaultdict[int, AreaState] = defaultdict(AreaState)
+        self.issued: Counter[tuple[int, int]] = Counter()  # tickets by day and queue
+        self.waited_once: Counter[VisitState] = Counter()  # ticks of once-per-visit extra wait so far
+
+    # -- the course of a wait ------------------------------------------------------------------------------
+
+    def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
+        """Give a customer a ticket and start any extra wait, or return why the customer is turned away."""
+        line = self.lines[queue.number]
+        visit.steps[-1].queue_length_seen += line.delayed - line.callbacks
+        if not self.issue_ticket(visit, line.rules):
+            return StepOutcome.REJECTED
+        extra = line.rules.extra_wait + max(line.rules.extra_wait_once - self.waited_once[visit], 0)
+        if not extra:
+            return super().reach_queue(visit, queue)
+        if self.is_area_full(visit, line.rules):
+            return StepOutcome.REJECTED
+        self.enter_area(visit, line.rules)
+        self.start_patience(visit)
+        line.delayed += 1
+        self.waits[visit].ready_at = self.now + extra
+        self.set_timer(visit, self.now + extra)
+        return None
+
+    def is_full(self, visit: VisitState, queue: QueueState) -> bool:
+        """Return whether a queue or its waiting area has no room. Callbacks take no room."""
+        line = self.lines[queue.number]
+        return len(queue.waiting) - line.callbacks >= queue.plan.capacity or self.is_area_full(
+            visit, line.rules
+        )
+
+    def join_queue(self, visit: VisitState, queue: QueueState) -> None:
+        """Add a customer to a queue, and set the timers for a callback and for help after a wait."""
+        rules, since = self.lines[queue.number].rules, max(self.now, visit.wait_start)
+        self.enter_area(visit, rules)
+        if self.draws.rule_draws["u_callback"][visit.number] < rules.callback_probability:
+            self.waits[visit].offer_at = since + rules.callback_after
+            self.set_timer(visit, since + rules.callback_after)
+        for number in self.plan.touchpoint_plans[visit.steps[-1].touchpoint].queues:
+            for group in self.queues[number].groups:
+                if (from_wait := self.server_rules[group.number].from_wait[number]) != NEVER:
+                    self.set_timer(visit, since + from_wait)
+        super().join_queue(visit, queue)
+        self.open_reserve_lines(queue)
+
+    def enqueue(self, visit: VisitState, queue: QueueState) -> None:
+        """Insert a customer into a queue and their ticket into its calling order."""
+        super().enqueue(visit, queue)
+        line, wait = self.lines[queue.number], self.waits[visit]
+        since = max(visit.entered, visit.wait_start)
+        wait.ticket = Ticket(visit, visit.steps[-1], visit.position, self.get_turn(visit, line), since)
+        insort(line.tickets, wait.ticket, key=attrgetter("position"))
+        line.callbacks += wait.hung_up_at != NEVER
+        for reserve in self.list_reserve_lines(queue):
+            reserve.peak_length = max(reserve.peak_length, self.count_line_group(queue))
+
+    def unlink(self, visit: VisitState) -> None:
+        """Take a customer out of their queue, together with their ticket unless that is a no-show."""
+        super().unlink(visit)
+        line, wait = self.lines[visit.steps[-1].queue], self.waits[visit]
+        assert wait.ticket is not None
+        if not wait.ticket.is_no_show:
+            line.tickets.remove(wait.ticket)
+        wait.ticket = None
+        line.callbacks -= wait.hung_up_at != NEVER
+
+    def dequeue(self, visit: VisitState) -> None:
+        """End a customer's extra wait or time in a queue, and add the time on hold to their total wait."""
+        wait = self.waits[visit]
+        if wait.ready_at != NEVER:
+            self.end_extra_wait(visit)
+            return
+        super().dequeue(visit)
+        visit.waited -= max(self.now - wait.hung_up_at, 0)
+
+    def end_wait(self, visit: VisitState) -> WaitState:
+        """Record how a customer's wait was spent, and return the final state of that wait."""
+        wait, step = self.waits.pop(visit, None) or WaitState(), visit.steps[-1]
+        self.leave_area(wait)
+        step.standing = max(wait.stood_until - step.joined, 0)
+        step.callback_wait = max(self.now - wait.hung_up_at, 0)
+        return wait
+
+    def start_service(
+        self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
+    ) -> None:
+        """Start serving a customer, and count the call in the queue's calling ratio."""
+        self.end_wait(visit)
+        if (queue := visit.steps[-1].queue) != NONE:
+            self.count_call(self.lines[queue], self.get_turn(visit, self.lines[queue]))
+        super().start_service(visit, group, lending_step)
+
+    def end_unserved(self, visit: VisitState, outcome: StepOutcome) -> None:
+        """End a step without service. A customer who does not join the queue uses up no ticket."""
+        wait = self.end_wait(visit)
+        if wait.issue is not None and outcome in _TURNED_AWAY:
+            self.issued[wait.issue] -= 1
+        super().end_unserved(visit, outcome)
+
+    def skip_courtesy(self, visit: VisitState) -> int:
+        """End any wait for an optional touchpoint without staff, and return the next touchpoint."""
+        self.end_wait(visit)
+        return super().skip_courtesy(visit)
+
+    def send_home(self) -> None:
+        """End the visits of all waiting customers, including those in an extra wait."""
+        super().send_home()
+        for visit in self.visits:
+            if visit in self.waits and self.waits[visit].ready_at != NEVER:
+                self.dequeue(visit)
+                self.end_unserved(visit, StepOutcome.CLOSED)
+
+    def set_timer(self, visit: VisitState, tick: int) -> None:
+        """Schedule a check of the rules that depend on how long a customer has waited."""
+        self.schedule(tick, TIMER + visit.order, self.check_timers, visit)
+
+    def check_timers(self, visit: VisitState) -> None:
+        """End a customer's extra wait, offer a callback or call for help, whichever is due now."""
+        wait = self.waits[visit]
+        if wait.ready_at == self.now:
+            self.proceed_to_queue(visit)
+        elif (ticket := wait.ticket) is not None:
+            queue = self.queues[ticket.step.queue]
+            if wait.offer_at == self.now:
+                self.accept_callback(visit)
+            for group in queue.groups:
+                if self.server_rules[group.number].from_wait[queue.number] == self.now - ticket.since:
+                    self.dispatch(group)
+
+    # -- 13. extra waits -----------------------------------------------------------------------------------
+
+    def end_extra_wait(self, visit: VisitState) -> None:
+        """End a customer's extra wait and add it to their total wait."""
+        line = self.lines[visit.steps[-1].queue]
+        line.delayed -= 1
+        self.waits[visit].ready_at = NEVER
+        self.waited_once[visit] += max(self.now - visit.entered - line.rules.extra_wait, 0)
+        self.count_wait(visit)
+
+    def proceed_to_queue(self, visit: VisitState) -> None:
+        """Let a customer whose extra wait is over go to the queue, as if arriving there now."""
+        step = visit.steps[-1]
+        point = self.plan.touchpoint_plans[step.touchpoint]
+        self.waits[visit].reneges_at = visit.reneges_at
+        self.end_extra_wait(visit)
+        visit.entered = self.now
+        queue = self.choose_line(visit, point)
+        step.queue = queue.number
+        if point.is_courtesy and queue.is_unstaffed:
+            self.advance_visit(visit, self.skip_courtesy(visit))
+        elif (outcome := super().reach_queue(visit, queue)) is not None:
+            self.advance_visit(visit, self.turn_away(visit, outcome))
+
+    def start_patience(self, visit: VisitState) -> None:
+        """Start a customer's patience, or continue the patience that began with an extra wait."""
+        reneges_at = self.waits[visit].reneges_at
+        if reneges_at is None:
+            super().start_patience(visit)
+        else:
+            visit.reneges_at = reneges_at
+            visit.waited -= self.now - visit.steps[-1].joined  # counted again at the end of the whole wait
+
+    # -- 14. last ticket and daily quota -------------------------------------------------------------------
+
+    def issue_ticket(self, visit: VisitState, rules: LineRules) -> bool:
+        """Issue a ticket to a customer who needs one, and return whether the customer is admitted."""
+        if rules.ticket_line == NONE or self.has_ticket(visit, rules):
+            return True
+        day_start, closes = self.draws.day_start, self.plan.day.closes
+        day = (min(self.now, closes - 1) - day_start) // TICKS_PER_DAY  # above 0 if the branch never closes
+        last_ticket = rules.last_ticket
+        if last_ticket <= min(day_start, closes - TICKS_PER_DAY):
+            last_ticket += TICKS_PER_DAY  # after midnight, in a branch that opened the day before
+        issue = day, rules.ticket_line
+        if self.now - day * TICKS_PER_DAY >= last_ticket or self.issued[issue] >= rules.tickets_per_day:
+            return False
+        self.issued[issue] += 1
+        self.waits[visit].issue = issue
+        return True
+
+    def has_ticket(self, visit: VisitState, rules: LineRules) -> bool:
+        """Return whether a customer has an appointment or was admitted to a queue earlier in the visit."""
+        return bool(self.draws.rule_draws["has_appointment"][visit.number]) or any(
+            self.lines[step.queue].rules.ticket_line == rules.ticket_line
+            for step in visit.steps[:-1]
+            if step.queue != NONE and step.outcome not in _TURNED_AWAY
+        )
+
+    # -- 15. waiting areas ---------------------------------------------------------------------------------
+
+    def is_area_full(self, visit: VisitState, rules: LineRules) -> bool:
+        """Return whether a queue's waiting area has no room for a customer who is not yet inside."""
+        is_outside = rules.area != NONE and self.waits[visit].area == NONE
+        return is_outside and self.areas[rules.area].present >= rules.area_capacity
+
+    def enter_area(self, visit: VisitState, rules: LineRules) -> None:
+        """Let a customer into a queue's waiting area, to stand if all seats are taken."""
+        wait = self.waits[visit]
+        if rules.area != NONE and wait.area == NONE:
+            wait.area, area = rules.area, self.areas[rules.area]
+            area.present += 1
+            if area.present > rules.seats:
+                area.standing.append(wait)
+
+    def leave_area(self, wait: WaitState) -> None:
+        """Take a customer out of their waiting area, and give a free seat to whoever has stood longest."""
+        if wait.area == NONE:
+            return
+        wait.area, area = NONE, self.areas[wait.area]
+        area.present -= 1
+        if area.standing:
+            stops_standing = wait if wait in area.standing else area.standing[0]
+            area.standing.remove(stops_standing)
+            stops_standing.stood_until = self.now
+
+    # -- 16. calling ratios and no-shows -------------------------------------------------------------------
+
+    def get_turn(self, visit: VisitState, line: LineState) -> int:
+        """Return the turn of a queue's calling ratio to which a customer belongs, or 0 without a ratio."""
+        turns = line.rules.turn_of_class
+        return turns[self.draws.customer_class.item(visit.number)] if turns else 0
+
+    def count_call(self, line: LineState, turn: int) -> None:
+        """Record which turn of a queue's calling ratio has just been called."""
+        line.calls_in_turn = line.calls_in_turn + 1 if turn == line.turn else 1
+        line.turn = turn
+
+    def count_ahead(self, visit: VisitState, queue: QueueState) -> int:
+        """Count the waiting customers who would be called before a customer who joins a queue now."""
+        line = self.lines[queue.number]
+        if not (calls := line.rules.calls):
+            return super().count_ahead(visit, queue)
+        own = self.get_turn(visit, line)
+        waiting = Counter(ticket.turn for ticket in line.tickets if not ticket.is_no_show)
+        return sum(
+            min(count, (waiting[own] + 1) * calls[turn] // calls[own]) for turn, count in waiting.items()
+        )
+
+    def find_next_ticket(self, group: GroupState, queue: QueueState) -> Ticket | None:
+        """Return the ticket that a staff group would call next from a queue, or None."""
+        line = self.lines[queue.number]
+        if not queue.waiting and (self.now >= self.plan.day.closes or group.stays_late):
+            line.tickets.clear()  # nobody works overtime to call an empty room
+        tickets = line.tickets
+        if not group.is_serving(queue):
+            from_wait = self.server_rules[group.number].from_wait[queue.number]
+            tickets = [each for each in tickets if not each.is_no_show and self.now - each.since >= from_wait]
+        if not (calls := line.rules.calls):
+            return next(iter(tickets), None)
+        due = line.turn + (line.calls_in_turn >= calls[line.turn])
+        return min(tickets, key=lambda ticket: (ticket.turn - due) % len(calls), default=None)
+
+    def select_next_ticket(self, group: GroupState) -> Ticket | None:
+        """Return the next ticket of a staff group's preferred queue, or the oldest of its queues' tickets."""
+        queues = (queue for queue in group.queues if self.is_still_serving(group, queue))
+        heads = filter(None, (self.find_next_ticket(group, queue) for queue in queues))
+        if self.plan.group_plans[group.number].takes_longest_wait:
+            return min(heads, key=lambda ticket: ticket.position[1:], default=None)
+        return next(heads, None)
+
+    def dispatch(self, group: GroupState) -> None:
+        """Let the free servers of a staff group call tickets, before they take any other work."""
+        while group.free > 0 and (ticket := self.select_next_ticket(group)):
+            if ticket.is_no_show:
+                self.call_no_show(ticket, group)
+            else:
+                self.dequeue(ticket.visit)
+                self.start_service(ticket.visit, group)
+        super().dispatch(group)
+
+    def renege(self, visit: VisitState) -> None:
+        """Let a customer abandon a queue, leaving their ticket in it if the queue has a no-show time."""
+        ticket = self.waits[visit].ticket
+        if visit.reneges_at == self.now and ticket is not None:
+            ticket.is_no_show = self.lines[ticket.step.queue].rules.no_show_time > 0
+        super().renege(visit)
+
+    def call_no_show(self, ticket: Ticket, group: GroupState) -> None:
+        """Occupy a server with calling a customer who has left."""
+        step, line = ticket.step, self.lines[ticket.step.queue]
+        line.tickets.remove(ticket)
+        self.count_call(line, ticket.turn)
+        step.no_show_delay, step.no_show_time = self.now - step.ended, line.rules.no_show_time
+        step.no_show_group = group.number
+        group.free -= 1
+        server = self.claim_free_server(group)
+
+        def end_call() -> None:
+            group.free += 1
+            group.busy.remove(server)
+            self.dispatch(group)
+
+        self.schedule(self.now + step.no_show_time, END_OF_SERVICE + ticket.visit.order, end_call)
+
+    # -- 17. callbacks -------------------------------------------------------------------------------------
+
+    def accept_callback(self, visit: VisitState) -> None:
+        """Let a customer leave the line or the waiting area while keeping their place in the queue."""
+        wait = self.waits[visit]
+        wait.offer_at, wait.hung_up_at, visit.reneges_at = NEVER, self.now, NEVER
+        self.lines[visit.steps[-1].queue].callbacks += 1
+        self.leave_area(wait)
+
+    # -- 18. reserve lines ---------------------------------------------------------------------------------
+
+    def list_line_group(self, queue: QueueState) -> list[QueueState]:
+        """Return all lines of a queue's line group, or none if the queue is not in a line group."""
+        line_group = queue.plan.line_group
+        return (
+            [] if line_group == NONE else [line for line in self.queues if line.plan.line_group == line_group]
+        )
+
+    def list_reserve_lines(self, queue: QueueState) -> list[QueueState]:
+        """Return the lines of a queue's line group that open only when the line group is long."""
+        return [line for line in self.list_line_group(queue) if self.lines[line.number].rules.is_reserve]
+
+    def count_line_group(self, queue: QueueState) -> int:
+        """Count the customers who are waiting in all lines of a queue's line group."""
+        return sum(len(line.waiting) for line in self.list_line_group(queue))
+
+    def open_reserve_lines(self, queue: QueueState) -> None:
+        """Put the staff of a reserve line to work if a queue's line group has become long enough."""
+        for reserve in self.list_reserve_lines(queue):
+            for group in reserve.groups:
+                if group.from_length[reserve.number] <= self.count_line_group(queue):
+                    self.dispatch(group)
+
+    def close_overflow_windows(self, queue: QueueState) -> None:
+        """Close the overflow windows of an empty queue, and the reserve lines of an empty line group."""
+        super().close_overflow_windows(queue)
+        if not self.count_line_group(queue):
+            for reserve in self.list_reserve_lines(queue):
+                super().close_overflow_windows(reserve)
+
+    def cover_absences(self) -> None:
+        """Assign backup staff to queues, and open reserve lines, if the regular staff are absent all day."""
+        super().cover_absences()
+        for queue in self.queues:
+            reserves = self.list_reserve_lines(queue)
+            groups = [
+                group for line in self.list_line_group(queue) if line not in reserves for group in line.groups
+            ]
+            if queue in reserves and groups and all(group.is_off_roster for group in groups):
+                queue.peak_floor = max(queue.peak_floor, queue.plan.from_length)
+                queue.peak_length = max(queue.peak_length, queue.peak_floor)
+
+    # -- 19. speed-ups -------------------------------------------------------------------------------------
+
+    def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
+        """Return the duration, in ticks, of the service that starts now, shortened if the queue is long."""
+        ticks = super().get_service_ticks(visit, group)
+        if group is self.null_group:
+            return ticks
+        rules = self.server_rules[group.number]
+        is_long = len(self.queues[visit.steps[-1].queue].waiting) >= rules.speed_up_length
+        return round(ticks * rules.speed_up_factor) if is_long else ticks

@@ -1,0 +1,202 @@
+"""Consistency checks of the optional queue rules, and of staff who help only with a long queue or wait."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from journeysim.errors import preview_value
+from journeysim.journey.schema.distributions import FALLBACK_KEY
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import MapChecker
+from journeysim.journey.yaml.reader import Loc
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
+from journeysim.units import MINUTES_PER_DAY, format_end_time
+
+
+def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) -> tuple[str, ...]:
+    """Return the keys of the optional queue rules that a journey map uses, such as ``callback``.
+
+    Parameters
+    ----------
+    queues : the queues whose rules, and whose staff's rules, are listed. By default, all queues.
+    """
+    names = list(journey.queues if queues is None else queues)
+    lines = [journey.queues[name] for name in names]
+    groups = [journey.staff[name] for name in journey.groups_serving(names)]
+    thresholds = [threshold for group in groups for threshold in map(group.get_threshold, names) if threshold]
+    is_used = {
+        "extra_wait": any(any(line.extra_waits_min) for line in lines),
+        "last_ticket": any(line.last_ticket_min is not None for line in lines),
+        "tickets_per_day": any(line.tickets_per_day for line in lines),
+        "waiting_areas": any(map(journey.find_waiting_area, names)),
+        "calls": any(line.calls for line in lines),
+        "no_show_time": any(line.no_show_time_min for line in lines),
+        "callback": any(line.callback for line in lines),
+        "from_wait": any(threshold.from_wait_min for threshold in thresholds),
+        "speeds_up": any(group.speeds_up for group in groups),
+    }
+    return tuple(key for key, used in is_used.items() if used)
+
+
+def check_queue_rules(checker: MapChecker) -> None:
+    """Check calling ratios, tickets, no-show times, waiting areas and the thresholds of staff groups."""
+    for name, queue in checker.journey.queues.items():
+        if queue.calls is not None and checker.is_valid("queues", name, "calls"):
+            _check_calls(checker, name, list(queue.calls))
+        if queue.last_ticket_min is not None and not checker.errors and not checker.invalid_locs:
+            _check_last_ticket(checker, name, queue.last_ticket_min)
+        if queue.no_show_time_min:
+            _check_no_show_time(checker, name)
+    _check_waiting_areas(checker)
+    _check_thresholds(checker)
+    for lines in checker.journey.line_groups().values():
+        _check_shared_rules(checker, lines)
+
+
+def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
+    """Check that a calling ratio covers either all customer segments or all types of request."""
+    loc: Loc = ("queues", queue, "calls")
+    section = "segments" if checker.journey.is_calling_by_segment(queue) else "needs"
+    defined = checker.list_names(section)
+    unknown = [name for name in names if name not in (*defined, FALLBACK_KEY)]
+    for name in unknown:
+        if name in (*checker.list_names("segments"), *checker.list_names("needs")):
+            checker.error(
+                (*loc, name),
+                "a calling ratio must list either segments or needs, not both",
+                preview_value(name),
+                "remove this entry, or use the key other for all that are not listed",
+                key=True,
+            )
+        else:
+            checker.check_defined((*loc, name), name, section, key=True)
+    missing = [name for name in defined if name not in names]
+    if missing and not unknown and FALLBACK_KEY not in names:
+        checker.error(
+            loc,
+            lazy_format("the calling ratio never calls {}", join_with_commas(missing)),
+            hint="add a number of calls for each, or use the key other for all that are not listed",
+            key=True,
+        )
+
+
+def _check_last_ticket(checker: MapChecker, queue: str, last_ticket: int) -> None:
+    """Warn if the time of a queue's last ticket is outside the opening hours."""
+    journey, loc = checker.journey, ("queues", queue, "last_ticket")
+    spans = []
+    for hours in journey.hours_of(journey.open_dates).values():
+        is_after_midnight = last_ticket <= min(hours.open_min, hours.close_min - MINUTES_PER_DAY)
+        spans.append((hours.open_min, last_ticket + is_after_midnight * MINUTES_PER_DAY, hours.close_min))
+    hint = gettext_noop("choose a time within the opening hours")
+    if any(last <= opens for opens, last, _ in spans):
+        problem = gettext_noop("the last ticket is not after opening time, so all customers are turned away")
+        checker.warn(loc, problem, format_end_time(last_ticket), hint)
+    elif all(last > closes for _, last, closes in spans):
+        problem = gettext_noop(
+            "the last ticket is after closing time, so no arriving customer is turned away"
+        )
+        checker.warn(loc, problem, format_end_time(last_ticket), hint)
+
+
+def _check_no_show_time(checker: MapChecker, name: str) -> None:
+    """Warn about a no-show time in a queue that customers never abandon."""
+    queue, segments = checker.journey.queues[name], checker.journey.segments.values()
+    has_patience = queue.patience is not None or any(segment.patience for segment in segments)
+    if (queue.never_reneges or not has_patience) and not checker.invalid_locs:
+        checker.warn(
+            ("queues", name, "no_show_time"),
+            gettext_noop("there are no no-shows, because customers never abandon this queue"),
+            hint=gettext_noop("give the queue a patience, for example {exponential: {mean: 21 min}}"),
+        )
+
+
+def _check_waiting_areas(checker: MapChecker) -> None:
+    """Check that waiting areas list existing queues, and that no queue is in two waiting areas."""
+    line_groups, area_of = checker.journey.line_groups(), dict[str, str]()
+    for name, area in checker.journey.waiting_areas.items():
+        loc: Loc = ("waiting_areas", name, "queues")
+        for listed in area.queues if checker.is_valid(*loc) else ():
+            checker.check_defined(loc, listed, "queues", *checker.list_line_groups())
+            for line in line_groups.get(listed, (listed,)):
+                if area_of.setdefault(line, name) != name:
+                    checker.error(
+                        loc,
+                        "a queue can be in only one waiting area",
+                        preview_value(line),
+                        lazy_format("remove the queue from this waiting area or from {}", area_of[line]),
+                    )
+
+
+def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
+    """Check that the queues of a line group share the rules that apply before a customer picks a line."""
+    journey, first = checker.journey, checker.journey.queues[lines[0]]
+    for name in lines[1:]:
+        line = journey.queues[name]
+        is_same = {
+            "extra_wait": line.extra_waits_min == first.extra_waits_min,
+            "last_ticket": line.last_ticket_min == first.last_ticket_min,
+            "tickets_per_day": line.tickets_per_day == first.tickets_per_day,
+            "callback": line.callback == first.callback,
+        }
+        for key, same in is_same.items():
+            if not same and checker.is_valid("queues", lines[0], key):
+                checker.error(
+                    ("queues", name, key),
+                    lazy_format("all queues in a line group must have the same {}", key),
+                    hint=lazy_format("use the same value as in {}, the first queue of the group", lines[0]),
+                    key=True,
+                )
+    areas = [journey.find_waiting_area(line) for line in lines]
+    if len(set(areas)) > 1 and not checker.has_invalid("waiting_areas", "queues"):
+        checker.error(
+            ("waiting_areas", next(filter(None, areas)), "queues"),
+            "all queues in a line group must be in the same waiting area",
+            hint=lazy_format("list the line group {} instead of its queues", first.line_group),
+            key=True,
+        )
+
+
+def _check_thresholds(checker: MapChecker) -> None:
+    """Warn about a backup counter that is a queue's only server or that can never open.
+
+    Such an overflow window opens only when the queue or a customer's wait is long.
+    """
+    journey = checker.journey
+    for name, group in journey.staff.items():
+        for inner, queue, threshold in group.served_from():
+            if threshold is None or queue not in journey.queues:
+                continue
+            length, lines = threshold.from_length, _list_counted_lines(journey, queue)
+            loc: Loc = ("staff", name, "serves", *inner, "from_length" if length else "from_wait")
+            if name in journey.groups_always_serving(lines):
+                message = (
+                    lazy_format("{queue} is not served until the queue reaches this length", queue=queue)
+                    if length
+                    else lazy_format(
+                        "{queue} is not served until a customer has waited this long", queue=queue
+                    )
+                )
+                hint = gettext_noop("add another staff group that serves this queue")
+                checker.warn(loc, message, f"{length or ''}", hint)
+            capacity = _find_room(journey, lines)
+            if length and capacity is not None and capacity < length and threshold.from_wait_min is None:
+                message = lazy_format(
+                    "this window never opens, because the queue's capacity is only {n}", n=capacity
+                )
+                checker.warn(loc, message, f"{length}")
+
+
+def _list_counted_lines(journey: Journey, queue: str) -> tuple[str, ...]:
+    """Return the queues whose customers count towards the length at which a queue's window opens."""
+    line_group = journey.queues[queue].line_group
+    return journey.line_groups()[line_group] if line_group and journey.is_reserve_line(queue) else (queue,)
+
+
+def _find_room(journey: Journey, lines: tuple[str, ...]) -> int | None:
+    """Return how many customers can wait in some queues of one line group, or None if there is no limit."""
+    queues, area = [journey.queues[line] for line in lines], journey.find_waiting_area(lines[0])
+    capacities = [queue.capacity for queue in queues if queue.capacity is not None]
+    limits = [sum(capacities)] if len(capacities) == len(queues) else []
+    if area is not None and (capacity := journey.waiting_areas[area].capacity) is not None:
+        limits.append(capacity)
+    return None if queues[0].callback else min(limits, default=None)
