@@ -1,6 +1,6 @@
-"""Print NPV differences as JSON: ``python bench/npv_samples.py SCENARIO SAMPLES SEEDS``.
+"""Print NPV differences as JSON: ``python bench/npv_samples.py SCENARIO SAMPLES FIRST_SEED SEEDS``.
 
-The first SAMPLES parameter samples of the scenario's own seed are each simulated with the seeds 1 to SEEDS.
+The first SAMPLES parameter samples of the scenario's own seed are each simulated with SEEDS seeds in a row.
 This file also runs with the last release, so it imports nothing from the benchmark and uses that
 release's names.
 """
@@ -21,7 +21,7 @@ from journeysim.market import (
 from journeysim.scenario import load_scenario
 
 
-def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]:
+def sample_differences(path: str, samples: int, seeds: range) -> dict[str, object]:
     """Return each option's NPV differences by parameter sample and seed, and CPU seconds per replication."""
     scenario = load_scenario(path)
     options = [
@@ -35,7 +35,7 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
     began = time.process_time()
     for sample in range(samples):
         sampled, _ = in_world(options, 0, scenario.seed, sample, scenario.worlds)
-        for seed in range(1, seeds + 1):
+        for seed in seeds:
             results = project(
                 sampled, 0, seed=seed, replication=sample, target_wait_min=scenario.target_wait_min
             )
@@ -45,9 +45,10 @@ def sample_differences(path: str, samples: int, seeds: int) -> dict[str, object]
             )
             for by_sample, npv in zip(differences.values(), others, strict=True):
                 by_sample[sample].append(npv - baseline)
-    return {"differences": differences, "cpu_s": (time.process_time() - began) / (samples * seeds)}
+    return {"differences": differences, "cpu_s": (time.process_time() - began) / (samples * len(seeds))}
 
 
 if __name__ == "__main__":
     gc.set_threshold(500_000)  # as in the journeysim command
-    print(json.dumps(sample_differences(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))))
+    samples, first_seed, seeds = map(int, sys.argv[2:])
+    print(json.dumps(sample_differences(sys.argv[1], samples, range(first_seed, first_seed + seeds))))

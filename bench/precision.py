@@ -36,6 +36,12 @@ HOURS_SCENARIO = ROOT / "bench" / "hours_and_branches.yaml"
 VIP_WINDOW = "VIP window opened to all"
 FIRST_ANSWER_REPLICATIONS = 4
 FIRST_ANSWER_SEEDS = range(1, 11)
+SAMPLES_SCRIPT = str(ROOT / "bench" / "npv_samples.py")
+SEED_SETS = 4
+"""Number of disjoint sets of seeds with which the noise in lunch-hour is estimated.
+
+The noise has heavy tails, so the estimate from a single set of 5 seeds can be off by a quarter.
+"""
 MAX_SD = 35_000
 """Largest acceptable standard deviation of an NPV difference in lunch-hour, in its currency."""
 
@@ -67,10 +73,9 @@ class MonteCarloNoise:
 
 def measure_noise(scenario: Path, samples: int, seeds: int, release: Path) -> list[dict[str, Any]]:
     """Return the noise of each option of a scenario, with this checkout and with the release."""
-    script = str(ROOT / "bench" / "npv_samples.py")
     now, before = (
         json.loads(each.output)
-        for each in run_pair(["-P", script, str(scenario), str(samples), str(seeds)], release)
+        for each in run_pair(["-P", SAMPLES_SCRIPT, str(scenario), str(samples), "1", str(seeds)], release)
     )
     rows = []
     for option in now["differences"]:
@@ -90,6 +95,22 @@ def measure_noise(scenario: Path, samples: int, seeds: int, release: Path) -> li
     return rows
 
 
+def add_seed_sets(scenario: Path, rows: list[dict[str, Any]]) -> None:
+    """Repeat a noise measurement with further sets of seeds, and add each set's result to its rows."""
+    samples, seeds = rows[0]["samples"], rows[0]["seeds"]
+
+    def simulate(first_seed: int) -> Any:
+        arguments = ["-P", SAMPLES_SCRIPT, str(scenario), str(samples), str(first_seed), str(seeds)]
+        return json.loads(run_python(arguments).output)["differences"]
+
+    with ThreadPoolExecutor(2) as threads:
+        further = list(threads.map(simulate, range(seeds + 1, SEED_SETS * seeds, seeds)))
+    for row in rows:
+        sds = [MonteCarloNoise.from_samples(each[row["option"]], 0.0).sd for each in further]
+        row["sd_by_seed_set"] = [row["now"]["sd"], *sds]
+        row["pooled_sd"] = round(float(np.sqrt(np.mean(np.square(row["sd_by_seed_set"])))))
+
+
 def measure_first_answers() -> dict[str, float]:
     """Return the VIP window's mean NPV difference after the first replications, by seed."""
 
@@ -107,24 +128,16 @@ def measure_first_answers() -> dict[str, float]:
         )
 
 
-def measure_precision(revision: str, *, only_main_run: bool) -> dict[str, Any]:
-    """Measure CPU times, noise and first answers; takes about ten CPU minutes."""
-    with check_out(revision) as release:
-        pairs = measure_pairs(release, only_main_run=only_main_run)
-        print_pairs(pairs)
-        noise = measure_noise(release / "scenarios" / MAIN_SCENARIO.name, 16, 5, release)
-        noise += measure_noise(HOURS_SCENARIO, 8, 4, release)
+def measure_precision(release: Path) -> dict[str, Any]:
+    """Measure the noise and the first answers, which takes about 20 CPU minutes."""
+    scenario = release / "scenarios" / MAIN_SCENARIO.name
+    noise = measure_noise(scenario, 16, 5, release)
+    add_seed_sets(scenario, noise)
+    noise += measure_noise(HOURS_SCENARIO, 8, 4, release)
     print_noise(noise)
     first_answers = measure_first_answers()
     print(f"\nNPV of the VIP window after {FIRST_ANSWER_REPLICATIONS} replications, by seed: {first_answers}")
-    return {
-        "date": datetime.now(UTC).date().isoformat(),
-        "machine": machine.describe_machine(),
-        "release": revision,
-        "pairs": [asdict(pair) for pair in pairs],
-        "noise": noise,
-        "first_answers": first_answers,
-    }
+    return {"noise": noise, "first_answers": first_answers}
 
 
 def print_noise(noise: list[dict[str, Any]]) -> None:
@@ -135,15 +148,17 @@ def print_noise(noise: list[dict[str, Any]]) -> None:
             row[version][key] for key in ("mean", "sd", "precision_per_s") for version in ("now", "release")
         )
         print(f"{row['option']:36}" + "".join(f"{cell:11,.0f}" for cell in cells))
+        if "pooled_sd" in row:
+            print(f"  sd by set of seeds: {row['sd_by_seed_set']}; pooled: {row['pooled_sd']:,}")
 
 
 def find_failures(results: dict[str, Any]) -> list[str]:
     """List the slowdowns and unmet precision requirements in the benchmark results."""
     failures = find_slowdowns([PairedTiming(**pair) for pair in results["pairs"]])
     failures += [
-        f"{row['option']}: standard deviation {row['now']['sd']:,}, above {MAX_SD:,}"
+        f"{row['option']}: standard deviation {row['pooled_sd']:,}, above {MAX_SD:,}"
         for row in results["noise"]
-        if row["scenario"] == "lunch-hour" and row["now"]["sd"] > MAX_SD
+        if row["scenario"] == "lunch-hour" and row["pooled_sd"] > MAX_SD
     ]
     failures += [
         f"seed {seed}: the VIP window loses money at first"
@@ -153,12 +168,25 @@ def find_failures(results: dict[str, Any]) -> list[str]:
     return failures
 
 
-def compare_with_release(revision: str, folder: Path | None, *, only_main_run: bool = False) -> list[str]:
+def compare_with_release(
+    revision: str, folder: Path | None, *, only_main_run: bool = False, only_cpu: bool = False
+) -> list[str]:
     """Compare this checkout with a release, print the results and return the failures.
 
-    The results are also saved in ``folder``, unless it is None.
+    The results are also saved in ``folder``, unless it is None. With ``only_cpu``, the noise and the first
+    answers are copied from the newest saved results; they depend on the model but not on the code's speed.
     """
-    results = measure_precision(revision, only_main_run=only_main_run)
+    with check_out(revision) as release:
+        pairs = measure_pairs(release, only_main_run=only_main_run)
+        print_pairs(pairs)
+        saved = ROOT / "bench" / "results" / speed_page.RELEASE_RESULTS_FOLDER
+        results = speed_page.load_newest_results(saved) if only_cpu else measure_precision(release)
+    results |= {
+        "date": datetime.now(UTC).date().isoformat(),
+        "machine": machine.describe_machine(),
+        "release": revision,
+        "pairs": [asdict(pair) for pair in pairs],
+    }
     if folder is not None:
         path = folder / speed_page.RELEASE_RESULTS_FOLDER / machine.make_results_file_name(results["date"])
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -175,9 +203,13 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m bench.precision", description=__doc__)
     parser.add_argument("--release", default=LAST_RELEASE, help="Git revision to compare with")
     parser.add_argument("--only-main-run", action="store_true", help="time only the lunch-hour scenario")
+    parser.add_argument("--only-cpu", action="store_true", help="keep the saved noise measurements")
     options = parser.parse_args()
     failures = compare_with_release(
-        options.release, ROOT / "bench" / "results", only_main_run=options.only_main_run
+        options.release,
+        ROOT / "bench" / "results",
+        only_main_run=options.only_main_run,
+        only_cpu=options.only_cpu,
     )
     speed_page.main()
     return 1 if failures else 0

@@ -106,7 +106,12 @@ release `{release}`.
 
 The first three options are from `lunch-hour` and the others from `bench/hours_and_branches.yaml`. Most of the
 remaining noise comes from which VIP customers happen to wait, in the few parameter samples with high churn.
-The standard deviations are therefore rough estimates that vary with the choice of seeds.
+An estimate from 5 seeds therefore varies with the choice of seeds, so the measurement of `lunch-hour` is
+repeated with further seeds. `make bench` fails if the standard deviation pooled over all sets exceeds 35k.
+
+| Option | Standard deviation for seeds 1–5, 6–10, 11–15 and 16–20 | Pooled |
+|---|--:|--:|
+{seed_sets}
 
 To test the preliminary answer, `lunch-hour` is also run for 4 replications with each of {seeds} seeds.
 The VIP window's NPV ranges from {lowest} to {highest}, and is negative for {losing} of these seeds.
@@ -182,6 +187,15 @@ def render_precision_sections(results: dict[str, Any]) -> str:
     return PRECISION_TEMPLATE.format(
         release=results["release"],
         noise=_format_rows(map(_format_noise_cells, results["noise"])),
+        seed_sets=_format_rows(
+            (
+                row["option"],
+                ", ".join(map(_format_thousands, row["sd_by_seed_set"])),
+                _format_thousands(row["pooled_sd"]),
+            )
+            for row in results["noise"]
+            if "pooled_sd" in row
+        ),
         losing=sum(npv < 0 for npv in first_answers) or "none",
         seeds=len(first_answers),
         lowest=_format_thousands(min(first_answers)),

@@ -162,7 +162,7 @@ def test_a_slowdown_or_a_loss_of_precision_fails_the_benchmark():
     def results(cpu_s: float, sd: float, first_npv: float) -> dict:
         return {
             "pairs": [{"what": "days", "cpu_s": cpu_s, "release_cpu_s": 10.0}],
-            "noise": [{"scenario": "lunch-hour", "option": "Teller", "now": {"sd": sd}}],
+            "noise": [{"scenario": "lunch-hour", "option": "Teller", "pooled_sd": sd}],
             "first_answers": {"7": first_npv},
         }
 
