@@ -10,6 +10,7 @@ from typing import Self
 
 from journeysim.answer.compared_run import ComparedRun
 from journeysim.answer.npv_notes import note_long_horizon
+from journeysim.language import _
 from journeysim.scenario import describe_changes_for_all_banks
 
 
@@ -30,8 +31,13 @@ class TechnicalNote(str):
         return note
 
 
+def _note_changes_for_all_banks(run: ComparedRun) -> Iterable[str]:
+    finding = _("Changes to customer behaviour apply to the customers of all banks, rivals included.")
+    return (TechnicalNote(note, finding) for note in describe_changes_for_all_banks(run.scenario))
+
+
 _NOTE_WRITERS: tuple[Callable[[ComparedRun], Iterable[str]], ...] = (
-    lambda run: describe_changes_for_all_banks(run.scenario),
+    _note_changes_for_all_banks,
     lambda run: map(TechnicalNote, note_long_horizon(run.scenario)),
 )
 
