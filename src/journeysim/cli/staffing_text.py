@@ -13,8 +13,14 @@ from journeysim.answer import format_currency, list_map_warnings
 from journeysim.cli.guard import format_report_hint
 from journeysim.cli.search_texts import format_horizon
 from journeysim.cli.text_tables import TextTable, format_labelled
-from journeysim.journey import describe_violations, format_date_range, format_day_key, format_span
-from journeysim.language import _, join_sentences
+from journeysim.journey import (
+    describe_violations,
+    format_date_range,
+    format_day_key,
+    format_span,
+    list_queue_rules,
+)
+from journeysim.language import _, join_sentences, join_with_commas
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
 from journeysim.search.staffing import RosterPlan
@@ -92,6 +98,14 @@ def _describe_basis(staffing: Staffing) -> Iterator[str]:
         n=staffing.weeks, span=format_horizon(scenario)
     )
     yield from list_map_warnings(scenario)
+    if rules := list_queue_rules(staffing.journey):
+        yield _("the simulations include these queue rules of the map: {rules}").format(
+            rules=join_with_commas(rules)
+        )
+    if helpers := staffing.helper_groups:
+        yield _("{groups} keep their current shifts, because they only help when queues are long").format(
+            groups=_join_with_and(helpers)
+        )
     if staffing.replications < DEFAULT_REPLICATIONS:
         yield _(
             "the search used only {n} simulations, which can be misleading and usually favours more "

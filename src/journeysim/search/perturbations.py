@@ -137,6 +137,12 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
     ("queues", "*", "balk", "probability"): (
         ScalarParameter, ParameterKind.OTHER, gettext_noop("balking at {queue}"), 0, 1,
     ),
+    ("queues", "*", "callback", "probability"): (
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("share who accept a callback in {queue}"), 0, 1,
+    ),
+    ("staff", "*", "speeds_up", "time_factor"): (
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group} in a long queue"), 0.1, 10,
+    ),
     ("arrivals", "day_cv"): (ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("spread of days"), 0),
     ("arrivals", "appointments", "no_show"): (
         ScalarParameter, ParameterKind.ARRIVALS, gettext_noop("share of appointments that are missed"), 0, 1,
@@ -217,7 +223,7 @@ def list_money_parameters(option: Option) -> Iterator[VariableParameter]:
 def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
     """Yield the parameters that are varied only with ``--all``, such as routing and balking.
 
-    The others are queue patience and capacity, no-shows, day-to-day variation, sickness and staff speed.
+    The others are queue patience and capacity, callbacks, no-shows, daily variation, sickness and speed.
     """
     for branch, journey in get_branch_maps(option).items():
         yield from _list_route_shares(branch, journey)
@@ -475,7 +481,7 @@ def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
                         added,
                     ]
                     for name in lines
-                    if added not in queues[name].conditions
+                    if added not in journey.list_conditions(name)
                 }
                 if patches and touches:
                     detail = _(_IMPROVEMENT_TEXTS[ParameterKind.CONDITIONS][1]).format(

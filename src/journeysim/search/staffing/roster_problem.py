@@ -49,7 +49,7 @@ from journeysim.search.staffing.shifts import (
     is_late_shift,
     list_allowed_shifts,
 )
-from journeysim.search.staffing.targets import ServingGroups, Target
+from journeysim.search.staffing.targets import ServingGroups, Target, find_serving_groups
 from journeysim.statistics import Estimate
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, WEEKDAYS, IntArray
 
@@ -459,6 +459,16 @@ class Staffing:
     def by_date(self) -> bool:
         """Whether shifts are planned for specific dates rather than for recurring types of day."""
         return self.kinds[0].name == self.kinds[0].dates[0].isoformat()
+
+    @property
+    def helper_groups(self) -> list[str]:
+        """The staff groups that are not planned because they only help with long queues or long waits."""
+        planned = {name for groups in find_serving_groups(self.journey).values() for name in groups}
+        return [
+            name
+            for name, group in self.journey.staff.items()
+            if group.kind == "person" and name not in planned and all(map(group.get_threshold, group.serves))
+        ]
 
     @property
     def keeps_today(self) -> bool:
