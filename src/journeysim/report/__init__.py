@@ -36,13 +36,13 @@ from journeysim.report.day_figures import (
     wait_by_time,
     waits_by_hour,
 )
-from journeysim.report.drawing import draw_journey
-from journeysim.report.drawing.content import (
+from journeysim.report.drawing import (
     SavedGoldenPoint as SavedGoldenPoint,
     build_drawing_content as build_drawing_content,
+    draw_journey,
     read_golden_point as read_golden_point,
+    save_drawing as save_drawing,
 )
-from journeysim.report.drawing.paint import save_drawing as save_drawing
 from journeysim.report.exports import (
     EXPORTS_FOLDER as EXPORTS_FOLDER,
     check_export_options as check_export_options,
