@@ -48,7 +48,8 @@ _ALWAYS_INCLUDED = ("numpy/_core/tests/_natype.py",)
 _ZIPPED_PACKAGES = ("tzdata", "pygments", "rich", "markdown_it", "xlsxwriter")
 """Pure Python packages that go into the standard library archive, so that there are fewer files to unpack."""
 
-_MAX_TRAINING_PAGE_BYTES = 1_000_000
+_PAGES = (("Training.html", "demo", 1_000_000), ("Explore.html", "explore", 1_500_000))
+"""The offline pages: file name, the command that writes the page, and its size limit in bytes."""
 
 
 def main() -> None:
@@ -75,7 +76,8 @@ def main() -> None:
     _copy_licences(windows, program / "licences")
     for file in (ROOT / "tools" / "windows" / "start").iterdir():
         _copy_launcher_file(file, program if file.suffix == ".py" else FOLDER)
-    _write_training(FOLDER / "Training.html")
+    for name, command, max_bytes in _PAGES:
+        _write_page(FOLDER / name, command, max_bytes)
     archive = WORK / f"{wheel.name.split('-py3')[0]}-windows.zip"
     _zip(FOLDER, archive, inside=WORK, method=zipfile.ZIP_DEFLATED)
     print(_format_sizes(archive))
@@ -148,10 +150,10 @@ def _copy_launcher_file(file: Path, folder: Path) -> None:
     (folder / file.name).write_text(text, encoding=encoding, newline="\n" if file.suffix == ".py" else "\r\n")
 
 
-def _write_training(file: Path) -> None:
-    """Generate the standalone training page, which runs in any browser without journeysim."""
-    _run(ROOT / ".venv/bin/journeysim", "demo", "--file", file)
-    if file.stat().st_size >= _MAX_TRAINING_PAGE_BYTES:
+def _write_page(file: Path, command: str, max_bytes: int) -> None:
+    """Generate a standalone page, which runs in any browser without journeysim."""
+    _run(ROOT / ".venv/bin/journeysim", command, "--file", file)
+    if file.stat().st_size >= max_bytes:
         sys.exit(f"{file.name} is too large to send by email: {file.stat().st_size} bytes")
 
 

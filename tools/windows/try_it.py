@@ -75,6 +75,7 @@ _COMMANDS = (
     ("draw", "branch/branch.yaml", "-o", "map.svg"),
     ("staff", "branch/branch.yaml", "--week", "2027-02-01", "--replications", "2", "--fresh", "2"),
     ("demo", "one-teller-ill", "--file", "lesson.html"),
+    ("explore", "branch/branch.yaml", "--customers", "300", "--replications", "2", "--file", "sliders.html"),
 )
 
 _SCANNER_SCRIPT = """

@@ -3,12 +3,12 @@
 This package defines the commands, their exit codes, and the tables and messages on the terminal.
 
 - Commands and their options: ``commands`` (``run``, ``report``, ``export``), ``map_commands``,
-  ``record_commands``, ``search_commands``, ``new_branch`` and ``demo_command``. ``app`` assembles them, with
-  the help from ``help_texts``.
+  ``record_commands``, ``search_commands``, ``new_branch``, ``explore_command`` and ``demo_command``.
+  ``app`` assembles them, with the help from ``help_texts``.
 - Output text: ``printed_answer``, ``variant_text``, ``ranking_text``, ``record_texts``, ``month_text``,
   ``search_texts`` and ``staffing_text``. ``starter_map`` generates the files that ``new`` writes.
-- Shared helpers: ``guard`` (printing and error handling), ``terminal`` (loading a scenario, progress bars)
-  and ``text_tables`` (aligned text).
+- Shared helpers: ``guard`` (printing and error handling), ``terminal`` (loading a scenario, progress bars),
+  ``web_pages`` (serving and saving a page) and ``text_tables`` (aligned text).
 
 This package must not compute any result that is unavailable through the Python API.
 """

@@ -31,6 +31,7 @@ COMMAND_MODULES = {
     "check": "map_commands",
     "counts": "map_commands",
     "draw": "map_commands",
+    "explore": "explore_command",
     "demo": "demo_command",
     "assumptions": "map_commands",
     "schema": "map_commands",

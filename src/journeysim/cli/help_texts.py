@@ -208,6 +208,21 @@ Examples:
   journeysim draw RUN --option Today --golden counter
 """,
     ),
+    "explore": (
+        "Move sliders and see who waits, who tells others and who leaves.",
+        """Open a page with sliders for staff, visits, service time, attentiveness and an extra wait.
+
+The page compares each what-if with today, and can copy the what-if as a scenario. Given a scenario, the page
+starts from the scenario's baseline. With --file, every setting is simulated in advance, which can take
+half an hour.
+
+\b
+Examples:
+  journeysim explore
+  journeysim explore call-centre --customers 20000
+  journeysim explore --file explore.html
+""",
+    ),
     "demo": (
         "Present an interactive lesson that compares two branches.",
         """Let an audience plan the tellers' lunch breaks and then predict how a change affects a branch.

@@ -1,7 +1,7 @@
-"""A web server for the trainer's page that is reachable only from the local machine.
+"""A web server for the trainer's page and the what-if page, reachable only from the local machine.
 
-It answers only GET requests made locally. Requests with a foreign host name (DNS rebinding) or from another
-origin are refused.
+The server answers only GET requests made locally. Requests with a foreign host name (DNS rebinding) or from
+another origin are refused.
 """
 
 from __future__ import annotations
@@ -17,7 +17,9 @@ from types import MappingProxyType
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
+from journeysim.demo.explore import InvalidQueryError, LivePage
 from journeysim.demo.lunch import LunchGame
+from journeysim.errors import InputError
 from journeysim.language import LANGUAGES, lazy_format, render_message
 
 LOOPBACK = "127.0.0.1"
@@ -25,6 +27,7 @@ DEFAULT_PORT = 8765
 """The port used unless it is taken; a fixed port lets a browser reload the page after a restart."""
 
 _TIMEOUT_S = 10
+_HTML, _TEXT = "text/html; charset=utf-8", "text/plain; charset=utf-8"
 _HEADERS = {
     "Cache-Control": "no-store",
     "Content-Security-Policy": "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; "
@@ -36,13 +39,14 @@ _HEADERS = {
 
 
 class PageServer(ThreadingHTTPServer):
-    """An HTTP server for the trainer's page on the loopback interface.
+    """An HTTP server for the trainer's page and the what-if page on the loopback interface.
 
     Parameters
     ----------
-    page : the complete HTML file.
+    page : the trainer's page as a complete HTML file, or None to open with the what-if page.
     port : the port to listen on; 0 selects any free port.
     lunch_games : the games whose yearly results the page can request, by lesson key.
+    what_if : the what-if page, which is served at ``/explore``. The server closes this page when it stops.
     """
 
     daemon_threads = True
@@ -50,12 +54,19 @@ class PageServer(ThreadingHTTPServer):
     request_queue_size = 32
 
     def __init__(
-        self, page: str, port: int = 0, lunch_games: Mapping[str, LunchGame] = MappingProxyType({})
+        self,
+        page: str | None,
+        port: int = 0,
+        lunch_games: Mapping[str, LunchGame] = MappingProxyType({}),
+        what_if: LivePage | None = None,
     ) -> None:
-        self.page = page.encode()
+        self.page = None if page is None else page.encode()
         self.lunch_games = lunch_games
         self.is_complete = threading.Event()
+        # A server that cannot get its port closes itself, and the caller may retry with the same page.
+        self.what_if: LivePage | None = None
         super().__init__((LOOPBACK, port), _PageRequestHandler)
+        self.what_if = what_if
 
     def set_complete_page(self, page: str) -> None:
         """Start serving the complete trainer's page once all its lessons have been simulated.
@@ -69,6 +80,12 @@ class PageServer(ThreadingHTTPServer):
     def address(self) -> str:
         """The URL of the page."""
         return f"http://{LOOPBACK}:{self.server_port}/"
+
+    def server_close(self) -> None:
+        """Stop listening, and end the what-if page's simulation."""
+        super().server_close()
+        if self.what_if is not None:
+            self.what_if.close()
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """Ignore dropped browser connections, and report any other error."""
@@ -84,18 +101,42 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
     server_version, sys_version = "journeysim", ""
 
     def do_GET(self) -> None:
-        """Serve the trainer's page, or the simulated one-year result of a lunch break schedule."""
+        """Serve a page, the results of a what-if, or the one-year result of a lunch break schedule."""
+        page, what_if = self.server.page, self.server.what_if
+        path, _, query = self.path.partition("?")
         if not self._is_same_origin():
-            self._respond(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), "text/plain; charset=utf-8")
-        elif self.path == "/":
-            self._respond(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
-        elif self.path == "/complete":
+            self._respond(HTTPStatus.FORBIDDEN, self._explain_refusal().encode(), _TEXT)
+        elif page is not None and self.path == "/":
+            self._respond(HTTPStatus.OK, page, _HTML)
+        elif page is not None and self.path == "/complete":
             self.server.is_complete.wait()
-            self._respond(HTTPStatus.OK, self.server.page, "text/html; charset=utf-8")
+            self._respond(HTTPStatus.OK, self.server.page or page, _HTML)
+        elif what_if is not None and self.path in ("/", "/explore"):
+            self._send_what_if_page(what_if)
+        elif what_if is not None and path == "/explore/results":
+            self._stream_what_if_results(what_if, query)
         elif (year := self._handle_year_request()) is not None:
             self._respond(HTTPStatus.OK, json.dumps(year).encode(), "application/json")
         else:
             self._respond(HTTPStatus.NOT_FOUND)
+
+    def _send_what_if_page(self, what_if: LivePage) -> None:
+        try:
+            self._respond(HTTPStatus.OK, what_if.render_html().encode(), _HTML)
+        except InputError as error:
+            explanation = "\n\n".join(map(error.in_language, LANGUAGES))
+            self._respond(HTTPStatus.UNPROCESSABLE_ENTITY, explanation.encode(), _TEXT)
+
+    def _stream_what_if_results(self, what_if: LivePage, query: str) -> None:
+        """Send each refinement of a what-if's results as soon as it has been simulated."""
+        try:
+            lines = what_if.stream_results(query)
+        except InvalidQueryError:
+            self._respond(HTTPStatus.BAD_REQUEST)
+            return
+        self._send_headers(HTTPStatus.OK, {"Content-Type": "application/x-ndjson"})
+        for line in lines:
+            self.wfile.write(line)
 
     def _explain_refusal(self) -> str:
         """Return instructions for opening the page, in every language because the reader's is unknown."""
@@ -125,11 +166,14 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         return lunch.request_year(plan) if target.path == "/year" and lunch and plan in lunch.plans else None
 
     def _respond(self, status: HTTPStatus, content: bytes = b"", kind: str = "text/plain") -> None:
+        self._send_headers(status, {"Content-Type": kind, "Content-Length": str(len(content))})
+        self.wfile.write(content)
+
+    def _send_headers(self, status: HTTPStatus, headers: Mapping[str, str]) -> None:
         self.send_response(status)
-        for name, value in {**_HEADERS, "Content-Type": kind, "Content-Length": str(len(content))}.items():
+        for name, value in {**_HEADERS, **headers}.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(content)
 
     def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 -- the base class's own name
         """Suppress the request log, which would clutter the trainer's terminal."""

@@ -31,6 +31,7 @@ CHOICES = (
     5  培训小游戏和课件
     6  打开我的文件夹
     7  自己输入命令
+    8  拖动滑块，看谁会流失
     0  关闭
 
   也可以把旅程图（.yaml）或叫号机导出的文件拖进这个窗口。
@@ -47,6 +48,7 @@ CHOICES = (
     5  Training: a game and classroom lessons
     6  Open the folder with my files
     7  Type commands
+    8  Move a slider and see who leaves
     0  Close
 
   You can also drag a map (.yaml) or a ticket machine export into this window.
@@ -57,6 +59,11 @@ WEEK_SUFFIX = re.compile(r"-\d{4}-\d\d-\d\d$")
 """Date suffix in the file name of a map that holds one week's roster."""
 DRAG_PROMPT = (
     "  把文件拖进这个窗口，按回车：" if ZH else "  Drag the file into this window, then press Enter: "
+)
+EXPLORE_PROMPT = (
+    "  把旅程图（.yaml）拖进这个窗口，或直接按回车看示例网点："
+    if ZH
+    else "  Drag a map (.yaml) into this window, or just press Enter for the example branch: "
 )
 UNKNOWN_CHOICE_MESSAGE = (
     "  既不是上面的数字，也不是文件：" if ZH else "  That is not a menu number or an existing file: "
@@ -148,6 +155,12 @@ def plan_next_week() -> None:
         open_file(page)
 
 
+def open_sliders() -> None:
+    """Open the what-if page for a map that the user drags in, or for the example branch."""
+    name = input(EXPLORE_PROMPT).strip().strip('"')
+    run_journeysim("explore", *([name] if name else []), "--lang", "zh" if ZH else "en")
+
+
 def find_unused_path(path: Path) -> Path:
     """Return ``path``, with a number appended to its name if the path already exists."""
     numbered = (path.with_name(f"{path.stem}-{number}{path.suffix}") for number in range(2, 1000))
@@ -184,6 +197,7 @@ def main() -> None:
         "5": lambda: run_journeysim("demo", "--lang", "zh" if ZH else "en"),
         "6": lambda: subprocess.run(["explorer", str(folder)], check=False),
         "7": open_command_window,
+        "8": open_sliders,
     }
     question = CHOICES
     while True:

@@ -1,0 +1,304 @@
+// The what-if page's main script: its state, the layout of the cards and the town's animation.
+
+const MONTH_MS = 1800;
+const REST_MONTHS = 2; // the pause before the town's year starts again
+const FRAME_MS = 40; // a low frame rate leaves the processor to the simulation
+const MIN_MARKED_CHANGE = 0.005; // a smaller relative difference from today gets no colour or arrow
+const MIN_TEXT_SCALE = 0.5;
+const ROW_NAMES = { today: "Today", what_if: "What if" };
+
+const state = {
+  language: chooseLanguage(),
+  values: {}, // the sliders that differ from today, by name
+  model: header.model,
+  snapshot: null, // the latest results, which can belong to earlier slider positions
+  problem: null, // a function that returns why the simulation stopped
+  month: header.months, // the time of the town's animation
+  isPlaying: !reducedMotionQuery.matches,
+};
+const results = pageData.pack ? new StoredResults() : new LiveResults();
+
+function chooseLanguage() {
+  const preferred = [location.hash.slice(1), pageData.language ?? navigator.language.slice(0, 2)];
+  return preferred.find((language) => Object.hasOwn(pageData.words, language)) ?? "en";
+}
+
+// Show a sentence, emphasising any text between asterisks.
+function setSentence(node, text = "") {
+  const parts = text.split(/\*([^*]+)\*/);
+  if (node.textContent === parts.join("")) return;
+  node.replaceChildren(...parts.map((part, i) => (i % 2 ? createElement("em", "", part) : part)));
+}
+
+// Reduce an element's font size until its content fits into a box.
+function shrinkToFit(node, box = node) {
+  node.style.fontSize = "";
+  const size = parseFloat(getComputedStyle(node).fontSize);
+  // Glyphs can reach slightly beyond their line, which is not an overflow.
+  const getHeight = () => Math.max(node.clientHeight, node.scrollHeight - 0.2 * size);
+  const overflows = () => node.scrollWidth > box.clientWidth + 1 || getHeight() > box.clientHeight;
+  for (let scale = 0.96; scale >= MIN_TEXT_SCALE && overflows(); scale -= 0.04)
+    node.style.fontSize = `${scale * size}px`;
+}
+
+// -- cards ---------------------------------------------------------------------------------------------------
+
+// One stage of one row: a large figure, a picture and a caption.
+class Card {
+  constructor(stage, row) {
+    Object.assign(this, { stage, row, isToday: row === "today", isTown: !stage.caption });
+    this.node = createElement("article");
+    [this.figure, this.caption, this.waiting] = ["figure", "caption", "waiting"].map((name) =>
+      createElement("p", name),
+    );
+    [this.picture, this.canvas] = [createElement("div", "picture"), createElement("canvas")];
+    this.ctx = this.canvas.getContext("2d");
+    this.canvas.ariaHidden = true;
+    this.figure.append(createElement("b"), createElement("span"));
+    this.waiting.append(createElement("span"), createElement("progress"));
+    this.picture.append(this.canvas);
+    const captionParts = this.isTown ? [`key bad`, `key good`, "month"] : [""];
+    this.caption.append(...captionParts.map((name) => createElement("span", name)));
+    if (this.isTown && !this.isToday) {
+      this.playButton = Object.assign(createElement("button"), { id: "play", onclick: togglePlaying });
+      this.caption.append(this.playButton);
+    }
+    this.node.append(this.figure, this.picture, this.caption, this.waiting);
+  }
+
+  render() {
+    const { snapshot } = state;
+    const parts = Object.keys(ROW_NAMES).map((row) => snapshot?.[row][this.stage.source]);
+    const part = parts[this.isToday ? 0 : 1];
+    // The previous picture stays, faded, until the next one has been simulated.
+    if (part) this.shown = { part, parts };
+    const isOutdated = !part || (!this.isToday && !isSnapshotCurrent());
+    const classes = [this.row, isOutdated && (this.shown ? "outdated" : "empty")];
+    if (this.shown) classes.push(...this.renderFigure());
+    this.node.className = classes.filter(Boolean).join(" ");
+    this.node.ariaLabel = `${translate(this.stage.title)}: ${translate(ROW_NAMES[this.row])}`;
+    this.node.ariaBusy = isOutdated;
+
+    const [label, bar] = this.waiting.children;
+    const isWarmingUp = snapshot?.warm_up < 1;
+    this.waiting.hidden = Boolean(part || state.problem);
+    setText(label, translate(isWarmingUp ? "Warming up the market…" : "Simulating…"));
+    Object.assign(bar, { hidden: !isWarmingUp, value: snapshot?.warm_up ?? 0, ariaLabel: label.textContent });
+    this.draw();
+    for (const line of [this.figure, this.caption]) shrinkToFit(line);
+  }
+
+  // Fill in the figure and the caption, and return the classes that compare the figure with today's.
+  renderFigure() {
+    const { part, parts } = this.shown;
+    const [own, today] = [part, parts[0]].map((each) => this.stage.measure(each, parts[0]));
+    setText(this.figure.firstChild, own.text);
+    setText(this.figure.lastChild, own.label);
+    const [first, second] = this.caption.children;
+    if (this.isTown)
+      [
+        [first, "bad"],
+        [second, "good"],
+      ].forEach(([key, text]) => setText(key, translate(text)));
+    else setSentence(first, this.stage.caption(part, parts[0]));
+    if (this.playButton) {
+      setText(this.playButton, state.isPlaying ? "❚❚" : "▶");
+      this.playButton.title = this.playButton.ariaLabel = translate(state.isPlaying ? "Pause" : "Play");
+    }
+    if (own.text === today.text || Math.abs(own.value - today.value) < MIN_MARKED_CHANGE * today.value) return [];
+    const isUnclear = this.stage.source === "market" && state.snapshot.effect && !judgeCustomers(state.snapshot.effect);
+    return own.value > today.value ? ["higher", !isUnclear && "worse"] : ["lower", !isUnclear && "better"];
+  }
+
+  draw() {
+    if (!this.shown || !this.width) return;
+    this.ctx.clearRect(0, 0, this.width, this.height);
+    this.stage.draw(this, this.shown.part, this.shown.parts);
+    if (this.isTown)
+      setText(this.caption.children[2], formatMessage("month {n}", { n: Math.max(1, Math.ceil(getTownTime())) }));
+  }
+}
+
+const stages = STAGES.filter(({ source }) => header.has_market || source === "branch").map((stage) => ({
+  stage,
+  heading: createElement("h2"),
+  pair: Object.keys(ROW_NAMES).map((row) => new Card(stage, row)),
+}));
+const cards = stages.flatMap(({ pair }) => pair);
+const tiles = createSliderTiles();
+
+// -- results -------------------------------------------------------------------------------------------------
+
+// Return whether the latest results belong to the sliders and the model as they are now.
+const isSnapshotCurrent = () =>
+  Boolean(state.snapshot) &&
+  haveSameValues(state.snapshot.values, state.values) &&
+  state.snapshot.model === state.model;
+
+function requestResults(values = state.values) {
+  Object.assign(state, { values, problem: null });
+  results.request(values, state.model);
+  render();
+}
+
+function showSnapshot(snapshot) {
+  state.snapshot = snapshot;
+  render();
+}
+
+function showProblem(problem) {
+  state.problem = problem;
+  render();
+}
+
+function renderAnswer() {
+  const { snapshot, problem } = state;
+  const headline = problem
+    ? { text: problem() }
+    : snapshot
+      ? writeHeadline(snapshot)
+      : { text: translate("Simulating…") };
+  const details = snapshot && !problem ? writeDetails(snapshot) : [];
+  [$("h1"), ...$("#details").children].forEach((node, i) => {
+    const { text, tone = "" } = [headline, ...details][i] ?? {};
+    setSentence(node, text);
+    node.className = tone;
+  });
+  const isFinal = isSnapshotCurrent() && snapshot.final;
+  $("h1").ariaBusy = !isFinal && !problem; // screen readers skip the preliminary answers
+  shrinkToFit($("h1"), $("#headline"));
+  shrinkToFit($("#details"));
+
+  const status = writeStatus(isSnapshotCurrent() ? snapshot : null);
+  const [bar, label] = $("#status").children;
+  setText(label, problem ? translate("Not finished") : status.text);
+  Object.assign(bar, { hidden: status.progress === null, value: status.progress ?? 1, ariaLabel: label.textContent });
+  document.body.classList.toggle("preliminary", !isFinal);
+
+  const { text, share } = writeCauses(snapshot ?? { values: {}, model: state.model });
+  setSentence($("#explanation"), text);
+  $("#bar").hidden = share === null;
+  $("#bar").firstChild.style.width = formatPercent(share ?? 0);
+  shrinkToFit($("#causes"));
+}
+
+function renderLabels() {
+  document.documentElement.lang = state.language === "zh" ? "zh-CN" : state.language;
+  document.title = getLocalText().title;
+  const customers = header.customers_assumed
+    ? formatMessage("{n} customers (assumed)", { n: formatNumber(header.customers) })
+    : "";
+  setText($("#title"), getLocalText().title);
+  setText($("#assumed"), customers);
+  setText($("#language"), state.language === "zh" ? "English" : "中文");
+  $("#language").lang = state.language === "zh" ? "en" : "zh-CN";
+  for (const [row, name] of Object.entries(ROW_NAMES)) setText($(`#rows>.${row}`), translate(name));
+  stages.forEach(({ stage, heading }) => setText(heading, translate(stage.title)));
+  const [label, menu] = $("#model").children;
+  setText(label, (menu.ariaLabel = translate("Word of mouth")));
+  for (const option of menu.options) setText(option, translate(MODEL_NAMES[option.value] ?? option.value));
+  setText($("#reset"), translate("Back to today"));
+  setText($("#copy"), translate(state.isCopied ? "Copied" : "Copy as scenario"));
+}
+
+function render() {
+  renderLabels();
+  renderAnswer();
+  for (const part of [...cards, ...tiles]) part.render();
+}
+
+// -- the town's animation ------------------------------------------------------------------------------------
+
+const getTownTime = () => Math.min(state.month, header.months);
+
+function advanceTown() {
+  if (!state.isPlaying || document.hidden || !state.snapshot?.today.market) return;
+  state.month = (state.month + FRAME_MS / MONTH_MS) % (header.months + REST_MONTHS);
+  for (const card of cards) if (card.isTown) card.draw();
+}
+
+function togglePlaying() {
+  state.isPlaying = !state.isPlaying;
+  render();
+}
+
+// -- controls ------------------------------------------------------------------------------------------------
+
+async function copyScenario() {
+  // The scenario arrives with the first results for the sliders' positions.
+  while (!isSnapshotCurrent() && !state.problem) await new Promise((resolve) => setTimeout(resolve, FRAME_MS));
+  if (!isSnapshotCurrent()) return;
+  const text = state.snapshot.scenario_yaml;
+  const setCopied = (isCopied) => {
+    state.isCopied = isCopied;
+    renderLabels();
+  };
+  try {
+    await navigator.clipboard.writeText(text);
+    setCopied(true);
+    setTimeout(setCopied, 2000, false);
+  } catch {
+    // The browser does not allow access to the clipboard.
+    setText(
+      $("dialog").querySelector("span"),
+      translate("Copy this text into a .yaml file, and run the file with journeysim run."),
+    );
+    setText($("dialog").querySelector("button"), translate("Close"));
+    $("textarea").value = text;
+    $("dialog").showModal();
+    $("textarea").select();
+  }
+}
+
+function switchLanguage() {
+  state.language = state.language === "zh" ? "en" : "zh";
+  history.replaceState(null, "", `#${state.language}`);
+  render();
+}
+
+function handleKey({ key, ctrlKey, metaKey, altKey, target }) {
+  if (ctrlKey || metaKey || altKey || $("dialog").open || target.tagName === "SELECT") return;
+  const actions = {
+    f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
+    l: switchLanguage,
+  };
+  actions[key.toLowerCase()]?.();
+  if (key === "Enter" && state.problem) requestResults();
+}
+
+function fitCards() {
+  for (const card of cards) Object.assign(card, fitCanvas(card.canvas, card.picture));
+  spriteCache.clear();
+  render();
+}
+
+function startPage() {
+  readColours();
+  for (const { heading, pair } of stages) {
+    const section = createElement("section");
+    section.append(heading, ...pair.map(({ node }) => node));
+    $("#causes").before(section);
+  }
+  $("main").style.setProperty("--columns", stages.length + 1);
+  const menu = $("#model").lastChild;
+  menu.append(...header.models.map((model) => new Option(model, model, false, model === state.model)));
+  menu.disabled = header.models.length < 2;
+  $("#model").hidden = !header.models.length;
+  menu.onchange = () => {
+    state.model = menu.value;
+    requestResults();
+  };
+  $("#reset").onclick = () => requestResults({});
+  $("#copy").onclick = copyScenario;
+  $("#language").onclick = switchLanguage;
+  $("#headline").onclick = () => state.problem && requestResults();
+  addEventListener("keydown", handleKey);
+  const observer = new ResizeObserver(fitCards);
+  for (const { picture } of cards) observer.observe(picture);
+  setInterval(advanceTown, FRAME_MS);
+  requestResults();
+}
+
+// Hooks for tests and benchmarks.
+window.journeysim = { state, request: requestResults, isFinal: () => isSnapshotCurrent() && state.snapshot.final };
+startPage();

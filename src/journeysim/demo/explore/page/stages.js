@@ -1,0 +1,161 @@
+// The four stages of the what-if page: wait, feel, tell and leave. Each stage has these properties:
+//   title     the heading
+//   source    the part of a snapshot's row that the stage shows: "branch" or "market"
+//   measure   (part, today's part) => { value, text, label } of the large figure; a higher value is worse
+//   caption   (part, today's part) => the line below the picture
+//   draw      (card, part, both rows' parts) => draws the picture
+
+const [FACE_ROWS, MIN_FACE_COLUMNS] = [4, 10];
+const MAX_FIGURES_TODAY = 60;
+
+const STAGES = [
+  {
+    title: "They wait",
+    source: "branch",
+    // Today's branch decides which figure both rows show. In some maps nobody gives up.
+    measure: ({ unserved_per_day: unserved, wait_mean_min: wait }, today) =>
+      today.unserved_per_day >= 0.05
+        ? { value: unserved, text: formatAverage(unserved), label: translate("give up each day") }
+        : { value: wait, text: formatAverage(wait ?? 0), label: translate("min average wait") },
+    caption: (branch) =>
+      formatMessage("*{share}* served within {target}", {
+        share: formatPercent(branch.service_level),
+        target: formatMinutes(header.target_wait_min),
+      }),
+    draw: drawQueue,
+  },
+  {
+    title: "They feel",
+    source: "branch",
+    measure: ({ unhappy }) => ({
+      value: unhappy,
+      text: formatPercent(unhappy),
+      label: translate("are unhappy afterwards"),
+    }),
+    caption: (branch) =>
+      header.has_outcomes
+        ? formatMessage("*{n}* successes a day ({share})", {
+            n: formatAverage(branch.successes_per_day ?? 0),
+            share: formatPercent(branch.success_fraction),
+          })
+        : formatMessage("*{share}* are happy", { share: formatPercent(branch.happy) }),
+    draw: drawMoods,
+  },
+  {
+    title: "They tell others",
+    source: "market",
+    measure: ({ told_bad: told }) => ({
+      value: told,
+      text: formatNumber(told),
+      label: formatMessage("bad stories in {period}", { period: formatPeriod() }),
+    }),
+    draw: (card, { town }) => drawTown(card, town, getTownTime()),
+  },
+  {
+    title: "They leave",
+    source: "market",
+    measure: ({ lost }, today) => ({
+      value: lost,
+      text: formatNumber(roundLikeToday(lost, today.lost)),
+      label: formatMessage("leave in {period}", { period: formatPeriod() }),
+    }),
+    caption: ({ customers_end: count }, today) =>
+      formatMessage("*{n}* customers at the end", { n: formatNumber(roundLikeToday(count, today.customers_end)) }),
+    draw: drawLeavers,
+  },
+];
+
+const getRem = () => parseFloat(getComputedStyle(document.documentElement).fontSize);
+
+// Draw the number of people waiting by time of day. The what-if also shows today's curve, on the same scale.
+function drawQueue({ ctx, width, height, isToday }, branch, [today, whatIf]) {
+  const font = 1.6 * getRem();
+  const { queue_length: lengths, queue_start_min: start, queue_step_min: step } = branch;
+  const [top, bottom] = [1.35 * font, height - 1.2 * font];
+  const scale = Math.max(1, 1.8 * Math.max(...today.queue_length), ...whatIf.queue_length);
+  const trace = (counts) =>
+    counts.map((count, i) => [((i + 0.5) / counts.length) * width, bottom - (count / scale) * (bottom - top)]);
+  const points = trace(lengths);
+  ctx.beginPath();
+  for (const point of [[0, bottom], ...points, [width, bottom]]) ctx.lineTo(...point);
+  ctx.fillStyle = isToday ? colours.off : colours.followed;
+  ctx.fill();
+  if (!isToday) ctx.setLineDash([0.1 * font, 0.3 * font]);
+  drawLine(ctx, trace(today.queue_length), 0.15 * font, colours.desk);
+  ctx.setLineDash([]);
+  drawLine(ctx, points, 0.15 * font, colours.desk);
+  drawLine(
+    ctx,
+    [
+      [0, bottom],
+      [width, bottom],
+    ],
+    0.1 * font,
+    colours.soft,
+  );
+  const axis = { colour: colours.soft, weight: 500 };
+  drawText(ctx, formatClock(start), 0, height - 0.45 * font, font, axis);
+  const end = formatClock(start + step * lengths.length).replace(/^0:00$/, "24:00");
+  drawText(ctx, end, width, height - 0.45 * font, font, { ...axis, align: "right" });
+
+  const peak = Math.max(0, ...lengths);
+  const label = formatMessage("{n} waiting at the peak", { n: formatAverage(peak) });
+  const half = Math.min(width, measureText(ctx, label, font, 500)) / 2;
+  const x = Math.max(half, Math.min(width - half, points[lengths.indexOf(peak)]?.[0] ?? 0));
+  const y = trace([Math.max(peak, ...today.queue_length)])[0][1] - 0.75 * font;
+  drawText(ctx, label, x, y, font, { align: "center", weight: 500, room: width });
+}
+
+// Return the sprite of a face with a mood of -1, 0 or 1. Unhappy faces are the darkest, and their outline is square.
+const getFaceSprite = (mood, radius) =>
+  getSprite(`mood/${mood}`, radius, (ctx, r) => {
+    const colour = mood < 0 ? colours.unhappy : mood ? colours.waiting : colours.street;
+    if (mood < 0) drawBox(ctx, colour, -r, -r, 2 * r, 2 * r, 0.5 * r);
+    else drawDisc(ctx, colour, 0, 0, r);
+    drawFace(ctx, 0, -0.2 * r, r, mood, "transparent");
+  });
+
+// Draw a sample of customers after their visits, column by column, so that the faces form a bar.
+function drawMoods({ ctx, width, height }, { unhappy, happy }) {
+  const columns = Math.max(MIN_FACE_COLUMNS, Math.floor((FACE_ROWS * width) / height));
+  const [across, down, count] = [width / columns, height / FACE_ROWS, columns * FACE_ROWS];
+  for (let i = 0; i < count; i++) {
+    const share = (i + 0.5) / count;
+    const sprite = getFaceSprite(share < unhappy ? -1 : Number(share > 1 - happy), 0.45 * Math.min(across, down));
+    drawSprite(ctx, sprite, (Math.floor(i / FACE_ROWS) + 0.5) * across, ((i % FACE_ROWS) + 0.5) * down);
+  }
+}
+
+// Return the round number of customers that one figure represents. It depends on today only, so sliders keep it.
+function chooseCustomersPerFigure(lost) {
+  for (let power = 1; ; power *= 10)
+    for (const step of [1, 2, 5]) if (step * power * MAX_FIGURES_TODAY >= lost) return step * power;
+}
+
+// Draw the customers who leave: grey if they also leave today, red if they leave only in the what-if, and blue with a
+// plus sign if the what-if keeps them.
+function drawLeavers({ ctx, width, height }, { lost }, [today, whatIf]) {
+  const font = 1.6 * getRem();
+  const unit = chooseCustomersPerFigure(today.lost);
+  const usual = Math.round(today.lost / unit);
+  const countExtra = (leavers) => Math.round((leavers - today.lost) / unit);
+  const extra = countExtra(lost);
+  const capacity = Math.max(1, Math.ceil(1.4 * usual), usual + countExtra(whatIf?.lost ?? 0));
+  const box = { left: 0, top: 0, w: width, h: height - 1.3 * font };
+  const { size, getPosition } = layOutCrowd(box, capacity, 2.6 * font);
+  const getGrey = (radius) => getPersonSprite(colours.off, radius, "transparent");
+  const isWorse = lost > today.lost;
+  const colour = isWorse ? colours.gave_up : colours.fine;
+  const getChanged = (radius) => getPersonSprite(colour, radius, "transparent", { number: isWorse ? "" : "+" });
+  for (let i = 0; i < usual + Math.max(0, extra); i++) {
+    const getFigure = i < usual + Math.min(0, extra) ? getGrey : getChanged;
+    drawSprite(ctx, getFigure(0.44 * size), ...getPosition(i));
+  }
+  const y = height - 0.6 * font;
+  const difference = Math.abs(Math.round(lost - today.lost));
+  const change = formatMessage(isWorse ? "{n} more leave" : "{n} fewer leave", { n: formatNumber(difference) });
+  const key = unit > 1 ? formatMessage("= {n} customers", { n: formatNumber(unit) }) : translate("= 1 customer");
+  drawSprite(ctx, (difference ? getChanged : getGrey)(0.45 * font), 0.45 * font, y);
+  const style = difference ? { colour: colours.ink } : { colour: colours.soft, weight: 500 };
+  drawText(ctx, difference ? change : key, 1.2 * font, y + 0.1 * font, font, { ...style, room: width - 1.2 * font });
+}
