@@ -12,7 +12,14 @@ from tools.reference import PAGES, render_pages, render_schema_reference
 
 from journeysim.branch import OUTCOMES
 from journeysim.errors import InputError
-from journeysim.journey import Distribution, Journey, build_journey_schema, parse_document, parse_journey
+from journeysim.journey import (
+    Distribution,
+    Journey,
+    build_journey_schema,
+    list_queue_rules,
+    parse_document,
+    parse_journey,
+)
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
 KEYS = PAGES["journey"].read_text(encoding="utf-8")
@@ -53,6 +60,14 @@ def test_leave_example_behaves_as_described() -> None:
     away = [name for name in journey.people if tellers.is_away(name, journey.calendar, date(2027, 2, 8))]
     assert away == ["Anna", "Eva"]
     assert journey.people["Anna"].keys
+
+
+def test_queue_rules_example_uses_every_rule_without_a_warning() -> None:
+    (block,) = (block for block in BLOCKS if "waiting_areas" in block)
+    data = {**parse_document(BLOCKS[0], "page").data, **parse_document(block, "page").data}
+    data["segments"] = {"regular": {"share": 0.9}, "vip": {"share": 0.1}}
+    journey = parse_journey(json.dumps(data), "page")
+    assert (len(list_queue_rules(journey)), journey.warnings) == (9, ())
 
 
 def test_documented_outcomes_exist() -> None:

@@ -1,4 +1,6 @@
 /* Integer totals over simulated steps and visits, by segment and by touchpoint. */
+#include <stddef.h>
+
 #include "branch_day.h"
 #include "export.h"
 
@@ -144,10 +146,10 @@ INLINE void add_to_half_hour(const TotalsArgs *in, int64_t arrived, const Tally 
     sums[2] += visit->within_target;
 }
 
-/* Adds all steps, which are ordered by visit, to the totals. Returns 0 if Python's columns differ. */
-EXPORT int64_t sum_steps(const TotalsArgs *args) {
-    const TotalsArgs local_copy = *args, *in = &local_copy; /* the compiler knows that writes cannot alias a copy */
-    if (in->sum_columns != SUMS) return 0;
+INLINE void add_steps(const TotalsArgs *args, const RuleEffects *effects) {
+    TotalsArgs local_copy = *args; /* the compiler knows that writes cannot alias a copy */
+    local_copy.effects = effects;
+    const TotalsArgs *in = &local_copy;
     Tally visit = {0};
     int64_t first = 0;
     for (int64_t i = 0; i < in->steps; i++) {
@@ -166,5 +168,13 @@ EXPORT int64_t sum_steps(const TotalsArgs *args) {
             first = i + 1;
         }
     }
+}
+
+/* Adds all steps, which are ordered by visit, to the totals. Returns 0 if Python's columns differ. */
+EXPORT int64_t sum_steps(const TotalsArgs *args) {
+    if (args->sum_columns != SUMS) return 0;
+    /* The second call is compiled without the code for the queue rules, which most maps do not have. */
+    if (args->effects) add_steps(args, args->effects);
+    else add_steps(args, NULL);
     return 1;
 }
