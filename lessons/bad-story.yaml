@@ -40,8 +40,8 @@ typical: >-
 market:
   customers: 12000
   months: 12
-year_ask: "Two windows at lunch, all year. How many of 12,000 customers do bad stories alone cost us?"
-year_guesses: [80, 400, 2000, 6000]
+year_ask: Two windows at lunch, all year. How many customers do bad stories alone cost us?
+year_right: 1
 year: >-
   Hardly anybody leaves over one story. {difference:told_bad} stories:
   about {difference:customers_end} fewer customers.

@@ -16,7 +16,7 @@ changed:
 names: {greeters: 大堂经理, machines: 智能柜员机, tellers: 柜员, advisers: 理财经理, vip_window: 贵宾窗口, form_check: 后台审核}
 reveal: "客户多了三成，中途离开的人是原来的 {ratio:gave_up} 倍。"
 typical: "平常一天，{median:gave_up:today} 人中途离开；客户多三成时，{median:gave_up:changed} 人。"
-year_ask: 这样忙一年：一万两千位客户会少多少？
+year_ask: 这样忙一整年：年底的客户会因此少多少？
 year: "这样过一年，大约会少 {difference:customers_end} 位客户。"
 say:
   - "最忙的岗位，原来有 {median:busy:today} 的时间在忙，现在是 {median:busy:changed}。"

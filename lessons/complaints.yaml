@@ -34,8 +34,8 @@ typical: >-
 market:
   customers: 12000
   months: 12
-year_ask: "Every complaint solved, all year: how many more of 12,000 customers stay?"
-year_guesses: [5, 60, 600, 3000]
+year_ask: Every complaint is solved, all year. How many more customers do we have at the end?
+year_right: 2
 year: "Every complaint solved: about {difference:customers_end} more customers."
 say:
   - "Service training says that nine in ten complain only to friends. It is the same here."

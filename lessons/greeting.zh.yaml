@@ -16,7 +16,7 @@ changed:
 names: {greeters: 大堂经理, machines: 智能柜员机, tellers: 柜员, advisers: 理财经理, vip_window: 贵宾窗口, form_check: 后台审核}
 reveal: "没有问候：不满意的人多了 {difference:unhappy} 位，多了四分之一。"
 typical: "平常的一天，{median:unhappy:today} 人不满意；没有问候时，{median:unhappy:changed} 人。"
-year_ask: 一整年没有问候：一万两千位客户会少多少？
+year_ask: 一整年没有问候：年底的客户会因此少多少？
 year: "这样过一年，大约会少 {difference:customers_end} 位客户。"
 say:
   - 两边的柜员做的事完全一样。

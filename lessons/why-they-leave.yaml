@@ -7,6 +7,7 @@
 lesson: Why customers leave
 journey: ../journeys/city-branch.yaml
 behaviour: evidence               # the default preset was fitted to the 68% that this lesson tests
+worlds: none                      # the ranges of the uncertain parameters would include the rule of thumb
 seed: 3
 ask: All staff greet everybody and look up. How many unhappy customers remain?
 guesses:

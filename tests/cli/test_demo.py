@@ -11,11 +11,15 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
+import pytest
 from tests.support.commands import journeysim
+from tests.support.pages.fake_years import use_fake_year
 from tests.support.pages.small_lesson import SMALL_LESSON
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
+from journeysim import run
 from journeysim.demo import PageServer
+from journeysim.demo.year_screen import round_count
 
 
 def page_data(html: str) -> Any:
@@ -49,6 +53,54 @@ def test_scenario_gives_one_lesson_per_option(tmp_path: Path) -> None:
     today = gave_up[0][0]
     assert gave_up[0][1] > today > gave_up[1][1]
     assert gave_up[2] == [today, today]
+
+
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
+def test_scenario_with_a_market_shows_the_year_that_run_gives(tmp_path: Path) -> None:
+    rest = """market: {customers: 300, months: 2, burn_in_months: 1}
+seed: 5
+replications: 20
+options:
+  Now: {}
+  Alone: {set: {staff.tellers.count: 1}}
+  Rebuilt: {set: {staff.helpers: {count: 1, serves: [line]}}}
+"""
+    (tmp_path / "scenario.yaml").write_text(small_scenario(rest), encoding="utf-8")
+    done = journeysim("demo", "scenario.yaml", "--file", "demo.html", folder=tmp_path)
+    assert done.returncode == 0, done.stderr
+    assert "Rebuilt is not shown, because it adds or removes a part of the branch." in done.stderr
+    (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
+    alone = run(tmp_path / "scenario.yaml", jobs=1, steps=False).options[1]
+    gain = round_count(round(alone.versus_baseline["customers_end"].difference.difference, 1))
+    assert lesson["year"]["gain"] == gain < 0
+    assert lesson["year"]["text"] == f"2 months like this: about *{-gain}* fewer customers."
+    assert lesson["year"]["replications"] == 20
+
+
+@pytest.mark.slow
+def test_setting_on_a_map_becomes_a_lesson_with_a_year(tmp_path: Path, monkeypatch) -> None:
+    use_fake_year(monkeypatch)
+    (tmp_path / "map.yaml").write_text(SMALL_MAP, encoding="utf-8")
+    done = journeysim(
+        "demo", "map.yaml", "--set", "arrivals.scale=1.2", "--file", "demo.html", folder=tmp_path
+    )
+    assert done.returncode == 0, done.stderr
+    assert "The year assumes 1,500 customers, estimated from the visits." in done.stderr
+    (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
+    assert [side["name"] for side in lesson["sides"]] == ["Today", "arrivals.scale=1.2"]
+    assert lesson["year"]["before"] == 1500
+
+
+def test_setting_is_refused_for_a_lesson_and_for_an_unknown_path(tmp_path: Path) -> None:
+    (tmp_path / "lesson.yaml").write_text(SMALL_LESSON, encoding="utf-8")
+    (tmp_path / "map.yaml").write_text(SMALL_MAP, encoding="utf-8")
+    for file, said in (
+        ("lesson.yaml", "give a journey map or a scenario"),
+        ("map.yaml", "did you mean scale"),
+    ):
+        done = journeysim("demo", file, "--set", "arrivals.scal=1.2", "--file", "demo.html", folder=tmp_path)
+        assert (done.returncode, said in done.stderr) == (2, True), done.stderr
 
 
 def test_bare_map_gives_a_one_fewer_lesson_in_the_requested_language(tmp_path: Path) -> None:

@@ -12,7 +12,7 @@ from tests.support.commands import journeysim
 from journeysim import InputError, load_scenario, read_log
 from journeysim.cli.app import translate_paragraphs
 from journeysim.cli.help_texts import COMMAND_HELP
-from journeysim.demo.lesson_page import FIRST_LESSON, load_lessons
+from journeysim.demo import FIRST_LESSON, load_lessons
 from journeysim.examples import EXAMPLE_KINDS, find_shipped_file, list_shipped_names
 from journeysim.journey import load_journey
 from journeysim.language import LANGUAGES, Language, use_language

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from journeysim.demo import Lesson, LessonPage, ProgressFactory
     from journeysim.running import Progress
 
+_DEFAULT_MAP = Path("city-branch")
+
 
 def demo(
     what: Annotated[
@@ -50,12 +52,21 @@ def demo(
             "--lang", help="Language of the page; default: the file's language, otherwise the system's."
         ),
     ] = None,
+    settings: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--set",
+            metavar="PATH=VALUE",
+            help="Show a change to a journey map (default: city-branch) as a lesson, or change every option "
+            "of a scenario; repeatable.",
+        ),
+    ] = None,
 ) -> None:
     """Open or save a training lesson that compares two versions of a branch in a web page.
 
     Both versions have the same customers.
     """
-    from journeysim.cli.terminal import progress_bar, warn_unused_variants
+    from journeysim.cli.terminal import print_notes, progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons
     from journeysim.files import check_writable_file
 
@@ -70,8 +81,12 @@ def demo(
             bars.close()
             return bars.enter_context(progress_bar(title, unit=unit)).replications
 
-        lessons = load_lessons(what or FIRST_LESSON, lang, start_progress)
+        notes: list[str] = []
+        path = what or (_DEFAULT_MAP if settings else FIRST_LESSON)
+        lessons = load_lessons(path, lang, start_progress, settings=settings or (), report=notes.append)
         with use_language(lessons[0].file.language):
+            bars.close()
+            print_notes(notes)
             if what is not None:
                 warn_unused_variants(what)
             if file is not None:

@@ -3,8 +3,10 @@
 - ``lesson`` and ``lesson_loader``: the format of lesson files, and their loading and validation.
 - ``lesson_numbers``: the simulated numbers in a lesson's texts, and checks of the lesson's claims.
 - ``playback``: simulated days and cases, packed for animation.
-- ``year_projection``: the effect of a lesson's change on the number of customers after a year.
-- ``lunch``: the game "Who eats at noon?".
+- ``lesson_sequence`` and ``generated_lessons``: the lessons for a lesson file, a scenario or a map.
+- ``year_projection`` and ``year_screen``: the effect of a lesson's change on the number of customers after a
+  year, and the question about that effect.
+- ``lunch`` and ``lunch_days``: the game "Who eats at noon?", and the days on which it is played.
 - ``lesson_page`` and ``page/``: the page's data, and its HTML, CSS and JavaScript.
 - ``server``: the local web server.
 
@@ -25,17 +27,17 @@ from journeysim.demo.lesson_loader import (
     parse_lesson,
 )
 from journeysim.demo.lesson_numbers import (
-    ProgressFactory,
     describe_lesson_verdict,
     fill_placeholders,
     find_lesson_warnings,
-    no_progress,
+    format_ratio,
     simulate_lesson,
 )
-from journeysim.demo.lesson_page import FIRST_LESSON, LessonPage, add_translations, load_lessons
+from journeysim.demo.lesson_page import LessonPage
+from journeysim.demo.lesson_sequence import FIRST_LESSON, add_translations, load_lessons
 from journeysim.demo.playback import PlaybackDay, pack_days, simulate_playback_day
+from journeysim.demo.progress import ProgressFactory, no_progress
 from journeysim.demo.server import DEFAULT_PORT, PageServer
-from journeysim.demo.year_projection import format_ratio
 from journeysim.former_names import forward_former_names
 
 __all__ = [

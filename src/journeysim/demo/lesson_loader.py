@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from pydantic import ValidationError
 
@@ -31,7 +31,7 @@ from journeysim.journey import (
     read_leniently,
     sort_problems,
 )
-from journeysim.language import LANGUAGES, Language, gettext_noop, lazy_format
+from journeysim.language import LANGUAGES, Language, MapLanguage, gettext_noop, lazy_format
 from journeysim.market.dynamics.churn import BASE_REASONS
 from journeysim.scenario import Option, Scenario, resolve_extends, scenario_from_document
 from journeysim.units import MINUTES_PER_DAY, format_time
@@ -46,11 +46,12 @@ stories have this option.
 """
 YEAR_METRICS = ("customers_end", "told_bad", "lost")
 """Metrics of a simulated year: final number of customers, people told a bad story, customers lost."""
-YEAR_REPLICATIONS = 10
 
 _SIDES = {"today": TODAY, "changed": CHANGED}
 _NO_BAD_STORIES_PATCHES = {"behaviour.telling.told_bad": 0, "behaviour.complaints.media_reach": 0}
-_SCENARIO_KEYS = ("journey", "behaviour", "seed")
+_DAY_KEYS = ("journey", "behaviour", "seed")
+_YEAR_KEYS = ("journey", "behaviour", "market", "worlds")
+"""Keys that a lesson passes to its year's scenario. The lesson's seed selects only the day shown."""
 TEXT_KEYS = ("reveal", "typical", "year", "say")
 """Keys whose texts can contain placeholders for simulated numbers."""
 PLACEHOLDER = re.compile(r"\{([^{}]*)\}")
@@ -78,9 +79,31 @@ class Lesson:
         return self.day.options[1]
 
     @property
+    def year_sides(self) -> tuple[str, str] | None:
+        """The names of the two options of `year` that a lesson compares, or None if it compares none."""
+        if self.year is None or self.file.page == GAME_PAGE:
+            return None
+        is_about_stories = self.file.show is not None and self.file.show.pile == TOLD_BAD
+        return NO_BAD_STORIES if is_about_stories else self.today.name, self.changed.name
+
+    @property
+    def spoken(self) -> Language:
+        """The language of a lesson's page, with the display labels and own words of its journey map."""
+        return choose_page_language(self.day, self.file.language)
+
+    @property
     def playback_span(self) -> Span | None:
         """The start and end of the playback in minutes after midnight, or None if there is no playback."""
         return None if self.file.show is None else _compute_playback_span(self.file.show, self.today)
+
+
+def choose_page_language(scenario: Scenario, language: Language | None) -> Language:
+    """Return the language for the trainer's page, with a scenario's display labels and own words.
+
+    The planners' terms for tickets and calls are left out, because the page uses everyday words.
+    """
+    spoken = cast(MapLanguage, scenario.spoken(language))
+    return cast(Language, MapLanguage(spoken).with_wording(spoken.wording))
 
 
 def _compute_playback_span(show: ShowFile, option: Option) -> Span:
@@ -185,7 +208,7 @@ def _build_scenario(
 def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
     """Convert a lesson to a scenario document, preserving each value's position in the lesson file."""
     data: dict[str, Any] = {"scenario": "A year later" if in_market else "A day"}
-    data |= {key: lesson.data[key] for key in _SCENARIO_KEYS if key in lesson.data}
+    data |= {key: lesson.data[key] for key in (_YEAR_KEYS if in_market else _DAY_KEYS) if key in lesson.data}
     wanted = ("set", "remove", "period") if in_market else ("set", "remove")
     options = {
         option: {key: changes[key] for key in wanted if key in changes}
@@ -195,9 +218,7 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
     if in_market and CHANGED in options and get_nested(lesson.data, ("show", "pile")) == TOLD_BAD:
         options[NO_BAD_STORIES] = _disable_bad_stories(options[CHANGED])
     data["options"] = options
-    if in_market:
-        data |= {"market": lesson.data["market"], "replications": YEAR_REPLICATIONS, "worlds": "none"}
-    else:
+    if not in_market:
         data |= {"days": 1, "replications": 1}
 
     def remap_marks(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
@@ -226,14 +247,16 @@ def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[st
     """
     scenario = _to_scenario_document(lesson.document, in_market=lesson.year is not None)
     today = scenario.data["options"][TODAY]
-    written = {name: {**today, "set": {**today.get("set", {}), **set_}} for name, set_ in options.items()}
+    written = {name: _add_changes(today, changes) for name, changes in options.items()}
     return scenario_from_document(replace(scenario, data={**scenario.data, "options": written}))
 
 
-def build_year_scenario(lesson: Lesson, behaviour: str) -> Scenario:
-    """Return a training lesson's one-year scenario with other customer behaviour parameters."""
-    year = _to_scenario_document(lesson.document, in_market=True)
-    return scenario_from_document(replace(year, data={**year.data, "behaviour": behaviour}))
+def _add_changes(option: Mapping[str, Any], changes: Mapping[str, Any]) -> dict[str, Any]:
+    """Add changes to a what-if option, dropping the option's own changes inside a replaced section."""
+    replaced = tuple(f"{path}." for path in changes)
+    kept = {path: value for path, value in option.get("set", {}).items() if not path.startswith(replaced)}
+    removed = [path for path in option.get("remove", ()) if not path.startswith(replaced)]
+    return {**option, "set": {**kept, **changes}, "remove": removed}
 
 
 def _disable_bad_stories(option: dict[str, Any]) -> dict[str, Any]:

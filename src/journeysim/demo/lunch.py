@@ -3,218 +3,44 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import date
 from functools import cached_property
-from itertools import combinations_with_replacement, pairwise
+from itertools import combinations_with_replacement
 from math import inf
 from typing import Any, NamedTuple
 
-import numpy as np
-
-from journeysim.answer import run
-from journeysim.branch import OpenDay, RandomStreams, SimulatedDays, list_warm_up_days, simulate_batches
+from journeysim.branch import list_warm_up_days
 from journeysim.demo.lesson_loader import Lesson, build_scenario_with_options
-from journeysim.demo.playback import REPLICATION, UNSERVED_OUTCOMES, PlaybackDay, simulate_playback_day
-from journeysim.demo.year_projection import count_initial_customers, load_saved_year, save_year
+from journeysim.demo.lunch_days import (
+    LUNCH_END_MIN,
+    LUNCH_HOURS,
+    LUNCH_START_MIN,
+    MAX_PLAYERS,
+    SEED,
+    LunchPlanResults,
+    find_contrasting_days,
+    select_rounds,
+    simulate_lunch_plans,
+)
+from journeysim.demo.playback import PlaybackDay, simulate_playback_day
+from journeysim.demo.year_projection import (
+    compute_year_id,
+    count_initial_customers,
+    load_saved_year,
+    run_year,
+    save_year,
+)
 from journeysim.errors import InputError
 from journeysim.journey import Journey, StepFunction, get_step_value, join_path
 from journeysim.language import lazy_format
 from journeysim.running import Progress
-from journeysim.scenario import Option, compute_run_id
-from journeysim.statistics import paired_difference
-from journeysim.units import (
-    NEVER,
-    WEEKDAYS,
-    BoolArray,
-    FloatArray,
-    IntArray,
-    format_time,
-    to_minutes,
-    to_ticks,
-)
-
-LUNCH_HOURS = (11, 12, 13, 14)
-"""The hours at which a one-hour lunch break can start."""
-LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN = (
-    60 * LUNCH_HOURS[0],
-    60 * LUNCH_HOURS[2],
-    60 * (LUNCH_HOURS[-1] + 1),
-)
-"""The start, middle and end of the lunch period, in minutes after midnight."""
-DEMAND_SHIFTS = (0.4, 0.55, 0.25)
-"""Relative shifts in arrivals between the first and second half of the lunch period.
-
-Assumption: pension day shifts demand by this much. The first shift that changes the best plan is used.
-"""
-SEED = 1
-_SELECTION_DAYS, _TEST_DAYS = 20, 20
-"""Number of days used to select the best plan, and number of held-out days used to test it."""
-_MIN_RELATIVE_DIFFERENCE = 0.2
-_MIN_PLAYERS = 8
-
-
-@dataclass(frozen=True)
-class LunchCrowd:
-    """The customers who queue at lunchtime on one day, least patient first.
-
-    An audience of 21 people plays the 21 least patient customers.
-    """
-
-    visits: IntArray  # visit indices within the day, sorted by patience
-    patience_min: FloatArray  # patience in minutes; infinite for customers who never abandon
-    abandoned: BoolArray  # whether each customer abandons the queue, shape (plans, people)
-
-
-@dataclass(frozen=True)
-class LunchPlanResults:
-    """The results of simulating every lunch plan on days with the same arrival profile."""
-
-    journeys: Sequence[Journey]  # the map for each plan
-    days: Sequence[OpenDay]  # the same date, each with independent random numbers
-    abandonments: IntArray  # number of customers who abandon, shape (plans, days)
-    crowds: Sequence[LunchCrowd]  # one per day
-
-    @cached_property
-    def best_plan(self) -> int:
-        """The index of the lunch break schedule under which the fewest customers abandon the queue.
-
-        Only the selection days count, not the held-out days.
-        """
-        return int(self.abandonments[:, :_SELECTION_DAYS].mean(axis=1).argmin())
-
-    def is_clearly_worse(self, plan: int, other: int) -> bool:
-        """Return whether clearly more customers abandon the queue under one lunch plan than another.
-
-        ``plan`` is compared with ``other`` on the held-out days.
-        """
-        tested = self.abandonments[:, _SELECTION_DAYS:].astype(np.float64)
-        least = _MIN_RELATIVE_DIFFERENCE * float(tested[other].mean())
-        return paired_difference(tested[plan], tested[other]).low > least
-
-    def select_typical_days(self, count: int, worse: int | None = None) -> list[int]:
-        """Return the indices of the simulated days on which queue abandonment is closest to average.
-
-        Parameters
-        ----------
-        worse : a plan that should lose more customers than the best plan for any audience size. Days on which
-            it does are preferred.
-        """
-        means = self.abandonments.mean(axis=1, keepdims=True)
-        distances = np.abs(self.abandonments - means).sum(axis=0)
-
-        def count_reversals(place: int) -> int:
-            if worse is None:
-                return 0
-            lost = self.crowds[place].abandoned[[worse, self.best_plan]].cumsum(axis=1)[:, _MIN_PLAYERS - 1 :]
-            return int((lost[0] <= lost[1]).sum())
-
-        return sorted(range(len(self.days)), key=lambda place: (count_reversals(place), distances[place]))[
-            :count
-        ]
-
-
-def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) -> LunchPlanResults:
-    """Simulate every lunch plan on the same days, with common random numbers.
-
-    Parameters
-    ----------
-    journeys : the map for each plan.
-    group : the staff group whose lunch breaks are planned.
-    """
-    days = [OpenDay(number, day.date) for number in range(_SELECTION_DAYS + _TEST_DAYS)]
-    streams = RandomStreams(SEED, REPLICATION)
-    by_plan = [list(simulate_batches(journey, days, streams)) for journey in journeys]
-    lines = [list(journeys[0].queues).index(queue) for queue in journeys[0].staff[group].serves]
-    lost: list[IntArray] = []
-    crowds: list[LunchCrowd] = []
-    for batches in zip(*by_plan, strict=True):
-        day_of, count = batches[0].arrivals.day, len(batches[0].days)
-        abandoned = np.array([_find_abandoned_visits(batch, lines) for batch in batches])
-        lost.append(np.array([np.bincount(day_of[each], minlength=count) for each in abandoned]))
-        crowds += _build_crowds(batches[0], abandoned, lines)
-    return LunchPlanResults(journeys, days, np.concatenate(lost, axis=1), crowds)
-
-
-def find_contrasting_days(
-    journeys: Sequence[Journey], day: OpenDay, group: str
-) -> tuple[LunchPlanResults, LunchPlanResults] | None:
-    """Find two demand patterns, an early and a late peak, that need different lunch break plans.
-
-    The results of both are returned.
-
-    Returns
-    -------
-    None if no shift in demand makes each peak's best plan significantly worse on the other peak.
-    """
-    for shift in DEMAND_SHIFTS:
-        try:
-            early, late = (
-                simulate_lunch_plans(_shift_arrivals(journeys, day, part), day, group)
-                for part in (shift, -shift)
-            )
-        except InputError:  # arrivals from a log can supply a customer mix that the map itself lacks
-            return None
-        if late.is_clearly_worse(early.best_plan, late.best_plan) and early.is_clearly_worse(
-            late.best_plan, early.best_plan
-        ):
-            return early, late
-    return None
-
-
-def _shift_arrivals(journeys: Sequence[Journey], day: OpenDay, shift: float) -> list[Journey]:
-    """Return copies of journey maps with some lunchtime arrivals moved earlier.
-
-    ``shift`` sets how much arrivals rise early in the lunch period and fall late in it.
-    """
-    journey = journeys[0]
-    steps = journey.per_hour_on(day.date)
-    minutes = sorted({minute for minute, _rate in steps} | {LUNCH_START_MIN, LUNCH_MIDDLE_MIN, LUNCH_END_MIN})
-
-    def factor(minute: int) -> float:
-        return 1 + shift * (
-            (LUNCH_START_MIN <= minute < LUNCH_MIDDLE_MIN) - (LUNCH_MIDDLE_MIN <= minute < LUNCH_END_MIN)
-        )
-
-    per_hour = {format_time(minute): get_step_value(steps, minute) * factor(minute) for minute in minutes}
-    others = ("counts", "from_log", "day_factor", "day_of_week")
-    gone = [f"arrivals.{name}" for name in others if getattr(journey.arrivals, name) is not None]
-    arrivals = journey.patched({"arrivals.per_hour": per_hour, "arrivals.scale": 1}, gone).arrivals
-    # Rebuild each map, to discard values that were cached for the old arrivals.
-    return [each.model_copy(update={"arrivals": arrivals}).with_staff({}) for each in journeys]
-
-
-def _find_abandoned_visits(batch: SimulatedDays, lines: Sequence[int]) -> BoolArray:
-    """Return whether each visitor left one of the given queues unserved, shape (visits,)."""
-    steps = batch.steps
-    abandoned = np.zeros(batch.arrivals.tick.size, dtype=np.bool_)
-    abandoned[steps.visit[np.isin(steps.queue, lines) & np.isin(steps.outcome, UNSERVED_OUTCOMES)]] = True
-    return abandoned
-
-
-def _build_crowds(batch: SimulatedDays, abandoned: BoolArray, lines: Sequence[int]) -> Iterator[LunchCrowd]:
-    """Yield the customers who queue at lunchtime on each simulated day."""
-    steps, came = batch.steps, batch.arrivals.tick
-    patience = np.full(came.size, -1, dtype=np.int64)
-    in_line = np.isin(steps.queue, lines)
-    for point in np.unique(steps.touchpoint[in_line]):
-        visits = steps.visit[in_line & (steps.touchpoint == point)]
-        patience[visits] = batch.draws.get_step_draws(int(point), 0).patience[visits]
-    comes = (patience >= 0) & (came >= to_ticks(LUNCH_START_MIN)) & (came < to_ticks(LUNCH_END_MIN))
-    begins = np.searchsorted(batch.arrivals.day, range(len(batch.days) + 1))
-    for begin, end in pairwise(begins.tolist()):
-        visits = begin + np.flatnonzero(comes[begin:end])
-        visits = visits[np.argsort(patience[visits], kind="stable")]
-        minutes = np.where(patience[visits] < NEVER, to_minutes(patience[visits]), np.inf)
-        yield LunchCrowd(visits - begin, minutes, abandoned[:, visits])
-
+from journeysim.scenario import Option, Scenario
+from journeysim.units import WEEKDAYS, format_time
 
 _STAFF_COUNT_RANGE = range(3, 7)
 _ROUNDS = 3
 """Number of playable days for each demand profile."""
-_MAX_PLAYERS = 60
-"""Maximum size of the audience."""
 
 LunchPlan = str
 """The number of staff who start lunch at each of `LUNCH_HOURS`, as digits: ``0310``."""
@@ -233,7 +59,6 @@ class LunchGame:
 
     Attributes
     ----------
-    lost : customers lost in a year by each plan, compared with the best plan; 0 if not significant.
     year_progress : completed share of the one-year simulation that is in progress.
 
     Raises
@@ -249,22 +74,61 @@ class LunchGame:
         self.plans = tuple(
             "".join(str(each.count(slot)) for slot in range(len(LUNCH_HOURS))) for each in slots
         )
-        path = join_path("staff", staff.group, "count")
-        self._options = build_scenario_with_options(
-            lesson, {plan: {path: _apply_lunch_plan(staff.roster, plan)} for plan in self.plans}
-        )
-        self._identity = compute_run_id(self._options.resolved, self._options.files)
-        saved = load_saved_year(lesson)
-        self.lost: dict[LunchPlan, float] = saved["lost"] if saved.get("run") == self._identity else {}
+        self._options = self._build_scenario(self.plans, {})
         self.year_progress = 0.0
-        self._best = self.plans[0]
         self._simulation_lock = threading.Lock()
         self._requested_plans: set[LunchPlan] = set()
+
+    def _build_scenario(self, plans: Iterable[LunchPlan], changes: Mapping[str, Any]) -> Scenario:
+        path = join_path("staff", self._staff.group, "count")
+        options = {plan: {**changes, path: _apply_lunch_plan(self._staff.roster, plan)} for plan in plans}
+        return build_scenario_with_options(self._lesson, options)
 
     @property
     def journeys(self) -> list[Journey]:
         """The journey map for each possible schedule of staff lunch breaks."""
         return [option.journey for option in self._options.options]
+
+    @cached_property
+    def _typical_days(self) -> LunchPlanResults:
+        return simulate_lunch_plans(self.journeys, self._lesson.today.days[0], self._staff.group)
+
+    @cached_property
+    def played_days(self) -> tuple[LunchPlanResults, ...]:
+        """The results of the game's days: an early and a late peak if possible, otherwise typical days."""
+        two = find_contrasting_days(self.journeys, self._lesson.today.days[0], self._staff.group)
+        return two or (self._typical_days,)
+
+    @cached_property
+    def best_plan(self) -> LunchPlan:
+        """The lunch plan under which the fewest customers give up on days like the game's first day."""
+        first, *others = self.played_days
+        return self.plans[first.best_plan if others else self._best_typical_plan]
+
+    @cached_property
+    def _best_typical_plan(self) -> int:
+        means = self._typical_days.abandonments.mean(axis=1)
+        # Too few days to resolve a difference of one customer a day, so prefer plans that stagger lunches.
+        return int((means + [max(map(int, plan)) for plan in self.plans]).argmin())
+
+    def build_year_scenario(self, plans: Iterable[LunchPlan]) -> Scenario:
+        """Return the scenario that compares lunch plans with the best plan over the lesson's year.
+
+        Every day of the year has the arrival rates of the game's first day, which the audience has seen.
+        """
+        return self._build_scenario(dict.fromkeys((self.best_plan, *plans)), self.played_days[0].changes)
+
+    @cached_property
+    def _year_id(self) -> str:
+        return compute_year_id(self._options, self.best_plan, self.played_days[0].changes)
+
+    @cached_property
+    def lost(self) -> dict[LunchPlan, float]:
+        """The customers that each simulated lunch plan loses in a year, compared with `best_plan`.
+
+        A loss is 0 if it is not significant, and negative if the lunch plan keeps more customers.
+        """
+        return dict(load_saved_year(self._lesson, self._year_id).get("lost", {}))
 
     def build_game_data(
         self, pack: Callable[[Sequence[PlaybackDay]], int] = lambda _days: 0, progress: Progress | None = None
@@ -280,35 +144,21 @@ class LunchGame:
         UnplayableGameError
             If no customer ever abandons the queue, so that all plans are equally good.
         """
-        group, day = self._staff.group, self._lesson.today.days[0]
-        journeys = self.journeys
-        typical = simulate_lunch_plans(journeys, day, group)
-        abandoned = dict(zip(self.plans, typical.abandonments.mean(axis=1).tolist(), strict=True))
-        if not any(abandoned.values()):
+        abandoned = self._typical_days.abandonments.mean(axis=1).tolist()
+        if not any(abandoned):
             raise _make_unplayable_error(lazy_format("nobody gives up, whatever the lunch plan"))
-        # Too few days to resolve a difference of one customer a day, so prefer plans that stagger lunches.
-        self._best = min(self.plans, key=lambda plan: abandoned[plan] + max(map(int, plan)))
-        two = find_contrasting_days(journeys, day, group)
-        kinds = (
-            [
-                (kind, kind.select_typical_days(_ROUNDS, worse=other.best_plan))
-                for kind, other in (two, two[::-1])
-            ]
-            if two
-            else [(typical, typical.select_typical_days(_ROUNDS))]
-        )
-        days = []
-        for kind, places in kinds:
+        kinds, days = self.played_days, []
+        for kind, places in zip(kinds, zip(*select_rounds(kinds, _ROUNDS), strict=True), strict=True):
             days.append(self._build_day_data(kind, places, pack))
             if progress is not None:
                 progress(_ROUNDS * len(days), _ROUNDS * len(kinds))
         return {
-            "group": list(journeys[0].staff).index(group),  # index of the staff group
+            "group": list(self.journeys[0].staff).index(self._staff.group),  # index of the staff group
             "eaters": self._staff.people,
             "plans": self.plans,
-            "best": self._best,
+            "best": self.best_plan,
             # abandonments on a typical day with the best plan and with the worst
-            "usual": (round(abandoned[self._best]), round(max(abandoned.values()))),
+            "usual": (round(abandoned[self._best_typical_plan]), round(max(abandoned))),
             # two demand profiles with different best plans, or only the typical profile
             "days": days,
             # at the start of the year; 0 if there is no year
@@ -327,7 +177,6 @@ class LunchGame:
         behaviour, date = self._lesson.today.behaviour, kind.days[0].date
         per_hour = kind.journeys[0].per_hour_on(date)
         return {
-            "best": self.plans[kind.best_plan],
             # arrivals per hour
             "coming": [round(get_step_value(per_hour, 60 * hour)) for hour in LUNCH_HOURS],
             # for each round, the pack that holds the day under every plan, in plan order
@@ -346,7 +195,7 @@ class LunchGame:
                 [
                     (int(visit), 0 if patience == inf else round(patience, 1))
                     for visit, patience in zip(crowd.visits, crowd.patience_min, strict=True)
-                ][:_MAX_PLAYERS]
+                ][:MAX_PLAYERS]
                 for crowd in (kind.crowds[place] for place in places)
             ],
         }
@@ -382,14 +231,12 @@ class LunchGame:
                     progress(done, total)
 
             self.year_progress = 0.0
-            wanted = tuple(each for each in self._options.options if each.name in (self._best, *asked))
-            scenario = replace(self._options, options=wanted, baseline=self._best)
-            self.lost[self._best] = 0.0
-            for option in run(scenario, jobs=jobs, steps=False, progress=report_progress).options:
-                if option.name != self._best:
-                    lost = option.versus_baseline["customers_end"].difference
-                    self.lost[option.name] = round(-lost.difference, 1) if lost.high < 0 else 0.0
-            save_year(self._lesson, {"run": self._identity, "lost": dict(sorted(self.lost.items()))})
+            result = run_year(self.build_year_scenario(asked), report_progress, jobs)
+            self.lost[self.best_plan] = 0.0
+            for option in result.options[1:]:
+                gain = option.versus_baseline["customers_end"].difference
+                self.lost[option.name] = round(-gain.difference, 1) if gain.high < 0 or gain.low > 0 else 0.0
+            save_year(self._lesson, {"run": self._year_id, "lost": dict(sorted(self.lost.items()))})
 
 
 class _LunchStaff(NamedTuple):

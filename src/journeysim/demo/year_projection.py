@@ -1,31 +1,24 @@
-"""The one-year effect of a lesson's change on customers, simulated once and saved with the lesson.
+"""The effect of a lesson's change on the number of customers, simulated by `run` and saved with the lesson.
 
-The simulation determines which guess is right, because a hand-written answer would become wrong unnoticed
-when the model changes.
+A lesson's year is an ordinary scenario with the default seed, replications and parameter sampling, so
+``journeysim run`` prints the same numbers for the same change.
 """
 
 from __future__ import annotations
 
 import contextlib
 import json
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, field
-from math import floor, inf, log
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
-from statistics import fmean
 from typing import Any
 
-from journeysim.answer import run
+from journeysim.answer import Run, run
 from journeysim.answer.results import summarise_options
-from journeysim.demo.lesson_loader import (
-    CHANGED,
-    NO_BAD_STORIES,
-    PLACEHOLDER,
-    TODAY,
-    YEAR_METRICS,
-    Lesson,
-    build_year_scenario,
-)
+from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
+from journeysim.demo.lesson_loader import YEAR_METRICS, Lesson
+from journeysim.demo.progress import ProgressFactory, no_progress
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
@@ -36,26 +29,19 @@ from journeysim.scenario import Scenario, compute_run_id
 SAVED_YEARS_FILE = Path("data") / "years.json"
 """The cache of simulated years, relative to the lessons' folder; outdated entries are simulated again."""
 
-PRESETS = (gettext_noop("Rules of thumb"), gettext_noop("Evidence"))
-"""Display names of the shipped behaviour presets."""
-RESEARCH_PRESET = "evidence"
-"""The behaviour preset that is based on published research."""
-_SIMILAR_RATIO_THRESHOLD = 1.25
-"""Two customer counts are reported as one if their ratio is at most this value."""
-
 Interval = tuple[float, float, float]
 """A mean and the limits of its 95% confidence interval."""
 
 
 @dataclass(frozen=True)
 class YearProjection:
-    """The average results of the current and the changed branch after one simulated year.
+    """The average results of the current and the changed branch over a lesson's simulated year.
 
     In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
     on the left. The difference is then the effect of the stories alone.
     """
 
-    run: str  # run id of the simulated scenario
+    run: str  # see `compute_year_id`
     replications: int  # number of replications
     # ``customers`` at the end of each month, for the left (today) and right (changed) branch
     today: Mapping[str, Sequence[float]]
@@ -63,131 +49,138 @@ class YearProjection:
     means: Mapping[str, float]  # `YEAR_METRICS` of the left branch
     # paired differences in `YEAR_METRICS`, right branch minus left
     differences: Mapping[str, Interval]
-    # percentage of churn in today's branch due to each reason; empty if saved by an earlier version
-    reasons: Mapping[str, float] = field(default_factory=dict)
+    reasons: Mapping[str, float] = field(default_factory=dict)  # percentage of today's churn, by reason
+    # 80% range of the difference in ``customers_end`` across replications; empty if there are too few
+    percentiles: Sequence[float] = ()
 
-    def evaluate_placeholder(self, placeholder: str) -> float | None:
-        """Return the simulated one-year figure for a placeholder in a training lesson's text.
-
-        The result is None if the difference between the branches is not significant.
-        """
-        kind, name = placeholder.split(":")
-        if kind == "of_100":
-            return self.reasons[name]
-        mean, low, high = self.differences[name]
-        if low <= 0 <= high:
-            return None
-        return 1 + mean / self.means[name] if kind == "ratio" else abs(mean)
+    def get_clear_difference(self, metric: str = "customers_end") -> float | None:
+        """Return a metric's mean difference between the branches, or None if it is not significant."""
+        mean, low, high = self.differences[metric]
+        return mean if low > 0 or high < 0 else None
 
 
-def fill_year_placeholders(text: str, years: Sequence[YearProjection]) -> str | None:
-    """Insert the simulated one-year figures into a training lesson's text.
+def project_years(
+    lessons: Sequence[Lesson], start_progress: ProgressFactory = no_progress
+) -> list[YearProjection | None]:
+    """Return the simulated year of each lesson, simulating and saving any that are not yet saved.
 
-    A range is shown if two sets of behaviour parameters disagree.
-
-    A range is written as in ``590–1,200``.
+    Lessons with the same baseline are simulated in one run, so that they share its warm-up.
 
     Returns
     -------
-    None if any of the differences is not significant.
-    """
-    parts = PLACEHOLDER.split(text)
-    for at in range(1, len(parts), 2):
-        numbers = [year.evaluate_placeholder(parts[at]) for year in years]
-        known = [number for number in numbers if number is not None]
-        if len(known) < len(numbers):
-            return None
-        ends = (min(known), max(known)) if are_noticeably_different(known) else known[:1]
-        parts[at] = "–".join(_format_placeholder_value(parts[at], end) for end in ends)
-    return "*".join(parts)
-
-
-def are_noticeably_different(numbers: Sequence[float]) -> bool:
-    """Return whether the largest number exceeds the smallest by more than 25%."""
-    return max(numbers) > _SIMILAR_RATIO_THRESHOLD * min(numbers)
-
-
-def find_nearest_guess(
-    guesses: Sequence[int], years: Sequence[YearProjection], reason: str | None = None
-) -> int:
-    """Return the position of the multiple-choice answer closest to the simulated result.
-
-    Positions start at 1. The result is 0 if there is no such answer.
-
-    Parameters
-    ----------
-    years : projections under one or two behaviours. With two, their geometric mean is used.
-    reason : a churn reason. If given, the guesses are percentages of churn due to this reason; otherwise they
-        are differences in the number of customers.
-    """
-    placeholder = "difference:customers_end" if reason is None else f"of_100:{reason}"
-    numbers = [year.evaluate_placeholder(placeholder) for year in years]
-    if None in numbers or not guesses:
-        return 0
-    # Avoid log(0): a result of zero matches the lowest guess.
-    middle = fmean(log(max(number or 0, 0.1)) for number in numbers)
-    distances = [abs(log(guess) - middle) for guess in guesses]
-    return distances.index(min(distances)) + 1
-
-
-def _format_placeholder_value(placeholder: str, number: float) -> str:
-    kind = placeholder.split(":", maxsplit=1)[0]
-    if kind == "of_100":
-        return f"{number:.0f}"
-    return format_ratio(number) if kind == "ratio" else format_rounded_count(number)
-
-
-def format_ratio(ratio: float) -> str:
-    """Format a ratio for a lesson, such as ``3.5``, ``3`` or ``12``."""
-    if ratio == inf:
-        return "∞"
-    return f"{ratio:.2g}" if ratio < 10 else f"{ratio:,.0f}"
-
-
-def format_rounded_count(value: float) -> str:
-    """Format a count rounded to two significant digits, such as ``120`` or ``1,300``."""
-    step = 10 ** max(0, len(f"{value:.0f}") - 2)
-    # Round halves up, to match the page's JavaScript.
-    return f"{floor(value / step + 0.5) * step:,}"
-
-
-def project_lesson_years(lesson: Lesson, progress: Progress | None = None) -> list[YearProjection]:
-    """Return a lesson's one-year projections, simulating any that are not yet saved.
-
-    Returns
-    -------
-    The projection under the lesson's behaviour, followed by one under the research preset if the lesson names
-    no behaviour. The list is empty if the lesson has no market.
+    One projection per lesson; None for a lesson without a market, and for the lunch game.
 
     Raises
     ------
     StoppedEarly
         If the simulation is interrupted.
     """
-    if lesson.year is None:
-        return []
-    years = [_load_or_simulate_year(lesson, lesson.year, lesson.name, progress)]
-    if lesson.file.behaviour is None:
-        name = f"{lesson.name} by research"
-        years.append(
-            _load_or_simulate_year(lesson, build_year_scenario(lesson, RESEARCH_PRESET), name, progress)
+    ids = [
+        compute_year_id(each.year, *each.year_sides) if each.year_sides and each.year else ""
+        for each in lessons
+    ]
+    years: dict[str, YearProjection] = {}
+    batches: dict[str, dict[str, Lesson]] = defaultdict(dict)
+    for lesson, year_id in zip(lessons, ids, strict=True):
+        if not year_id:
+            continue
+        try:
+            years[year_id] = YearProjection(**load_saved_year(lesson, year_id))
+        except TypeError:  # not saved, or saved with other fields
+            batches[_compute_batch_id(lesson)].setdefault(year_id, lesson)
+    for batch in batches.values():
+        scenario, sides = _merge_years(list(batch.values()))
+        title = (
+            next(iter(batch.values())).file.lesson
+            if len(batch) == 1
+            else scenario.baseline_option.journey.name
         )
-    return years
+        result = run_year(scenario, start_progress(title, gettext_noop("simulated years")))
+        for (year_id, lesson), (left, right) in zip(batch.items(), sides, strict=True):
+            years[year_id] = _summarise_year(result, left, right, year_id)
+            save_year(lesson, asdict(years[year_id]))
+    return [years.get(year_id) for year_id in ids]
 
 
-def _load_or_simulate_year(
-    lesson: Lesson, scenario: Scenario, name: str, progress: Progress | None
-) -> YearProjection:
-    """Load the projection saved under ``name``, or simulate and save it if it is missing or outdated."""
-    identity = compute_run_id(scenario.resolved, scenario.files)
-    asks_why = lesson.file.taught is not None or "{of_100:" in (lesson.file.year or "")
-    with contextlib.suppress(TypeError):  # saved by an earlier version with different fields
-        year = YearProjection(**load_saved_year(lesson, name))
-        if year.run == identity and (year.reasons or not asks_why):
-            return year
-    year = _simulate_year(scenario, identity, progress)
-    save_year(lesson, asdict(year), name)
-    return year
+def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:
+    """Simulate a lesson's scenario without warnings, because a lesson may overload a branch on purpose."""
+    result: Run = run(replace(scenario, warnings=(), variants=()), jobs=jobs, steps=False, progress=progress)
+    return result
+
+
+def compute_year_id(scenario: Scenario, *details: object) -> str:
+    """Return a hash of everything that determines a lesson's simulated year.
+
+    ``details`` are any further inputs, such as the names of the compared options.
+    """
+    return compute_run_id({**scenario.resolved, "lesson": [scenario.size, *details]}, scenario.files)
+
+
+def _compute_batch_id(lesson: Lesson) -> str:
+    """Return a hash that is the same for all lessons whose years can be simulated in one run."""
+    year = lesson.year
+    assert year is not None
+    options = year.resolved["options"]
+    paths = [path for option in options.values() for key in ("set", "remove") for path in option.get(key, ())]
+    # A stopping rule depends on all options, and an option that adds a bank adds it to the baseline too.
+    if year.stop_rule is not None or any(path.startswith("market") for path in paths):
+        return compute_year_id(year)
+    shared = {**year.resolved, "options": options[year.baseline]}
+    return compute_year_id(replace(year, resolved=shared))
+
+
+def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
+    """Combine the years of lessons that have the same baseline into one scenario.
+
+    Returns
+    -------
+    The scenario, and the names of each lesson's left and right option in that scenario.
+    """
+    first = lessons[0].year
+    assert first is not None
+    options, sides = {option.name: option for option in first.options}, []
+    for number, lesson in enumerate(lessons):
+        assert lesson.year is not None
+        assert lesson.year_sides is not None
+        names = {option.name: option.name for option in lesson.year.options}
+        if lesson.year.resolved != first.resolved:
+            for option in lesson.year.options:
+                if option.name != first.baseline:
+                    names[option.name] = name = f"{option.name} {number}"
+                    options[name] = replace(option, name=name)
+        left, right = lesson.year_sides
+        sides.append((names[left], names[right]))
+    return replace(first, options=tuple(options.values())), sides
+
+
+def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearProjection:
+    """Compare two options of a finished run, with the estimators that `run` uses."""
+    before, after = summarise_options(result.samples, [left, right], left, {})
+    sides = [
+        {"customers": [round(month.mean, 1) for month in option.by_month()["customers"]]}
+        for option in (before, after)
+    ]
+    differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
+    ends = result.samples.filter(scope="all", metric="customers_end", month=0).sort("replication")
+    gains = GainDistribution(
+        (ends.filter(option=right)["value"] - ends.filter(option=left)["value"]).to_numpy()
+    )
+    has_range = gains.sample_count >= MIN_SAMPLES_FOR_PERCENTILES
+    today = next(option for option in result.options if option.name == result.scenario.baseline)
+    left_for, lost = today.by("reason"), max(today.metrics["lost"].mean, 1)
+    return YearProjection(
+        run=year_id,
+        replications=today.replications,
+        today=sides[0],
+        changed=sides[1],
+        means={name: round(before.metrics[name].mean, 1) for name in YEAR_METRICS},
+        differences={
+            name: (round(difference.difference, 1), round(difference.low, 1), round(difference.high, 1))
+            for name, difference in differences.items()
+        },
+        reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
+        percentiles=[round(end, 1) for end in gains.percentiles] if has_range else [],
+    )
 
 
 def count_initial_customers(lesson: Lesson) -> int:
@@ -199,20 +192,26 @@ def count_initial_customers(lesson: Lesson) -> int:
     return 0 if market is None else sum(branch.customers for branch in market.banks[0].branches)
 
 
-def load_saved_year(lesson: Lesson, name: str = "") -> dict[str, Any]:
-    """Return the saved one-year results of a lesson, or an empty dict if there are none."""
-    return dict(_read_saved_years(lesson).get(name or lesson.name, {}))
+def load_saved_year(lesson: Lesson, year_id: str) -> dict[str, Any]:
+    """Return the saved year with a given id from a lesson's folder, or an empty dict if there is none."""
+    saved = _read_saved_years(lesson).values()
+    return next((year for year in saved if isinstance(year, dict) and year.get("run") == year_id), {})
 
 
-def save_year(lesson: Lesson, year: Mapping[str, Any], name: str = "") -> None:
+def save_year(lesson: Lesson, year: Mapping[str, Any]) -> None:
     """Save a lesson's one-year results in its folder; do nothing if the lesson has no folder."""
-    if lesson.folder is None:
+    if lesson.document.folder is None:
         return
+    # The lessons that a scenario generates are named after its options, which other scenarios may share.
+    name = lesson.name if lesson.folder is not None else f"{lesson.document.file}: {lesson.name}"
     # Read the file again, because another process may have updated it.
-    years = {**_read_saved_years(lesson), name or lesson.name: year}
+    write_saved_years(lesson.document.folder / SAVED_YEARS_FILE, {**_read_saved_years(lesson), name: year})
+
+
+def write_saved_years(file: Path, years: Mapping[str, Any]) -> None:
+    """Write simulated years by lesson name, unless the folder is read-only."""
     # Write one line per lesson, to keep diffs small.
     lines = [f"{json.dumps(name)}: {json.dumps(year)}" for name, year in sorted(years.items())]
-    file = lesson.folder / SAVED_YEARS_FILE
     with contextlib.suppress(StoppedEarly):
         make_folder(file.parent)
         write_atomically(file, ("{\n" + ",\n".join(lines) + "\n}\n").encode())
@@ -220,37 +219,10 @@ def save_year(lesson: Lesson, year: Mapping[str, Any], name: str = "") -> None:
 
 def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
     """Return the saved one-year results of all lessons in a lesson's folder."""
-    if lesson.folder is None:
+    if lesson.document.folder is None:
         return {}
     try:
-        saved = json.loads((lesson.folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
+        saved = json.loads((lesson.document.folder / SAVED_YEARS_FILE).read_text(encoding="utf-8"))
     except (OSError, ValueError):
         return {}
     return saved if isinstance(saved, dict) else {}
-
-
-def _simulate_year(scenario: Scenario, identity: str, progress: Progress | None) -> YearProjection:
-    done = run(scenario, steps=False, progress=progress)
-    names = [option.name for option in scenario.options]
-    left = NO_BAD_STORIES if NO_BAD_STORIES in names else TODAY
-    options = {option.name: option for option in summarise_options(done.metrics, names, left, {})}
-    sides = [
-        {"customers": [round(month.mean, 1) for month in options[name].by_month()["customers"]]}
-        for name in (left, CHANGED)
-    ]
-    comparisons = options[CHANGED].versus_baseline
-    differences = {name: comparisons[name].difference for name in YEAR_METRICS}
-    today = options[TODAY]
-    left_for, lost = today.by("reason"), max(today.metrics["lost"].mean, 1)
-    return YearProjection(
-        run=identity,
-        replications=today.replications,
-        today=sides[0],
-        changed=sides[1],
-        means={name: round(options[left].metrics[name].mean, 1) for name in YEAR_METRICS},
-        differences={
-            name: (round(difference.difference, 1), round(difference.low, 1), round(difference.high, 1))
-            for name, difference in differences.items()
-        },
-        reasons={name: round(100 * left_for[name]["lost"].mean / lost, 1) for name in BASE_REASONS},
-    )

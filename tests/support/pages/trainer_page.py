@@ -31,3 +31,30 @@ def go_to(page: Any, wanted: str) -> None:
             return
         page.keyboard.press("PageDown")
     raise AssertionError(f"no step {wanted}")
+
+
+_RECORD_TEXTS = """() => {
+    const { prototype } = CanvasRenderingContext2D, { clearRect, fillText } = prototype;
+    prototype.clearRect = function (...box) { this.canvas.texts = []; clearRect.apply(this, box); };
+    prototype.fillText = function (text, x, y) {
+        const box = this.measureText(text);
+        if (`${text}`) this.canvas.texts?.push({
+            text: `${text}`, left: x - box.actualBoundingBoxLeft, right: x + box.actualBoundingBoxRight,
+            top: y - box.actualBoundingBoxAscent, bottom: y + box.actualBoundingBoxDescent,
+        });
+        fillText.call(this, text, x, y);
+    };
+}"""
+
+
+def record_drawn_texts(page: Any) -> None:
+    """Start recording the texts that the page draws on its canvases; see `read_drawn_texts`."""
+    page.evaluate(_RECORD_TEXTS)
+
+
+def read_drawn_texts(page: Any) -> list[list[dict[str, Any]]]:
+    """Return the texts of the next frame, with their bounding boxes, for the left and the right panel."""
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    return list(
+        page.evaluate("[...document.querySelectorAll('section canvas')].map((one) => one.texts ?? [])")
+    )

@@ -11,7 +11,8 @@ from tests.support.pages.small_lesson import small_lesson
 from tests.support.pages.trainer_page import go_to
 
 from journeysim.demo import LessonPage
-from journeysim.demo.lesson_page import find_extra_queues_served, generate_lessons
+from journeysim.demo.generated_lessons import generate_lessons
+from journeysim.demo.lesson_page import find_extra_queues_served
 from journeysim.journey import load_journey
 from journeysim.scenario.scenario_loader import what_if
 

@@ -24,8 +24,8 @@ from journeysim.demo import (
     simulate_lesson,
     simulate_playback_day,
 )
+from journeysim.demo.generated_lessons import generate_lessons
 from journeysim.demo.lesson import LessonFile
-from journeysim.demo.lesson_page import generate_lessons
 from journeysim.errors import InputError
 from journeysim.journey import parse_leniently
 from journeysim.scenario.scenario_loader import what_if
@@ -263,12 +263,6 @@ def test_lesson_schema_file_is_up_to_date() -> None:
     text = (ROOT / "schemas" / "lesson.json").read_text(encoding="utf-8")
     fresh = json.dumps(build_lesson_schema(), ensure_ascii=False, indent=2) + "\n"
     assert text == fresh, "regenerate it: journeysim schema lesson > schemas/lesson.json"
-
-
-def test_year_projection_does_not_sample_parameters() -> None:
-    year = load_lesson(ROOT / "lessons/one-teller-ill.yaml").year
-    assert year is not None
-    assert year.worlds == "none"
 
 
 def test_generated_lesson_shows_a_day_that_matches_its_answer() -> None:

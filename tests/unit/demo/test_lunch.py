@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import http.client
 import json
-import re
 import threading
 import time
 from pathlib import Path
@@ -16,11 +15,11 @@ from tests.support.pages.small_lesson import small_lesson
 from tests.support.pages.trainer_page import Open, go_to, ready, step
 
 from journeysim.demo import Lesson, LessonPage, PageServer, load_lesson, lunch
-from journeysim.demo.lunch import (
-    LunchGame,
+from journeysim.demo.lunch import LunchGame, UnplayableGameError
+from journeysim.demo.lunch_days import (
     LunchPlanResults,
-    UnplayableGameError,
     find_contrasting_days,
+    select_rounds,
     simulate_lunch_plans,
 )
 
@@ -93,10 +92,15 @@ def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_pat
         assert gave_up[other.best_plan] > 3 * gave_up[kind.best_plan] + 5
         # Staggered lunches are best on typical days, but not on either of these.
         assert gave_up[usual.best_plan] > gave_up[kind.best_plan] + 2
-        # The difference is visible for any audience size on every day shown.
-        for place in kind.select_typical_days(3, worse=other.best_plan):
-            lost = kind.crowds[place].abandoned.cumsum(axis=1)[:, 7:]
-            assert (lost[other.best_plan] > lost[kind.best_plan]).all()
+    # For any audience size on all days shown, a team must change its plan to get the best score on both days.
+    early, late = two
+    for first, second in select_rounds(two, 3):
+        lost = [crowd.abandoned.cumsum(axis=1)[:, 7:] for crowd in (early.crowds[first], late.crowds[second])]
+        assert (lost[0][late.best_plan] > lost[0][early.best_plan]).all()
+        assert (lost[1][early.best_plan] > lost[1][late.best_plan]).all()
+        sizes = min(each.shape[1] for each in lost)
+        one_plan = (lost[0][:, :sizes] + lost[1][:, :sizes]).min(axis=0)
+        assert (one_plan > lost[0][:, :sizes].min(axis=0) + lost[1][:, :sizes].min(axis=0)).all()
 
 
 @pytest.mark.slow
@@ -128,10 +132,10 @@ def test_audience_roles_match_simulated_customers(shipped: Path, opened: Open) -
     for people, plan in ((5, [1, 1, 1, 1]), (21, [0, 1, 2, 3]), (40, [1, 1, 2, 3])):
         page.evaluate("people => { journeysim.state.room.people = people; }", people)
         number = played.plans.index("".join(str(plan.count(hour)) for hour in range(4)))
-        for day, (kind, other) in enumerate((two, two[::-1])):
-            crowd = kind.crowds[kind.select_typical_days(1, worse=other.best_plan)[0]]
+        for day, (kind, place) in enumerate(zip(two, select_rounds(two, 1)[0], strict=True)):
+            crowd = kind.crowds[place]
             room = page.evaluate("([plan, day]) => journeysim.room(plan, day)", [plan, day])
-            assert [each["number"] for each in room] == [*range(1, people + 1)]
+            assert sorted(each["number"] for each in room) == [*range(1, people + 1)]
             assert sorted(each["joined"] for each in room) == [each["joined"] for each in room]
             assert sum(each["gaveUp"] for each in room) == crowd.abandoned[number, :people].sum()
             lost = [each for each in room if each["gaveUp"]]
@@ -152,7 +156,7 @@ def test_tables_are_scored_on_both_days(shipped: Path, opened: Open) -> None:
     go_to(page, "pension")
     for key in "112233441234":
         page.keyboard.press(key)
-    # The best plan of the first day is the worst on the second.
+    # The plan that suited the first day is the worst of the three on the second.
     late = [_lost(page, plan, 1) for plan in ([0, 0, 1, 1], [2, 2, 3, 3], [0, 1, 2, 3])]
     assert late[0] < late[2] < late[1]
     go_to(page, "monday")
@@ -162,7 +166,7 @@ def test_tables_are_scored_on_both_days(shipped: Path, opened: Open) -> None:
     for table, card in enumerate(cards):
         assert f"Table {table + 1}" in card
         assert f"before 13:00: {lost[table]} of 21 gave up · Pension day: {late[table]} of 21" in card
-        assert "gave up after" in card
+        assert ("gave up after" in card) == (lost[table] + late[table] > 0)
     assert len(cards) == 3
     assert not page.said
 
@@ -244,23 +248,6 @@ def test_optimal_first_plan_is_followed_by_a_selfish_round(shipped: Path, opened
 
 
 @pytest.mark.slow
-def test_year_reports_losses_relative_to_the_best_plan(shipped: Path, opened: Open) -> None:
-    page = opened(shipped.as_uri())
-    begin(page, 1, "1234")
-    go_to(page, "replan")
-    for key in "4321":
-        page.keyboard.press(key)
-    go_to(page, "price")
-    assert headline(page) == "A year like this: no plan keeps more customers"
-    page.keyboard.press("PageUp")
-    page.keyboard.press("PageUp")
-    for key in "2222":
-        page.keyboard.press(key)
-    go_to(page, "price")
-    assert re.fullmatch(r"A year like this: \d+ more leave than with the best plan", headline(page))
-
-
-@pytest.mark.slow
 def test_space_pauses_playback_and_advances_after_it(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1, "2222")
@@ -327,8 +314,8 @@ def test_year_is_simulated_in_the_background_and_cached(tmp_path: Path) -> None:
             answers.append(request_json(server, "/year?game=game&plan=0400"))
         server.shutdown()
     lost = answers[-1][1]["lost"]
-    assert lost >= 0
-    assert LunchGame(lesson).lost == {"0400": lost, "1111": 0}
+    assert lost > 0
+    assert LunchGame(lesson).lost == {"0400": lost, "0022": 0}
 
 
 def test_branch_without_a_market_has_no_year(tmp_path: Path) -> None:

@@ -117,10 +117,11 @@ function layOutCrowd({ left, top, w, h }, count, maxSize) {
   return { size, getPosition };
 }
 
-// Draw a large number with its baseline at `y` and its label to the right.
+// Draw a large number with its baseline at `y` and its label to the right. Both shrink if they exceed `width`.
 function drawNumber(ctx, text, words, y, font, colour, width = Infinity) {
-  drawText(ctx, text, 0.5 * font, y, 2.5 * font, { colour, base: "alphabetic", weight: 800 });
-  const w = measureText(ctx, text, 2.5 * font, 800);
+  const size = 2.5 * font * Math.min(1, (0.55 * width) / measureText(ctx, text, 2.5 * font, 800));
+  drawText(ctx, text, 0.5 * font, y, size, { colour, base: "alphabetic", weight: 800 });
+  const w = measureText(ctx, text, size, 800);
   const room = width - w - 1.2 * font;
   drawText(ctx, words, 0.9 * font + w, y, font, { colour, base: "alphabetic", room });
 }

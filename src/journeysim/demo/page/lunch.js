@@ -7,6 +7,7 @@ const NOON = 1; // index in LUNCH_HOURS; the default for staff with no chosen ho
 const MAX_TABLES = 6;
 const [MIN_PEOPLE, MAX_PEOPLE] = [4, 60];
 const PLAYBACK_SECONDS = 20;
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 let draggedRow = null; // [table, row] of the bowl being dragged
 let playback; // the plans being played back, set by preparePlayback
 
@@ -24,9 +25,7 @@ const makeRound = () => {
 const countAtLunch = (plan, hour) => plan.filter((each) => each === hour).length;
 // The simulation depends only on how many staff eat at each hour, not on which of them do.
 const getPlanKey = (plan) => LUNCH_HOURS.map((_, hour) => countAtLunch(plan, hour)).join("");
-// Return whether a plan loses no more customers in a year than the best plan. Several plans can tie.
-const isBestPlan = (plan) => getPlanKey(plan) === lesson.game.best || lesson.game.lost?.[getPlanKey(plan)] === 0;
-const getBestPlan = () => [...lesson.game.best].flatMap((count, hour) => Array(+count).fill(hour));
+const parsePlan = (key) => [...key].flatMap((count, hour) => Array(+count).fill(hour));
 const isAtLunch = (plan, row, time) => plan[row] === Math.floor(time / 60) - LUNCH_HOURS[0];
 const formatLunchHour = (hour) => formatClock(60 * LUNCH_HOURS[hour]);
 const formatTableName = (table) => formatMessage("Table {n}", { n: table + 1 });
@@ -34,13 +33,27 @@ const formatTableName = (table) => formatMessage("Table {n}", { n: table + 1 });
 // Return a warning if the game is less instructive with this branch, or an empty string.
 function getGameWarning() {
   const [best, worst] = lesson.game.usual;
-  if (hasTwoDays()) return "";
+  if (hasTwoDays()) return describeSharedWinner();
   if (worst < 2 * best)
     return formatMessage("Lunch times hardly matter here: {best} to {worst} give up on a typical day.", {
       best,
       worst,
     });
   return translate("No other day needs a different plan here, so we play just one.");
+}
+
+// Return the keys of the plans that lose the fewest of this audience on a day.
+function findWinningPlans(day) {
+  const scores = lesson.game.plans.map((key) => getRoomCustomers(parsePlan(key), day).filter(({ gaveUp }) => gaveUp));
+  const fewest = Math.min(...scores.map(({ length }) => length));
+  return lesson.game.plans.filter((_, i) => scores[i].length === fewest);
+}
+
+// Return a note if this audience can get the best score on both days with a single plan, or an empty string.
+function describeSharedWinner() {
+  const [first, second] = hasTwoDays() ? [0, 1].map(findWinningPlans) : [[], []];
+  if (!first.some((key) => second.includes(key))) return "";
+  return formatMessage("With {n} people, one plan is best on both days.", { n: state.room.people });
 }
 
 // Each round uses a different simulated day for each demand profile, with all plans on that day.
@@ -50,19 +63,27 @@ const loadLunchDays = ({ game: { days: gameDays, plans } }) => {
   return Promise.all(gameDays.map((kind) => Promise.all(loadPlanDays(kind))));
 };
 
-// Return the customers whom the audience plays, numbered by arrival, with their queueing times and outcomes under a
+// Return the participants' numbers in order of arrival. Customers who arrive together tend to give up together, so
+// steps of the golden ratio spread any such group evenly over the room.
+function spreadNumbers(count) {
+  const positions = Array.from({ length: count }, (_, place) => (place * GOLDEN_RATIO) % 1);
+  return positions.map((position) => 1 + positions.filter((other) => other < position).length);
+}
+
+// Return the customers whom the audience plays, in order of arrival, with their queueing times and outcomes under a
 // plan. They are the least patient lunchtime customers and are the same for every plan.
 function getRoomCustomers(plan, day) {
   const { days: gameDays, group, plans } = lesson.game;
   const lines = new Set(map.groups[group].serves);
   const { visits } = days[day][plans.indexOf(getPlanKey(plan))];
   const people = gameDays[day].crowds[getRoundIndex(gameDays[day])].slice(0, state.room.people);
+  const numbers = spreadNumbers(people.length);
   return people
     .toSorted(([one], [other]) => one - other)
     .map(([visit, patience], place) => {
       const inLine = visits[visit].steps.filter(({ queue }) => lines.has(queue));
       const { joined, started, server } = inLine.find((step) => !step.server) ?? inLine[0];
-      return { number: place + 1, joined, started, patience: patience || Infinity, gaveUp: !server };
+      return { number: numbers[place], joined, started, patience: patience || Infinity, gaveUp: !server };
     });
 }
 
@@ -107,14 +128,41 @@ function describeWinner() {
   return formatHeadcount("{who} lost the fewest: *{n} of {all}*", fewest, names.join(" + "));
 }
 
-// Return the customers lost in a year under a plan, or NaN if the year has not been simulated yet.
-const getYearLoss = (plan) => (isBestPlan(plan) ? 0 : (lesson.game.lost[getPlanKey(plan)] ?? NaN));
+// Return the key of the simulated plan that keeps the most customers in a year.
+function findYearWinner() {
+  const { best, lost } = lesson.game;
+  return Object.keys(lost).reduce((winner, key) => (lost[key] < (lost[winner] ?? 0) ? key : winner), best);
+}
+
+// Return how many more customers a plan loses in a year than the best plan, or NaN if that is not simulated yet.
+function getYearLoss(plan) {
+  const { best, lost } = lesson.game;
+  const getLoss = (key) => (key === best ? 0 : lost[key]);
+  return roundToTwoDigits(Math.round(getLoss(getPlanKey(plan)) - getLoss(findYearWinner())));
+}
+
+// Return a headline that compares a single table's two plans over a year. If the day that the audience played favoured
+// the other plan, the headline says so.
+function describeYear() {
+  const [first, second] = getYearPlans().map(getYearLoss);
+  const n = formatNumber(Math.abs(first - second) || first);
+  if (!first && !second) return translate("A year of such days: no plan keeps more customers");
+  if (first === second) return formatMessage("A year of such days: the best plan keeps *{n}* more customers", { n });
+  const dayGain = findLostCustomers(0, 0).length - findLostCustomers(0, 1).length;
+  const plan = translate(second < first ? "the second plan" : "the first plan");
+  return formatMessage(
+    dayGain * (first - second) < 0
+      ? "One day can mislead. Over a year, {plan} keeps *{n}* more customers"
+      : "A year of such days: {plan} keeps *{n}* more customers",
+    { plan, n },
+  );
+}
 
 // Poll the server, if it is still running, for a plan's yearly loss while the game continues.
 async function fetchYearLoss(plan) {
   const { game, key } = lesson;
   const name = getPlanKey(plan);
-  if (isBestPlan(plan) || game.asked?.includes(name)) return;
+  if (name === game.best || game.asked?.includes(name)) return;
   game.asked = [...(game.asked ?? []), name];
   while (game.lost && !(name in game.lost)) {
     const answer = await fetch(`year?game=${encodeURIComponent(key)}&plan=${name}`).catch(() => null);
@@ -370,16 +418,16 @@ const LUNCH_SCREENS = {
     headline: () => {
       const { done, isServerStopped } = lesson.game;
       const maximum = Math.max(...getYearPlans().map(getYearLoss));
+      if (!Number.isNaN(maximum)) {
+        state.won[lesson.key] = -maximum;
+        return describeYear();
+      }
       if (isServerStopped) return translate("The program has stopped, so the year cannot be simulated.");
-      if (Number.isNaN(maximum))
-        return formatMessage("A year like this: {n}% simulated", { n: Math.round(100 * done) });
-      state.won[lesson.key] = -maximum;
-      if (!maximum) return translate("A year like this: no plan keeps more customers");
-      return formatMessage("A year like this: *{n}* more leave than with the best plan", {
-        n: formatNumber(roundToTwoDigits(maximum)),
-      });
+      return formatMessage("A year of such days: {n}% simulated", { n: Math.round(100 * (done ?? 0)) });
     },
-    footnote: () => translate("using the same plan every day"),
+    pile: () => "fine",
+    footnote: () =>
+      joinNotes(translate("Customers lost in a year, compared with the best plan"), describeExactBehaviour(lesson)),
     begin: () => getYearPlans().forEach(fetchYearLoss),
     draw: () => {
       drawYearCosts(panels[0]);
@@ -396,6 +444,7 @@ const LUNCH_SCREENS = {
   monday: {
     isWide: true,
     headline: () => translate("What will we change on Monday?"),
+    footnote: describeSharedWinner,
     draw: () => drawScores(panels[0]),
     asks: "save",
     guesses: () => {
@@ -408,7 +457,7 @@ const LUNCH_SCREENS = {
   },
 };
 
-const isFirstPlanBest = () => getPlanKey(state.lunch.plans[0][0]) === lesson.game.days[0].best;
+const isFirstPlanBest = () => [lesson.game.best, ...findWinningPlans(0)].includes(getPlanKey(state.lunch.plans[0][0]));
 
 function describeBothPlans() {
   const [first, second] = playback.sides.map(({ lost }) => lost.length);

@@ -1,6 +1,6 @@
 // Printable cards, one per table, with the lunch plan that the table will try on Monday.
 
-// names for the lost customer on each table's card
+// names for the lost customers on the cards, at most one per table
 const CUSTOMER_NAMES = ["Mei", "Mr Chen", "Mrs Zhao", "Mr Li", "Mrs Wang", "Mr Zhang"];
 
 // Return the customers that a table lost on each day, under its latest plan for that day.
@@ -10,12 +10,19 @@ function getTableResults(table) {
   return names.map((name, day) => ({ name: translate(name), lost: findLostCustomers(table, turns.lastIndexOf(day)) }));
 }
 
-function buildCard(table) {
+const getWait = ({ joined, started }) => started - joined;
+
+// Return the customer who waited longest before giving up at a table, with the name of the day; undefined if none did.
+const findCardCustomer = (table) =>
+  getTableResults(table)
+    .flatMap(({ name, lost }) => lost.map((customer) => ({ ...customer, day: name })))
+    .toSorted((a, b) => getWait(b) - getWait(a))[0];
+
+// Build a table's card. `numbers` lists the participants on all cards, so that each of them has the same name on all.
+function buildCard(table, lost, numbers) {
   const results = getTableResults(table);
   const card = createElement("article");
   const addLine = (kind, text) => card.append(createElement(kind, "", text));
-  const getWait = ({ joined, started }) => started - joined;
-  const [lost] = results.flatMap((result) => result.lost).toSorted((a, b) => getWait(b) - getWait(a));
   addLine("h2", `${lesson.lesson} · ${formatTableName(table)}`);
   const formatCount = ({ length }) => formatMessage("{n} of {all} gave up", { n: length, all: state.room.people });
   addLine("p", results.map((result) => `${result.name}: ${formatCount(result.lost)}`).join(" · "));
@@ -25,19 +32,21 @@ function buildCard(table) {
   card.append(hours);
   addLine("h3", translate("On Friday, who will count how many gave up?"));
   addLine("hr");
-  addLine("h3", translate("A customer we lost"));
+  addLine("h3", joinNotes(translate("A customer we lost"), hasTwoDays() && lost?.day));
   if (!lost) addLine("hr");
   else {
     const [time, n] = [formatClock(lost.joined), Math.max(1, Math.round(getWait(lost)))];
-    const values = { name: translate(CUSTOMER_NAMES[table]), number: lost.number, time, n };
+    const name = translate(CUSTOMER_NAMES[numbers.indexOf(lost.number)]);
+    const values = { name, number: lost.number, time, n };
     addLine("p", formatMessage("{name}, number {number}, came at {time} and gave up after {n} min.", values));
   }
   return card;
 }
 
 function printCards() {
-  const cards = $("#cards");
-  cards.replaceChildren(...Array.from({ length: state.room.tables }, (_, table) => buildCard(table)));
+  const customers = Array.from({ length: state.room.tables }, (_, table) => findCardCustomer(table));
+  const numbers = [...new Set(customers.flatMap((customer) => customer?.number ?? []))];
+  $("#cards").replaceChildren(...customers.map((customer, table) => buildCard(table, customer, numbers)));
   document.documentElement.classList.add("with-cards");
   $("#paper").textContent = "@page { size: A4; margin: 14mm; }";
   print();

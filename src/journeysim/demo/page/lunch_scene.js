@@ -6,7 +6,7 @@ const BOLD = { align: "center", weight: 800 };
 // Divide a panel into `count` equal boxes that are as large as possible.
 function layOutBoxes({ width, height }, count) {
   const gap = 0.5 * getMinFontSize();
-  const perRow = width > height ? Math.ceil(count / (count < 4 ? 1 : 2)) : count < 4 ? 1 : 2;
+  const perRow = width > 1.4 * height ? Math.ceil(count / (count < 4 ? 1 : 2)) : count < 4 ? 1 : 2;
   const [w, h] = [(width + gap) / perRow, (height + gap) / Math.ceil(count / perRow)];
   return Array.from({ length: count }, (_, i) => ({
     x: (i % perRow) * w,
@@ -53,9 +53,10 @@ function drawLetter(ctx, row, x, y, size) {
 // Draw a lunch plan as a grid, highlighting the `chosen` row.
 function drawPlan(ctx, plan, box, chosen = -1) {
   const { x, width, font, left, top, w, h } = layOutPlanGrid(box, plan.length);
-  const isNarrow = measureText(ctx, formatLunchHour(0), font, 800) > 0.9 * w;
+  const isNarrow = measureText(ctx, formatLunchHour(0), font, 800) > 0.8 * w;
+  const style = { ...BOLD, room: 0.8 * w };
   LUNCH_HOURS.forEach((begins, hour) =>
-    drawText(ctx, isNarrow ? begins : formatLunchHour(hour), left + (hour + 0.5) * w, top - 0.6 * font, font, BOLD),
+    drawText(ctx, isNarrow ? begins : formatLunchHour(hour), left + (hour + 0.5) * w, top - 0.6 * font, font, style),
   );
   plan.forEach((lunchHour, row) => {
     const y = top + row * h;
@@ -106,13 +107,14 @@ function drawPlanning(panel, plans, day, asked) {
   });
   // With a single table, align each arrival count with its hour's column.
   const { left, w } = plans.length > 1 ? { left: 0, w: width / LUNCH_HOURS.length } : getTableGrid(panel, 1, 0);
-  const isNarrow = w < 7 * font;
+  const isNarrow = w < 9.5 * font;
+  const size = Math.min(font, w / (plans.length > 1 ? 6.2 : 4.5));
   lesson.game.days[day].coming.forEach((count, hour) => {
     const [middle, y] = [left + (hour + 0.5) * w, height - 0.95 * font];
     const begins = isNarrow ? LUNCH_HOURS[hour] : formatLunchHour(hour);
-    if (plans.length > 1) drawText(ctx, begins, middle - 1.5 * font, y, font, { align: "right" });
-    drawSprite(ctx, getPersonSprite(colours.waiting, 0.7 * font), middle - 0.6 * font, y);
-    drawText(ctx, count, middle + 0.2 * font, y, 1.3 * font, { weight: 800 });
+    if (plans.length > 1) drawText(ctx, begins, middle - 1.5 * size, y, size, { align: "right" });
+    drawSprite(ctx, getPersonSprite(colours.waiting, 0.7 * size), middle - 0.6 * size, y);
+    drawText(ctx, count, middle + 0.2 * size, y, 1.3 * size, { weight: 800 });
   });
 }
 
@@ -143,10 +145,10 @@ function drawRoom({ ctx, width, height }, getStyle = () => ({})) {
     const [x, y] = getPosition(number - 1);
     return { number, x, y, ...getStyle(number) };
   });
-  // Link each customer who tells a story to both neighbours, within the same row only.
+  // Link each customer who tells a story to the neighbours who hear it, within the same row only.
   for (const one of all)
     for (const other of all)
-      if (one.isTelling && Math.abs(one.number - other.number) === 1 && one.y === other.y)
+      if (one.isTelling && other.isSitting && Math.abs(one.number - other.number) === 1 && one.y === other.y)
         drawLine(
           ctx,
           [
@@ -188,7 +190,7 @@ function drawSide(ctx, { x, y, width, height }, side, elapsed) {
   if (isPlaybackOver() && !isFull) drawPlan(ctx, side.plan, { x, y, width, height: wall - y - 0.2 * font });
   if (!isPlaybackOver()) drawBranch(ctx, side, spots, { x, y, width, height: wall - y });
   const style = { weight: 800, colour: getLossColour(lost.length) };
-  drawText(ctx, lost.length, x + 0.3 * font, (wall + y + height) / 2, 2.6 * font, style);
+  drawText(ctx, lost.length, x + 0.3 * font, (wall + y + height) / 2, Math.min(2.6 * font, y + height - wall), style);
   const [left, top] = [x + 4.1 * font, wall + 0.6 * font];
   const area = { left, top, w: x + width - left - 0.2 * font, h: y + height - top - 0.1 * font };
   const { size, getPosition } = layOutCrowd(area, playback.maxLost, 0.6 * area.h);
@@ -235,15 +237,21 @@ function drawScores({ ctx, width, height }) {
   const results = Array.from({ length: state.room.tables }, countLost);
   const fewest = Math.min(...results.map(sum));
   const maxLost = Math.max(1, ...results.map(sum));
+  const formatParts = (counts) => (counts.length > 1 ? ` = ${counts.join(" + ")}` : "");
+  const [longestParts] = results.map(formatParts).toSorted((a, b) => b.length - a.length);
   ctx.clearRect(0, 0, width, height);
   layOutBoxes({ width, height }, results.length).forEach((box, table) => {
     const count = sum(results[table]);
     const inside = drawTitledBox(ctx, box, formatTableName(table), results.length > 1 && count === fewest);
-    const h = Math.min(5 * font, 0.5 * inside.height);
-    const colour = getLossColour(count);
-    drawText(ctx, count, inside.x + 0.3 * font, inside.y + h / 2, 0.95 * h, { weight: 800, colour });
-    const parts = results[table].length > 1 ? `= ${results[table].join(" + ")}` : "";
-    drawText(ctx, parts, inside.x + inside.width - 0.3 * font, inside.y + h / 2, 1.3 * font, { align: "right" });
+    // The total and its parts share a line, and shrink together if the line is too long.
+    const parts = formatParts(results[table]);
+    const fullHeight = Math.min(5 * font, 0.5 * inside.height);
+    const partsSize = Math.min(1.3 * font, 0.6 * fullHeight);
+    const totalWidth = measureText(ctx, maxLost, 0.95 * fullHeight, 800);
+    const fit = Math.min(1, (inside.width - 0.6 * font) / (totalWidth + measureText(ctx, longestParts, partsSize)));
+    const [h, left] = [fit * fullHeight, inside.x + 0.3 * font];
+    drawText(ctx, count, left, inside.y + h / 2, 0.95 * h, { weight: 800, colour: getLossColour(count) });
+    drawText(ctx, parts, left + measureText(ctx, count, 0.95 * h, 800), inside.y + h / 2, fit * partsSize);
     const area = { left: inside.x, top: inside.y + h, w: inside.width, h: inside.height - h };
     const { size, getPosition } = layOutCrowd(area, maxLost, 3 * font);
     for (let i = 0; i < count; i++) drawSprite(ctx, getPersonSprite(colours.gave_up, 0.43 * size), ...getPosition(i));
@@ -256,22 +264,21 @@ function drawYearCosts({ ctx, width, height }) {
   const names = [translate("First plan"), translate("Second plan")];
   const rows = getYearPlans().map((plan, i) => ({
     plan,
-    name: isBestPlan(plan) ? `${names[i]}: ${translate("no plan is better")}` : names[i],
-    won: [-getYearLoss(plan)],
+    name: getYearLoss(plan) === 0 ? `${names[i]}: ${translate("no plan is better")}` : names[i],
+    won: -getYearLoss(plan),
   }));
-  if (!rows.some(({ plan }) => isBestPlan(plan)))
-    rows.push({ plan: getBestPlan(), name: translate("Best plan"), won: [0] });
+  if (rows.every(({ won }) => won)) rows.push({ plan: parsePlan(findYearWinner()), name: translate("Best plan"), won: 0 });
   const table = Math.min(14.5 * font, 0.42 * width);
-  const [from, until, h] = [table + 7 * font, width - 0.4 * font, height / rows.length];
+  const [from, until, h] = [table + Math.min(7 * font, 0.24 * width), width - 0.4 * font, height / rows.length];
   const heights = rows.map(({ won: gain }) => layOutFigures(gain, from, until).h || 0);
   ctx.clearRect(0, 0, width, height);
   rows.forEach(({ plan, name, won: gain }, i) => {
     const top = i * h;
     const middle = top + 0.5 * (h + font);
-    drawText(ctx, name, 0.4 * font, top + 0.8 * font, font, { weight: 800 });
+    drawText(ctx, name, 0.4 * font, top + 0.8 * font, font, { weight: 800, room: width - 0.8 * font });
     drawPlan(ctx, plan, { x: 0.2 * font, y: top + 1.4 * font, width: table, height: h - 1.7 * font });
-    const style = { colour: getGainColour(gain), align: "right", weight: 800 };
-    drawText(ctx, Number.isNaN(gain[0]) ? "?" : formatGain(gain), from - 0.6 * font, middle, 2.4 * font, style);
+    const style = { colour: getGainColour(gain), align: "right", weight: 800, room: from - table - font };
+    drawText(ctx, Number.isNaN(gain) ? "?" : formatGain(gain), from - 0.6 * font, middle, 2.4 * font, style);
     drawGainFigures(ctx, gain, from, until, middle - heights[i] / 2);
   });
 }

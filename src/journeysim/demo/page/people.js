@@ -36,12 +36,13 @@ function drawWindow(ctx, box, state, { isMachine = false, isPhone = false, mood 
 // Draw a small scene at the door or after a visit, as large as the box allows. `name` is a key of VIGNETTES:
 //   greeter: "attentive", "indifferent" or "missing"
 //   customer: "complains" (and is ignored), "is answered", "leaves in silence" or "tells friends"
-function drawVignette(ctx, { x, y, w, h }, name) {
+// `listeners` is the number of friends in the last of these scenes.
+function drawVignette(ctx, { x, y, w, h }, name, listeners = 3) {
   const scale = Math.min(w / 400, h / 300);
   ctx.save();
   ctx.translate(x + w / 2 - 200 * scale, y + h / 2 - 150 * scale);
   ctx.scale(scale, scale);
-  VIGNETTES[name](ctx);
+  VIGNETTES[name](ctx, listeners);
   ctx.restore();
 }
 
@@ -83,9 +84,14 @@ const VIGNETTES = {
     drawDoor(ctx, null, 16, 12, 160);
     drawStandingFigure(ctx, 96, 234, colours.unhappy, { isHidden: true });
   },
-  "tells friends"(ctx) {
+  "tells friends"(ctx, listeners) {
     drawStandingFigure(ctx, 68, 234, colours.unhappy, { isWaving: true });
-    for (const x of [200, 276, 352]) drawStandingFigure(ctx, x, 156, colours.unhappy);
+    const { size, getPosition } = layOutCrowd({ left: 150, top: 128, w: 250, h: 168 }, listeners, 168);
+    for (let i = 0; i < listeners; i++) {
+      const [x, y] = getPosition(i);
+      drawBox(ctx, colours.unhappy, x - 0.34 * size, y, 0.68 * size, 0.46 * size, [0.3 * size, 0.3 * size, 0, 0]);
+      drawFace(ctx, x, y - 0.18 * size, 0.27 * size, -1);
+    }
     drawSpeechBubble(ctx, { x: 168, y: 12, w: 220, h: 90 }, colours.gave_up, [140, 126]);
     for (const x of [220, 278, 336]) drawDisc(ctx, "#fff", x, 57, 16);
   },

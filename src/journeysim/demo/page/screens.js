@@ -47,6 +47,7 @@ const SCREENS = {
   },
   reveal: {
     headline: () => lesson.reveal,
+    footnote: describeBehaviour,
     begin: (isNew) => {
       state.known = Infinity;
       if (isNew) state.time = lesson.show.until_min;
@@ -62,6 +63,7 @@ const SCREENS = {
         lesson.followed.name,
         days[0].visits[lesson.followed.visits[0]],
       ),
+    footnote: describeBehaviour,
     begin: (isNew) => isNew && (state.seen = reducedMotionQuery.matches ? 1 : 0),
     isMoving: () => state.seen < 1,
     advance: (seconds) => {
@@ -80,31 +82,18 @@ const SCREENS = {
   },
   typical: {
     headline: () => lesson.typical,
-    footnote: () => {
-      const [left, right] = days.map(({ visits }) => visits.length);
-      if (left === right) return translate("20 days, the same customers on both sides");
-      return translate(
-        left < right ? "20 days, with more customers on the right" : "20 days, with fewer customers on the right",
-      );
-    },
+    footnote: () => joinNotes(describeTypicalDays(), describeBehaviour()),
     draw: () => drawDays(panels, lesson.each_day, lesson.usual_day, getLessonPile()),
   },
   year: {
     titles: () => {
-      const { leavers, rests_on } = lesson.year;
-      const titles = leavers.length
-        ? ["As taught", "This branch"].map(translate)
-        : getLessonPile() === TOLD_BAD
-          ? ["Without bad stories", "With bad stories"].map(translate)
-          : lesson.sides.map(({ name }) => name);
-      // Name the behaviour preset if it differs from that of the earlier lessons.
-      if (rests_on !== listLessons(lesson.language).find(({ year }) => year).year.rests_on)
-        titles[1] += ` · ${rests_on}`;
-      return titles;
+      if (lesson.year.leavers.length) return ["Rule of thumb, as taught", "This branch"].map(translate);
+      if (getLessonPile() === TOLD_BAD) return ["Without bad stories", "With bad stories"].map(translate);
+      return lesson.sides.map(({ name }) => name);
     },
-    pile: () => (lesson.year.leavers.length ? "unhappy" : getGainPile(computeYearGain(lesson))),
+    pile: () => (lesson.year.leavers.length ? "unhappy" : getGainPile(lesson.year.gain)),
     headline: () => (state.month < countMonths(lesson) ? lesson.year.ask : lesson.year.text),
-    footnote: () => (isYearQuestionOpen() ? getVotingHint() : describeAssumptions(lesson)),
+    footnote: () => (isYearQuestionOpen() ? getVotingHint() : describeYearBasis()),
     begin: (isNew) => {
       if (isNew) state.month = lesson.year.guesses.length ? 0 : getYearStartMonth();
       loadCause(lesson);
@@ -120,7 +109,6 @@ const SCREENS = {
       const { leavers } = lesson.year;
       if (leavers.length) return drawChurnReason(panels, leavers, state.month === countMonths(lesson));
       drawYear(panels, lesson, state.month);
-      setText($("#legend"), formatFigureLegend());
     },
     // The first press starts the year after the audience has guessed. The next press skips to the result.
     next: () => {
@@ -149,8 +137,10 @@ const SCREENS = {
     headline: () => {
       const { of: lessonData, won: gain } = listSummaryRows()[state.row - 1];
       const what = lessonData.show?.pile === "told_bad" ? lessonData.lesson : lessonData.sides[1].name;
+      if (!gain) return formatMessage("{what}: no clear difference", { what });
       return formatMessage("{what}: *{n}* {customers}", { what, n: formatGain(gain), customers: getGainLabel(gain) });
     },
+    footnote: () => describeExactBehaviour(listSummaryRows()[state.row - 1].of),
     begin: (isNew) => {
       if (isNew) state.row = 1;
       for (const { of: lessonData } of listSummaryRows()) loadCause(lessonData);
@@ -179,16 +169,35 @@ const SCREENS = {
   },
 };
 
-// Return a footnote that names the behaviour behind the year, with both results if two presets disagree.
-function describeAssumptions(lessonData) {
-  const { rests_on, customers } = lessonData.year;
-  if (customers.length < 2) return formatMessage("Simulated · {behaviour}", { behaviour: rests_on });
-  if (computeYearGain(lessonData).length < 2 || state.month < countMonths(lessonData))
-    return translate("simulated as taught and from research");
-  const [taught, research] = customers.map(([left, right]) =>
-    formatNumber(roundToTwoDigits(Math.abs(right.at(-1) - left.at(-1)))),
+const joinNotes = (...notes) => notes.filter(Boolean).join(" · ");
+
+// Return a footnote that names the behaviour parameters, such as the rules of thumb, if a day's counts depend on them.
+function describeBehaviour() {
+  return lesson.behaviour ? formatMessage("Basis of feelings and stories: {behaviour}", lesson) : "";
+}
+
+// Return a footnote if a lesson's year takes the behaviour parameters as exact, unlike the default of `journeysim run`.
+const describeExactBehaviour = ({ exact: behaviour }) =>
+  behaviour && formatMessage("{behaviour}, taken as exact", { behaviour });
+
+function describeTypicalDays() {
+  const [left, right] = days.map(({ visits }) => visits.length);
+  if (left === right) return translate("20 days, the same customers on both sides");
+  return translate(
+    left < right ? "20 days, with more customers on the right" : "20 days, with fewer customers on the right",
   );
-  return formatMessage("as taught: {taught} · from research: {research}", { taught, research });
+}
+
+// Return a footnote on how the year was simulated and, once the year is over, on how far the simulations differ.
+function describeYearBasis() {
+  const { replications: n, range, gain, leavers } = lesson.year;
+  const average = formatMessage("Average of {n} simulations with different assumptions", { n });
+  const basis = describeExactBehaviour(lesson) || average;
+  if (leavers.length || !range.length || !gain || state.month < countMonths(lesson)) return basis;
+  // The range counts in the direction of the headline, so that "fewer" has positive numbers.
+  const [low, high] = range.map((end) => Math.sign(gain) * end + 0).toSorted((a, b) => a - b);
+  const ends = { low: formatNumber(low), high: formatNumber(high) };
+  return joinNotes(basis, formatMessage("80% range: {low} to {high}", ends));
 }
 
 const formatFigureLegend = () =>

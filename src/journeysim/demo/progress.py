@@ -1,0 +1,14 @@
+"""Progress reports for the simulations behind the trainer's page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from journeysim.running import Progress
+
+ProgressFactory = Callable[[str, str], Progress | None]
+"""A function that takes the name and unit of the next task and returns its progress callback."""
+
+
+def no_progress(_what: str, _unit: str) -> None:
+    """Return no progress callback; the default `ProgressFactory`."""
