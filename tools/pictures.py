@@ -12,6 +12,7 @@ import re
 import runpy
 import shutil
 import sys
+import threading
 from collections.abc import Iterator
 from html import escape
 from pathlib import Path
@@ -23,7 +24,9 @@ from playwright.sync_api import FloatRect, Page, sync_playwright
 
 from journeysim.answer.finished_run import run
 from journeysim.cli.printed_answer import format_answer
-from journeysim.demo import FIRST_LESSON, LessonPage, add_translations, load_lessons
+from journeysim.demo import FIRST_LESSON, LessonPage, PageServer, add_translations, load_lessons
+from journeysim.demo.explore import LivePage
+from journeysim.exploration import Explorer
 from journeysim.journey import load_journey
 from journeysim.language import use_language
 from journeysim.report import wait_by_time, write_report
@@ -50,6 +53,7 @@ def main() -> None:
     save_figure(figure, PICTURES / "lunch-hour.svg")
     draw_first_page()
     draw_windows()
+    draw_explore()
     draw_city_branch()
     for name, figure in render_gallery(GALLERY.read_text(encoding="utf-8")):
         save_figure(figure, ROOT / "docs" / name)
@@ -110,6 +114,27 @@ def draw_windows() -> None:
                 page.set_content(f"<pre style='{style}; {font}'>{escape(text)}</pre>")
                 save_screenshot(page.locator("pre").screenshot(), PICTURES / f"windows-{window}{suffix}.png")
         browser.close()
+
+
+def draw_explore() -> None:
+    """Take English and Chinese screenshots of the what-if page for the city branch with three tellers."""
+    with (
+        Explorer("city-branch", customers=12_000) as explorer,
+        PageServer(None, what_if=LivePage(lambda: explorer, "en")) as server,
+        sync_playwright() as driver,
+    ):
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
+        page = browser.new_page(viewport={"width": 1280, "height": 720}, reduced_motion="reduce")
+        page.goto(server.address)
+        page.get_by_role("slider", name="Tellers").press("ArrowLeft")
+        page.locator("h1").click()  # removes the slider's focus ring
+        page.get_by_text("Final: ").wait_for(timeout=600_000)
+        for suffix in ("", ".zh"):
+            save_screenshot(page.screenshot(), PICTURES / f"explore{suffix}.png")
+            page.keyboard.press("l")
+        browser.close()
+        server.shutdown()
 
 
 def save_screenshot(screenshot: bytes, path: Path) -> None:

@@ -119,7 +119,17 @@ def test_help_examples_refer_only_to_built_in_files(language: Language) -> None:
         assert not re.search(r"(scenarios|journeys|lessons|schemas)/", text)
         for line in re.findall(r"^  journeysim (.+)$", text, re.MULTILINE):
             command, *words = shlex.split(line, comments=True)
-            if command in {"run", "golden", "select", "staff", "sensitivity", "check", "draw", "demo"}:
+            if command in {
+                "run",
+                "golden",
+                "select",
+                "staff",
+                "sensitivity",
+                "check",
+                "draw",
+                "demo",
+                "explore",
+            }:
                 named += [word for word in words[:1] if not word.startswith(("-", "RUN"))]
     assert len(named) > 15
     assert [name for name in named if find_shipped_file(name) is None] == []

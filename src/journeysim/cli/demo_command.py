@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import sys
 import threading
-import webbrowser
 from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -18,8 +17,6 @@ from journeysim.language import (
     _,
     detect_system_language,
     get_language,
-    lazy_format,
-    translate_lazy,
     use_language,
 )
 
@@ -92,7 +89,7 @@ def demo(
             if file is not None:
                 _write_page(lessons, file, bars, start_progress, is_for_anybody=is_for_anybody)
             else:
-                _open_page(lessons, bars, start_progress)
+                _open_page(lessons, what, bars, start_progress)
 
 
 def _write_page(
@@ -109,8 +106,8 @@ def _write_page(
     """
     from dataclasses import replace
 
+    from journeysim.cli.web_pages import save_page
     from journeysim.demo import LessonPage, add_translations
-    from journeysim.files import write_atomically
 
     with bars:
         page = LessonPage([*add_translations(lessons)], start_progress)
@@ -119,8 +116,7 @@ def _write_page(
             lunch.simulate_years(lunch.plans, start_progress(_("Who eats at noon?"), "simulated years"))
         html = document.render_html()
     _show_notes(page)
-    write_atomically(file, html.encode())
-    print_stdout(translate_lazy(lazy_format("{}: {:.1f} MB; works offline", file, file.stat().st_size / 1e6)))
+    save_page(file, html)
 
 
 def _show_notes(page: LessonPage) -> None:
@@ -129,13 +125,15 @@ def _show_notes(page: LessonPage) -> None:
 
 
 def _open_page(
-    lessons: Sequence[Lesson], bars: contextlib.ExitStack, start_progress: ProgressFactory
+    lessons: Sequence[Lesson], what: Path | None, bars: contextlib.ExitStack, start_progress: ProgressFactory
 ) -> None:
     """Serve the training lesson's web page and open it in the browser.
 
     The lunch game is built first, so that the audience can play while the other lessons are simulated.
     """
-    from journeysim.demo import DEFAULT_PORT, LessonPage, PageServer, add_translations, no_progress
+    from journeysim.cli.explore_command import prepare_linked_page
+    from journeysim.cli.web_pages import bind_server, serve_in_browser
+    from journeysim.demo import LessonPage, PageServer, add_translations, no_progress
 
     with bars:
         page = LessonPage([*add_translations(lessons)], start_progress)
@@ -143,18 +141,11 @@ def _open_page(
         document = page.build_document(first_only=is_game)
         html = document.render_html()
     _show_notes(page)
-    try:
-        server = PageServer(html, DEFAULT_PORT, page.lunch_games)
-    except OSError:
-        server = PageServer(html, lunch_games=page.lunch_games)
-    opened = lazy_format("Opening the page in your browser: {}\nPress Ctrl-C here to stop.", server.address)
-    print_stdout(translate_lazy(opened))
-    # With some browsers the call blocks until they close, and the server must respond meanwhile.
-    threading.Thread(target=webbrowser.open, args=(server.address,), daemon=True).start()
-    with contextlib.suppress(KeyboardInterrupt), server:
-        if document.is_begun:
-            page.start_progress = no_progress
-            threading.Thread(
-                target=lambda: server.set_complete_page(page.build_document().render_html()), daemon=True
-            ).start()
-        server.serve_forever()
+    what_if = prepare_linked_page(what, get_language())
+    server = bind_server(lambda port: PageServer(html, port, page.lunch_games, what_if))
+    if document.is_begun:
+        page.start_progress = no_progress
+        threading.Thread(
+            target=lambda: server.set_complete_page(page.build_document().render_html()), daemon=True
+        ).start()
+    serve_in_browser(server)

@@ -8,6 +8,7 @@
   year, and the question about that effect.
 - ``lunch`` and ``lunch_days``: the game "Who eats at noon?", and the days on which it is played.
 - ``lesson_page`` and ``page/``: the page's data, and its HTML, CSS and JavaScript.
+- ``explore``: the what-if page with sliders. ``page_assembly`` builds the HTML file of either page.
 - ``server``: the local web server.
 
 Everything that moves on the page comes from a simulation. The page is designed for the back row of a room,

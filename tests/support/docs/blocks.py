@@ -63,6 +63,7 @@ NOT_RUN = {
     "pip install '.[notebooks]'": "likewise",
     "jupyter lab": "it opens a browser; tests/docs/test_notebooks.py runs every notebook",
     "journeysim demo": "it opens a browser; tests/cli/test_demo.py runs it without one",
+    "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
     "journeysim fit calls.parquet --until 1999": "only the fitted map is shipped, not its records",
     "journeysim validate before-march.yaml": "the monthly records are not shipped",
 }

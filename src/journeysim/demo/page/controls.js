@@ -129,6 +129,11 @@ function openMenu() {
   addItem(translate("A week later"), state.step === "later", () => openLesson(last, "later"));
   const keys = createElement("p", "keys", translate(KEY_HELP).replaceAll(" · ", "\n"));
   $("#menu").replaceChildren(createElement("h2", "", translate("Lessons")), list, keys);
+  // Only journeysim's own server has the what-if page.
+  if (["127.0.0.1", "localhost"].includes(location.hostname) && location.pathname === "/") {
+    const link = createElement("a", "", translate("What if…? Try it with sliders"));
+    list.after(Object.assign(link, { href: `/explore#${lesson.language}`, target: "what-if" }));
+  }
   $("#menu").showModal();
 }
 
