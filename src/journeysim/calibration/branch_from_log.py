@@ -207,10 +207,11 @@ def maps_from_log(
         records.log, detect_map_language(records.log, out) if language is None else language
     )
     say(render_message(language, lazy_format("fitting to {:,} rows", records.rows.height)))
-    fit = translate_fit_names(language, records.fit())
+    fit = records.fit()
     if records.country:
         days = replace(fit.days, on_holidays=not is_closed_on_holidays(dates, records.country))
         fit = replace(fit, days=days)
+    untranslated, fit = fit, translate_fit_names(language, fit)
     if roster is not None and records.kind is not LogKind.DISPLAYS:
         presence = read_roster_presence(roster, fit.steps, fit.presence, fit.groups, date_order)
         fit = replace(fit, presence=presence, told_by_services=False)
@@ -218,7 +219,7 @@ def maps_from_log(
     if fit.lines and tested is None:
         say(render_message(language, lazy_format("predicting the last days from the earlier days")))
         replay = Replay(roster=roster, date_order=date_order, progress=progress)
-        verdict = validate_on_holdout(fit, records, replay)
+        verdict = validate_on_holdout(untranslated, records, replay)
     if fit.lines and trust is None:
         trust = assess_trust(fit, verdict)
     say(render_message(language, lazy_format("writing the map")))

@@ -201,6 +201,7 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
         yield lazy_format("{}; they serve the longest-waiting customer first", groups) if by_wait else groups
     if fit.gave_up[""].value > 0:
         yield lazy_format("{:.1%} of customers abandoned the queue", fit.gave_up[""].value)
+    yield from _describe_queue_rules(maps)
     if fit.lines and fit.servers is not None:
         yield _describe_speed_differences(fit.servers)
         if fit.servers.slower and not fit.time_factor:
@@ -218,6 +219,31 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
             "staff on duty: counted from the services while customers were waiting, and otherwise the "
             "typical number for that hour"
         )
+
+
+def _describe_queue_rules(maps: FittedMaps) -> Iterator[str]:
+    """Yield a message for each calling ratio, no-show time and speed-up that was found in the records."""
+    rules, found = maps.fit.queue_rules, list[tuple[str, str]]()
+    for line, ratio in rules.calls.items():
+        calls = join_with_commas(
+            [lazy_format("{count} × {name}", count=count, name=name) for name, count in ratio.calls.items()]
+        )
+        found.append((line, lazy_format("customers are called in turns of {} (calls in the map)", calls)))
+    for line, lost in rules.no_show_s.items():
+        text = lazy_format(
+            "staff lose {:.0f} s calling each customer who has left (no_show_time in the map)", lost.value
+        )
+        found.append((line, text))
+    for line, speed_up in rules.speed_ups.items():
+        text = lazy_format(
+            "services take {:.0%} less time when the queue length is {} or more (speeds_up in the map, "
+            "whose service times are the unhurried ones)",
+            1 - speed_up.time_factor.value,
+            speed_up.from_length,
+        )
+        found.append((line, text))
+    for line, text in found:
+        yield lazy_format("{}: {}", line, text) if len(maps.fit.lines) > 1 else text
 
 
 def _format_ratings(ratings: RatingComparison | None) -> list[str]:

@@ -25,7 +25,9 @@ from journeysim.calibration.estimation.likelihoods import (
 )
 from journeysim.calibration.estimation.limitations import find_limitations
 from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE
+from journeysim.calibration.estimation.no_shows import bound_no_show_waits
 from journeysim.calibration.estimation.presence import Presence, Rule, infer_presence
+from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.estimation.routes import (
     BalkingFit,
     RoutingFit,
@@ -109,6 +111,7 @@ class BranchFit:
     # structures in the records that the map cannot represent, each with its evidence
     limitations: Mapping[Limitation, str] = field(default_factory=dict)
     outcomes: Mapping[str, int] = field(default_factory=dict)  # number of cases with each named outcome
+    queue_rules: QueueRules = field(default_factory=QueueRules)  # calling ratios, no-show times, speed-ups
 
     @property
     def lines(self) -> tuple[str, ...]:
@@ -133,6 +136,7 @@ def fit_branch(
     by_speed: bool = False,
     returning: Sequence[RecurringDays] | None = None,
     country: str = "",
+    queue_rules: QueueRules | None = None,
 ) -> BranchFit:
     """Estimate all the parameters of a journey map from the typical days in a branch's log.
 
@@ -143,6 +147,7 @@ def fit_branch(
     rule : ignored, and accepted for backward compatibility; see `Rule`.
     by_speed : whether to put significantly slower staff into separate groups.
     returning, country : see ``recurring`` and ``country`` in `fit_arrivals`.
+    queue_rules : the calling ratios, no-show times and speed-ups to assume. If None, they are detected.
 
     Raises
     ------
@@ -158,17 +163,21 @@ def fit_branch(
     steps = filter_opening_hours(steps, days)
     arrivals = steps.filter("begins")
     groups, longest_wait = _rank_group_lines(_find_group_lines(steps), steps)
-    servers, time_factor = compare_server_speeds(steps), dict[str, float]()
+    rules = QueueRules.detect(steps, groups) if queue_rules is None else queue_rules
+    servers, time_factor = compare_server_speeds(rules.remove_speed_ups(steps)), dict[str, float]()
     if by_speed and servers is not None and servers.slower:
         steps, slower = split_off_slow_servers(steps, groups, servers.slower)
         groups |= {name: groups[template] for name, template in slower.items()}
         longest_wait |= {name for name, template in slower.items() if template in longest_wait}
         time_factor = dict.fromkeys(slower, servers.time_factor)
-    presence = infer_presence(steps, {name: frozenset(lines) for name, lines in groups.items()}, *days.span_s)
-    priority_fit = infer_priorities(steps)
+    lines_served = {name: frozenset(lines) for name, lines in groups.items()}
+    presence = infer_presence(rules.append_no_show_calls(steps), lines_served, *days.span_s)
+    # A calling ratio explains the order of a queue, which would otherwise be mistaken for a head start.
+    without_ratio = steps.with_columns(line=pl.when(~pl.col("line").is_in([*rules.calls])).then("line"))
+    priority_fit = infer_priorities(without_ratio)
     waited = steps.filter(pl.col("wait_s").is_not_null(), pl.col("line").is_not_null())
     no_reneging = find_non_reneging_lines(waited)
-    routed = _add_routes(_normalise_pace(steps, time_factor))
+    routed = _add_routes(_normalise_pace(steps, time_factor, rules))
     return BranchFit(
         dates=presence.dates,
         customers=arrivals.height,
@@ -180,7 +189,7 @@ def fit_branch(
         start={
             need: partition_by_size(part, "place")[0][0] for need, part in partition_by_size(arrivals, "need")
         },
-        places=_fit_touchpoints(routed),
+        places=_fit_touchpoints(routed, rules),
         groups=groups,
         longest_wait=longest_wait,
         priorities=priority_fit,
@@ -188,8 +197,10 @@ def fit_branch(
             line: fit_balking(part)
             for line, part in partition_by_size(steps.filter(pl.col("line").is_not_null()), "line")
         },
-        head_start_s={} if priority_fit.lines else estimate_head_starts(steps),
-        patience=fit_patience_by_segment(waited.filter(~pl.col("line").is_in(list(no_reneging)))),
+        head_start_s={} if priority_fit.lines else estimate_head_starts(without_ratio),
+        patience=fit_patience_by_segment(
+            bound_no_show_waits(waited.filter(~pl.col("line").is_in(list(no_reneging))), rules.no_show_s)
+        ),
         never_reneges=no_reneging,
         gave_up={ANY: _estimate_abandonment(waited)}
         | {name: _estimate_abandonment(part) for name, part in partition_by_size(waited, "segment")},
@@ -199,13 +210,14 @@ def fit_branch(
         time_factor=time_factor,
         limitations=find_limitations(steps),
         outcomes=_count_outcomes(routed),
+        queue_rules=rules,
     )
 
 
-def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float]) -> pl.DataFrame:
-    """Rescale the service times of slower staff to the normal pace; see `BranchFit.time_factor`."""
+def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float], rules: QueueRules) -> pl.DataFrame:
+    """Rescale the service times of slower staff, and of staff in a hurry, to the normal pace."""
     pace = pl.col("group").replace_strict(dict(time_factor), default=1.0, return_dtype=pl.Float64)
-    return steps.with_columns(pl.col("service_s") / pace)
+    return rules.remove_speed_ups(steps).with_columns(pl.col("service_s") / pace)
 
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
@@ -336,10 +348,12 @@ def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
     return {name: part.height for name, part in partition_by_size(ended, "exit")}
 
 
-def _fit_touchpoints(steps: pl.DataFrame) -> dict[str, TouchpointFit]:
+def _fit_touchpoints(steps: pl.DataFrame, rules: QueueRules) -> dict[str, TouchpointFit]:
     """Estimate the parameters of each service point in a log, starting with the busiest."""
     has_routes = "next" in steps.columns
-    after = {name: fit_wrap_up(part) for name, part in partition_by_size(add_service_gaps(steps), "place")}
+    # The call of a no-show has no touchpoint. It interrupts a gap, which then does not count as wrap-up.
+    gaps = add_service_gaps(rules.append_no_show_calls(steps)).drop_nulls("place")
+    after = {name: fit_wrap_up(part) for name, part in partition_by_size(gaps, "place")}
     return {
         name: TouchpointFit(
             line=next(iter(part["line"].drop_nulls().unique().sort().to_list()), None),
@@ -447,7 +461,7 @@ def build_customer_table(tickets: pl.DataFrame, fit: BranchFit, columns: Mapping
         wait_min=(pl.col("wait_s") / 60).round(3),
         outcome=ended,
     )
-    tickets = _normalise_pace(tickets, fit.time_factor) if columns else tickets
+    tickets = _normalise_pace(tickets, fit.time_factor, fit.queue_rules) if columns else tickets
     for touchpoint, column in columns.items():
         at_touchpoint = tickets.filter(pl.col("place") == touchpoint).unique(
             "visit", keep="first", maintain_order=True

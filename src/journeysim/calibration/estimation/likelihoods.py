@@ -28,6 +28,8 @@ _MAX_MEAN_PATIENCE_S = math.exp(18)
 """Cap on the mean patience (about 2 years), which is reached only if almost nobody abandons the queue."""
 _MAX_LOG_PARAMETERS = np.array([[700.0, 18.0, 20.0], [18.0, 18.0, 20.0]])
 """Caps on the log mean and log shape of patience (estimate, low, high), to fit in floats and in maps."""
+_MIN_SHAPE_EVIDENCE = 3.3
+"""Gain in log-likelihood that justifies a shape parameter, in a likelihood ratio test at the 1% level."""
 _CONSTANT_TOLERANCE = 1e-6
 _CHECK_QUANTILES = np.linspace(0.02, 0.98, 60)
 
@@ -166,7 +168,8 @@ class PatienceFit:
     """The estimated distribution of customers' patience: how long they wait before abandoning the queue."""
 
     fitted: DistributionFit | None  # None if no parametric family fits, in which case ``curve_s`` is used
-    curve_s: FloatArray  # evenly spaced Kaplan-Meier quantiles in seconds, shape (`CURVE_POINTS`,)
+    # evenly spaced quantiles in seconds, shape (`CURVE_POINTS`,); Kaplan-Meier if leaving times are known
+    curve_s: FloatArray
     largest_gap: float  # largest deviation between the curve and the best-fitting family
     gave_up: IntervalEstimate  # abandonment rate
 
@@ -242,6 +245,56 @@ def fit_patience(
     )
 
 
+def fit_bounded_patience(
+    wait_s: FloatArray, reneged: BoolArray, left_earlier: BoolArray, min_reneged: int = MIN_SAMPLE_SIZE
+) -> PatienceFit | None:
+    """Fit a patience distribution when a log shows only that customers had left by the time of their call.
+
+    Such current status data say little about the shape of the distribution. Patience is therefore exponential
+    unless a Weibull or lognormal distribution is clearly more likely.
+
+    Parameters
+    ----------
+    wait_s, reneged, min_reneged : see `fit_patience`.
+    left_earlier : whether each wait is only an upper bound on the customer's patience, of shape (people,).
+
+    References
+    ----------
+    Sun (2006), The statistical analysis of interval-censored failure time data, chapter 2.
+    """
+    waited = wait_s > 0
+    count = int(reneged[waited].sum())
+    if count < min_reneged:
+        return None
+    at, place = np.unique(np.maximum(wait_s[waited], MIN_DURATION_S), return_inverse=True)
+    exact, bounded, served = (
+        np.bincount(place[which[waited]], minlength=at.size)
+        for which in (reneged & ~left_earlier, left_earlier, ~reneged)
+    )
+    logs, start = np.log(at), math.log(float(wait_s.sum()) / count)
+
+    def fit_family(name: str, log_terms: _LogLikelihoodTerms, guess: list[float]) -> DistributionFit:
+        def cost(parameters: FloatArray) -> float:
+            log_mean, log_shape = np.append(parameters, 0.0)[:2].clip([-5, -3], [30, 3])
+            density, survival = log_terms(logs, log_mean, log_shape)
+            has_left = np.log(np.maximum(-np.expm1(survival), 1e-300))
+            return -float(exact @ density + bounded @ has_left + served @ survival)
+
+        return _maximise_likelihood(name, cost, guess, count)
+
+    fitted = fit_family("exponential", _weibull_log_terms, [start])
+    if count >= MIN_SAMPLE_SIZE:
+        others = (fit_family(name, terms, [start, 0.0]) for name, terms in _TWO_PARAMETER_FAMILIES.items())
+        best = max(others, key=lambda family: family.log_likelihood)
+        fitted = best if best.log_likelihood - fitted.log_likelihood > _MIN_SHAPE_EVIDENCE else fitted
+    fitted = replace(
+        fitted, mean_s=replace(fitted.mean_s, value=min(fitted.mean_s.value, _MAX_MEAN_PATIENCE_S))
+    )
+    grid_s = np.geomspace(MIN_DURATION_S, _MAX_MEAN_PATIENCE_S, 10 * CURVE_POINTS)
+    curve_s = np.interp((np.arange(CURVE_POINTS) + 0.5) / CURVE_POINTS, fitted.share_below(grid_s), grid_s)
+    return PatienceFit(fitted, curve_s, 0.0, estimate_share(count, wait_s.size))
+
+
 def kaplan_meier(reneged: IntArray, served: IntArray) -> FloatArray:
     """Return the Kaplan-Meier survival curve of patience, treating served customers as censored.
 
@@ -268,19 +321,26 @@ def _fit_patience_families(at: FloatArray, reneged: IntArray, served: IntArray) 
     mean_s = IntervalEstimate.about(mean, mean / math.sqrt(count), count)
     # Add 1 because the exponential has one parameter fewer, as in `fit_durations`.
     yield DistributionFit("exponential", mean_s, None, 1 - count * (math.log(mean) + 1))
-    for name, log_terms in (("weibull", _weibull_log_terms), ("lognormal", _lognormal_log_terms)):
+    for name, log_terms in _TWO_PARAMETER_FAMILIES.items():
 
         def cost(parameters: FloatArray, log_terms: _LogLikelihoodTerms = log_terms) -> float:
             density, survival = log_terms(logs, *parameters)
             return -float(reneged @ density + served @ survival)
 
-        best = optimize.minimize(cost, [math.log(mean), 0.0], method="Nelder-Mead", options={"xatol": 1e-4})
-        errors = np.sqrt(np.maximum(np.diag(np.linalg.pinv(_compute_hessian(cost, best.x))), 0))
-        ends = np.minimum(best.x[:, None] + Z_95 * errors[:, None] * [0, -1, 1], _MAX_LOG_PARAMETERS)
-        mean_s, shape = (
-            IntervalEstimate(value, low, high, count) for value, low, high in np.exp(ends).tolist()
-        )
-        yield DistributionFit(name, mean_s, shape, -float(best.fun))
+        yield _maximise_likelihood(name, cost, [math.log(mean), 0.0], count)
+
+
+def _maximise_likelihood(
+    family: str, cost: Callable[[FloatArray], float], guess: list[float], n: int
+) -> DistributionFit:
+    """Fit a distribution by minimising a negative log-likelihood of its log mean and optional log shape."""
+    best = optimize.minimize(cost, guess, method="Nelder-Mead", options={"xatol": 1e-4})
+    errors = np.sqrt(np.maximum(np.diag(np.linalg.pinv(_compute_hessian(cost, best.x))), 0))
+    ends = np.minimum(
+        best.x[:, None] + Z_95 * errors[:, None] * [0, -1, 1], _MAX_LOG_PARAMETERS[: len(guess)]
+    )
+    mean_s, *shape = (IntervalEstimate(value, low, high, n) for value, low, high in np.exp(ends).tolist())
+    return DistributionFit(family, mean_s, shape[0] if shape else None, -float(best.fun))
 
 
 _LogLikelihoodTerms = Callable[[FloatArray, float, float], tuple[FloatArray, FloatArray]]
@@ -300,6 +360,9 @@ def _lognormal_log_terms(
     sigma = math.exp(log_sigma)
     z = (log_t - log_mean) / sigma + sigma / 2
     return -(z**2) / 2 - log_sigma - log_t - 0.5 * math.log(2 * math.pi), special.log_ndtr(-z)
+
+
+_TWO_PARAMETER_FAMILIES = {"weibull": _weibull_log_terms, "lognormal": _lognormal_log_terms}
 
 
 def _compute_hessian(cost: Callable[[FloatArray], float], at: FloatArray) -> FloatArray:

@@ -15,6 +15,7 @@ from journeysim.calibration.estimation.likelihoods import (
     IntervalEstimate,
     PatienceFit,
     estimate_share,
+    fit_bounded_patience,
     fit_durations,
     fit_patience,
 )
@@ -136,17 +137,21 @@ def fit_patience_by_segment(waited: pl.DataFrame) -> dict[str, dict[str, Patienc
 
     Parameters
     ----------
-    waited : with ``wait_s``, ``served``, ``segment`` and ``need``.
+    waited : with ``wait_s``, ``served``, ``segment``, ``need`` and optionally ``left_earlier``; see
+        `bound_no_show_waits`.
 
     Returns
     -------
     The fits. A segment without abandonments is omitted, and one with only a few gets the pooled fit.
     """
 
-    def fit_part(part: pl.DataFrame) -> PatienceFit | None:
-        return fit_patience(part["wait_s"].to_numpy(), ~part["served"].to_numpy())
+    def fit_part(part: pl.DataFrame, min_reneged: int = MIN_SAMPLE_SIZE) -> PatienceFit | None:
+        wait_s, reneged = part["wait_s"].to_numpy(), ~part["served"].to_numpy()
+        if "left_earlier" in part.columns and part["left_earlier"].any():
+            return fit_bounded_patience(wait_s, reneged, part["left_earlier"].to_numpy(), min_reneged)
+        return fit_patience(wait_s, reneged, min_reneged)
 
-    pooled = fit_patience(waited["wait_s"].to_numpy(), ~waited["served"].to_numpy(), _MIN_POOLED_RENEGES)
+    pooled = fit_part(waited, _MIN_POOLED_RENEGES)
     if pooled is None:
         return {}
     by_segment: dict[str, dict[str, PatienceFit]] = {}

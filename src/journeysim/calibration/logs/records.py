@@ -79,7 +79,7 @@ TICKET_COLUMNS: Mapping[str, Any] = {
     **dict.fromkeys((*TIME_COLUMNS, "called"), pl.Datetime("us")),
     **dict.fromkeys(_TEXT_COLUMNS, pl.String),
     "date": pl.Date,
-    **dict.fromkeys(("wait_s", "service_s", "after_s"), pl.Float64),
+    **dict.fromkeys(("wait_s", "service_s", "after_s", "no_show_s"), pl.Float64),
     "served": pl.Boolean,
     "usual_day": pl.Boolean,
 }
@@ -100,8 +100,9 @@ class Log:
         time but no start. ``need``, ``segment``, ``server``, ``id`` and ``rating`` are text, and null if
         unknown. If there is only one need, it is called "any". ``date`` is the business day, which can end
         after midnight. ``wait_s`` and ``service_s`` are in seconds, and null if unusable. ``after_s`` is the
-        wrap-up time, ``served`` says whether the customer was served, and ``usual_day`` is false on days that
-        are excluded from a fit.
+        wrap-up time, and ``no_show_s`` is the recorded duration of the call of a customer who had left.
+        ``served`` says whether the customer was served, and ``usual_day`` is false on days that are excluded
+        from a fit.
     reading : notes on how each column was interpreted.
     quality : the problems found in the rows, and how each was handled.
     names : names of the log's files and their columns.

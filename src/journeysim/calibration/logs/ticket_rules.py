@@ -174,7 +174,9 @@ def _compute_durations(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
     reached = pl.coalesce("started", "left")
     cleaning.rows = cleaning.rows.with_columns(reached=reached).with_columns(
-        wait_s=length_s("arrived", "reached"), service_s=length_s("started", "ended")
+        wait_s=length_s("arrived", "reached"),
+        service_s=length_s("started", "ended"),
+        no_show_s=_NULL_DURATION,
     )
     rule, done = "the clocks changed between two timestamps", "corrected by one hour"
     for length, start, end in (("wait_s", "arrived", "started"), ("service_s", "started", "ended")):
@@ -304,6 +306,7 @@ def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Ex
         "counted as abandoned at some time before the call",
         served=pl.lit(value=False),
         called=pl.col("started"),
+        no_show_s=pl.col("service_s"),
         left=_add_to_arrival(waited),
         started=_NULL_TIME,
         ended=_NULL_TIME,

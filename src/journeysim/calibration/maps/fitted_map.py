@@ -20,7 +20,6 @@ from journeysim.calibration.estimation.fit import (
 )
 from journeysim.calibration.estimation.likelihoods import IntervalEstimate, PatienceFit
 from journeysim.calibration.estimation.presence import Presence
-from journeysim.calibration.estimation.routes import BalkingFit
 from journeysim.calibration.estimation.service_times import ANY, ServiceFit
 from journeysim.calibration.maps.map_entries import MapEntry, format_map, format_yaml_key, make_entry
 from journeysim.calibration.maps.map_routes import build_outcome_sections, build_route_entries, find_reachable
@@ -33,6 +32,7 @@ from journeysim.calibration.maps.map_values import (
     join_clauses,
     round_shares,
 )
+from journeysim.calibration.maps.queue_entries import build_queue_entry, build_speed_up_entries
 from journeysim.calibration.maps.usual_rosters import build_typical_rosters
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_atomically
@@ -391,6 +391,7 @@ class MapRenderer:
             if group in fit.time_factor:
                 note = _("employees who take longer than the others for the same needs")
                 keys.append(make_entry("time_factor", f"{fit.time_factor[group]:.2f}", note))
+            keys += build_speed_up_entries(fit, group)
             keys += [make_entry("takes", "longest_wait")] if group in fit.longest_wait else []
             groups.append(make_entry(format_yaml_key(group), entries=keys))
         return make_entry("staff", entries=groups, above=[f"# {comment}"])
@@ -436,21 +437,8 @@ class MapRenderer:
     # -- service -------------------------------------------------------------------------------------------
 
     def _build_queues(self) -> MapEntry:
-        queues = [*map(self._build_queue, self.fit.lines)]
+        queues = [build_queue_entry(self.fit, line) for line in self.fit.lines]
         return make_entry("queues", "" if queues else "{}", entries=queues)
-
-    def _build_queue(self, line: str) -> MapEntry:
-        rules = ["discipline: priority"] if line in self.fit.priorities.lines else []
-        if line in self.fit.never_reneges:
-            rules.append("patience: none")
-        balking, note = self.fit.turned.get(line, BalkingFit()), ""
-        if balking.room is not None:
-            rules.append(f"capacity: {balking.room}")
-        if balking.share is not None:
-            rules.append(f"balk: {{at_length: {balking.at_length}, probability: {balking.share.value:.4f}}}")
-            shares = format_interval(balking.share, ".4f")
-            note = _("{:,} customers found a queue at least this long: {}").format(balking.share.n, shares)
-        return make_entry(format_yaml_key(line), f"{{{', '.join(rules)}}}", note)
 
     def _build_touchpoints(self) -> MapEntry:
         reached = find_reachable(self.fit)

@@ -181,9 +181,13 @@ def rename_in_map(text: str, names: NameChanges) -> str:
         return text
     root = yaml.compose(text, Loader=YAML_LOADER)
     assert root is not None
-    for node, section in sorted(find_name_nodes(root), key=lambda named: -named[0].start_mark.index):
-        if name := names.get(section, {}).get(node.value):
-            text = text[: node.start_mark.index] + format_yaml_key(name) + text[node.end_mark.index :]
+    renamed = {
+        (node.start_mark.index, node.end_mark.index): name
+        for node, section in find_name_nodes(root)
+        if (name := names.get(section, {}).get(node.value))
+    }
+    for (start, end), name in sorted(renamed.items(), reverse=True):
+        text = text[:start] + format_yaml_key(name) + text[end:]
     return text
 
 
@@ -195,6 +199,10 @@ def format_yaml_key(name: str) -> str:
 
 def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
     """Yield every YAML node in a map that holds a name, with the section that defines the name."""
+    if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "calls"):
+        # A calling ratio lists either segments or needs.
+        yield from ((key, section) for key, _ in node.value for section in ("segments", "needs"))
+        return
     section = _SECTION_BY_PATH.get(path[-2:]) or _SECTION_BY_PATH.get(path[-1:])
     if isinstance(node, yaml.MappingNode):
         for key, value in node.value:

@@ -33,6 +33,7 @@ from journeysim.calibration.maps.map_entries import (
     rename_in_map,
 )
 from journeysim.calibration.maps.map_values import round_shares
+from journeysim.calibration.maps.queue_entries import cover_added_customer_types, expand_flow_mapping
 from journeysim.journey import get_nested, read_document
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
@@ -122,6 +123,7 @@ def merge_map(
     removed_needs = base.data.get("needs", {}).keys() - edited.data.get("needs", {}).keys()
     if removed_needs:
         fitted = _scale_down_arrivals(_drop_needs(fitted, frozenset(removed_needs)), removed_needs)
+    fitted = cover_added_customer_types(fitted, edited, base)
     entries = _merge_mapping(base, edited, _keep_edited_rosters(base, edited, fitted), (), merge)
     for section in ("segments", "needs"):
         if section in entries:
@@ -455,6 +457,13 @@ def _merge_entry(
             return None
         merge.kept.append(where)
         return _zero_obsolete_entry(base, edited) if base is not None and is_named else edited
+    if is_named and path[0] == "queues" and (fitted.entries or (base and base.entries)):
+        # The staffing and patience of a fit rely on its queue rules, so an edit must not keep them out.
+        old, own, new = map(expand_flow_mapping, (base or MapEntry(), edited, fitted))
+        if own.entries or not own.data:
+            entries = _merge_mapping(old, own, new, path, merge)
+            comments = _merge_comments(base, edited, fitted)
+            return replace(own, value="" if entries else "{}", entries=entries, **comments)
     if edited.entries and fitted.entries and (base is None or base.entries):
         is_atomic = path[-1] in _ATOMIC_KEYS or path[-2:-1] in (("by_need",), ("by_segment",))
         if not (is_edited and is_atomic and base and base.entries.keys() != fitted.entries.keys()):

@@ -48,7 +48,7 @@ from journeysim.calibration.monitoring.realised_effects import (
     evaluate_changes,
     find_implemented_options,
 )
-from journeysim.calibration.validation.backtest import Replay
+from journeysim.calibration.validation.backtest import BackTest, Replay
 from journeysim.calibration.validation.log_kinds import LOG_LAYOUTS, CleanedRecords, LogKind
 from journeysim.calibration.validation.prediction import (
     AnyVerdict,
@@ -135,12 +135,15 @@ class BranchMonth:
     problem: str = ""  # why the map could not be refitted; empty on success
     limitations: tuple[Limitation, ...] = ()  # structures in its records that the map cannot represent
     quality: tuple[QualityFinding, ...] = ()  # data quality rules that changed or dropped rows
+    has_speed_up: bool = False  # whether its staff work faster when the queue is long
 
     @property
     def supports_staffing_forecast(self) -> bool:
         """Whether the branch's records have passed every test needed to predict the effect of more staff."""
         has_failed = self.verdict is not None and self.verdict.fits(again=True) is False
-        return self.trust == "what-ifs" and not has_failed and "shared-servers" not in self.limitations
+        # The replay of the month keeps each service's duration, although hurried staff would slow down.
+        is_misjudged = self.has_speed_up or "shared-servers" in self.limitations
+        return self.trust == "what-ifs" and not has_failed and not is_misjudged
 
 
 def read_branch_records(
@@ -219,6 +222,7 @@ def review_branch_month(
         merge=maps.renewal,
         limitations=tuple(maps.fit.limitations),
         quality=(*maps.quality, *([outside] if outside.rows else [])),
+        has_speed_up=bool(maps.fit.queue_rules.speed_ups),
     )
 
 
@@ -243,6 +247,8 @@ def _validate_existing_map(
         verdict = build_verdict(validate_map(records, journey, replay, fitted[-1]))
     except InputError:
         return None, None
+    if isinstance(verdict.test, BackTest) and verdict.test.missing_rules:
+        return verdict, None  # the refitted map will have these rules, so it needs a test of its own
     has_earlier_days = (records.rows["date"] < verdict.test.dates[0]).any()
     return verdict, verdict if has_earlier_days and verdict.fits(again=True) is not None else None
 

@@ -30,6 +30,7 @@ from journeysim.calibration.estimation.presence import (
     measure_idle_server_waits,
     round_headcounts,
 )
+from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.estimation.skills import (
     compare_server_speeds,
     flag_out_of_turn_calls,
@@ -37,6 +38,11 @@ from journeysim.calibration.estimation.skills import (
 )
 from journeysim.calibration.logs.records import OTHER_CATEGORY
 from journeysim.calibration.logs.roster_files import read_roster_presence
+from journeysim.calibration.validation.map_rules import (
+    append_map_no_show_calls,
+    compute_map_speed_factors,
+    find_missing_rules,
+)
 from journeysim.errors import InputError, Problem, raise_if_problems
 from journeysim.journey import (
     Journey,
@@ -88,6 +94,7 @@ class BackTest:
         longer.
     changes : changes in opening hours that the map does not reflect.
     roster_notes : notes on how a roster file was read; see `Presence`.
+    missing_rules : the keys of the queue rules that the days show but the map lacks, such as ``speeds_up``.
     """
 
     dates: tuple[date, ...]
@@ -109,6 +116,7 @@ class BackTest:
     out_of_turn: tuple[float, float] = (0.0, 0.0)
     changes: tuple[ChangePoint, ...] = ()
     roster_notes: tuple[str, ...] = ()
+    missing_rules: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -208,7 +216,8 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
         )
     dates, month = (tuple(part["date"].unique().sort().to_list()) for part in (test, earlier))
     needs, (open_s, close_s) = tuple(journey.needs), get_opening_span(test)
-    presence = infer_presence(_assign_slow_groups(journey, test), counters.groups, open_s, close_s)
+    worked = append_map_no_show_calls(journey, _assign_slow_groups(journey, test))
+    presence = infer_presence(worked, counters.groups, open_s, close_s)
     if replay.roster is not None:
         presence = read_roster_presence(replay.roster, test, presence, counters.groups, replay.date_order)
     replayer = DayReplayer(journey, build_recorded_arrivals(journey, test, dates), presence, replay)
@@ -216,7 +225,8 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
     def measure_waits(steps: pl.DataFrame) -> FloatArray:
         return aggregate_waits(_extract_customers(steps, counters), dates, needs)
 
-    expected = _look_up_by_kind(test, counters.service_s)
+    test = test.with_columns(speed_factor=compute_map_speed_factors(journey, test))
+    expected = _look_up_by_kind(test, counters.service_s) * test["speed_factor"].to_numpy()
     timed = test["service_s"].is_not_null().to_numpy()
     level = float(test["service_s"].to_numpy()[timed].sum() / expected[timed].sum()) if timed.any() else 1.0
     simulated = replayer.simulate(measure_waits)
@@ -224,7 +234,9 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
     observed = aggregate_waits(
         waited.with_columns(passed=pl.Series(flag_out_of_turn_calls(waited))), dates, needs
     )
-    idle_waits = measure_idle_server_waits(test, counters.groups, open_s, close_s)
+    found = QueueRules.detect(test, {name: sorted(lines) for name, lines in counters.groups.items()})
+    calls = found.append_no_show_calls(test) if found.no_show_s else worked
+    idle_waits = measure_idle_server_waits(calls, counters.groups, open_s, close_s)
     at_own_level = replayer.simulate(measure_waits, level) if replay.rivals else simulated
     return BackTest(
         dates=dates,
@@ -245,6 +257,7 @@ def back_test(journey: Journey, tickets: pl.DataFrame, rule: object, replay: Rep
         free_ratio=idle_waits.ratio,
         usual=compare_with_typical_day(journey, test, presence, counters.busy_s),
         out_of_turn=(_compute_out_of_turn_share(observed), _compute_out_of_turn_share(simulated)),
+        missing_rules=find_missing_rules(journey, found),
     )
 
 
@@ -515,8 +528,10 @@ def compute_hourly_erlang_a(
     interpolated between the two nearest integers. Mean patience is the simulated total wait divided by the
     simulated number of abandonments.
     """
+    speed_factor = pl.col("speed_factor") if "speed_factor" in test.columns else 1.0
     work = test.with_columns(
-        wait_s=pl.Series(_look_up_by_kind(test, counters.busy_s)), served=pl.lit(value=True)
+        wait_s=speed_factor * pl.lit(pl.Series(_look_up_by_kind(test, counters.busy_s))),
+        served=pl.lit(value=True),
     )
     of_needs = aggregate_waits(work, dates, needs)
     patience_min = float(simulated[WAIT_S].sum() / max(simulated[GAVE_UP].sum(), 1.0)) / 60

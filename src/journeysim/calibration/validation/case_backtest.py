@@ -36,6 +36,7 @@ from journeysim.calibration.validation.judgement import (
     classify_trust,
     jackknife_relative_error,
 )
+from journeysim.calibration.validation.map_rules import append_map_no_show_calls
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Trust
 from journeysim.language import gettext_noop, join_with_and, lazy_format, list_translations
@@ -117,7 +118,8 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
     # If cases queue for staff, earlier cases that are still open add to the workload.
     replayed_cases = known if groups else known.filter(pl.col("date") >= first)
     worked = steps.filter(pl.col("date") >= replayed_cases["date"].min())
-    presence = infer_presence(worked, groups, *get_opening_span(known))
+    with_calls = append_map_no_show_calls(journey, worked)
+    presence = infer_presence(with_calls, groups, *get_opening_span(known))
     if replay.roster is not None:
         presence = read_roster_presence(replay.roster, worked, presence, groups, replay.date_order)
     arrivals = build_recorded_arrivals(journey, replayed_cases, worked["date"].unique().sort().to_list())
@@ -141,7 +143,7 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
         before=_aggregate_previous_period(steps, dates, activities),
         notes=notes,
         roster_notes=presence.notes,
-        free_ratio=measure_idle_server_waits(worked, groups, *get_opening_span(known)).ratio
+        free_ratio=measure_idle_server_waits(with_calls, groups, *get_opening_span(known)).ratio
         if groups
         else 0.0,
     )

@@ -231,7 +231,7 @@ class BacktestAssessment:
             return MapFitness.FIT
         if self._has_non_queue_waits:
             return MapFitness.UNFIT
-        if self.test.changes:
+        if self.test.changes or self.test.missing_rules:
             return MapFitness.AGAIN
         error = self.wait.off_by
         # A wide interval can still show that the error is too large. A single day has no interval at all.
@@ -286,7 +286,7 @@ class BacktestAssessment:
         """
         if self.verdict is MapFitness.TOO_FEW:
             return None
-        if self.verdict is not MapFitness.AGAIN:
+        if self.verdict is not MapFitness.AGAIN or self.test.missing_rules:
             return self.verdict is MapFitness.FIT
         # A map refitted to all days reflects only about half of the change, so the drift must be small.
         is_fixed_by_refit = again and abs(self.test.service_level - 1) <= _MAX_SERVICE_DRIFT

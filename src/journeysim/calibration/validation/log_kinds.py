@@ -11,6 +11,7 @@ from typing import Unpack
 import polars as pl
 
 from journeysim.calibration.estimation.fit import BranchFit, fit_branch
+from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.logs.records import Log, LogReadOptions, read_files, read_log, to_paths
 from journeysim.calibration.logs.step_logs import EVENT_LAYOUT, STEP_LAYOUT, is_exported_step_log, read_cases
 from journeysim.calibration.validation.displays import (
@@ -19,7 +20,8 @@ from journeysim.calibration.validation.displays import (
     infer_display_arrivals,
     read_snapshots,
 )
-from journeysim.tables import TICKET_LAYOUT, match_columns_by_name, read_column_names
+from journeysim.language import contains_message
+from journeysim.tables import START_FROM_FIFO_NOTE, TICKET_LAYOUT, match_columns_by_name, read_column_names
 
 LOG_LAYOUTS = (TICKET_LAYOUT, STEP_LAYOUT, EVENT_LAYOUT, DISPLAY_LAYOUT)
 """The layouts of all supported logs."""
@@ -95,15 +97,23 @@ class CleanedRecords:
     country: str = ""  # country whose public holidays were recognised
     by_speed: bool = False  # whether a fit puts slower staff into separate groups
 
-    def fit(self) -> BranchFit:
+    def fit(self, queue_rules: QueueRules | None = None) -> BranchFit:
         """Estimate all the parameters of a journey map from the cleaned log.
 
         See `fit_branch` and `fit_displays`.
         """
         if self.kind is LogKind.DISPLAYS:
             return fit_displays(self.rows, self.country)
+        if any(contains_message(note, START_FROM_FIFO_NOTE) for note in self.log.reading):
+            queue_rules = QueueRules()  # the service times were themselves derived from assumed rules
         recurring = self.log.returning if self.kind is LogKind.TICKETS else None
-        return fit_branch(self.rows, by_speed=self.by_speed, returning=recurring, country=self.country)
+        return fit_branch(
+            self.rows,
+            by_speed=self.by_speed,
+            returning=recurring,
+            country=self.country,
+            queue_rules=queue_rules,
+        )
 
 
 def read_records(

@@ -221,7 +221,7 @@ def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay)
 
     Parameters
     ----------
-    fit : the fit to all days, which supplies the opening hours.
+    fit : the fit to all days, which supplies the opening hours. Its names must be those of ``records``.
 
     Returns
     -------
@@ -237,10 +237,15 @@ def validate_on_holdout(fit: BranchFit, records: CleanedRecords, replay: Replay)
         holdout = replace(records, rows=records.rows.filter(pl.col("date") >= first))
     replay = replace(replay, first=first, replications=choose_replication_count(holdout.rows.height))
     try:
-        training_fit = replace(replace(records, rows=earlier).fit(), days=fit.days)
+        training = replace(records, rows=earlier)
+        training_fit = training.fit()
+        if training_fit.queue_rules.keys != fit.queue_rules.keys:
+            # Test the same kind of map, even if the earlier days alone are too few to reveal its rules.
+            training_fit = training.fit(fit.queue_rules)
         with tempfile.TemporaryDirectory() as folder:
-            journey = load_journey(write_map(Path(folder) / "before.yaml", training_fit, []))
-            return build_verdict(run_backtest(journey, holdout, replay))
+            path = write_map(Path(folder) / "before.yaml", replace(training_fit, days=fit.days), [])
+            test = run_backtest(load_journey(path), holdout, replay)
+        return build_verdict(replace(test, missing_rules=()) if isinstance(test, BackTest) else test)
     except InputError:
         return None
 
@@ -257,7 +262,9 @@ def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
     if waits.is_empty():
         return classify_trust(is_fit, 0.0, math.nan)
     groups = {name: frozenset(lines) for name, lines in fit.groups.items()}
-    ratio = measure_idle_server_waits(fit.steps, groups, *fit.days.span_s).ratio
+    ratio = measure_idle_server_waits(
+        fit.queue_rules.append_no_show_calls(fit.steps), groups, *fit.days.span_s
+    ).ratio
     return classify_trust(is_fit, ratio, float(waits.to_numpy().mean()))
 
 

@@ -22,6 +22,11 @@ from journeysim.statistics import finite_or_none
 from journeysim.units import FloatArray
 
 _MINUTES_THRESHOLD_S = 120
+_MISSING_RULE_TEXTS = {
+    "calls": gettext_noop("types of customer are called in a fixed ratio"),
+    "no_show_time": gettext_noop("staff lose time calling customers who have left"),
+    "speeds_up": gettext_noop("staff work faster when the queue is long"),
+}
 _ADVICE = {
     MapFitness.FIT: gettext_noop("No changes are needed."),
     MapFitness.AGAIN: gettext_noop(
@@ -53,6 +58,8 @@ class Verdict(BacktestAssessment):
         if self.verdict is MapFitness.AGAIN:
             if test.changes:
                 return lazy_format("{}: the map's opening hours no longer match the branch.", self.cause)
+            if test.missing_rules:
+                return lazy_format("The map is not reliable enough for what-if analysis: {}.", self.cause)
             return lazy_format(
                 "The map will be reliable enough for what-if analysis once you refit it with these days: {} "
                 "than in the map. The mean wait will then be {}, compared with {} in the records.",
@@ -108,6 +115,12 @@ class Verdict(BacktestAssessment):
         if self.verdict is MapFitness.AGAIN and test.changes:
             since, texts = test.changes[0].since, [change.text for change in test.changes]
             return lazy_format("Since {}, {}", format_date_range(since, since), join_with_and(texts))
+        if self.verdict is MapFitness.AGAIN and test.missing_rules:
+            rules = [
+                lazy_format("{} ({})", lazy_format(_MISSING_RULE_TEXTS[key]), key)
+                for key in test.missing_rules
+            ]
+            return lazy_format("in the records, but not in the map, {}", join_with_and(rules))
         if self.verdict is MapFitness.AGAIN:
             longer, less = (
                 gettext_noop("services took {:.0%} longer"),

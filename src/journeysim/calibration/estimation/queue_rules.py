@@ -1,0 +1,52 @@
+"""The queue rules that a log can reveal: calling ratios, time lost on no-shows and faster work in a rush."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+import polars as pl
+
+from journeysim.calibration.estimation.calling_ratio import CallingRatioFit, detect_calling_ratios
+from journeysim.calibration.estimation.likelihoods import IntervalEstimate
+from journeysim.calibration.estimation.no_shows import append_no_show_calls, detect_no_show_times
+from journeysim.calibration.estimation.speed_up import SpeedUpFit, compute_speed_factors, detect_speed_ups
+
+
+@dataclass(frozen=True)
+class QueueRules:
+    """The calling ratios, no-show times and speed-ups that were found in a log, each by queue."""
+
+    calls: Mapping[str, CallingRatioFit] = field(default_factory=dict)
+    no_show_s: Mapping[str, IntervalEstimate] = field(default_factory=dict)
+    speed_ups: Mapping[str, SpeedUpFit] = field(default_factory=dict)
+
+    @classmethod
+    def detect(cls, steps: pl.DataFrame, groups: Mapping[str, Sequence[str]]) -> QueueRules:
+        """Detect the calling ratios, no-show times and speed-ups in a log.
+
+        Parameters
+        ----------
+        steps : see `to_steps`.
+        groups : the queues that each staff group serves.
+        """
+        if not groups:
+            return cls()
+        return cls(detect_calling_ratios(steps), detect_no_show_times(steps), detect_speed_ups(steps, groups))
+
+    @property
+    def keys(self) -> frozenset[tuple[str, str]]:
+        """The journey map key and the queue of each rule that was found."""
+        found = {"calls": self.calls, "no_show_time": self.no_show_s, "speeds_up": self.speed_ups}
+        return frozenset((key, line) for key, lines in found.items() for line in lines)
+
+    def append_no_show_calls(self, steps: pl.DataFrame) -> pl.DataFrame:
+        """Append the calls of customers who had left to a log, as services; see `append_no_show_calls`."""
+        return append_no_show_calls(steps, {line: lost.value for line, lost in self.no_show_s.items()})
+
+    def remove_speed_ups(self, steps: pl.DataFrame) -> pl.DataFrame:
+        """Rescale the service times in a log to the unhurried pace, which is the pace in a journey map."""
+        if not self.speed_ups:
+            return steps
+        rules = {line: (fit.from_length, fit.time_factor.value) for line, fit in self.speed_ups.items()}
+        return steps.with_columns(pl.col("service_s") / pl.Series(compute_speed_factors(steps, rules)))
