@@ -137,3 +137,20 @@ def test_weekly_roster_is_written_as_html_or_xlsx(folder):
     assert "2027年2月1日起一周" in draw(folder, output="wall.html", week="2027-02-01", lang="zh").decode()
     assert draw(folder, output="wall.xlsx", week="2027-02-01").startswith(b"PK")
     assert "a name that ends in .html, .xlsx is required" in refused(folder, week="2027-02-01")
+
+
+@pytest.mark.slow
+def test_persona_is_drawn_from_a_run_without_steps_or_from_its_scenario(folder):
+    segment = next(iter(load_scenario(folder / "scenario.yaml").baseline_option.journey.segments))
+    flags = {"persona": segment, "compare": "One more"}
+    assert draw(folder, "run", "a.svg", **flags) == draw(folder, "scenario.yaml", "b.svg", **flags)
+
+
+@pytest.mark.slow
+def test_compare_changes_the_diagram(folder):
+    assert draw(folder, "run", compare="One more") != draw(folder, "run", option="One more")
+
+
+def test_persona_is_refused_with_a_wrong_name_or_a_roster(folder):
+    assert "a customer segment of the map is required" in refused(folder, "run", persona="nobody")
+    assert "--week cannot be combined with --persona" in refused(folder, persona="all", week="2027-01-04")

@@ -59,6 +59,7 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
         draw(NUMBERS),
         draw(NUMBERS),
         Estimate(score, score - half, score + half, 3),
+        *(draw(st.sampled_from([math.nan, 0.0, 0.3])) for _share in range(4)),
     )
     return TouchpointCard(
         name=f"t{number}",
@@ -78,7 +79,7 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
             acceptable_min=draw(NUMBERS),
             per_hundred=draw(st.sampled_from([0.0, 0.3, 52.0, 180.0])),
             start_share=draw(st.sampled_from([0.0, 0.3, 1.0])),
-            leave_share=draw(st.sampled_from([0.0, 0.6])),
+            finish_share=draw(st.sampled_from([0.0, 0.6])),
         ),
         simulated=simulated if was_run else None,
     )

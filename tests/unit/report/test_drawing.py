@@ -13,7 +13,7 @@ from journeysim.errors import InputError
 from journeysim.language import use_language
 from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
-from journeysim.report.drawing.content import format_duration, format_mean_count, format_score, format_share
+from journeysim.report.drawing.formats import format_duration, format_mean_count, format_score, format_share
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
 from journeysim.report.drawing.rows import TrackChannel, plan_routing
@@ -79,8 +79,8 @@ def test_planned_flows_follow_the_routes():
     assert ways["counter", "check"][1:] == pytest.approx((0.4, 0.4 * counter))
     assert len(ways) == 4
     assert points["counter"].per_hundred == pytest.approx(counter)
-    assert points["counter"].leave_share == pytest.approx(0.6)
-    assert points["machine"].leave_share == pytest.approx(0.8)
+    assert points["counter"].finish_share == pytest.approx(0.6)
+    assert points["machine"].finish_share == pytest.approx(0.8)
     assert points["hello"].start_share == pytest.approx(1)
     # All VIPs (25 in 100 customers) go to the counter, and they accept a shorter wait.
     assert points["counter"].acceptable_min == pytest.approx((25 * 4 + (counter - 25) * 8) / counter)
@@ -97,7 +97,7 @@ def test_follow_up_contact_counts_as_a_separate_visit():
     assert (later.kind, later.share) == (RouteKind.LATER, pytest.approx(0.5))
     assert points["counter"].per_hundred == pytest.approx(100 / 1.5)
     assert points["call"].per_hundred == pytest.approx(50 / 1.5)
-    assert points["counter"].leave_share == pytest.approx(0.5)
+    assert points["counter"].finish_share == pytest.approx(0.5)
 
 
 def test_overflow_staff_are_labelled_with_their_threshold():
@@ -188,9 +188,12 @@ def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     assert counter.simulated.wait_p90_min == estimates["wait_p90_min"].mean
     shapes = lay_out_drawing(content).shapes
     faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is IconKind.FACE]
-    assert [face.mood for face in faces] == [known[card.name] for card in content.cards if card.name in known]
+    shown = [card for card in content.cards if card.name in known]
+    assert [face.unhappy_share for face in faces] == [card.simulated.unhappy_share for card in shown]
+    # A face frowns where many are unhappy, and its height shows the mean score.
+    assert [face.mood < 0 for face in faces] == [face.unhappy_share > 0.15 for face in faces]
     heights = [face.box.y for face in faces]
-    assert heights.index(min(heights)) == max(range(len(faces)), key=lambda at: faces[at].mood)
+    assert shown[heights.index(min(heights))].name == max(known, key=known.get)
     (curve,) = [
         shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is StrokeKind.EMOTION
     ]

@@ -1,31 +1,35 @@
 """Text and numbers shown in a journey diagram, independent of the layout.
 
-This module pairs planned with simulated values, finds the worst touchpoint, reads a saved golden point (the
-improvement with the best return) and formats numbers.
+This module pairs planned with simulated values and finds the worst touchpoint.
 """
 
 from __future__ import annotations
 
-import json
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from pathlib import Path
-from typing import Any
+from dataclasses import dataclass, replace
 
 import numpy as np
 import polars as pl
 
 from journeysim.answer import OptionResult, Run, group_values_by_metric
-from journeysim.errors import InputError, Problem, raise_if_problems
+from journeysim.errors import Problem, raise_if_problems
 from journeysim.journey import Journey
 from journeysim.language import (
     _,
-    describe_os_error,
     gettext_noop,
     join_messages,
     lazy_format,
     translate_plural,
+)
+from journeysim.report.drawing.changes import OptionFacts, list_changes
+from journeysim.report.drawing.formats import (
+    format_display_name,
+    format_duration,
+    format_mean_count,
+    format_option_name,
+    format_score,
+    format_staff_count,
 )
 from journeysim.report.drawing.planned import (
     DrawnRoute,
@@ -35,8 +39,10 @@ from journeysim.report.drawing.planned import (
     count_unserved_by_touchpoint,
     find_median_lost_visit,
 )
-from journeysim.scenario import DEFAULT_OPTION_NAME
-from journeysim.statistics import Estimate, paired_difference
+from journeysim.report.drawing.results import BarScales, compute_bar_scales, measure_touchpoints
+from journeysim.report.drawing.steps import Measurement
+from journeysim.scenario import DEFAULT_OPTION_NAME, Option
+from journeysim.statistics import Estimate, estimate_mean, paired_difference
 from journeysim.units import FloatArray, format_time
 
 NAN = math.nan
@@ -70,6 +76,11 @@ class SimulatedTouchpoint:
     wait_p90_min: float
     per_hundred: float
     score: Estimate
+    # Shares of the customers here:
+    unhappy_share: float = NAN
+    gave_up_share: float = NAN  # balked or reneged
+    turned_away_share: float = NAN  # found the queue full or were sent home at closing
+    withdrawn_share: float = NAN  # withdrew during the delay that follows
 
 
 _NO_ESTIMATE = Estimate(NAN, NAN, NAN, 0)
@@ -85,6 +96,8 @@ class TouchpointCard:
     marks
     one of the most visited moments of truth. ``simulated`` is None without a run. If the diagram has several
     rows, each touchpoint has a ``number`` so that routes can refer to it from another row.
+
+    If two options are compared, ``before`` is the as-is card and ``changes`` describes what differs.
     """
 
     name: str
@@ -100,6 +113,8 @@ class TouchpointCard:
     planned: PlannedTouchpoint
     simulated: SimulatedTouchpoint | None = None
     number: int = 0
+    before: TouchpointCard | None = None
+    changes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -109,6 +124,7 @@ class DrawingContent:
     Stages and cards are ordered from left to right, with cards grouped by stage. ``worst`` is the touchpoint
     found by `find_worst_touchpoint`. ``lost_visit`` is the example visit drawn next to the mean scores.
     ``golden`` lists the touchpoints that the golden point improves. ``notes`` appear below the diagram.
+    ``compared`` holds the display names of the as-is and the to-be option, or is empty.
     """
 
     title: str
@@ -121,6 +137,8 @@ class DrawingContent:
     lost_visit: LostVisit | None = None
     golden: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    compared: tuple[str, ...] = ()
+    scales: BarScales = BarScales()  # noqa: RUF009 -- frozen
 
     @property
     def has_results(self) -> bool:
@@ -132,7 +150,7 @@ class DrawingContent:
         """All text from the map and the notes, used to choose fonts that cover it."""
         parts = [self.title, self.description, self.caption, *self.stages, *self.notes]
         for card in self.cards:
-            parts += [card.title, card.channel, card.queue, card.queue_description]
+            parts += [card.title, card.channel, card.queue, card.queue_description, *card.changes]
             parts += [group.name for group in card.groups]
         return " ".join(parts)
 
@@ -142,10 +160,14 @@ def build_drawing_content(
     run: Run | None,
     *,
     option: str | None = None,
+    before: Option | None = None,
     golden: Iterable[str] = (),
     notes: Iterable[str] = (),
 ) -> DrawingContent:
-    """Collect the content of a journey diagram; see `draw_journey` for parameters and errors."""
+    """Collect the content of a journey diagram; see `draw_journey` for parameters and errors.
+
+    ``before`` is the as-is option that the journey map is compared with, if any.
+    """
     improved = tuple(golden)
     problems = [
         Problem("", 0, 0, "golden", "a touchpoint of the map is required", name)
@@ -158,14 +180,19 @@ def build_drawing_content(
         result = next((result for result in run.options if result.name == name), None)
         problems += _find_run_mismatches(run, name, result, journey)
     raise_if_problems(problems)
+    name = (option or DEFAULT_OPTION_NAME) if result is None else result.name
+    names = tuple(format_option_name(each) for each in (*([before.name] if before else []), name))
     caption = _("As planned")
-    if option not in (None, DEFAULT_OPTION_NAME):
-        caption = _("{option}, as planned").format(option=option)
-    planned, routes = compute_planned_flows(journey)
+    if before is not None or name != DEFAULT_OPTION_NAME:
+        caption = _("{option}, as planned").format(option=" → ".join(names))
+    facts = _collect_facts(journey, run, name)
+    routes = facts.routes
     worst = lost = None
     sentences: list[str] = []
     if run is not None and result is not None:
-        caption = _format_caption(run, result)
+        caption = _("{option}: {visits} visits a day").format(
+            option=" → ".join(names), visits=f"{result.metrics['visits_per_day'].mean:,.0f}"
+        )
         unserved = count_unserved_by_touchpoint(run, result.name, journey, routes)
         if (found := find_worst_touchpoint(run, result.name, journey, unserved)) is not None:
             worst, *sentences = found
@@ -178,20 +205,20 @@ def build_drawing_content(
                     "which continue on later days, so a short run shows mostly first contacts."
                 )
             )
+        sentences.append(_describe_basis(run, result))
     stages = list(dict.fromkeys(format_display_name(point.stage) for point in journey.touchpoints.values()))
-    simulated = {} if result is None else _collect_touchpoint_results(journey, result)
-    stars = _select_starred_touchpoints(journey, planned, simulated)
-    cards = [
-        _build_card(
-            journey,
-            name,
-            stages.index(format_display_name(point.stage)),
-            planned[name],
-            simulated.get(name),
-            has_star=name in stars,
-        )
-        for name, point in journey.touchpoints.items()
-    ]
+    cards = _build_cards(facts)
+    if before is not None:
+        old_facts = _collect_facts(before.journey, run, before.name)
+        old_cards = {card.name: card for card in _build_cards(old_facts)}
+        cards = [
+            replace(card, before=old_cards.get(card.name), changes=list_changes(card.name, facts, old_facts))
+            for card in cards
+        ]
+        if removed := [card.title for name, card in old_cards.items() if name not in journey.touchpoints]:
+            sentences.insert(0, _("Removed touchpoints: {names}.").format(names=_(", ").join(removed)))
+        elif not any(card.changes for card in cards):
+            sentences.insert(0, _("The two options do not clearly differ at any touchpoint."))
     return DrawingContent(
         title=format_display_name(journey.name),
         description=format_display_name(journey.description),
@@ -204,7 +231,33 @@ def build_drawing_content(
         lost_visit=lost,
         golden=improved,
         notes=(*sentences, *notes),
+        compared=() if before is None else names,
+        scales=BarScales() if run is None else compute_bar_scales(run),
     )
+
+
+def _collect_facts(journey: Journey, run: Run | None, option: str) -> OptionFacts:
+    results = {} if run is None else measure_touchpoints(run, option)
+    return OptionFacts(journey, *compute_planned_flows(journey), results)
+
+
+def _build_cards(facts: OptionFacts) -> list[TouchpointCard]:
+    """Build the cards of a what-if option's touchpoints, in the order of the journey map."""
+    journey = facts.journey
+    stages = list(dict.fromkeys(format_display_name(point.stage) for point in journey.touchpoints.values()))
+    simulated = {name: _summarise_results(results) for name, results in facts.results.items()}
+    stars = _select_starred_touchpoints(journey, facts.planned, simulated)
+    return [
+        _build_card(
+            journey,
+            name,
+            stages.index(format_display_name(point.stage)),
+            facts.planned[name],
+            simulated.get(name),
+            has_star=name in stars,
+        )
+        for name, point in journey.touchpoints.items()
+    ]
 
 
 def _find_run_mismatches(
@@ -231,7 +284,8 @@ def _find_run_mismatches(
         )
 
 
-def _format_caption(run: Run, result: OptionResult) -> str:
+def _describe_basis(run: Run, result: OptionResult) -> str:
+    """Return the footnote that gives the size of a run and its random seed."""
     chosen = next(option for option in run.scenario.options if option.name == result.name)
     if chosen.market is None:
         length = translate_plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))
@@ -239,18 +293,11 @@ def _format_caption(run: Run, result: OptionResult) -> str:
         months = chosen.market.months
         length = translate_plural("{n} month", "{n} months", months).format(n=months)
     count = result.replications
-    return _("{option}: {replications} of {length}, seed {seed}, {visits} visits a day").format(
-        option=_(DEFAULT_OPTION_NAME) if result.name == DEFAULT_OPTION_NAME else result.name,
+    return _("Based on {replications} of {length} (seed {seed}).").format(
         replications=translate_plural("{n} simulation", "{n} simulations", count).format(n=count),
         length=length,
         seed=run.scenario.seed,
-        visits=f"{result.metrics['visits_per_day'].mean:,.0f}",
     )
-
-
-def format_display_name(name: str) -> str:
-    """Return a name for display, with underscores replaced by spaces."""
-    return " ".join(name.replace("_", " ").split()) or name
 
 
 def _select_starred_touchpoints(
@@ -279,7 +326,7 @@ def _build_card(
     groups = [
         CardStaffGroup(
             _format_group_name(journey, key, lines),
-            _format_staff_count(journey, key),
+            format_staff_count(journey, key),
             journey.staff[key].kind == "machine",
         )
         for key in journey.groups_serving(lines)
@@ -301,14 +348,16 @@ def _build_card(
 
 
 def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
-    """Return a staff group's label, including any queue length at which the group starts to serve."""
-    group = journey.staff[key]
-    least = min(group.from_length(line) for line in lines if line in group.serves)
-    return (
-        _("{group}, if {n}+ waiting").format(group=format_display_name(key), n=least)
-        if least
-        else format_display_name(key)
-    )
+    """Return a staff group's label, including any queue length or wait at which the group starts to serve."""
+    group, name = journey.staff[key], format_display_name(key)
+    thresholds = [group.get_threshold(line) for line in lines if line in group.serves]
+    if None in thresholds:
+        return name
+    if lengths := [each.from_length for each in thresholds if each and each.from_length]:
+        return _("{group}, if {n}+ waiting").format(group=name, n=min(lengths))
+    if waits := [each.from_wait_min for each in thresholds if each and each.from_wait_min]:
+        return _("{group}, after a wait of {time}").format(group=name, time=format_duration(min(waits)))
+    return name
 
 
 _CONDITION_LABELS = {
@@ -338,23 +387,18 @@ def _describe_queue(journey: Journey, lines: Sequence[str]) -> str:
     return _(", ").join(filter(None, notes))
 
 
-def _format_staff_count(journey: Journey, group: str) -> str:
-    """Format the range of staff on duty, such as ``3–4``, ignoring periods with no staff."""
-    on_duty = journey.counts_on_duty(group) or (0,)
-    return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]}–{on_duty[-1]}"
-
-
-def _collect_touchpoint_results(journey: Journey, result: OptionResult) -> dict[str, SimulatedTouchpoint]:
-    """Return an option's simulated results for each touchpoint."""
-    visits = result.metrics["visits_per_day"].mean
-    metrics = ("service_mean_min", "wait_mean_min", "wait_p90_min", "visits_per_day", "score_mean")
-    touchpoints: dict[str, SimulatedTouchpoint] = {}
-    for name, estimates in result.by("touchpoint").items():
-        if name in journey.touchpoints:
-            service, wait, p90, steps, score = (estimates.get(key, _NO_ESTIMATE) for key in metrics)
-            per_hundred = 100 * steps.mean / visits if visits else NAN
-            touchpoints[name] = SimulatedTouchpoint(service.mean, wait.mean, p90.mean, per_hundred, score)
-    return touchpoints
+def _summarise_results(results: Mapping[str, Measurement]) -> SimulatedTouchpoint:
+    return SimulatedTouchpoint(
+        service_min=results["service_mean_min"].value,
+        wait_mean_min=results["wait_mean_min"].value,
+        wait_p90_min=results["wait_p90_min"].value,
+        per_hundred=results["per_hundred"].value,
+        score=estimate_mean(results["score_mean"].by_replication),
+        unhappy_share=results["unhappy"].value,
+        gave_up_share=results["gave_up"].value,
+        turned_away_share=results["turned_away"].value,
+        withdrawn_share=results["withdrawn"].value,
+    )
 
 
 def find_worst_touchpoint(
@@ -470,84 +514,3 @@ def _describe_lost_visit(visit: LostVisit) -> str:
         touchpoint=format_display_name(visit.touchpoint),
         days=visit.days,
     )
-
-
-@dataclass(frozen=True)
-class SavedGoldenPoint:
-    """The best improvement found by ``journeysim golden``, as shown in the journey diagram.
-
-    It has the touchpoints that are improved and the sentence to show below the diagram.
-    """
-
-    touchpoints: tuple[str, ...]
-    sentence: str
-
-
-def read_golden_point(file: Path) -> SavedGoldenPoint:
-    """Read the recommended improvement from the saved output of ``journeysim golden --json``.
-
-    Raises
-    ------
-    InputError
-        If the file cannot be read or does not contain that output.
-    """
-
-    def refused(problem: str, value: str = "") -> InputError:
-        hint = "create the file with: journeysim golden SCENARIO --json > golden.json"
-        return InputError.at(str(file), problem, value, hint)
-
-    try:
-        document = json.loads(file.read_text(encoding="utf-8"))
-    except OSError as error:
-        raise refused("the file cannot be read", describe_os_error(error)) from error
-    except ValueError as error:
-        raise refused("the file must contain JSON") from error
-    if not isinstance(document, dict) or not isinstance(document.get("answer"), str):
-        raise refused("the file must contain the output of `journeysim golden --json`")
-    if "golden_point" not in document:
-        raise refused("the file does not name a golden point")
-    point: Any = document["golden_point"]
-    names = [] if point is None else point.get("touchpoints") if isinstance(point, dict) else None
-    if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
-        raise refused("the golden point must list its touchpoints")
-    return SavedGoldenPoint(tuple(names), document["answer"])
-
-
-MISSING_VALUE_TEXT = "–"
-
-
-def format_duration(minutes: float) -> str:
-    """Format a duration in a suitable unit, such as ``25 s`` or ``3.2 h``, or as a dash if it is NaN."""
-    if math.isnan(minutes):
-        return MISSING_VALUE_TEXT
-    if 0 < minutes < 0.995:
-        return _("{n} s").format(n=f"{minutes * 60:.0f}")
-    if minutes < 99.5:
-        return _("{n} min").format(n=f"{minutes:.{1 if 0 < minutes < 9.95 else 0}f}")
-    if minutes < 48 * 60:
-        return _("{n} h").format(n=f"{minutes / 60:.1f}")
-    return _("{n} days").format(n=f"{minutes / 60 / 24:.1f}")
-
-
-def format_mean_count(number: float) -> str:
-    """Format a mean count with one decimal below 10 and none above, or as a dash if it is NaN."""
-    if math.isnan(number):
-        return MISSING_VALUE_TEXT
-    if 0 < number < 0.05:
-        return "<0.1"
-    return f"{number:.0f}" if number >= 9.95 else f"{number:.1f}"
-
-
-def format_share(share: float) -> str:
-    """Format a fraction as a percentage, or as an empty string if it is NaN."""
-    if math.isnan(share):
-        return ""
-    return "<1%" if 0 < share < 0.005 else f"{share:.0%}"
-
-
-def format_score(score: float) -> str:
-    """Format a score with its sign and two decimals, or as a dash if it is NaN."""
-    if math.isnan(score):
-        return MISSING_VALUE_TEXT
-    text = f"{abs(score):.2f}"
-    return text if text == "0.00" else f"{'+' if score > 0 else '−'}{text}"

@@ -6,8 +6,11 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
+import numpy as np
+
 from journeysim.language import _
-from journeysim.report.drawing.content import DrawingContent, TouchpointCard, format_share
+from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
+from journeysim.report.drawing.formats import format_share
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.rows import (
     GAP,
@@ -189,6 +192,31 @@ def _format_link_label(link: RowLink) -> str:
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
+def build_changes_lane(row: CardRow) -> Lane:
+    """Build the strip of the journey diagram that lists what differs between two options."""
+    font = Font(8, bold=True)
+    texts = [
+        [
+            (wrap_to_width(text, font, box.width + GAP - 0.16, 4), font, TextRole.STRONG)
+            for text in card.changes
+        ]
+        for card, box in zip(row.cards, row.boxes, strict=True)
+    ]
+    height = max(map(measure_stack_height, texts))
+
+    def build_shapes(y: float) -> Iterator[Shape]:
+        for box, parts in zip(row.boxes, texts, strict=True):
+            if parts:
+                wide = Box(
+                    box.x - GAP / 2 + 0.04, y, box.width + GAP - 0.08, measure_stack_height(parts) + 0.1
+                )
+                yield Panel(wide, PanelKind.CHANGE)
+                yield from stack_texts(parts, box.middle, y + 0.05, align=Align.CENTRE)
+
+    note = _("changes to the map, and clear effects")
+    return Lane(_("What changes"), note, height + 0.1 if height else 0.0, build_shapes)
+
+
 def build_queue_lane(row: CardRow) -> Lane:
     """Build the strip of the journey diagram that shows each touchpoint's queue."""
     texts = [
@@ -289,12 +317,19 @@ def _compute_label_space(tracks: TrackLayout, channel: TrackChannel) -> float:
 def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
     """Return the wrapped text lines of a touchpoint's box in the diagram, from top to bottom."""
     inner = width - 2 * PAD
+    planned, simulated = card.planned, card.simulated or NO_SIMULATED_RESULTS
+    # The map's shares apply to the customers who are served.
+    served = 1 - np.nansum([simulated.gave_up_share, simulated.turned_away_share])
     tags = [
-        text.format(share=format_share(share))
-        for share, least, text in (
-            (card.planned.start_share, 0.005, _("▸ {share} start here")),
-            (card.fail_share, 0.0, _("{share} fail")),
-            (card.planned.leave_share, 0.005, _("{share} leave here ▸")),
+        (text.format(share=format_share(share)), ink)
+        for share, least, text, ink in (
+            (planned.start_share, 0.005, _("▸ {share} start here"), TextRole.PLAIN),
+            (card.fail_share, 0.0, _("{share} fail"), TextRole.PLAIN),
+            (planned.finish_share * served, 0.005, _("✓ {share} finish here"), TextRole.FINISHED),
+            (planned.loss_share * served, 0.0, _("✗ {share} drop out"), TextRole.WORST),
+            (simulated.gave_up_share, 0.0, _("✗ {share} give up"), TextRole.WORST),
+            (simulated.turned_away_share, 0.0, _("✗ {share} turned away"), TextRole.WORST),
+            (simulated.withdrawn_share, 0.0, _("✗ {share} withdraw"), TextRole.WORST),
         )
         if share > least
     ]
@@ -302,7 +337,7 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
         ((str(card.number),) if card.number else (), NAME_FONT, TextRole.FAINT),
         (wrap_to_width(card.title, NAME_FONT, inner, 6), NAME_FONT, TextRole.STRONG),
         (wrap_to_width(card.channel, SMALL_FONT, inner, 2), SMALL_FONT, TextRole.FAINT),
-        *((wrap_to_width(tag, SMALL_FONT, inner, 2), SMALL_FONT, TextRole.PLAIN) for tag in tags),
+        *((wrap_to_width(tag, SMALL_FONT, inner + PAD, 2), SMALL_FONT, ink) for tag, ink in tags),
     ]
 
 

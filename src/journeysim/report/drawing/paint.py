@@ -5,27 +5,15 @@ This module chooses colours and draws details such as rounded corners and faces.
 
 from __future__ import annotations
 
-import io
 import math
-import warnings
-from collections.abc import Callable, Iterable, Sequence
-from pathlib import Path
+from collections.abc import Callable, Sequence
 
 import matplotlib.patches as patches
-from matplotlib import rc_context
 from matplotlib.artist import Artist
-from matplotlib.axes import Axes
 from matplotlib.figure import Figure
-from matplotlib.image import imread
 from matplotlib.path import Path as Outline
 from matplotlib.text import Text
 
-from journeysim.answer import Run
-from journeysim.journey import Journey
-from journeysim.language import Language, use_language
-from journeysim.report.caller_axes import parse_target_axes
-from journeysim.report.drawing.content import DrawingContent, build_drawing_content
-from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.shapes import (
     POINTS_PER_INCH,
     Box,
@@ -42,7 +30,7 @@ from journeysim.report.drawing.shapes import (
     TextRole,
     compute_line_height,
 )
-from journeysim.report.sheet import describe_missing_fonts, get_image_format, quiet_style, save_figure
+from journeysim.report.sheet import quiet_style
 
 _BACKGROUND = "#FFFFFF"
 # Dark enough for white text. In greyscale, stages can still be identified by position and name.
@@ -52,11 +40,13 @@ _TEXT_COLOURS = {
     TextRole.PLAIN: "#36424F",
     TextRole.FAINT: "#5C6874",
     TextRole.ON_DARK: "#FFFFFF",
+    TextRole.ACCENT: "#0B3C66",
+    TextRole.FINISHED: "#146C43",
     TextRole.WORST: "#B42318",
     TextRole.GOLDEN: "#7A5600",
 }
 _ROUTE_COLOUR, _VISIBILITY_COLOUR, _EMOTION_COLOUR, _LOST_COLOUR = "#62707E", "#16202B", "#0B3C66", "#B42318"
-_WORST_COLOUR, _GOLDEN_COLOUR = "#D55E00", "#E6A700"
+_WORST_COLOUR, _GOLDEN_COLOUR, _BEFORE_COLOUR = "#D55E00", "#E6A700", "#9AA3AC"
 _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
     StrokeKind.ROUTE: (_ROUTE_COLOUR, "-"),
     StrokeKind.LATER: (_ROUTE_COLOUR, (0, (4, 2))),
@@ -66,6 +56,7 @@ _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
     StrokeKind.GRID: ("#D7DDE3", "-"),
     StrokeKind.ZERO: ("#7C8894", "-"),
     StrokeKind.EMOTION: (_EMOTION_COLOUR, "-"),
+    StrokeKind.BEFORE: (_BEFORE_COLOUR, (0, (3, 1.5))),
     StrokeKind.LOST: (_LOST_COLOUR, (0, (4, 2))),
     StrokeKind.LEADER: ("#36424F", (0, (2, 2))),
 }
@@ -102,7 +93,7 @@ def _paint_shape(shape: Shape) -> Sequence[Artist]:
         return _paint_polyline(shape)
     if isinstance(shape, Ribbon):
         corners = [*shape.upper, *reversed(shape.lower)]
-        return [_make_polygon(corners, "#A9C4DC")]
+        return [_make_polygon(corners, "#BBD2E6")]
     return _ICON_PAINTERS[shape.sign](shape)
 
 
@@ -149,7 +140,14 @@ def _paint_panel(panel: Panel) -> list[Artist]:
         return [_make_rounded_box(box, face=_BACKGROUND, edge="#C9D0D7", width=0.8)]
     if panel.surface is PanelKind.PLANNED:
         return [_make_rectangle(box, face=_BACKGROUND, edge="#5C6874", width=0.9)]
+    if panel.surface is PanelKind.CHANGE:
+        return [_make_rounded_box(box, face="#FFEDA8", edge="#C99A00", width=0.7)]
+    if panel.surface is PanelKind.PAIN:
+        return [patches.Circle((box.middle, box.y + box.height / 2), box.width / 2, color=_LOST_COLOUR)]
     faces = {
+        PanelKind.BEFORE: _BEFORE_COLOUR,
+        PanelKind.AFTERWARDS: "#F1F3F5",
+        PanelKind.AFTERWARDS_TITLE: "#16202B",
         PanelKind.BAND: _lighten_colour(tone),
         PanelKind.SIMULATED: _EMOTION_COLOUR,
         PanelKind.TAIL: "#9DB6CC",
@@ -222,7 +220,7 @@ def _lighten_colour(colour: str) -> str:
 
 
 def _paint_face(icon: Icon) -> list[Artist]:
-    """Paint a face whose mouth shows the score, from a frown to a broad smile."""
+    """Paint a face whose mouth shows the mood, and whose rim is red for the share who are unhappy."""
     box, mood = icon.box, max(-1.0, min(1.0, icon.mood * 1.6))
     colour = _LOST_COLOUR if icon.sign is IconKind.LOST_FACE else _EMOTION_COLOUR
     x, y, radius = box.middle, box.y + box.height / 2, box.width / 2
@@ -236,10 +234,14 @@ def _paint_face(icon: Icon) -> list[Artist]:
         patches.Circle((x + side, y - radius * 0.26), radius * 0.11, facecolor=colour, edgecolor="none")
         for side in (-radius * 0.36, radius * 0.36)
     ]
+    width = 6 * box.width
+    rim = patches.Wedge((x, y), radius * 1.14, -90, 360 * icon.unhappy_share - 90, width=radius * 0.34)
+    rim.set(facecolor=_LOST_COLOUR, edgecolor=_BACKGROUND, linewidth=0.4)
     return [
-        patches.Circle((x, y), radius, facecolor=_BACKGROUND, edgecolor=colour, linewidth=1.5),
+        patches.Circle((x, y), radius, facecolor=_BACKGROUND, edgecolor=colour, linewidth=min(width, 2.0)),
+        *([rim] if icon.unhappy_share > 0 else []),
         *eyes,
-        patches.PathPatch(mouth, facecolor="none", edgecolor=colour, linewidth=1.4, capstyle="round"),
+        patches.PathPatch(mouth, facecolor="none", edgecolor=colour, linewidth=width, capstyle="round"),
     ]
 
 
@@ -330,79 +332,3 @@ _ICON_PAINTERS: dict[IconKind, Callable[[Icon], Sequence[Artist]]] = {
     IconKind.WORST: _paint_worst_point,
     IconKind.GOLDEN: _paint_golden_point,
 }
-
-
-def draw_journey(
-    journey: Journey | Run,
-    run: Run | None = None,
-    *,
-    option: str | None = None,
-    golden: Iterable[str] = (),
-    notes: Iterable[str] = (),
-    ax: Axes | None = None,
-    language: Language | None = None,
-) -> Figure:
-    """Draw a journey map, adding the emotion curve and simulated values if a run is given.
-
-    Parameters
-    ----------
-    journey : the map to draw, or a run. For a run, the chosen option's map is drawn with its results.
-    run : a run of a scenario that uses this map. None draws only the planned values.
-    option : the option whose results are shown. The default is the baseline.
-    golden : the touchpoints that the golden point improves; see docs/how-to/golden.md.
-    notes : sentences to show below the diagram.
-    ax : axes on which to show the diagram as an image, so that its text scales with it.
-    language : language of the labels. The default is the map's language.
-
-    Returns
-    -------
-    The figure. Its size depends on the number of touchpoints, and a long journey is split into several rows.
-
-    Raises
-    ------
-    InputError
-        If the run has no such option, or its touchpoints differ from the map's. All problems are reported
-        together.
-    """
-    if isinstance(journey, Run):
-        run, scenario = journey, journey.scenario
-        journey = next(
-            (each for each in scenario.options if each.name == option), scenario.baseline_option
-        ).journey
-    with use_language(journey.spoken(language)):
-        content = build_drawing_content(journey, run, option=option, golden=golden, notes=notes)
-        if advice := describe_missing_fonts(content.all_text):
-            warnings.warn(advice, stacklevel=2)
-        return render_drawing(content) if ax is None else _show_as_image(render_drawing(content), ax)
-
-
-def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
-    """Show a rendered diagram as an image on the caller's axes, and return the caller's figure."""
-    target, image = parse_target_axes(ax), io.BytesIO()
-    with quiet_style(), rc_context({"text.hinting": "none"}):
-        drawing.savefig(image, format="png", dpi=150)
-    image.seek(0)
-    target.axes[0].imshow(imread(image))
-    target.axes[0].set_axis_off()
-    return target.figure
-
-
-def render_drawing(content: DrawingContent) -> Figure:
-    """Lay out and paint a journey diagram as a single figure."""
-    return paint_drawing(lay_out_drawing(content))
-
-
-def render_sheets(content: DrawingContent) -> list[Figure]:
-    """Lay out and paint a journey diagram as one figure per printed page."""
-    return [paint_drawing(sheet) for sheet in lay_out_drawing(content).split_into_sheets()]
-
-
-def save_drawing(content: DrawingContent, path: Path) -> None:
-    """Save a journey diagram to a file, always producing the same bytes for the same content.
-
-    In a PDF, the rows of touchpoints are spread over pages. See `save_figure` for the errors raised.
-    """
-    first, *others = render_sheets(content) if get_image_format(path) == "pdf" else [render_drawing(content)]
-    # Disable hinting so that text keeps its measured width instead of snapping to whole pixels.
-    with rc_context({"text.hinting": "none"}):
-        save_figure(first, path, *others)

@@ -23,6 +23,7 @@ from journeysim.journey import (
     build_routing_matrix,
     compute_arrival_mix,
     compute_case_state_steps,
+    iter_rule_shares,
     to_target_shares,
 )
 from journeysim.running import replay_branch_steps, to_leave_one_out, to_pseudovalues
@@ -65,14 +66,16 @@ class PlannedTouchpoint:
     Times are means over the customers who reach the touchpoint. The acceptable wait is NaN if there is no
     queue
     or the map gives none. ``per_hundred`` is the number of steps here per 100 visits, ``start_share`` is the
-    fraction of visits that start here, and ``leave_share`` is the fraction of steps here that end a visit.
+    fraction of visits that start here, and ``finish_share`` is the fraction of steps here that complete a
+    case. ``loss_share`` is the fraction that end a case in a failure or an outcome of the kind ``loss``.
     """
 
     service_min: float
     acceptable_min: float
     per_hundred: float
     start_share: float
-    leave_share: float
+    finish_share: float
+    loss_share: float = 0.0
 
 
 def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint], tuple[DrawnRoute, ...]]:
@@ -107,7 +110,13 @@ def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint
     contacts = 1 + float(steps @ (in_case - onward).sum(axis=1))
     points = {
         name: _build_planned_touchpoint(
-            journey, name, totals[row], kinds, mix, contacts, max(0.0, 1 - in_case[row].sum())
+            journey,
+            name,
+            totals[row],
+            kinds,
+            mix,
+            contacts,
+            _compute_exit_shares(journey, name, weights[[row, len(names) + row]], kinds),
         )
         for row, name in enumerate(names)
     }
@@ -169,7 +178,7 @@ def _build_planned_touchpoint(
     kinds: Sequence[tuple[str, str]],
     mix: FloatArray,
     contacts: float,
-    leave_share: float,
+    exit_shares: tuple[float, float],
 ) -> PlannedTouchpoint:
     point, total = journey.touchpoints[name], float(steps.sum())
     weights = steps if total > _NEGLIGIBLE else mix
@@ -187,8 +196,30 @@ def _build_planned_touchpoint(
         acceptable_min=_compute_weighted_mean(accepted, weights),
         per_hundred=100 * total / contacts,
         start_share=float(sum(starting)),
-        leave_share=leave_share,
+        finish_share=exit_shares[0],
+        loss_share=exit_shares[1],
     )
+
+
+def _compute_exit_shares(
+    journey: Journey, name: str, weights: FloatArray, kinds: Sequence[tuple[str, str]]
+) -> tuple[float, float]:
+    """Return the shares of a touchpoint's steps at which a case is finished, and at which it is lost.
+
+    ``weights`` has shape (2, kinds) and holds the mix of customers without and with an earlier failure.
+    """
+    point = journey.touchpoints[name]
+    finished, lost = 0.0, point.fails if point.if_failed == LEAVE else 0.0
+    for (failed, kind), weight in np.ndenumerate(weights):
+        for each in iter_rule_shares(point, *kinds[kind], failed_before=bool(failed)):
+            if each.target == LEAVE:
+                outcome = journey.outcomes.get(each.rule.outcome or "")
+                share = float(weight) * each.share * (1 - point.fails)
+                if outcome is not None and outcome.kind == "loss":
+                    lost += share
+                else:
+                    finished += share
+    return finished, lost
 
 
 def _compute_weighted_mean(values: Sequence[float], weights: FloatArray) -> float:

@@ -5,15 +5,18 @@ All coordinates are in inches from the top left corner. Colours are chosen in `p
 
 from __future__ import annotations
 
+import math
 import warnings
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import lru_cache
 from itertools import pairwise
 
+import numpy as np
 from matplotlib.font_manager import FontProperties
 from matplotlib.textpath import text_to_path
+from scipy.interpolate import PchipInterpolator
 
 from journeysim.report.sheet import list_font_families, wrap_lines
 
@@ -50,6 +53,8 @@ class TextRole(StrEnum):
     PLAIN = "plain"
     FAINT = "faint"
     ON_DARK = "on dark"
+    ACCENT = "accent"
+    FINISHED = "finished"
     WORST = "worst"
     GOLDEN = "golden"
 
@@ -94,6 +99,15 @@ class PanelKind(StrEnum):
     SIMULATED = "simulated"
     TAIL = "tail"
     """The part of a bar between the mean and the 90th percentile."""
+    BEFORE = "before"
+    """An as-is value next to a to-be value."""
+    CHANGE = "change"
+    """The highlight behind a value that clearly differs between two options."""
+    PAIN = "pain"
+    """The disc behind the number of a pain point."""
+    AFTERWARDS = "afterwards"
+    """The last column of a persona map."""
+    AFTERWARDS_TITLE = "afterwards title"
 
 
 @dataclass(frozen=True)
@@ -117,6 +131,7 @@ class StrokeKind(StrEnum):
     GRID = "grid"
     ZERO = "zero"
     EMOTION = "emotion"
+    BEFORE = "before"
     LOST = "lost"
     LEADER = "leader"
 
@@ -153,14 +168,44 @@ class IconKind(StrEnum):
 
 @dataclass(frozen=True)
 class Icon:
-    """An icon that fills a square box. For a face, ``mood`` runs from -1 to 1."""
+    """An icon that fills a square box."""
 
     box: Box
     sign: IconKind
-    mood: float = 0.0
+    mood: float = 0.0  # a face's expression, from -1 to 1
+    unhappy_share: float = 0.0  # the part of a face's outline that is red
 
 
 Shape = TextBlock | Panel | Polyline | Ribbon | Icon
+
+
+_NEUTRAL_UNHAPPY_SHARE = 0.15
+"""Share of unhappy customers at which a face stops smiling. At twice this share it frowns fully."""
+_CURVE_POINTS = 24
+"""Number of points on a curve between two touchpoints."""
+
+
+def build_face(centre: tuple[float, float], size: float, score: float, unhappy_share: float) -> Icon:
+    """Build the face for a group of customers, whose expression shows how many of them are unhappy.
+
+    The expression follows the mean score only if the share is NaN.
+    """
+    box = Box(centre[0] - size / 2, centre[1] - size / 2, size, size)
+    if math.isnan(unhappy_share):
+        return Icon(box, IconKind.FACE, score)
+    return Icon(
+        box, IconKind.FACE, 0.6 * max(-1.0, 1 - unhappy_share / _NEUTRAL_UNHAPPY_SHARE), unhappy_share
+    )
+
+
+def interpolate_curve(points: Mapping[float, float]) -> tuple[tuple[float, float], ...]:
+    """Return a smooth curve through two or more points, given as y by increasing x, without overshoot."""
+    at = list(points)
+    x = np.concatenate(
+        [*(np.linspace(a, b, _CURVE_POINTS, endpoint=False) for a, b in pairwise(at)), at[-1:]]
+    )
+    y = PchipInterpolator(np.array(at), np.array(list(points.values())))(x)
+    return tuple(zip(x.tolist(), y.tolist(), strict=True))
 
 
 def get_shape_top(shape: Shape) -> float:

@@ -1,0 +1,122 @@
+"""What follows a persona's visits: the stories that people hear, and the customers that the bank loses."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import polars as pl
+
+from journeysim.answer import MetricKey, Run, group_values_by_metric
+from journeysim.language import _
+from journeysim.report.drawing.formats import ShownValue, show_measurement
+from journeysim.report.drawing.persona_flow import WITHDRAWN, PersonaCases
+from journeysim.report.drawing.steps import Measurement, measure_mean
+from journeysim.scenario import Option
+from journeysim.units import FloatArray
+
+_SERVICE_REASONS = ("waiting", "indifferent_staff")
+_TYPICAL_SCORE = 0.5
+"""Absolute score of a visit that is told with exactly the probability ``telling.probability``."""
+
+
+@dataclass(frozen=True)
+class Consequences:
+    """The word of mouth and the churn that the last column of a persona map shows."""
+
+    told_good: ShownValue  # people who hear a good story, per 100 of the persona's customers
+    told_bad: ShownValue
+    # Customers of all segments who leave the bank in a year; None without a market.
+    churned_for_service: ShownValue | None
+    churned: ShownValue | None
+    note: str  # where the numbers come from
+
+
+def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequences:
+    """Estimate the stories told and the customers lost under the to-be option and any as-is option."""
+
+    def show(values: Sequence[Measurement]) -> ShownValue:
+        return show_measurement(values, _format_people)
+
+    good, bad = (
+        show([_estimate_people_told(run, each, word) for each in options]) for word in ("good", "bad")
+    )
+    if run.scenario.baseline_option.market is None:
+        note = _("Stories are estimated from assumed rates of telling. Churn needs a scenario with a market.")
+        return Consequences(good, bad, None, None, note)
+    for_service, in_all = (
+        show([_measure_annual_churn(run, each.sample.option, keys) for each in options])
+        for keys in (
+            [MetricKey("reason", reason, "lost") for reason in _SERVICE_REASONS],
+            [MetricKey("all", "", "lost")],
+        )
+    )
+    note = _("Stories and churn come from the simulated market and depend on its assumptions.")
+    return Consequences(good, bad, for_service, in_all, note)
+
+
+def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measurement:
+    """Return how many people hear a ``good`` or ``bad`` story per 100 of the persona's customers.
+
+    The expected number follows from the scores of the visits. In a market, the number is scaled so that all
+    personas together account for the people whom the market's customers told.
+    """
+    option, is_first = cases.sample.option, pl.col("step") == 1
+    told = _build_audience_expression(option, word)
+    visits = cases.steps.filter(is_first)
+    per_visit = cases.measure(visits, told)
+    contacts = visits.height / cases.endings.height if visits["delay_min"].is_not_null().any() else 1.0
+    # Customers also talk about withdrawing, which they remember like a visit on which they gave up.
+    withdrawals = cases.endings.with_columns(visit_score=pl.lit(option.behaviour.waiting.given_up))
+    per_withdrawal = cases.measure(withdrawals, told * pl.col("cause").eq_missing(WITHDRAWN))
+    expected = Measurement(
+        100 * (per_visit.value * contacts + per_withdrawal.value),
+        100 * (per_visit.by_replication * contacts + per_withdrawal.by_replication),
+    )
+    if option.market is None:
+        return expected
+    everybody = cases.sample.steps.filter(is_first)
+    gave_up = everybody.filter(case_outcome=WITHDRAWN).with_columns(
+        visit_score=pl.lit(option.behaviour.waiting.given_up)
+    )
+    both = pl.concat([everybody, gave_up])
+    assumed = measure_mean(both, told, cases.sample.replications).scale(both.height / everybody.height)
+    if not assumed.value > 0:
+        return expected
+    values = group_values_by_metric(run.samples.filter(scope="all", month=0), option.name)
+    people = values[MetricKey("all", "", f"told_{word}")]
+    all_visits = values[MetricKey("all", "", "visits_per_day")] * len(option.days)
+    with np.errstate(divide="ignore", invalid="ignore"):
+        factors = (people / all_visits)[: cases.sample.replications] / assumed.by_replication
+        by_replication = np.where(np.isfinite(factors), expected.by_replication * factors, np.nan)
+    return Measurement(
+        expected.value * float(people.sum() / all_visits.sum()) / assumed.value, by_replication
+    )
+
+
+def _build_audience_expression(option: Option, word: str) -> pl.Expr:
+    """Return the expected number of people who are told a ``good`` or ``bad`` story about a visit."""
+    rules, score = option.behaviour.telling, pl.col("visit_score")
+    chance = (rules.probability * (score.abs() / _TYPICAL_SCORE) ** rules.intensity).clip(0, 1)
+    if word == "good":
+        return (score > rules.good_above) * chance * rules.told_good
+    return (score < rules.bad_below) * chance * rules.told_bad
+
+
+def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -> Measurement:
+    """Return the sum of some counts of lost customers, per year of a market's horizon."""
+    assert option.market is not None
+    values = group_values_by_metric(run.samples.filter(metric="lost", month=0), option.name)
+    # Runs saved by early versions lack some of the reasons.
+    counts = [values[key] for key in keys if key in values]
+    lost: FloatArray = np.sum(counts, axis=0) * 12 / option.market.months
+    return Measurement(float(lost.mean()), lost)
+
+
+def _format_people(count: float) -> str:
+    """Format a number of people without decimals."""
+    if math.isnan(count):
+        return ""
+    return "<1" if 0 < count < 0.5 else f"{count:,.0f}"

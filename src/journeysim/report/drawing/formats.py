@@ -1,0 +1,143 @@
+"""Formatting of the names and numbers in the drawings, including values before and after a change."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+
+from journeysim.journey import Journey
+from journeysim.language import _, capitalise, translate_name
+from journeysim.report.drawing.steps import Measurement
+from journeysim.scenario import DEFAULT_OPTION_NAME
+
+MISSING_VALUE_TEXT = "–"
+_ABBREVIATIONS = re.compile(r"\b(vip|atm|ivr|kyc)\b")
+
+
+def format_display_name(name: str) -> str:
+    """Return a name for display in the current language, with underscores replaced by spaces."""
+    return " ".join(translate_name(name).replace("_", " ").split()) or name
+
+
+def format_heading(name: str) -> str:
+    """Return a name for display at the start of a line, such as ``VIP counter`` for ``vip_counter``."""
+    return capitalise(_ABBREVIATIONS.sub(lambda match: match[0].upper(), format_display_name(name)))
+
+
+def format_option_name(name: str) -> str:
+    """Return the name of a what-if option in the current language."""
+    label = translate_name(name)
+    return _(DEFAULT_OPTION_NAME) if label == DEFAULT_OPTION_NAME else label
+
+
+def format_staff_count(journey: Journey, group: str) -> str:
+    """Format the range of staff on duty, such as ``3–4``, ignoring periods with no staff."""
+    on_duty = journey.counts_on_duty(group) or (0,)
+    return str(on_duty[0]) if len(on_duty) == 1 else f"{on_duty[0]}–{on_duty[-1]}"
+
+
+def format_duration(minutes: float) -> str:
+    """Format a duration in a suitable unit, such as ``25 s`` or ``3.2 h``, or as a dash if it is NaN."""
+    if math.isnan(minutes):
+        return MISSING_VALUE_TEXT
+    if 0 < minutes < 0.995:
+        return _("{n} s").format(n=f"{minutes * 60:.0f}")
+    if minutes < 99.5:
+        return _("{n} min").format(n=f"{minutes:.{1 if 0 < minutes < 9.95 else 0}f}")
+    if minutes < 48 * 60:
+        return _("{n} h").format(n=f"{minutes / 60:.1f}")
+    days = minutes / 60 / 24
+    return _("{n} days").format(n=f"{days:.{1 if days < 9.95 else 0}f}")
+
+
+def format_mean_count(number: float) -> str:
+    """Format a mean count with one decimal below 10 and none above, or as a dash if it is NaN."""
+    if math.isnan(number):
+        return MISSING_VALUE_TEXT
+    if 0 < number < 0.05:
+        return "<0.1"
+    return f"{number:.0f}" if number >= 9.95 else f"{number:.1f}"
+
+
+def format_share(share: float) -> str:
+    """Format a fraction as a percentage, or as an empty string if it is NaN."""
+    if math.isnan(share):
+        return ""
+    return "<1%" if 0 < share < 0.005 else f"{share:.0%}"
+
+
+def format_score(score: float) -> str:
+    """Format a score with its sign and two decimals, or as a dash if it is NaN."""
+    if math.isnan(score):
+        return MISSING_VALUE_TEXT
+    text = f"{abs(score):.2f}"
+    return text if text == "0.00" else f"{'+' if score > 0 else '−'}{text}"
+
+
+_LEAST_CHANGES: dict[Callable[[float], str], tuple[float, float]] = {
+    format_duration: (0.2, 0.05),
+    format_share: (0.005, 0.1),
+    format_score: (0.03, 0.0),
+    format_mean_count: (0.5, 0.02),
+}
+"""The smallest change worth highlighting in each kind of number: absolute, and relative to the as-is value.
+
+With common random numbers, even a difference of a second can be statistically significant.
+"""
+
+
+@dataclass(frozen=True)
+class ShownValue:
+    """A number in a drawing, with its as-is value if two what-if options are compared."""
+
+    value: float
+    text: str
+    before: float = math.nan
+    before_text: str = ""  # empty unless the as-is value is displayed differently
+    is_changed: bool = (
+        False  # whether the displayed values differ noticeably and by more than random variation
+    )
+
+    @property
+    def prefix(self) -> str:
+        """The as-is value and an arrow, without a unit that the to-be value repeats."""
+        number, _space, unit = self.before_text.partition(" ")
+        is_repeated = unit == self.text.partition(" ")[2]
+        return f"{number if is_repeated else self.before_text} → " if self.before_text else ""
+
+    def __str__(self) -> str:
+        return self.prefix + self.text
+
+
+def show_count(counts: Sequence[int], shares: Sequence[Measurement]) -> ShownValue:
+    """Format a to-be and any as-is number of customers, with ``<1`` for a share that was rounded to 0."""
+    texts = [
+        "<1" if not count and share.value > 0 else str(count)
+        for count, share in zip(counts, shares, strict=True)
+    ]
+    shown = ShownValue(counts[0], texts[0], counts[1] if counts[1:] else math.nan)
+    if texts[-1] == texts[0]:
+        return shown
+    is_noticeable = abs(shares[0].value - shares[1].value) >= _LEAST_CHANGES[format_share][0]
+    return replace(
+        shown, before_text=texts[1], is_changed=is_noticeable and shares[0].differs_from(shares[1])
+    )
+
+
+def show_measurement(values: Sequence[Measurement], format_value: Callable[[float], str]) -> ShownValue:
+    """Format the to-be value of a simulated quantity, and the as-is value if one follows it in ``values``."""
+    now, before = values[0], values[1] if values[1:] else None
+    text = format_value(now.value) or MISSING_VALUE_TEXT
+    if before is None:
+        return ShownValue(now.value, text)
+    before_text = format_value(before.value) or MISSING_VALUE_TEXT
+    if before_text == text:
+        return ShownValue(now.value, text, before.value)
+    least, least_share = _LEAST_CHANGES.get(format_value, (0.0, 0.0))
+    is_noticeable = abs(now.value - before.value) >= max(least, least_share * abs(before.value))
+    is_new = math.isnan(now.value) != math.isnan(before.value)
+    return ShownValue(
+        now.value, text, before.value, before_text, is_new or (is_noticeable and now.differs_from(before))
+    )

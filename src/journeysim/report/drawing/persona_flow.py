@@ -1,0 +1,292 @@
+"""The flow of one persona's customers: where their cases end, and the columns that summarise the path.
+
+A persona is a customer segment with one need. Every case ends exactly once, so the customers who finish or
+are lost in the columns add up to 100. A multi-visit case counts if it ends during the simulated days, as in
+the run's funnel.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import polars as pl
+
+from journeysim.branch import find_deciding_steps
+from journeysim.journey import Journey
+from journeysim.report.drawing.steps import IS_UNHAPPY, Measurement, StepSample, measure_mean
+from journeysim.units import MINUTES_PER_DAY, FloatArray
+
+MAX_COLUMNS = 6
+"""Number of steps that fit on a slide in large type. Further touchpoints share a column."""
+_COLUMNS_OF_LONG_PATH = 5
+"""Number of columns if touchpoints must share them anyway, unless the path has more stages."""
+_MIN_REACH = 0.01
+"""Share of the customers below which a touchpoint shares a column with its neighbour."""
+_CASE = ("replication", "case_id")
+WITHDRAWN = "withdrawn"
+IS_LOST = pl.col("cause").is_not_null()
+"""Whether a row of `PersonaCases.endings` is a lost customer rather than one who finished."""
+
+
+@dataclass(frozen=True)
+class PersonaCases:
+    """The simulated steps of one persona under one what-if option, and how each case ended."""
+
+    sample: StepSample
+    # The persona's steps, with ``queue_min``, ``wait_min`` (which includes back-office work), and for the
+    # first step of a later contact ``delay_min``, ``delay_weight`` and the ``previous`` touchpoint.
+    steps: pl.DataFrame
+    # One row per ended case: ``replication``, ``case_id``, ``touchpoint``, ``queue_min``, the last
+    # ``visit_score``, and ``cause``, which is the step outcome or case outcome of a loss and otherwise null.
+    endings: pl.DataFrame
+
+    def measure(self, table: pl.DataFrame, value: pl.Expr, weight: pl.Expr | None = None) -> Measurement:
+        """Return the mean of an expression over some of the persona's steps or endings."""
+        return measure_mean(table, value, self.sample.replications, weight)
+
+    def measure_delay(self, steps: pl.DataFrame) -> Measurement:
+        """Return the mean time since the previous contact, in minutes, for steps that begin a contact."""
+        return self.measure(steps, pl.col("delay_min"), pl.col("delay_weight"))
+
+    def compute_reach(self, touchpoint: str) -> float:
+        """Return the approximate share of the persona's customers who come to a touchpoint."""
+        cases = self.steps.filter(touchpoint=touchpoint).select(_CASE).n_unique()
+        return min(1.0, cases / self.endings.height)
+
+
+def follow_cases(sample: StepSample, segment: str, need: str) -> PersonaCases:
+    """Select a persona's steps and find where and how each of its cases ended."""
+    journey = sample.option.journey
+    behind = [name for name, point in journey.touchpoints.items() if point.lane != "front"]
+    queue_min = pl.col("started_min").fill_null(pl.col("ended_min")) - pl.col("joined_min")
+    minute = pl.col("date").cast(pl.Int64) * MINUTES_PER_DAY
+    is_later = (pl.col("step") == 1) & pl.all_horizontal(pl.col(key) == pl.col(key).shift() for key in _CASE)
+    days = sample.option.days[: sample.days]
+    span_min = ((days[-1].date - days[0].date).days + 1) * MINUTES_PER_DAY
+    steps = (
+        sample.steps.filter(segment=segment, need=need)
+        .sort(_CASE, maintain_order=True)
+        .with_columns(
+            queue_min=pl.when(pl.col("queue").is_not_null()).then(queue_min),
+            previous=pl.when(is_later).then(pl.col("touchpoint").shift()),
+            delay_min=pl.when(is_later).then(
+                minute + pl.col("joined_min") - (minute + pl.col("ended_min")).shift()
+            ),
+        )
+        .with_columns(
+            wait_min=pl.when(pl.col("touchpoint").is_in(behind))
+            .then(pl.col("ended_min") - pl.col("joined_min"))
+            .otherwise("queue_min"),
+            # A long delay fits into the simulated days less often than a short one.
+            delay_weight=1 / (span_min - pl.col("delay_min")).clip(MINUTES_PER_DAY),
+        )
+    )
+    return PersonaCases(sample, steps, _find_endings(steps, journey))
+
+
+def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
+    """Return the step that decided each ended case, with the cause if the customer was lost."""
+    is_last = pl.col("step").shift(-1).fill_null(1) == 1
+    deciding = steps[
+        find_deciding_steps(
+            steps["step"].to_numpy(),
+            steps["queue"].is_not_null().to_numpy(),
+            (steps["outcome"] == "served").to_numpy(),
+        )
+    ].with_columns(last=steps.filter(is_last)["touchpoint"])
+    if deciding["case_outcome"].is_not_null().any():
+        ended = deciding.drop_nulls("case_outcome")
+    else:
+        # Without outcomes, a contact is known to be a case's last only if the next would have come by now.
+        ended = deciding.unique(_CASE, keep="last", maintain_order=True)
+        if (longest := steps.select(pl.col("delay_min").max()).item()) is not None:
+            age_min = (pl.lit(steps["date"].max()) - pl.col("date")).dt.total_minutes()
+            settled = ended.filter(age_min >= pl.min_horizontal(longest, age_min.max() / 2))
+            ended = settled if settled.height else ended
+    outcome, kinds = pl.col("case_outcome"), {name: each.kind for name, each in journey.outcomes.items()}
+    losses = [WITHDRAWN, *(name for name, kind in kinds.items() if kind == "loss")]
+    is_named = outcome.is_in([WITHDRAWN, *kinds]).fill_null(value=False)
+    is_unserved = ~is_named & (pl.col("outcome") != "served")
+    return ended.filter(pl.col("outcome") != "in_progress").select(
+        *_CASE,
+        "queue_min",
+        "visit_score",
+        touchpoint=pl.when(is_unserved).then("touchpoint").otherwise("last"),
+        cause=pl.when(is_unserved).then("outcome").when(outcome.is_in(losses)).then(outcome),
+    )
+
+
+@dataclass(frozen=True)
+class PathColumn:
+    """Consecutive touchpoints that share one column of a persona map, usually just one."""
+
+    touchpoints: tuple[str, ...]
+    main: str  # the touchpoint that matters most, which gives the column its name
+
+
+def choose_columns(options: Sequence[PersonaCases]) -> tuple[PathColumn, ...]:
+    """Arrange the touchpoints that a persona uses in any of the options in at most `MAX_COLUMNS` columns.
+
+    The least important column repeatedly joins a neighbour, preferably one in the same stage.
+    """
+    points = {
+        name: point for each in options for name, point in each.sample.option.journey.touchpoints.items()
+    }
+    columns = [PathColumn((name,), name) for name in _order_touchpoints(options, list(points))]
+    reach, importance = {}, {}
+    for name in (column.main for column in columns):
+        reach[name] = max(each.compute_reach(name) for each in options)
+        lost = max(
+            each.measure(each.endings, IS_LOST & (pl.col("touchpoint") == name)).value for each in options
+        )
+        unhappy = np.nan_to_num(
+            [each.measure(each.steps.filter(touchpoint=name), IS_UNHAPPY).value for each in options]
+        ).max()
+        visibility = (1.0 if points[name].lane == "front" else 0.3) + 0.2 * points[name].moment_of_truth
+        importance[name] = reach[name] * (visibility + 3 * unhappy) + 10 * lost
+
+    def count_in_stage(column: PathColumn) -> int:
+        return sum(points[other.main].stage == points[column.main].stage for other in columns)
+
+    stages = len({points[column.main].stage for column in columns})
+    is_long = sum(share >= _MIN_REACH for share in reach.values()) > MAX_COLUMNS
+    most = min(max(_COLUMNS_OF_LONG_PATH, stages), MAX_COLUMNS) if is_long else MAX_COLUMNS
+    while len(columns) > 1:
+        rare = [column for column in columns if reach[column.main] < _MIN_REACH]
+        if not rare and len(columns) <= most:
+            break
+        # Keep a column for every stage for as long as possible.
+        least = min(rare or columns, key=lambda each: (count_in_stage(each) == 1, importance[each.main]))
+        place = columns.index(least)
+        neighbour = min(
+            (other for other in (place - 1, place + 1) if 0 <= other < len(columns)),
+            key=lambda other: (
+                points[columns[other].main].stage != points[least.main].stage,
+                len(columns[other].touchpoints),
+            ),
+        )
+        first = min(place, neighbour)
+        names = columns[first].touchpoints + columns[first + 1].touchpoints
+        columns[first : first + 2] = [PathColumn(names, max(names, key=importance.__getitem__))]
+    return tuple(columns)
+
+
+def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -> list[str]:
+    """Sort the touchpoints that a persona uses into the order in which customers first come to them."""
+    moves: Counter[tuple[str, str]] = Counter()
+    for each in options:
+        # A case that began in the warm-up can first be seen in the middle of a loop.
+        firsts = each.steps.unique([*_CASE, "touchpoint"], keep="first", maintain_order=True)
+        pairs = firsts.select(
+            source=pl.col("touchpoint").shift().over(_CASE),
+            target="touchpoint",
+            is_whole=(pl.col("visit_id") == pl.col("case_id")).any().over(_CASE),
+        )
+        counts = pairs.filter("is_whole").drop_nulls().group_by("source", "target").len()
+        moves.update({(source, target): count for source, target, count in counts.iter_rows()})
+    used = {name for each in options for name in each.steps["touchpoint"].unique()}
+    left, order = [name for name in in_map if name in used], []
+    while left:
+        arriving = {
+            name: sum(max(0, moves[other, name] - moves[name, other]) for other in left) for name in left
+        }
+        order.append(min(left, key=arriving.__getitem__))
+        left.remove(order[-1])
+    return order
+
+
+@dataclass(frozen=True)
+class ColumnCounts:
+    """How many of 100 customers use one column of a persona map, and what becomes of them.
+
+    The customers who continue include those who skip the column.
+    """
+
+    reached: int
+    finished: int
+    lost: int
+    continuing: int
+    losses: Mapping[tuple[str, str], int]  # the lost customers by touchpoint and cause
+    # The same before rounding, as shares of all the persona's customers:
+    reached_share: Measurement
+    finished_share: Measurement
+    lost_share: Measurement
+    continuing_share: Measurement
+
+
+def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[ColumnCounts]:
+    """Count how many of 100 customers continue, finish or are lost in each column of a persona map.
+
+    A customer is lost in the column where that happens. A customer who finishes after returning to an
+    earlier touchpoint is counted in the furthest column reached, so that no path runs backwards.
+    """
+    places = {name: place for place, column in enumerate(columns) for name in column.touchpoints}
+    place = pl.col("touchpoint").replace_strict(places, return_dtype=pl.Int64)
+    paths = cases.steps.group_by(_CASE).agg(
+        visited=place.unique(), furthest=place.max(), is_whole=(pl.col("visit_id") == pl.col("case_id")).any()
+    )
+    endings = cases.endings.join(paths, on=_CASE).with_columns(
+        end=pl.when(IS_LOST).then(place).otherwise("furthest")
+    )
+    whole = (
+        paths.filter("is_whole")
+        .join(endings.select(*_CASE, "end"), on=_CASE, how="left")
+        .with_columns(pl.col("end").fill_null(pl.col("furthest")))
+    )
+    numbers, end = range(len(columns)), pl.col("end")
+    finished = [cases.measure(endings, ~IS_LOST & (end == number)) for number in numbers]
+    lost = [cases.measure(endings, IS_LOST & (end == number)) for number in numbers]
+    lost_total = round(100 * sum(share.value for share in lost))
+    lost_counts = apportion(np.array([share.value for share in lost]), lost_total)
+    finished_counts = apportion(np.array([share.value for share in finished]), 100 - lost_total)
+    counts, arriving = [], 100
+    for number in numbers:
+        # Only a case that began after the warm-up shows whether the customer skipped the column.
+        stopping = cases.measure(whole.filter(end >= number), pl.col("visited").list.contains(number))
+        if math.isnan(stopping.value):
+            is_used = float(paths["visited"].list.contains(number).any())
+            stopping = Measurement(is_used, np.full_like(stopping.by_replication, is_used))
+        this_far = cases.measure(endings, end >= number)
+        share = Measurement(
+            this_far.value * stopping.value, this_far.by_replication * stopping.by_replication
+        )
+        ending = finished_counts[number] + lost_counts[number]
+        reached = arriving if stopping.value == 1 else min(max(round(100 * share.value), ending), arriving)
+        arriving -= ending
+        causes = endings.filter(IS_LOST, end == number).group_by("touchpoint", "cause").len().sort(pl.all())
+        by_cause = apportion(causes["len"].to_numpy().astype(float), lost_counts[number])
+        counts.append(
+            ColumnCounts(
+                reached,
+                finished_counts[number],
+                lost_counts[number],
+                arriving,
+                dict(zip(causes.drop("len").rows(), by_cause, strict=True)),
+                share,
+                finished[number],
+                lost[number],
+                cases.measure(endings, end > number),
+            )
+        )
+    return counts
+
+
+def apportion(weights: FloatArray, total: int) -> list[int]:
+    """Split a whole number in proportion to weights, using the largest remainder method."""
+    if not weights.any():
+        return [0] * weights.size
+    quotas = total * weights / weights.sum()
+    counts = np.floor(quotas).astype(int)
+    counts[np.argsort(counts - quotas, kind="stable")[: total - counts.sum()]] += 1
+    return [int(count) for count in counts]
+
+
+def count_personas(sample: StepSample) -> Mapping[tuple[str, str], int]:
+    """Return the number of simulated cases of each segment and need, with the most common first."""
+    cases = sample.steps.group_by("segment", "need").agg(cases=pl.struct(_CASE).n_unique())
+    ordered = cases.sort("cases", "segment", "need", descending=[True, False, False])
+    return {(segment, need): count for segment, need, count in ordered.iter_rows()}

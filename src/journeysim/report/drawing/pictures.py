@@ -1,0 +1,175 @@
+"""The functions that draw and save a journey diagram or a persona map."""
+
+from __future__ import annotations
+
+import io
+import warnings
+from collections.abc import Iterable
+from pathlib import Path
+from typing import cast
+
+from matplotlib import rc_context
+from matplotlib.axes import Axes
+from matplotlib.figure import Figure
+from matplotlib.image import imread
+
+from journeysim.answer import Run
+from journeysim.errors import InputError
+from journeysim.journey import Journey
+from journeysim.language import Language, use_language
+from journeysim.report.caller_axes import parse_target_axes
+from journeysim.report.drawing.changes import choose_options
+from journeysim.report.drawing.content import DrawingContent, build_drawing_content
+from journeysim.report.drawing.layout import lay_out_drawing
+from journeysim.report.drawing.paint import paint_drawing
+from journeysim.report.drawing.persona import PersonaMap, build_persona_map
+from journeysim.report.drawing.slide import lay_out_slide
+from journeysim.report.sheet import describe_missing_fonts, get_image_format, quiet_style, save_figure
+
+
+def draw_journey(
+    journey: Journey | Run,
+    run: Run | None = None,
+    *,
+    option: str | None = None,
+    compare: str | None = None,
+    golden: Iterable[str] = (),
+    notes: Iterable[str] = (),
+    ax: Axes | None = None,
+    language: Language | None = None,
+) -> Figure:
+    """Draw a journey map, adding the emotion curve and simulated values if a run is given.
+
+    Parameters
+    ----------
+    journey : the map to draw, or a run. For a run, the chosen option's map is drawn with its results.
+    run : a run of a scenario that uses this map. None draws only the planned values.
+    option : the option whose results are shown. The default is the baseline.
+    compare : a second option of the run, which is drawn as to-be with its changes marked.
+    golden : the touchpoints that the golden point improves; see docs/how-to/golden.md.
+    notes : sentences to show below the diagram.
+    ax : axes on which to show the diagram as an image, so that its text scales with it.
+    language : language of the labels. The default is the map's language.
+
+    Returns
+    -------
+    The figure. Its size depends on the number of touchpoints, and a long journey is split into several rows.
+
+    Raises
+    ------
+    InputError
+        If the run has no such option, or its touchpoints differ from the map's. All problems are reported
+        together.
+    """
+    before = None
+    if isinstance(journey, Run):
+        run = journey
+        options = run.scenario.options
+        journey = next(
+            (each for each in options if each.name == option), run.scenario.baseline_option
+        ).journey
+    if compare is not None:
+        if run is None:
+            raise InputError.at("compare", "a run is required for a comparison", compare)
+        chosen, before = choose_options(run.scenario, option, compare)
+        journey, option = chosen.journey, chosen.name
+    with use_language((journey if run is None else run.scenario).spoken(language)):
+        content = build_drawing_content(
+            journey, run, option=option, before=before, golden=golden, notes=notes
+        )
+        if advice := describe_missing_fonts(content.all_text):
+            warnings.warn(advice, stacklevel=2)
+        return render_drawing(content) if ax is None else _show_as_image(render_drawing(content), ax)
+
+
+def draw_persona(
+    run: Run,
+    persona: str | None = None,
+    *,
+    option: str | None = None,
+    compare: str | None = None,
+    ax: Axes | None = None,
+    language: Language | None = None,
+) -> Figure:
+    """Draw the path of one type of customer through the journey, on a 16:9 slide.
+
+    The slide shows each step with its wait and emotion, how many of 100 customers continue, finish or are
+    lost, the worst pain points, and the stories and churn that follow.
+
+    Parameters
+    ----------
+    run : a run at a single branch. If the run did not record its steps, they are simulated again.
+    persona : ``SEGMENT`` or ``SEGMENT:NEED``. The default for a missing part is the most common one.
+    option : the what-if option to draw. The default is the baseline.
+    compare : a second option of the run, which is drawn as to-be with its clear differences highlighted.
+    ax : axes on which to show the slide as an image, so that its text scales with it.
+    language : language of the labels. The default is the map's language.
+
+    Returns
+    -------
+    The figure, which measures 13.33 by 7.5 inches.
+
+    Raises
+    ------
+    InputError
+        If the run has no such option or persona, has several branches, or used custom rules without
+        recording its steps.
+    TypeError
+        If ``run`` is not a run.
+
+    Examples
+    --------
+    >>> import journeysim
+    >>> options = {"Today": {}, "Five tellers": {"staff.tellers.count": 5}}
+    >>> result = journeysim.run("city-branch", options=options, days=2, replications=2)
+    >>> figure = journeysim.report.draw_persona(result, "regular:advice", compare="Five tellers")
+    >>> figure.savefig("advice.png")
+    """
+    if not isinstance(given := cast("object", run), Run):
+        raise TypeError(f"run: the result of journeysim.run is required, found {type(given).__name__}")
+    with use_language(run.scenario.spoken(language)):
+        content = build_persona_map(run, persona, option=option, compare=compare)
+        if advice := describe_missing_fonts(content.all_text):
+            warnings.warn(advice, stacklevel=2)
+        figure = render_persona_map(content)
+        return figure if ax is None else _show_as_image(figure, ax)
+
+
+def _show_as_image(drawing: Figure, ax: Axes) -> Figure:
+    """Show a rendered diagram as an image on the caller's axes, and return the caller's figure."""
+    target, image = parse_target_axes(ax), io.BytesIO()
+    with quiet_style(), rc_context({"text.hinting": "none"}):
+        drawing.savefig(image, format="png", dpi=150)
+    image.seek(0)
+    target.axes[0].imshow(imread(image))
+    target.axes[0].set_axis_off()
+    return target.figure
+
+
+def render_drawing(content: DrawingContent) -> Figure:
+    """Lay out and paint a journey diagram as a single figure."""
+    return paint_drawing(lay_out_drawing(content))
+
+
+def render_sheets(content: DrawingContent) -> list[Figure]:
+    """Lay out and paint a journey diagram as one figure per printed page."""
+    return [paint_drawing(sheet) for sheet in lay_out_drawing(content).split_into_sheets()]
+
+
+def render_persona_map(content: PersonaMap, *, with_heading: bool = True) -> Figure:
+    """Lay out and paint a persona map, optionally without its heading and footnote."""
+    return paint_drawing(lay_out_slide(content, with_heading=with_heading))
+
+
+def save_drawing(content: DrawingContent | PersonaMap, path: Path) -> None:
+    """Save a journey diagram or a persona map, always producing the same bytes for the same content.
+
+    In a PDF, the rows of touchpoints are spread over pages. See `save_figure` for the errors raised.
+    """
+    if isinstance(content, PersonaMap):
+        pages = [render_persona_map(content)]
+    else:
+        pages = render_sheets(content) if get_image_format(path) == "pdf" else [render_drawing(content)]
+    # Disable hinting so that text keeps its measured width instead of snapping to whole pixels.
+    with rc_context({"text.hinting": "none"}):
+        save_figure(pages[0], path, *pages[1:])

@@ -1,0 +1,95 @@
+"""The simulated results at each touchpoint that a journey diagram shows, and the scales of its bars."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+import numpy as np
+
+from journeysim.answer import MetricKey, OptionResult, Run, group_values_by_metric
+from journeysim.branch import format_exit_name
+from journeysim.report.drawing.planned import compute_planned_flows
+from journeysim.report.drawing.steps import (
+    IS_UNHAPPY,
+    Measurement,
+    has_step_sample,
+    measure_mean,
+    sample_steps,
+)
+from journeysim.statistics import Estimate, estimate_mean
+from journeysim.units import FloatArray
+
+_METRICS = ("service_mean_min", "wait_mean_min", "wait_p90_min", "score_mean")
+
+
+def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, Measurement]]:
+    """Return one what-if option's results by touchpoint and quantity, with NaN where nothing was observed.
+
+    The quantities are the `_METRICS`, the steps ``per_hundred`` visits, and the shares of the customers who
+    ``gave_up``, were ``turned_away``, were ``withdrawn`` during the next delay or were ``unhappy``.
+    """
+    option = next(each for each in run.scenario.options if each.name == name)
+    values = group_values_by_metric(run.samples.filter(month=0), name)
+    visits = values[MetricKey("all", "", "visits_per_day")]
+    nothing = np.full(visits.size, math.nan)
+    sample = sample_steps(run, option) if has_step_sample(run) else None
+
+    def get(point: str, metric: str, scope: str = "touchpoint") -> FloatArray:
+        return values.get(MetricKey(scope, point, metric), nothing)
+
+    def average(samples: FloatArray) -> Measurement:
+        return Measurement(estimate_mean(samples).mean, samples)
+
+    def divide(part: FloatArray, whole: FloatArray) -> Measurement:
+        total = estimate_mean(whole).mean
+        ratios = np.divide(part, whole, out=nothing.copy(), where=whole > 0)
+        return Measurement(estimate_mean(part).mean / total if total else math.nan, ratios)
+
+    return {
+        point: {metric: average(get(point, metric)) for metric in _METRICS}
+        | {
+            "per_hundred": divide(100 * get(point, "visits_per_day"), visits),
+            "gave_up": average(get(point, "balked_fraction") + get(point, "reneged_fraction")),
+            "turned_away": average(get(point, "rejected_fraction") + get(point, "closed_fraction")),
+            "withdrawn": divide(
+                get(format_exit_name(point, "withdrawn"), "cases_per_day", "exit"),
+                get(point, "visits_per_day"),
+            ),
+            "unhappy": average(nothing)
+            if sample is None
+            else measure_mean(sample.steps.filter(touchpoint=point), IS_UNHAPPY, sample.replications),
+        }
+        for point in option.journey.touchpoints
+    }
+
+
+@dataclass(frozen=True)
+class BarScales:
+    """The values at which the bars of a journey diagram have their full length, unless a bar is longer."""
+
+    wait_min: float = 0.0
+    service_min: float = 0.0
+    per_hundred: float = 0.0
+
+
+def compute_bar_scales(run: Run) -> BarScales:
+    """Return the largest planned or simulated values in any option, so that all drawings of a run agree."""
+    rows = [
+        (point.acceptable_min, point.service_min, point.per_hundred)
+        for option in run.scenario.options
+        for point in compute_planned_flows(option.journey)[0].values()
+    ]
+    rows += [row for result in run.options for row in _list_simulated_bars(result)]
+    return BarScales(*np.nan_to_num(rows).max(axis=0).tolist())
+
+
+def _list_simulated_bars(result: OptionResult) -> list[tuple[float, float, float]]:
+    """Return the longest wait bar, the service bar and the customers bar of each touchpoint."""
+    visits, missing = result.metrics["visits_per_day"].mean, Estimate(0.0, 0.0, 0.0, 0)
+    keys = ("wait_mean_min", "wait_p90_min", "service_mean_min", "visits_per_day")
+    means = ([its.get(key, missing).mean for key in keys] for its in result.by("touchpoint").values())
+    return [
+        (max(mean, p90), service, 100 * steps / visits if visits else 0.0)
+        for mean, p90, service, steps in means
+    ]
