@@ -7,10 +7,6 @@
 journey: Machine repair
 description: Ten machines that break, are mended and break again, and two mechanics.
 
-words:                            # shown instead of branch, customer and teller
-  en: {place: workshop, customer: machine, staff: mechanic}
-  zh: {place: 车间, customer: 设备, staff: 维修工}
-
 hours:                            # never closes, so broken machines carry over to the next day
   open: 00:00
   close: 24:00

@@ -60,7 +60,7 @@ labels:                           # shown with --lang zh; commands and data file
       Bad month: 糟糕的一个月
       Today: 现状
       Silent: 无人传播
-      Bad month, silent: 糟糕的一个月，无人传播
+      Bad month, silent: 糟糕的一个月（无人传播）
       Echo of word of mouth: 口碑的放大效应
     descriptions:
       Bad month: 第三个月整月少两位柜员。

@@ -58,7 +58,7 @@ labels:                           # shown with --lang zh; commands and data file
       Warm greeting: 热情问候
       Cold greeting: 冷淡问候
       Any visit counts the same: 每次到店同等重要
-      Cold, and any visit counts the same: 冷淡问候，每次到店同等重要
+      Cold, and any visit counts the same: 冷淡问候（每次到店同等重要）
       Cold greetings on first visits: 首次到店遇冷的影响
     descriptions:
       Warm greeting: 二十次里有十九次，大堂经理抬头微笑，指引准确。

@@ -78,7 +78,7 @@ labels:                           # shown with --lang zh; commands and data file
       Today: 现状
       App: 推广手机银行
       Shaky app: 手机银行不稳定
-      App, one teller fewer after lunch: 推广手机银行，午后减一位柜员
+      App, one teller fewer after lunch: 推广手机银行并在午后减一位柜员
       At home: 在家
       at_home: 选择渠道
       app: 手机银行

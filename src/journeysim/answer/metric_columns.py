@@ -324,13 +324,18 @@ MONEY_DECIMALS = {1e-8: 2, 1e-4: 1, 1e-6: 1}
 """Decimal places of an amount by the scale factor of its unit. Other units have no decimals."""
 
 
+_CHINESE_CURRENCY_NAMES = {
+    "CNY": "元", "RMB": "元", "EUR": "欧元", "USD": "美元", "GBP": "英镑", "HKD": "港元", "JPY": "日元",
+}  # fmt: skip
+
+
 def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
     """Return the scale factor and unit for amounts of money up to ``largest``."""
     in_chinese = get_language() == "zh"
     units = _CHINESE_MONEY_UNITS if in_chinese else _MONEY_UNITS
     factor, word = next((factor, word) for threshold, factor, word in units if largest >= threshold)
-    if in_chinese and currency in ("CNY", "RMB"):
-        return factor, f"{word}元"
+    if in_chinese and currency in _CHINESE_CURRENCY_NAMES:
+        return factor, f"{word}{_CHINESE_CURRENCY_NAMES[currency]}"
     return factor, f"{word} {currency}".strip()
 
 

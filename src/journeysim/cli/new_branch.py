@@ -113,6 +113,8 @@ def _format_example_list() -> str:
             text = (translated if translated.exists() else file).read_text(encoding="utf-8")
             example = yaml.safe_load(text)
             description = example.get("description") or example[kind.removesuffix("s")]
+            labels = example.get("labels", {}).get(get_language(), {})
+            description = labels.get("description") or labels.get("names", {}).get(description, description)
             lines += format_labelled(f"  {file.stem}", [description], width)
     return "\n".join(lines)
 

@@ -27,7 +27,15 @@ from journeysim.answer import (
 )
 from journeysim.cli.guard import format_report_hint
 from journeysim.cli.text_tables import TextTable, format_labelled, format_small_sample_warning, wrap_text
-from journeysim.language import _, get_language, join_sentences, lazy_format, translate_lazy, translate_plural
+from journeysim.language import (
+    _,
+    get_language,
+    join_sentences,
+    lazy_format,
+    translate_lazy,
+    translate_name,
+    translate_plural,
+)
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Scenario
 from journeysim.search import (
@@ -74,7 +82,7 @@ def format_page(
     """
     more = [_("and {n} more").format(n=omitted)] if omitted > 0 else []
     below = [line for label, texts in notes.items() for line in format_labelled(label, texts)]
-    above = [scenario, *wrap_text(question, "")]
+    above = [translate_name(scenario), *wrap_text(question, "")]
     parts = [
         above,
         format_labelled(_("Answer"), [answer]),
@@ -246,7 +254,9 @@ def _format_golden_notes(result: Golden) -> list[str]:
         )
     improvements = {gain.notch.where: gain.notch for gain in result.ranking}
     touchpoints = [
-        _("{name} ({detail})").format(name=where, detail=_(", ").join(improvement.touches))
+        _("{name} ({detail})").format(
+            name=where, detail=_(", ").join(map(translate_name, improvement.touches))
+        )
         for where, improvement in improvements.items()
         if improvement.touches != (improvement.place,)
     ]
@@ -366,10 +376,10 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
     text += _(".")
     if result.equals:
         equals = _(" {options} had exactly the same mean.")
-        text += equals.format(options=_(", ").join(result.equals))
+        text += equals.format(options=_(", ").join(map(translate_name, result.equals)))
     if result.close:
         text += _(" These options may be as good or better: {options}.").format(
-            options=_(", ").join(result.close)
+            options=_(", ").join(map(translate_name, result.close))
         )
     for reason, sentence in (
         (Exclusion.LOSES_SUCCESSES, _("Ruled out, because fewer cases succeed: {names}.")),

@@ -20,7 +20,7 @@ from journeysim.journey import (
     format_span,
     list_queue_rules,
 )
-from journeysim.language import _, join_sentences, join_with_commas
+from journeysim.language import _, join_sentences, join_with_commas, translate_name
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
 from journeysim.search.staffing import RosterPlan
@@ -55,7 +55,10 @@ def format_staffing(
     ]
     rest = []
     if hours_a_week is not None:
-        people = [f"{name} {number}" for name, number in staffing.people_needed(hours_a_week).items()]
+        people = [
+            f"{translate_name(name)} {number}"
+            for name, number in staffing.people_needed(hours_a_week).items()
+        ]
         takes = _("employees needed at {hours} hours a week each: {people}")
         rest = format_labelled(
             _("Headcount"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
@@ -127,7 +130,7 @@ def _describe_basis(staffing: Staffing) -> Iterator[str]:
 
 
 def _join_with_and(names: Iterable[str]) -> str:
-    return f" {_('and')} ".join(names)
+    return f" {_('and')} ".join(map(translate_name, names))
 
 
 def _describe_cost(staffing: Staffing) -> str:
@@ -175,7 +178,7 @@ def _format_missed_targets(staffing: Staffing) -> str:
 def _format_place(staffing: Staffing, kind: str, name: str) -> str:
     """Format a touchpoint's name, adding the day if the plan is by date or has several day types."""
     if len(staffing.kinds) == 1 and not staffing.by_date:
-        return name
+        return translate_name(name)
     days = _format_weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
     return _("{place} on {days}").format(place=name, days=days)
 
@@ -225,7 +228,10 @@ def _describe_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[
         elif (was.group, then) == (shift.group, hours):
             continue
         change = change.format(
-            name=name, group=shift and shift.group, hours=hours, then=was and f"{was.group} {then}"
+            name=name,
+            group=shift and shift.group,
+            hours=hours,
+            then=was and f"{translate_name(was.group)} {then}",
         )
         day = _format_weekday(date.fromisoformat(kind))
         yield change if staffing.ill else _("{day}: {change}").format(day=day, change=change)
@@ -285,7 +291,8 @@ def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
 def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
     """Yield the lines that list the proposed shifts for each day type."""
     width = max(
-        (cell_len(shift.group) for roster in staffing.rosters.values() for shift in roster), default=0
+        (cell_len(translate_name(shift.group)) for roster in staffing.rosters.values() for shift in roster),
+        default=0,
     )
     for kind in staffing.kinds:
         heading = _("On {days}, in addition to the shifts for {others}") if kind.beside else _("On {days}")
@@ -295,5 +302,6 @@ def _format_shift_lists(staffing: Staffing) -> Iterator[list[str]]:
             entry = shift.written(people, kind.name)
             times = _("{n} x {hours}").format(n=people, hours=entry["hours"])
             times += _(", break {times}").format(times=entry["between"]) if "between" in entry else ""
-            lines.append(f"  {shift.group}{' ' * (width - cell_len(shift.group))}  {times}")
+            group = translate_name(shift.group)
+            lines.append(f"  {group}{' ' * (width - cell_len(group))}  {times}")
         yield lines if len(lines) > 1 else [_("{days}: no extra shifts").format(days=lines[0])]

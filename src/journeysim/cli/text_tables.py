@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from rich.cells import cell_len, set_cell_size
 
-from journeysim.language import _
+from journeysim.language import _, translate_name
 
 DEFAULT_WIDTH = 100
 """The maximum width of a table, in terminal columns."""
@@ -22,7 +22,10 @@ LABEL_WIDTH = 16
 
 @dataclass(frozen=True)
 class TextTable:
-    """A plain-text table with left-aligned names in the first column and right-aligned numbers."""
+    """A plain-text table with left-aligned names in the first column and right-aligned numbers.
+
+    The names are shown by their display labels.
+    """
 
     title: str  # printed above the table
     head: Sequence[str]  # column headings, which can contain line breaks
@@ -35,16 +38,17 @@ class TextTable:
         head_rows = [
             [([""] * (height - len(parts)) + parts)[line] for parts in heads] for line in range(height)
         ]
-        all_rows = [*head_rows, *self.rows]
+        rows = [(translate_name(name), *cells) for name, *cells in self.rows]
+        all_rows = [*head_rows, *rows]
         widths = [max(map(cell_len, cells)) for cells in zip(*all_rows, strict=True)]
         free_width = width - sum(column_width + COLUMN_GAP for column_width in widths[1:])
         name_widths = [cell_len(row[0]) for row in all_rows]
         widths[0] = max((name_width for name_width in name_widths if name_width <= free_width), default=0)
         rule = "-" * min(width, sum(widths) + COLUMN_GAP * (len(widths) - 1))
-        lines = [self.title] if self.title else []
+        lines = [translate_name(self.title)] if self.title else []
         lines += [_format_row(row, widths) for row in head_rows]
         lines.append(rule)
-        for row in self.rows:
+        for row in rows:
             if cell_len(row[0]) > widths[0]:
                 lines += [truncate(row[0], width), _format_row(["", *row[1:]], widths)]
             else:

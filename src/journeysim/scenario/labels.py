@@ -54,30 +54,32 @@ def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
     wording = of_baseline.wording
     for journey in reversed([each for each in maps if language in each.labels]):
         wording = wording.with_labels(cast(MapLanguage, journey.spoken(language)).wording.labels)
-    if written := scenario.resolved.get("labels", {}).get(language):
-        labels, originals = Labels.model_validate(written), collect_scenario_texts(scenario)
+    labels = Labels.model_validate(scenario.resolved.get("labels", {}).get(language, {}))
+    if labels.model_fields_set:
+        originals = collect_scenario_texts(scenario)
         wording = wording.with_labels(match_labels(labels, originals, scenario.description))
-        title = _find_written_title(scenario.name, labels.names)
-        if scenario.name not in labels.names and title != scenario.name:
-            variant, _title, suffix = scenario.name.rpartition(title)
-            prefix = variant and f"{wording.get_label(variant.removesuffix(': '))}: "
-            wording = wording.with_labels({scenario.name: prefix + wording.get_label(title) + suffix})
+    if wording.get_label(scenario.name) == scenario.name:
+        title = _label_extended_title(wording, scenario.name, [*labels.names, baseline.journey.name])
+        wording = wording if title == scenario.name else wording.with_labels({scenario.name: title})
     if wording.labels and baseline.market is not None and baseline.branches > 1:
         branches = [branch.name for branch in baseline.market.banks[0].branches]
         wording = wording.with_labels(_label_branches(wording, branches, maps))
     return of_baseline.with_wording(wording)
 
 
-def _find_written_title(title: str, labelled: Iterable[str]) -> str:
-    """Return the title in the scenario file, which a variant or a search has extended to ``title``."""
-    return next(
-        (name for name in labelled if title.endswith(f": {name}") or title.startswith(f"{name}, ")), title
-    )
+def _label_extended_title(wording: Wording, title: str, written: Iterable[str]) -> str:
+    """Return the label of a title that a variant or a search has built from one of the ``written`` names."""
+    for name in written:
+        if title.endswith(f": {name}"):
+            return f"{wording.get_label(title.removesuffix(f': {name}'))}: {wording.get_label(name)}"
+        if title.startswith((f"{name}, ", f"{name}\uff0c")):
+            return wording.get_label(name) + title.removeprefix(name)
+    return title
 
 
 def _label_branches(wording: Wording, branches: Iterable[str], maps: Sequence[Journey]) -> dict[str, str]:
     """Return labels for the names that results derive from branches: "Branch 2" and "Branch 2: counter"."""
-    parts = {name for journey in maps for name in (*journey.touchpoints, *journey.staff)}
+    parts = {name for journey in maps for name in (*journey.touchpoints, *journey.staff, *journey.segments)}
     labels = {}
     for branch in branches:
         written, _space, number = branch.rpartition(" ")
