@@ -40,6 +40,7 @@ from journeysim.journey import (
 from journeysim.language import (
     Language,
     _,
+    capitalise,
     gettext_noop,
     join_sentences,
     lazy_format,
@@ -561,7 +562,7 @@ def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> It
     for improvement in improvements:
         cost = compute_improvement_cost(improvement, costs, by_branch[improvement.branch])
         if cost is not None:
-            title = f"{improvement.title[:1].upper()}{improvement.title[1:]}"
+            title = capitalise(improvement.title)
             name = _("{name}, {detail}").format(name=title, detail=improvement.detail)
             yield Change(
                 name, {"set": dict(improvement.patches), "cost_per_year": cost}, cost_is_assumed=True

@@ -25,7 +25,7 @@ from journeysim.answer import (
     serialise_difference,
 )
 from journeysim.errors import InputError, Problem, raise_if_problems
-from journeysim.language import Language, _, join_sentences, translate_plural, use_language
+from journeysim.language import Language, _, capitalise, join_sentences, translate_plural, use_language
 from journeysim.running import DEFAULT_EXECUTION, Execution
 from journeysim.scenario import Option, Scenario, derive_fresh_seed
 from journeysim.search.compatibility import accept_found_keyword
@@ -420,7 +420,7 @@ def _describe_result(result: Golden) -> str:
             "{name} ranked first of the {tried}, but does not clearly help in {n} new simulations. In those "
             "simulations the runner-up, {second}, has {worth}."
         ).format(
-            name=f"{name[:1].upper()}{name[1:]}",
+            name=capitalise(name),
             tried=tried,
             n=best.worth.difference.n,
             second=_format_improvement_name(others[0]),

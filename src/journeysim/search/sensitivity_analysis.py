@@ -33,6 +33,7 @@ from journeysim.journey import overlaps_any, split_path
 from journeysim.language import (
     Language,
     _,
+    capitalise,
     get_language,
     gettext_noop,
     join_messages,
@@ -559,7 +560,7 @@ def sensitivity_answer(result: Sensitivity) -> str:
             if count > 1
             else _("{what} depends most on {names}.")
         )
-        what = what[:1].upper() + what[1:]
+        what = capitalise(what)
     elif count > 1:
         sentence = _("None of the {count} assumptions tested clearly changes {what}.")
     else:
