@@ -37,14 +37,14 @@ from journeysim.journey import (
     format_day_key,
     get_required_break_min,
 )
-from journeysim.language import _, gettext_noop, translate_plural
+from journeysim.language import _, gettext_noop, translate_name, translate_plural
 from journeysim.market import CALIBRATED_PRESET_LABEL, NPV_MONTHS, UNKNOWN
 from journeysim.running import MIN_JACKKNIFE_DAYS
 from journeysim.scenario import Option, Scenario, list_journeys
 from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
 from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
-_MEAN_WAIT = "wait_mean_min"
+_MEAN_WAIT, _TURNED_AWAY = "wait_mean_min", "rejected_fraction"
 _WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD = 0.5, 0.1
 """Assumption: customers do not notice a wait that grows by less than 0.5 min or by less than 10%."""
 _SATISFACTION_THRESHOLD = 0.02
@@ -63,14 +63,19 @@ _CHURN_CAUSES = {
 
 
 def describe_adverse_effects(run: ComparedRun, option: str | None) -> tuple[str, ...]:
-    """Return lines on the customers and staff who are clearly worse off with an option, if any."""
+    """Return lines on the customers and staff who are clearly worse off with an option, if any.
+
+    If ``option`` is None, the lines name the what-if options that turn more customers away.
+    """
     caveats = _CaveatWriter(run)
     result = caveats.get_result(option)
-    return (
-        ()
-        if result is None or result.name == caveats.baseline.name
-        else caveats.describe_adverse_effects(result)
-    )
+    if result is None:
+        return tuple(
+            _("{option}: {effect}").format(option=translate_name(other.name), effect=line)
+            for other in caveats.others
+            for line in caveats.describe_turned_away(other)
+        )[:_MAX_LISTED]
+    return () if result.name == caveats.baseline.name else caveats.describe_adverse_effects(result)
 
 
 def describe_bottlenecks(run: ComparedRun) -> tuple[str, ...]:
@@ -203,6 +208,21 @@ class _CaveatWriter(Adviser):
             )
         ]
 
+    def describe_turned_away(self, option: OptionResult) -> list[str]:
+        """Return a line if clearly more customers get no ticket or find no room with a what-if option."""
+        results = self.get_unadjusted_result(option), self.get_unadjusted_result(self.baseline)
+        change = results[0].versus_baseline.get(_TURNED_AWAY)
+        if change is None or not change.real:
+            return []
+        after, before = (
+            each.metrics[_TURNED_AWAY].mean * each.metrics["visits_per_day"].mean for each in results
+        )
+        more = round((after - before) * self.days_per_period)
+        line = _(
+            "the number of customers who find no ticket or no room and are turned away rises by {n} {a_day}"
+        )
+        return [line.format(n=f"{more:,}", a_day=self.period_label)] if more > 0 else []
+
     def describe_adverse_effects(self, option: OptionResult) -> tuple[str, ...]:
         """Return lines on higher prices, unserved customers, longer waits and worse staff terms."""
         lines: list[str] = []
@@ -210,6 +230,7 @@ class _CaveatWriter(Adviser):
         if unserved:
             line = _("the number of customers who leave unserved rises by {n} {a_day}")
             lines.append(line.format(n=f"{unserved:,}", a_day=self.period_label))
+        lines += self.describe_turned_away(option)
         for line, people in (
             (_("{n} customers a week find the branch closed at their usual time"), expected.missed),
             (_("{n} customers a week cannot get an appointment"), expected.unbooked),

@@ -54,6 +54,8 @@ BALKED = build_column("balked_fraction", only_if_seen=True)
 REJECTED = build_column("rejected_fraction", only_if_seen=True)
 CLOSED = build_column("closed_fraction", only_if_seen=True)
 FAILED = build_column("failed_fraction", only_if_seen=True)
+CALLED_BACK = build_column("callback_fraction", only_if_seen=True)
+CALLBACK_WAIT = build_column("callback_wait_mean_min", only_if_seen=True)
 UTILISATION = build_column("utilisation")
 AWAY = build_column("away_fraction", only_if_seen=True)
 COST = build_column("staff_cost_per_day", only_if_seen=True, decimals=0)
@@ -78,15 +80,15 @@ ACQUIRED = build_column("acquired")
 
 _DISPLAY_ORDER = (
     VISITS, CONTACTS, CASE_DAYS, WAIT, WAIT_P90, WITHIN_TARGET, SERVED, RENEGED, BALKED, REJECTED, CLOSED,
-    FAILED, QUEUE_LENGTH, SCORE, WAIT_SCORE, ENCOUNTER_SCORE, SATISFIED, PROMOTERS, UTILISATION, AWAY,
-    OVERTIME, COST,
+    FAILED, CALLED_BACK, CALLBACK_WAIT, QUEUE_LENGTH, SCORE, WAIT_SCORE, ENCOUNTER_SCORE, SATISFIED,
+    PROMOTERS, UTILISATION, AWAY, OVERTIME, COST,
 )  # fmt: skip
 """The left-to-right order of the columns in a branch's tables."""
 
 # The columns of each table in order of importance. The last ones are dropped if space runs out.
 VISIT_COLUMNS = (
-    CONTACTS, CASE_DAYS, AWAY, WAIT, SERVED, SCORE, SATISFIED, PROMOTERS, COST, WITHIN_TARGET, WAIT_P90,
-    UTILISATION, RENEGED, BALKED, CLOSED, REJECTED, FAILED,
+    CONTACTS, CASE_DAYS, AWAY, WAIT, CALLED_BACK, CALLBACK_WAIT, SERVED, SCORE, SATISFIED, PROMOTERS, COST,
+    WITHIN_TARGET, WAIT_P90, UTILISATION, RENEGED, BALKED, CLOSED, REJECTED, FAILED,
 )  # fmt: skip
 """Columns of the options table in a run without a market."""
 TOUCHPOINT_COLUMNS = (
