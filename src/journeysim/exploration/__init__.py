@@ -3,7 +3,8 @@
 - ``explorer``: the public `Explorer`, and ``results``: the figures that it returns.
 - ``sliders``: the settings that a journey map offers, and ``scenarios``: the scenario for each what-if.
 - ``preview``: a quick simulation of the branch alone.
-- ``replications``: the warmed-up replications of a market, which ``pool`` distributes over processes.
+- ``replications``: the warmed-up replications of a market, which ``pool`` distributes over ``workers``
+  within the limits in ``memory``.
 - ``estimates``: figures from the replications that have finished, and ``town``: stories among neighbours.
 
 This package returns only names and numbers, and must not import the code that draws or words them.

@@ -19,6 +19,7 @@ from journeysim.exploration.estimates import (
     build_branch_figures,
     shift_metrics,
 )
+from journeysim.exploration.memory import CacheSweeper
 from journeysim.exploration.pool import WarmPool
 from journeysim.exploration.preview import Preview, average_metrics, preview_branch, select_overall
 from journeysim.exploration.replications import Measurement
@@ -34,6 +35,8 @@ from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 
 _MAX_CACHED_RESULTS = 64
+_SWEEP_INTERVAL = 16
+"""Number of what-ifs after which the engine's caches in the main process are emptied."""
 _MIN_REPLICATIONS = 2
 """Replications for a first estimate. One replication alone is often more than 20% from the final result."""
 _REFERENCE_STEPS = {"service_time": 20, "attentive": -10}
@@ -122,6 +125,7 @@ class Explorer:
         self._pool: WarmPool | None = None
         self._close_pool: Callable[[], object] = lambda: None
         self._results: OrderedDict[str, Snapshot] = OrderedDict()
+        self._sweeper = CacheSweeper(_SWEEP_INTERVAL)
 
     def __repr__(self) -> str:
         return f"Explorer({self.scenario.name!r}: {self.scenario.size})"
@@ -308,12 +312,15 @@ class Explorer:
                 if request.baseline.model is not None:
                     self._open_pool(request.checkpoint)
                 return
-            with closing(self._simulate(request)) as snapshots:
-                for snapshot in snapshots:
-                    if snapshot.final:
-                        self._remember(request.key, snapshot)
-                    request.checkpoint()
-                    yield snapshot
+            try:
+                with closing(self._simulate(request)) as snapshots:
+                    for snapshot in snapshots:
+                        if snapshot.final:
+                            self._remember(request.key, snapshot)
+                        request.checkpoint()
+                        yield snapshot
+            finally:
+                self._sweeper.count_use()
 
     def _remember(self, key: str, snapshot: Snapshot) -> None:
         with self._lock:

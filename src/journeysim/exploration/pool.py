@@ -16,6 +16,7 @@ from typing import TypeVar
 
 import numpy as np
 
+from journeysim.exploration.memory import compute_storage_budget, count_fitting_workers
 from journeysim.exploration.replications import Measurement, PreparedReplication, ReplicationStore
 from journeysim.exploration.results import Town
 from journeysim.exploration.workers import Job, LocalWorker, ProcessWorker, WorkerLost, make_checkpoint
@@ -26,13 +27,6 @@ from journeysim.scenario import Scenario
 
 T = TypeVar("T")
 
-_MB = 1_000_000
-_WORKERS_BYTES = 750 * _MB
-"""Memory for all workers together, which leaves 250 MB of 1 GB for the main process and as a reserve."""
-_PROCESS_BYTES = 100 * _MB
-"""Memory that a worker process needs for Python and its libraries."""
-_WORKING_BYTES_PER_PERSON = 2_000
-"""Memory that a worker needs to simulate one replication, per person in the market."""
 _DEFAULT_JOBS = 2
 """Further processes would leave too little memory for the warmed-up replications of a typical branch."""
 _POLL_SECONDS = 0.02
@@ -56,6 +50,12 @@ class WarmPool:
     ----------
     reference : a scenario with a market, whose options are today and the reference change.
     jobs : the maximum number of worker processes; 1 uses none, and None uses two if there are two cores.
+
+    Attributes
+    ----------
+    steps : the number of steps of the warm-up.
+    warm_up : the results of the warm-up; None until it has finished.
+    error : the error that has made the pool unusable, if any.
     """
 
     def __init__(self, reference: Scenario, jobs: int | None) -> None:
@@ -63,9 +63,8 @@ class WarmPool:
         assert market is not None
         self._replications = reference.replications
         self.steps = self._replications + 1
-        self._workers = _start_workers(
-            min(jobs or _DEFAULT_JOBS, count_cores(), self._replications), market.people
-        )
+        jobs = min(jobs or min(_DEFAULT_JOBS, count_cores()), self._replications)
+        self._workers = _start_workers(jobs, market.people)
         self._closed = threading.Event()
         self._steps_done = 0
         self.warm_up: WarmUp | None = None
@@ -164,14 +163,12 @@ class WarmPool:
 
 def _start_workers(jobs: int, people: int) -> Sequence[LocalWorker | ProcessWorker]:
     """Start as many workers as fit into memory, up to ``jobs``, and divide the spare memory among them."""
-    working = people * _WORKING_BYTES_PER_PERSON
-    count = min(jobs, _WORKERS_BYTES // (_PROCESS_BYTES + working))
+    count = min(jobs, count_fitting_workers(people))
     processes: list[ProcessWorker] = []
-    if count > 1:
-        with suppress(OSError):  # a container may limit the number of processes
-            while len(processes) < count:
-                processes.append(ProcessWorker(_WORKERS_BYTES // count - _PROCESS_BYTES - working))
-    return processes or [LocalWorker(_WORKERS_BYTES - working)]
+    with suppress(OSError):  # a container may limit the number of processes
+        while count > 1 and len(processes) < count:
+            processes.append(ProcessWorker(compute_storage_budget(people, count)))
+    return processes or [LocalWorker(compute_storage_budget(people, 1))]
 
 
 def _order_replications(prepared: Sequence[PreparedReplication]) -> tuple[int, ...]:

@@ -9,7 +9,7 @@ from math import ceil, isnan, nan
 import numpy as np
 import polars as pl
 
-from journeysim.branch import Metric, plan_day
+from journeysim.branch import Metric, list_warm_up_days, plan_day
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_first_weeks_task
 from journeysim.scenario import Option, Scenario
@@ -53,7 +53,8 @@ def preview_branch(scenario: Scenario, checkpoint: Checkpoint, today: Preview | 
         assert result.steps is not None
         metrics.append(result.metrics)
         waiting_min += _sum_waiting_minutes(result.steps, edges)
-        if today is None and len(metrics) == 1:
+        # Cases of several visits are simulated day by day after a long warm-up, so one replication must do.
+        if today is None and len(metrics) == 1 and not list_warm_up_days(option.journey, task.days[0]):
             visits = select_overall(result.metrics)["visits_per_day"] * len(task.days)
             replications = int(np.clip(round(_TARGET_VISITS / max(visits, 1)), 1, _MAX_REPLICATIONS))
     means = average_metrics([select_overall(each) for each in metrics])

@@ -5,12 +5,14 @@ A task holds today as its first option and a what-if as its last. All tasks have
 
 from __future__ import annotations
 
+import gc
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 import numpy as np
 
 from journeysim.branch import RandomStreams
+from journeysim.exploration.memory import CacheSweeper, count_stored_bytes
 from journeysim.exploration.preview import select_overall
 from journeysim.exploration.results import Town
 from journeysim.exploration.town import build_town, choose_neighbourhood
@@ -29,6 +31,8 @@ from journeysim.units import FloatArray
 
 STAFF_NPV = "staff_npv"
 """The name under which a replication reports 3 years of its annual staff cost, discounted and negated."""
+_SWEEP_INTERVAL = 6
+"""Number of simulations, of about 2 MB of cached maps each, after which the engine's caches are emptied."""
 
 
 @dataclass(frozen=True)
@@ -60,17 +64,18 @@ class ReplicationStore:
     budget_bytes: int
     # by replication and number of simulated months
     _baselines: dict[tuple[int, int], StoredBaseline] = field(default_factory=dict)
+    _sweeper: CacheSweeper = field(default_factory=lambda: CacheSweeper(_SWEEP_INTERVAL))
 
     def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
         """Warm up one replication of a market, then simulate today and the task's reference change."""
-        simulator = _Simulator(self, task, replication, checkpoint)
+        simulator = self._create_simulator(checkpoint, task, replication)
         today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
         is_stored = (replication, task.alternatives[0].market.months) in self._baselines
         return PreparedReplication(today, reference, is_stored)
 
     def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
         """Return today's stories among neighbours who are typical, both today and in the task's what-if."""
-        simulator = _Simulator(self, task, replication, checkpoint)
+        simulator = self._create_simulator(checkpoint, task, replication)
         projections = [simulator.project(task.alternatives, number, "stories") for number in (0, -1)]
         return build_town(projections[0], replication, choose_neighbourhood(projections))
 
@@ -78,7 +83,13 @@ class ReplicationStore:
         self, checkpoint: Checkpoint, task: MarketTask, replication: int, neighbours: range | None
     ) -> Measurement:
         """Simulate a task's what-if in one replication, with the stories among any given neighbours."""
-        return _Simulator(self, task, replication, checkpoint).measure(len(task.alternatives) - 1, neighbours)
+        simulator = self._create_simulator(checkpoint, task, replication)
+        return simulator.measure(len(task.alternatives) - 1, neighbours)
+
+    def _create_simulator(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> _Simulator:
+        if self._sweeper.count_use():
+            gc.collect()  # worker processes rarely run the garbage collector by themselves
+        return _Simulator(self, task, replication, checkpoint)
 
     def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:
         """Return a replication's stored baseline with the given number of months, or None."""
@@ -86,7 +97,7 @@ class ReplicationStore:
 
     def add_baseline(self, replication: int, months: int, baseline: StoredBaseline) -> None:
         """Store a replication's simulated baseline, unless that would exceed the memory budget."""
-        if sum(each.count_bytes() for each in (baseline, *self._baselines.values())) <= self.budget_bytes:
+        if sum(map(count_stored_bytes, (baseline, *self._baselines.values()))) <= self.budget_bytes:
             self._baselines[replication, months] = baseline
 
 

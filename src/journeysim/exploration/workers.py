@@ -45,13 +45,17 @@ class LocalWorker:
 
     def __init__(self, budget_bytes: int) -> None:
         self._store = ReplicationStore(budget_bytes)
-        self._lock = threading.Lock()
+        # The C allocator keeps freed memory per thread, so a single thread needs much less than several.
+        self._thread = ThreadPoolExecutor(1)
 
     def run(self, job: Job[T], checkpoint: Checkpoint) -> T:
-        """Run a job on the stored replications in the calling thread, and return the job's result."""
-        with self._lock:
+        """Run a job on the stored replications in the worker's thread, and return the job's result."""
+
+        def run_unless_cancelled() -> T:
             checkpoint()
             return job(self._store, checkpoint)
+
+        return self._thread.submit(run_unless_cancelled).result()
 
     def close(self) -> None:
         """Release the stored replications."""

@@ -25,7 +25,7 @@ class StoredBaseline:
     """One replication of a market's baseline, with everything that a further what-if option needs."""
 
     warm: WarmMarket
-    projection: Projection  # the baseline's results
+    projection: Projection  # the baseline's results, without the final state of each person
     # the baseline's word of mouth in each month, against which an option's word of mouth is measured
     snapshots: tuple[ReputationSnapshot, ...]
 
@@ -39,6 +39,8 @@ class StoredBaseline:
             memo = DrawCache()
             records.append(warm.advance(option_state, month, memo))
             snapshots.append(_convert_switches(share_snapshot(memo, month, take_snapshot), np.int16))
+        # No metric needs the opinions of individual people at the end, which would take 20% more memory.
+        option_state.state = warm.option_state.state
         return cls(warm, warm.build_projection(option_state, records), tuple(snapshots))
 
     def project(self, option: MarketOption, checkpoint: Checkpoint, trace: str = "") -> Projection:
@@ -53,8 +55,8 @@ class StoredBaseline:
 
     def count_bytes(self) -> int:
         """Return the memory that the stored arrays of people and ties occupy, in bytes."""
-        start, end = self.warm.option_state, self.projection.option_state
-        holders = (start, start.state, start.layout, start.network, end.state, *self.snapshots)
+        start = self.warm.option_state
+        holders = (start, start.state, start.layout, start.network, *self.snapshots)
         values = (value for holder in holders for value in vars(holder).values())
         return sum(value.nbytes for value in values if isinstance(value, np.ndarray))
 

@@ -1,0 +1,64 @@
+"""The memory limit of an interactive analysis: how many workers fit, and what each of them may keep.
+
+The sizes are resident memory as measured on Linux; ``python -m bench.explore`` checks the total.
+"""
+
+from __future__ import annotations
+
+import sys
+from dataclasses import dataclass
+
+from journeysim.market.projection.stored_baseline import StoredBaseline
+
+_MB = 1_000_000
+_WORKERS_BYTES = 760 * _MB
+"""Memory for all workers together, which leaves 240 MB of 1 GB for the main process and as a reserve."""
+_PROCESS_BYTES = 120 * _MB
+"""Memory that a worker needs for Python, the libraries and the engine's caches."""
+_WORKING_BYTES_PER_PERSON = 1_500
+"""Memory that a worker needs to simulate one replication, per person in the market."""
+_TABLES_BYTES = 4 * _MB
+"""Memory that a stored replication needs for its compiled maps and monthly totals."""
+
+
+def count_fitting_workers(people: int) -> int:
+    """Return how many workers can simulate a market of the given size at once; at least 1."""
+    return max(_WORKERS_BYTES // _count_working_bytes(people), 1)
+
+
+def compute_storage_budget(people: int, workers: int) -> int:
+    """Return the bytes that each of several workers can use to keep warmed-up replications of a market."""
+    return _WORKERS_BYTES // workers - _count_working_bytes(people)
+
+
+def count_stored_bytes(baseline: StoredBaseline) -> int:
+    """Return the memory that a warmed-up replication occupies while it is kept, in bytes."""
+    return baseline.count_bytes() + _TABLES_BYTES
+
+
+def _count_working_bytes(people: int) -> int:
+    return _PROCESS_BYTES + people * _WORKING_BYTES_PER_PERSON
+
+
+@dataclass
+class CacheSweeper:
+    """A counter that regularly empties journeysim's caches of compiled maps and calendars.
+
+    The caches are sized for one run. Every what-if brings new maps, which would fill them with hundreds of
+    megabytes that are never used again.
+    """
+
+    interval: int  # number of uses between two sweeps
+    _uses: int = 0
+
+    def count_use(self) -> bool:
+        """Count one simulation of new maps, empty the caches when due, and return whether they were."""
+        self._uses += 1
+        if self._uses % self.interval:
+            return False
+        modules = [module for name, module in sys.modules.copy().items() if name.startswith("journeysim.")]
+        for value in (value for module in modules for value in list(vars(module).values())):
+            # Caches without a size limit hold constants, such as the compiled library.
+            if hasattr(type(value), "cache_clear") and value.cache_info().maxsize is not None:
+                value.cache_clear()
+        return True
