@@ -24,6 +24,7 @@ from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.processors import count_cores
 from journeysim.running.tasks import MarketTask, build_market_task
 from journeysim.scenario import Scenario
+from journeysim.units import FloatArray
 
 T = TypeVar("T")
 
@@ -172,7 +173,18 @@ def _start_workers(jobs: int, people: int) -> Sequence[LocalWorker | ProcessWork
 
 
 def _order_replications(prepared: Sequence[PreparedReplication]) -> tuple[int, ...]:
-    """Sort replications so that the first few give a quick and representative estimate."""
+    """Sort replications so that the first few give a quick and representative estimate.
+
+    The first replication supplies the town, so its numbers of good and bad stories must be typical too.
+    """
     lost = np.array([each.reference.metrics["lost"] - each.today.metrics["lost"] for each in prepared])
-    distance = np.abs(lost - np.quantile(lost, _TYPICAL_QUANTILE))
-    return tuple(sorted(range(len(prepared)), key=lambda n: (not prepared[n].is_stored, distance[n])))
+    told = np.log1p([[each.today.metrics[name] for name in ("told_good", "told_bad")] for each in prepared])
+    by_churn = np.abs(lost - np.quantile(lost, _TYPICAL_QUANTILE)) / max(float(np.abs(lost).mean()), 1.0)
+    by_stories = np.abs(told - np.log(np.exp(told).mean(axis=0))).sum(axis=1)
+
+    def sort_by(distance: FloatArray) -> list[int]:
+        return sorted(
+            range(len(prepared)), key=lambda number: (not prepared[number].is_stored, distance[number])
+        )
+
+    return tuple(dict.fromkeys([sort_by(by_churn + by_stories)[0], *sort_by(by_churn)]))

@@ -44,14 +44,14 @@ class BranchFigures:
 class Town:
     """The stories about our bank that reach one neighbourhood in one replication of a market.
 
-    The stories are rows of ``run.trace(replication).stories``.
+    The stories are rows of ``run.trace(replication).stories``. Stories in the media are left out.
 
     Attributes
     ----------
-    replication : the replication, which responds to changes in a typical way.
+    replication : the replication, which is typical in its number of stories and its reaction to changes.
     people, first_person : the size of the neighbourhood, and the first of its consecutive person numbers.
     stories : for each month, ``(sender, recipient, sign, depth)`` as in `Run.stories`. People are numbered
-        from 0 within the neighbourhood, and the sender is -1 for an outsider or the media.
+        from 0 within the neighbourhood, and the sender is -1 for somebody outside it.
     """
 
     replication: int

@@ -11,6 +11,8 @@ from journeysim.exploration.results import Town
 from journeysim.market import OURS, Projection
 
 _TOWN_PEOPLE = 128
+_MEDIA = -1
+"""The sender that the word-of-mouth log records for a story in the media."""
 
 
 def choose_neighbourhood(projections: Sequence[Projection]) -> range:
@@ -50,11 +52,12 @@ def build_town(projection: Projection, replication: int, neighbours: range) -> T
 
 
 def _list_our_stories(projection: Projection) -> list[dict[str, Any]]:
-    """Return each month's columns of the word-of-mouth log, for the stories about our bank."""
+    """Return each month's columns of the word-of-mouth log, for what people say about our bank."""
     trace = projection.option_state.trace
     assert trace is not None
     assert trace.stories is not None
+    chosen = [(month["bank"] == OURS) & (month["sender"] != _MEDIA) for month in trace.stories]
     return [
-        {key: month[key][month["bank"] == OURS] for key in ("sender", "recipient", "sign", "depth")}
-        for month in trace.stories
+        {key: month[key][rows] for key in ("sender", "recipient", "sign", "depth")}
+        for month, rows in zip(trace.stories, chosen, strict=True)
     ]

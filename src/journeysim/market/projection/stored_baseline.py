@@ -45,13 +45,25 @@ class StoredBaseline:
 
     def project(self, option: MarketOption, checkpoint: Checkpoint, trace: str = "") -> Projection:
         """Simulate one more what-if option from the stored warm-up; see `project_options` for ``trace``."""
-        option_state, records = self.warm.fork(option, trace=trace), []
+        option_state, records = self.warm.fork(self._share_rival_maps(option), trace=trace), []
         for month, snapshot in zip(self.warm.horizon_months, self.snapshots, strict=True):
             checkpoint()
             memo = DrawCache()
             share_snapshot(memo, month, partial(_convert_switches, snapshot, np.int64))
             records.append(self.warm.advance(option_state, month, memo))
         return self.warm.build_projection(option_state, records, self.projection)
+
+    def _share_rival_maps(self, option: MarketOption) -> MarketOption:
+        """Return a what-if option whose rivals use the baseline's own map objects, as in a single run.
+
+        No option can change a rival's map, and the projection recognises an unchanged map by its identity.
+        """
+        ours, *rivals = option.market.banks
+        if not any(rival.branches for rival in rivals):
+            return option
+        stored = self.warm.option_state.market.banks[1:]
+        rivals = [replace(new, branches=old.branches) for new, old in zip(rivals, stored, strict=True)]
+        return replace(option, market=replace(option.market, banks=(ours, *rivals)))
 
     def count_bytes(self) -> int:
         """Return the memory that the stored arrays of people and ties occupy, in bytes."""
