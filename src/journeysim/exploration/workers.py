@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 from journeysim.errors import JourneySimError
 from journeysim.exploration.replications import ReplicationStore
+from journeysim.language import gettext_noop
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.workers import WorkerExecutor
 
@@ -18,7 +19,7 @@ Job = Callable[[ReplicationStore, Checkpoint], T]
 """A piece of work on the stored replications, which must call its checkpoint regularly."""
 
 _POLL_SECONDS = 0.02
-_NICENESS = 10
+_NICENESS = 4
 """Worker processes run at a lower priority, so that they do not delay the quick figures of a new what-if."""
 
 
@@ -108,7 +109,7 @@ class ProcessWorker:
         try:
             return future.result()
         except BrokenExecutor:
-            raise WorkerLost("a worker process was lost, possibly for lack of memory") from None
+            raise WorkerLost(gettext_noop("a worker process was lost (killed, or out of memory)")) from None
 
 
 class _Process:
