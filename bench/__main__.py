@@ -23,6 +23,7 @@ import polars as pl
 
 from bench import machine, own, speed_page, textbook_ciw, textbook_simpy
 from bench.agreement import RatioEstimate, estimate_metrics, find_disagreements
+from bench.explore import run_explore_benchmark
 from bench.market import SIZES, measure_market, print_markets
 from bench.models import STEPS_SCHEMA, BenchmarkModel, load_model
 from bench.own_rules import measure_rules, print_rules
@@ -102,6 +103,8 @@ def main() -> int:
         people, page_ms["frame_ms"] = measure_frames()
         print(f"Trainer's page, median frame time with {people} customers:", end=" ")
         print(f"{page_ms['frame_ms']:.1f} ms (target {FRAME_TARGET_MS} ms at most)")
+    if options.days:
+        run_explore_benchmark(options.out if options.keep else None)
     for line in mismatches:
         print(f"DISAGREE {line}")
     if not mismatches:

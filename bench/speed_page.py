@@ -21,6 +21,8 @@ PAGE = FOLDER.parent / "docs" / "explanation" / "speed.md"
 PICTURE = FOLDER.parent / "docs" / "pictures" / "speed.svg"
 RELEASE_RESULTS_FOLDER = "beside-release"
 """Subfolder of the results that holds the comparisons with the last release."""
+EXPLORE_RESULTS_FOLDER = "explore"
+"""Subfolder of the results that holds the measurements of the live page."""
 
 PAGE_TEMPLATE = """\
 # Speed
@@ -86,7 +88,22 @@ It excludes building the network and the warm-up. Small markets are averaged ove
 | People | Branches | Seconds per simulated year | Peak memory, MB |
 |--:|--:|--:|--:|
 {markets}
-{precision}"""
+{explore}{precision}"""
+
+EXPLORE_TEMPLATE = """
+## The live page
+
+The table shows the wall-clock response times of `journeysim explore` on the city branch, from sending a
+request to receiving the figures. Memory is the sum over the server and its worker processes, sampled
+throughout a session with {what_ifs} further slider moves and a switch of the word-of-mouth model.
+
+| Measurement | Median | Worst | Target |
+|---|--:|--:|--:|
+{rows}
+
+These figures were measured on {date} ({machine}). `python -m bench.explore`
+repeats only these measurements.
+"""
 
 PRECISION_TEMPLATE = """
 ## Precision per CPU second
@@ -175,8 +192,31 @@ def render_speed_page(results: dict[str, Any]) -> str:
             )
             for market in results["markets"]
         ),
+        explore=render_explore_section(load_newest_results(FOLDER / "results" / EXPLORE_RESULTS_FOLDER)),
         precision=render_precision_sections(load_newest_results(FOLDER / "results" / RELEASE_RESULTS_FOLDER)),
     )
+
+
+def render_explore_section(results: dict[str, Any]) -> str:
+    """Return the speed page's section on the live page, or an empty string without results."""
+    if not results:
+        return ""
+    return EXPLORE_TEMPLATE.format(
+        what_ifs=results["what_ifs"],
+        rows=_format_rows(
+            (f"{each['what']}, {each['unit']}", *format_explore_cells(each))
+            for each in results["measurements"]
+        ),
+        date=results["date"],
+        machine=_format_machine(results),
+    )
+
+
+def format_explore_cells(measurement: dict[str, Any]) -> list[str]:
+    """Format the median, the worst value and the limit of one measurement of the live page."""
+    decimals = 2 if measurement["unit"] == "s" else 0
+    values = (measurement[key] for key in ("typical", "worst", "limit"))
+    return ["" if value is None else f"{value:,.{decimals}f}" for value in values]
 
 
 def render_precision_sections(results: dict[str, Any]) -> str:

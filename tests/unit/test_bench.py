@@ -4,20 +4,24 @@ from __future__ import annotations
 
 import json
 import math
+import os
 import platform
 import subprocess
 import sys
+from dataclasses import asdict
+from pathlib import Path
 
 import numpy as np
 import polars as pl
 import pytest
 from bench import machine, own, targets, textbook_ciw, textbook_simpy
 from bench.agreement import RatioEstimate, estimate_metrics, estimate_ratio, find_disagreements
+from bench.explore import ExploreMeasurement, sum_resident_mb
 from bench.models import STEPS_SCHEMA, load_model
 from bench.precision import MonteCarloNoise, find_failures
 from bench.release import run_python
 from bench.scaling import MAX_TIME_RATIO, ScalingTiming
-from bench.speed_page import load_newest_results, render_speed_page
+from bench.speed_page import load_newest_results, render_explore_section, render_speed_page
 
 
 def test_peer_models_read_parameters_from_the_maps():
@@ -209,3 +213,23 @@ def test_speed_page_shows_reference_engine_and_custom_rules():
     )
     assert "| SimPy reference engine, model A | 0.75 |" in page
     assert "| rule called at every service | 3.7 |" in page
+
+
+def test_the_live_page_is_judged_by_its_worst_response():
+    slow = ExploreMeasurement("branch panels", "s", 0.2, 0.31, 0.3)
+    assert not slow.is_met
+    results = {"date": "2027-01-04", "machine": machine.describe_machine(), "what_ifs": 1}
+    section = render_explore_section(results | {"measurements": [asdict(slow)]})
+    assert "| branch panels, s | 0.20 | 0.31 | 0.30 |" in section
+
+
+@pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux")
+def test_the_memory_of_child_processes_is_counted():
+    before = sum_resident_mb(os.getpid())
+    code = "data = b'x' * 50_000_000; print(flush=True); input()"
+    with subprocess.Popen(
+        [sys.executable, "-c", code], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as child:
+        child.stdout.readline()
+        assert sum_resident_mb(os.getpid()) > before + 45
+        child.communicate(b"\n")
