@@ -28,8 +28,8 @@ MAX_PARALLEL = 2
 
 
 def list_notebooks() -> list[Path]:
-    """Return the paths of the example notebooks, sorted by name."""
-    return sorted(FOLDER.glob("*.ipynb"))
+    """Return the paths of the example notebooks, sorted by number."""
+    return sorted(FOLDER.glob("*.ipynb"), key=lambda path: int(path.name.partition("-")[0]))
 
 
 def execute_notebook(path: Path) -> Any:

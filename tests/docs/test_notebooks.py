@@ -41,6 +41,7 @@ LONG = {
     "7-six-phone-calls",
     "8-how-a-story-spreads",
     "9-cohorts-and-lifetime-value",
+    "10-sliders",
 }
 
 
@@ -131,5 +132,5 @@ def test_notebook_is_listed_in_the_docs(path):
     assert path.name in PAGE
 
 
-def test_notebooks_are_numbered_1_to_9():
-    assert [path.name[0] for path in NOTEBOOKS] == list("123456789")
+def test_notebooks_are_numbered_consecutively():
+    assert [int(path.name.partition("-")[0]) for path in NOTEBOOKS] == list(range(1, len(NOTEBOOKS) + 1))
