@@ -4,20 +4,18 @@ from __future__ import annotations
 
 from tests.conftest import ROOT
 
+from journeysim.report.chain_parts import MAX_DIFFERENT_OPTIONS
 from journeysim.report.page import MIN_OPTIONS_FOR_OVERVIEW
-from journeysim.report.page_figures import MAX_FIGURES, MAX_LINES
 from journeysim.running.processes import MIN_REPLICATIONS
 
 REPORT, COMMANDS = (
     " ".join((ROOT / name).read_text(encoding="utf-8").split())
     for name in ("docs/how-to/report.md", "docs/reference/cli.md")
 )
-WORDS = {5: "five", 6: "six"}
+WORDS = {3: "three", 6: "six"}
 
 
 def test_documented_limits_match_the_code() -> None:
-    assert f"{WORDS[MAX_FIGURES]} at most" in REPORT
-    assert f"more than {WORDS[MAX_LINES]} options" in REPORT
-    assert f"the {WORDS[MAX_LINES - 1]} options that change the wait most" in REPORT
+    assert f"up to {WORDS[MAX_DIFFERENT_OPTIONS]} options that differ most" in REPORT
     assert f"{WORDS[MIN_OPTIONS_FOR_OVERVIEW]} or more options besides the baseline" in REPORT
     assert f"At least {MIN_REPLICATIONS}." in COMMANDS

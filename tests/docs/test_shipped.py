@@ -14,10 +14,12 @@ import pytest
 from tests.conftest import ROOT
 from tests.support.commands import journeysim
 
+from journeysim.answer import Adviser
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.recommendation import recommend_option
 from journeysim.journey import Journey, load_journey
 from journeysim.language import Language, use_language
+from journeysim.report.chain import build_chain
 from journeysim.report.first_page import build_first_page
 from journeysim.scenario.scenario import Scenario
 from journeysim.scenario.scenario_loader import load_scenario
@@ -94,12 +96,17 @@ def short_run(file: Path) -> Run:
 
 @pytest.mark.parametrize("file", runs_of_all())
 @pytest.mark.parametrize("language", ["en", "zh"])
-def test_first_report_page_mentions_no_commands(file: Path, language: Language) -> None:
-    with use_language(language):
-        page = build_first_page(short_run(file))
-    sentences = [*page.lead, page.footer, *(text for _, texts in page.notes for text in texts)]
-    assert sentences[-1]
-    assert not [text for text in sentences if re.search(r"--\w|journeysim ", text)]
+def test_front_of_the_report_has_no_commands_and_one_language(file: Path, language: Language) -> None:
+    done = short_run(file)
+    with use_language(done.scenario.spoken(language)):
+        page, chain = build_first_page(done), build_chain(Adviser(done), recommend_option(done, "page"))
+    sentences = [page.origin, page.headline, *page.lead, *(text for _, texts in page.notes for text in texts)]
+    sentences += [f"{row.name} {row.explanation}" for row in (page.changes.rows if page.changes else ())]
+    sentences += [f"{part.sentence} {part.note}" for part in chain]
+    assert chain
+    assert not [text for text in sentences if re.search(r"--\w|journeysim |\bnan\b", text)]
+    if language == "zh":
+        assert not [text for text in sentences if re.search("[a-z]{2}", text)]
 
 
 @pytest.mark.parametrize("file", runs_of_all())

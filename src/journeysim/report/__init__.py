@@ -7,7 +7,9 @@ docs/figures.md shows which question each figure answers.
 - Figures: `day_figures`, `visit_figures`, `option_figures`, `market_figures`, `curve_figures` and
   `story_figures`, supported by `sheet`, `caller_axes`, `run_inputs` and `town_layout`.
 - The journey diagram: the `drawing` sub-package.
-- HTML: `page`, `first_page`, `page_sections`, `page_figures`, `variant_report` and `notebook`.
+- The HTML report: `page`, which joins `first_page` (with `npv_breakdown`), `journey_picture`, `chain` (with
+  `chain_money`, `chain_parts` and `page_charts`) and the appendix in `page_sections`.
+- Other HTML: `variant_report` and `notebook`.
 - Other files: `workbook`, `roster`, `exports` and `event_log`.
 
 Examples

@@ -14,7 +14,7 @@ from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run
 from journeysim.errors import suggest_name
-from journeysim.language import Language, _, gettext_noop, use_language
+from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
@@ -127,7 +127,9 @@ def retention_curve(
         lines = (
             first if len(first) > 1 else {name: next(iter(each.values())) for name, each in groups.items()}
         )
-        with _open_curve_axes(ax, f"{_(title)} ({segment})" if segment else _(title), list(lines)) as (
+        with _open_curve_axes(
+            ax, f"{_(title)} ({translate_name(segment)})" if segment else _(title), list(lines)
+        ) as (
             figure,
             axes,
         ):

@@ -122,7 +122,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 def _render_answer(run: Run) -> list[str]:
     """Render the recommendation and its table as HTML, followed by the remarks on each option."""
-    with use_language(run.scenario.baseline_option.journey.spoken()):
+    with use_language(run.scenario.spoken()):
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
         return [

@@ -1,8 +1,8 @@
-"""The HTML report on a run: a single page that starts with the answer and then gives the evidence.
+"""The HTML report on a run: the recommendation, the chain from the journey to the money, and an appendix.
 
-``report.html.j2`` is the template. `page_sections` builds the tables and text, and `page_figures` the
-figures.
-This module also writes a bank's monthly review page, which records the output of ``journeysim fit BANK``.
+``report.html.j2`` is the template. `first_page`, `journey_picture`, `chain` and `page_sections` build its
+parts, in that order. This module also writes a bank's monthly review page, which records the output of
+``journeysim fit BANK``.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from journeysim.answer import (
+    Adviser,
     Comparison,
     Run,
     VariantComparison,
@@ -27,12 +28,14 @@ from journeysim.answer import (
     describe_sampling,
     format_signed,
     has_values_to_show,
+    recommend_option,
     select_headline_columns,
 )
 from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_atomically
-from journeysim.language import Language, _, get_language, use_language
+from journeysim.language import Language, _, get_language, translate_name, use_language
 from journeysim.metric_table import METRICS
+from journeysim.report.chain import build_chain
 from journeysim.report.first_page import (
     INTERVAL_CHART_SIZE,
     ChangeRow,
@@ -40,9 +43,8 @@ from journeysim.report.first_page import (
     build_first_page,
     make_x_scale,
 )
-from journeysim.report.page_figures import render_journey_image, render_report_figures
+from journeysim.report.journey_picture import render_journey_picture
 from journeysim.report.page_sections import (
-    LISTED_OPTIONS_NOTE,
     MAX_COLUMNS,
     MAX_LISTED_OPTIONS,
     build_assumptions_section,
@@ -78,9 +80,9 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     language : language of the report. The default is the map's language.
     """
     if isinstance(run, VariantComparison):
-        with use_language(run.journey.spoken(language)):
+        with use_language(next(iter(run.runs.values())).scenario.spoken(language)):
             return render_variant_page(run)
-    with use_language(run.scenario.baseline_option.journey.spoken(language)):
+    with use_language(run.scenario.spoken(language)):
         return _render_run_report(run)
 
 
@@ -104,14 +106,14 @@ def _render_run_report(run: Run) -> str:
     ]
     question = scenario.description or ("" if has_comparison else journey.description)
     days = sorted({f"{day.date:%Y-%m-%d}" for day in baseline_option.days})
-    answers = describe_main_effects(run)
+    answers, picture = describe_main_effects(run), render_journey_picture(run)
     scenario_yaml = to_yaml(dict(scenario.resolved))
     page = load_template("report.html.j2").render(
         _=_,
         language=get_language(),
         first_page=build_first_page(run),
-        title=scenario.name,
-        question=" ".join(question.split()),
+        title=translate_name(scenario.name),
+        question=" ".join(translate_name(question).split()),
         days=days[0] if len(days) == 1 else _("{low} to {high}").format(low=days[0], high=days[-1]),
         sampled=describe_sampling(run),
         in_market=in_market,
@@ -120,24 +122,24 @@ def _render_run_report(run: Run) -> str:
         standing=describe_main_results(run.baseline, has_market=in_market),
         answers=[
             (
-                option.name,
-                answers[option.name].removeprefix(option.name),
-                " ".join(option.description.split()),
+                _split_at_name(answers[option.name], translate_name(option.name)),
+                " ".join(translate_name(option.description).split()),
             )
             for option in listed
             if option is not run.baseline
         ],
-        left_out=describe_omitted_options(run, listed, LISTED_OPTIONS_NOTE),
+        left_out=describe_omitted_options(run, listed),
         tables=list(map(fit_table_to_page, tables)),
         funnels=build_funnels(run, listed),
         funnel_note=describe_funnel(),
-        pictures=render_report_figures(run),
-        drawing=render_journey_image(run),
+        journey=picture,
+        chain_parts=build_chain(Adviser(run), recommend_option(run, "page")),
         compared_options=tabulate_compared_options(scenario, [option.name for option in listed])
         if has_comparison
         else None,
         assumed=assumed,
-        remarks=collect_report_caveats(run.on_equal_terms, columns_on_page, assumed.assumed_fraction),
+        remarks=collect_report_caveats(run.on_equal_terms, columns_on_page, assumed.assumed_fraction)
+        | ({_("The journey"): picture.basis} if picture else {}),
         details=list(map(fit_table_to_page, build_detail_tables(run))),
         facts=_collect_run_metadata(run),
         scenario=scenario_yaml if len(scenario_yaml.encode()) <= _MAX_SCENARIO_BYTES else "",
@@ -145,6 +147,11 @@ def _render_run_report(run: Run) -> str:
         has_own_rules=run.has_own_rules,
     )
     return page + "\n"
+
+
+def _split_at_name(sentence: str, name: str) -> tuple[str, str, str]:
+    """Split a sentence around an option's name, so that the name can be set in bold."""
+    return sentence.partition(name) if name in sentence else ("", name, f" {sentence}")
 
 
 def write_report(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
@@ -174,7 +181,7 @@ def describe_missing_report_fonts(run: Run | VariantComparison) -> str:
     journey = run.scenario.baseline_option.journey
     names = [*(option.name for option in run.options), *journey.touchpoints, *journey.queues, *journey.staff]
     stages = [touchpoint.stage for touchpoint in journey.touchpoints.values()]
-    return describe_missing_fonts("".join([*names, *stages, journey.name, journey.description]))
+    return describe_missing_fonts("".join(map(translate_name, [*names, *stages, journey.name])))
 
 
 def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:

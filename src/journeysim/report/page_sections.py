@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -33,7 +33,7 @@ from journeysim.answer import (
 from journeysim.errors import Problem, format_inline_value
 from journeysim.experience import ExperienceRules
 from journeysim.journey import get_nested
-from journeysim.language import _, get_language, gettext_noop, translate_lazy
+from journeysim.language import _, get_language, gettext_noop, translate_lazy, translate_name
 from journeysim.market import BehaviourParameter
 from journeysim.scenario import Option, Scenario, list_sampled_parameters
 
@@ -47,6 +47,7 @@ def load_template(name: str) -> Template:
         trim_blocks=True,
         lstrip_blocks=True,
     )
+    environment.filters["label"] = translate_name
     return environment.get_template(name)
 
 
@@ -75,29 +76,19 @@ def _get_wait_change_min(option: OptionResult) -> float:
     return 0.0 if math.isnan(change_min) else change_min
 
 
-LISTED_OPTIONS_NOTE = gettext_noop(
-    "Only {baseline} and the {n} of {others} options that change the wait most are listed. The tables in "
-    "the run's folder include all options."
-)
-SHOWN_OPTIONS_NOTE = gettext_noop(
-    "Only {baseline} and the {n} of {others} options that change the wait most are shown. The tables "
-    "include all options."
-)
-
-
-def describe_omitted_options(run: Run, shown: Sequence[OptionResult], sentence: str) -> str:
-    """Return a note on which options are shown, or an empty string if none is omitted.
-
-    ``sentence`` is the template: `LISTED_OPTIONS_NOTE` or `SHOWN_OPTIONS_NOTE`.
-    """
+def describe_omitted_options(run: Run, shown: Sequence[OptionResult]) -> str:
+    """Return a note on which options the tables list, or an empty string if none is omitted."""
     if len(shown) == len(run.options):
         return ""
-    return _(sentence).format(baseline=run.scenario.baseline, n=len(shown) - 1, others=len(run.options) - 1)
+    return _(
+        "Only {baseline} and the {n} of {others} options that change the wait most are listed. The tables in "
+        "the run's folder include all options."
+    ).format(baseline=run.scenario.baseline, n=len(shown) - 1, others=len(run.options) - 1)
 
 
-def join_page_sentences(sentences: Iterable[str]) -> str:
-    """Join sentences with spaces, or without spaces in Chinese."""
-    return ("" if get_language() == "zh" else " ").join(filter(None, sentences))
+def add_unit(title: str, unit: str) -> str:
+    """Append a unit in brackets to a title, unless the unit is empty."""
+    return _("{title} ({unit})").format(title=title, unit=unit) if unit else title
 
 
 MAX_COLUMNS = 6
@@ -204,12 +195,12 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
     labels = [
         _("{option} (baseline)").format(option=option.name)
         if option.name == scenario.baseline
-        else option.name
+        else translate_name(option.name)
         for option in chosen
     ]
     columns = {
         _("option"): labels,
-        _("description"): [" ".join(option.description.split()) for option in chosen],
+        _("description"): [" ".join(translate_name(option.description).split()) for option in chosen],
         _("changes"): [
             "\n".join(_describe_option_changes(option, option_documents.get(option.name) or {}))
             for option in chosen

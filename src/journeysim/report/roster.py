@@ -33,7 +33,7 @@ from journeysim.journey import (
     list_daily_work,
     parse_day_terms,
 )
-from journeysim.language import Language, _, get_language, use_language
+from journeysim.language import Language, _, get_language, translate_name, use_language
 from journeysim.report.page_sections import load_template
 from journeysim.report.sheet import measure_display_width
 from journeysim.scenario import Option
@@ -314,7 +314,7 @@ def render_weekly_roster(
     return load_template("wall.html.j2").render(
         _=_,
         language=get_language(),
-        name=week.journey.name,
+        name=translate_name(week.journey.name),
         when=_("Week of {day} {month} {year}").format(
             day=first.day, month=f"{first:%B}" if get_language() == "en" else first.month, year=first.year
         ),
@@ -331,7 +331,11 @@ def render_weekly_roster(
         hours=[_format_spans(day.spans) if day else _("closed") for day in hours],
         notes=below,
         name_pt=round(
-            min(_HOURS_PT, max(_HOURS_PT * _NAME_COLUMNS / measure_display_width(week.journey.name), 14)), 1
+            min(
+                _HOURS_PT,
+                max(_HOURS_PT * _NAME_COLUMNS / measure_display_width(translate_name(week.journey.name)), 14),
+            ),
+            1,
         ),
         scale=round(scale, 3),
         hours_pt=round(min(_HOURS_PT * scale, day_mm / _PT_MM / max(widest_em, 1)), 1),
@@ -425,7 +429,7 @@ def _build_cell(week: RosterWeek, employee: RosteredPerson, day: date) -> Roster
         "late" if end > closing.most_common(1)[0][0] else "short" if is_short else "",
         _format_spans([(start, end)]).replace(":00", ""),
         _("lunch {time}").format(time=", ".join(map(_format_clock_time, pauses))) if pauses else "",
-        "" if work.group == employee.group else work.group,
+        "" if work.group == employee.group else translate_name(work.group),
         employee.name in _find_key_holders(week, day),
     )
 

@@ -33,8 +33,8 @@ def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
 
 
 def choose_language(source: Run | pl.DataFrame, language: Language | None) -> Language | None:
-    """Return the requested language, defaulting to the language of the run's map."""
-    return source.scenario.baseline_option.journey.spoken(language) if isinstance(source, Run) else language
+    """Return the requested language, with the run's labels. The default is the language of its map."""
+    return source.scenario.spoken(language) if isinstance(source, Run) else language
 
 
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:

@@ -35,7 +35,7 @@ from matplotlib.ticker import Formatter
 from journeysim.answer import Run
 from journeysim.errors import InputError
 from journeysim.files import make_folder, write_atomically
-from journeysim.language import lazy_format
+from journeysim.language import lazy_format, translate_name
 from journeysim.report.caller_axes import AxesLike, get_target_axes, parse_target_axes, use_target_axes
 from journeysim.report.run_inputs import select_table
 from journeysim.tables import to_polars
@@ -500,8 +500,8 @@ def _count_decimals(value: float) -> int:
 
 
 def wrap_label(text: str, width: int, lines: int = 2) -> str:
-    """Wrap a label to at most ``lines`` lines of ``width`` columns, joined with newlines."""
-    return "\n".join(wrap_lines(text, width, lines))
+    """Wrap a text, or the display label of a name, to at most ``lines`` lines of ``width`` columns."""
+    return "\n".join(wrap_lines(translate_name(text), width, lines))
 
 
 _ELLIPSIS = "…"

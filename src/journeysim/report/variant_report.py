@@ -10,7 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 
 from journeysim.answer import VariantComparison, recommend_option
-from journeysim.language import _, get_language, join_sentences
+from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.report.page_sections import fit_table_to_page, load_template, typeset_minus_signs
 
@@ -25,7 +25,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
         _heading, *options = islice(rows, len(run.options) + 1)
         variants.append(
             {
-                "name": name,
+                "name": translate_name(name),
                 "rows": options,
                 "description": _describe_variant(comparison.changes.get(name, {})),
                 "answer": typeset_minus_signs(join_sentences(recommend_option(run, "page").sentences)),
@@ -34,8 +34,8 @@ def render_variant_page(comparison: VariantComparison) -> str:
     page = load_template("variants.html.j2").render(
         _=_,
         language=get_language(),
-        title=comparison.name,
-        question=" ".join(comparison.description.split()),
+        title=translate_name(comparison.name),
+        question=" ".join(translate_name(comparison.description).split()),
         answer=comparison.write_answer(),
         table=table,
         notes=comparison.write_notes(),
@@ -54,7 +54,7 @@ def _describe_variant(changes: Mapping[str, Any]) -> str:
     ]
     parts += [_("without {path}").format(path=path) for path in changes.get("remove", ())]
     written = _("; ").join(parts) or _("The scenario without changes.")
-    return " ".join(filter(None, (changes.get("description"), written)))
+    return " ".join(filter(None, (translate_name(changes.get("description") or ""), written)))
 
 
 def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None:
@@ -74,7 +74,7 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     lines += [(_("Notes"), note) for note in comparison.write_notes()]
     lines.append((_("Based on"), join_sentences(comparison.write_basis())))
     for number, line in enumerate(lines):
-        sheet.write_row(number, 0, line)
+        sheet.write_row(number, 0, [*map(translate_name, line)])
 
     sheet = book.add_worksheet(_("Variants"))
     head = (
@@ -86,7 +86,9 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.write_row(0, 0, head, bold)
     shares, numbers = (book.add_format({"num_format": text}) for text in ("0.0%", "#,##0.0"))
     for number, (variant, option, metric, *values) in enumerate(comparison.table.iter_rows(), start=1):
-        sheet.write_row(number, 0, (variant, option, METRICS[metric].phrases[get_language()]))
+        sheet.write_row(
+            number, 0, (*map(translate_name, (variant, option)), METRICS[metric].phrases[get_language()])
+        )
         sheet.write_row(number, 3, values, shares if metric.endswith("_fraction") else numbers)
     sheet.autofilter(0, 0, comparison.table.height, len(head) - 1)
     sheet.freeze_panes(1, 0)

@@ -29,6 +29,7 @@ from journeysim.answer import (
     Run,
     VariantComparison,
     build_headline_table,
+    choose_answer_heading,
     collect_answer_notes,
     describe_adverse_effects,
     describe_basis,
@@ -37,7 +38,7 @@ from journeysim.answer import (
     recommend_option,
 )
 from journeysim.files import write_atomically
-from journeysim.language import Language, _, get_language, gettext_noop, use_language
+from journeysim.language import Language, _, get_language, gettext_noop, translate_name, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.option_figures import plot_option_gains
 from journeysim.report.roster import build_wall_roster
@@ -92,12 +93,13 @@ def write_workbook(run: Run | VariantComparison, path: str | Path, language: Lan
     # User-supplied names must not be converted to formulas or links.
     as_text = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     if isinstance(run, VariantComparison):
-        title, journey, fill = run.name, run.journey, partial(fill_variant_workbook, comparison=run)
+        title, scenario = run.name, next(iter(run.runs.values())).scenario
+        fill = partial(fill_variant_workbook, comparison=run)
     else:
-        title, journey = run.scenario.name, run.scenario.baseline_option.journey
+        title, scenario = run.scenario.name, run.scenario
         fill = partial(_fill_workbook, run=run)
-    with use_language(journey.spoken(language)), Workbook(content, as_text) as book:
-        book.set_properties({"title": title, "created": datetime(2000, 1, 1, tzinfo=UTC)})
+    with use_language(scenario.spoken(language)), Workbook(content, as_text) as book:
+        book.set_properties({"title": translate_name(title), "created": datetime(2000, 1, 1, tzinfo=UTC)})
         fill(book)
     write_atomically(path, content.getvalue())
     return path
@@ -143,10 +145,7 @@ class _SheetWriter:
         self._write_cell(sheet, 0, 0, run.scenario.name, "title")
         row = 2
         for label, sentences in (
-            (
-                _("Recommendation") if len(run.options) > 1 else _("Answer"),
-                (*advice.sentences, *advice.lines),
-            ),
+            (choose_answer_heading(run), (*advice.sentences, *advice.lines)),
             (_("Notes"), collect_answer_notes(run)),
             (_("Bottlenecks"), describe_bottlenecks(run)),
             (_("Worse off"), describe_adverse_effects(run, advice.option)),
@@ -353,16 +352,17 @@ class _SheetWriter:
     def _write_cell(
         self, sheet: Worksheet, row: int, column: int, value: str | float | None, style: str
     ) -> None:
-        """Write a value in one of the `_CELL_STYLES`, leaving the cell empty for None or NaN."""
+        """Write a value in one of the `_CELL_STYLES`, with names as their display labels and NaN as blank."""
         if isinstance(value, str):
-            sheet.write_string(row, column, value, self.formats[style])
+            sheet.write_string(row, column, translate_name(value), self.formats[style])
         elif value is not None and math.isfinite(value):
             sheet.write_number(row, column, value, self.formats[style])
 
 
 def _compute_column_width(names: Sequence[str]) -> int:
     """Return a column width, in characters, that fits the given names."""
-    return min(max([_MIN_NAME_WIDTH, *(measure_display_width(name) + 2 for name in names)]), _MAX_NAME_WIDTH)
+    widths = (measure_display_width(translate_name(name)) + 2 for name in names)
+    return min(max([_MIN_NAME_WIDTH, *widths]), _MAX_NAME_WIDTH)
 
 
 def _choose_number_style(metric: str) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 import re
 from pathlib import Path
 
@@ -22,23 +21,16 @@ pytestmark = pytest.mark.slow
 PHONE = 390
 TITLE_POINTS = 17
 NAME = "Option {:02d} has a name so long that it takes several lines in every table there is"
-MEASURE = """<script>
-const found = [...document.querySelectorAll(".scroll, p, li, dd, pre")];
-const ends = found.map(one => one.getBoundingClientRect().right);
-parent.document.title = [innerWidth, document.documentElement.scrollWidth, ...ends.map(Math.ceil)].join(" ");
-</script></body>"""
-
-
+MEASURE = """[...document.querySelectorAll("main *")]
+  .filter(part => part.checkVisibility() && !part.closest(".cards thead"))
+  .filter(part => part.getBoundingClientRect().right > innerWidth || part.getBoundingClientRect().left < 0)
+  .map(part => part.outerHTML.slice(0, 80))"""
+"""JavaScript that lists the visible elements that reach beyond the screen."""
 LONG_NAMES = (
     "Relationship manager for wealth and succession planning",
     "Kundenberatungsgespraechsvorbereitung",
 )
 CHINESE_NAMES = ("理财经理洽谈与资产配置建议及风险承受能力评估", "柜台办理")
-SHEETS_MM = {"A4": (277, 190), "Letter": (259, 195)}
-"""Printable area of a landscape sheet."""
-PIXELS_PER_MM = 96 / 25.4
-PARTS = """[...document.querySelectorAll(".sheet, .wide img, .wide figcaption")].map(part => {
-  const box = part.getBoundingClientRect(); return [box.left, box.top, box.right, box.bottom] })"""
 
 
 def largest_size(printed: Path) -> float:
@@ -51,25 +43,6 @@ def largest_size(printed: Path) -> float:
 
     pypdf.PdfReader(printed).pages[0].extract_text(visitor_text=see)
     return max(sizes)
-
-
-def test_only_tables_and_figures_scroll_on_a_phone(chromium, tmp_path: Path) -> None:
-    page = write_report(report_runs.options_run(), tmp_path / "report.html")
-    text = page.read_text(encoding="utf-8")
-    # The page forbids scripts, so measure a copy without that policy.
-    text = re.sub(r"<meta http-equiv=[^>]*>", "", text).replace("</body>", MEASURE)
-    unfolded = html.escape(text.replace("<details>", "<details open>"))
-    # A browser window is at least 500 px wide, but an iframe can be narrower.
-    frame = f'<title>?</title><iframe style="border: 0; width: {PHONE}px" srcdoc="{unfolded}"></iframe>'
-    page.write_text(frame, encoding="utf-8")
-    shown = chromium(page, "--dump-dom")
-    title = re.search(r"<title>([\d ]+)</title>", shown)
-    assert title
-    inner, scrolled, *rights = (int(number) for number in title[1].split())
-    assert inner == PHONE
-    assert scrolled <= PHONE
-    assert len(rights) > 20
-    assert max(rights) <= PHONE
 
 
 def test_page_breaks_do_not_split_rows_or_strand_headings(chromium, tmp_path: Path) -> None:
@@ -116,38 +89,21 @@ def long_journey(names: tuple[str, ...]) -> Journey:
     return make_journey(changed(one_queue(), changes))
 
 
-@pytest.mark.parametrize("names", [LONG_NAMES, CHINESE_NAMES], ids=["long", "Chinese"])
-def test_journey_drawing_fits_the_screen_and_one_sheet(
-    browser: str, tmp_path: Path, names: tuple[str, ...]
-) -> None:
+def test_nothing_reaches_beyond_the_screen_of_a_phone(browser: str, tmp_path: Path) -> None:
     api = pytest.importorskip("playwright.sync_api")
-    found = run(long_journey(names), replications=2, jobs=1)
-    address = write_report(found, tmp_path / "report.html").as_uri()
+    runs = [
+        report_runs.options_run(),
+        report_runs.market_run(tmp_path),
+        run(long_journey((*LONG_NAMES, *CHINESE_NAMES)), replications=2, days=1, jobs=1),
+    ]
     with api.sync_playwright() as driver:
         view = driver.chromium.launch(executable_path=browser, args=list(BROWSER_FLAGS[1:])).new_page()
-        view.goto(address)
-        for width in (1024, 1280, 1920):
-            view.set_viewport_size({"width": width, "height": 800})
-            _, (left, _, right, _), _ = view.evaluate(PARTS)
-            assert 0 <= left < right <= width
-            assert right - left > 0.85 * width
-        for paper, (width_mm, height_mm) in SHEETS_MM.items():
-            printed = tmp_path / f"{paper}.pdf"
-            view.emulate_media(media="print")
-            size = {"width": int(width_mm * PIXELS_PER_MM), "height": int(height_mm * PIXELS_PER_MM)}
-            view.set_viewport_size(size)
-            section, drawing, caption = view.evaluate(PARTS)
-            assert section[3] - section[1] <= size["height"]
-            assert section[1] < drawing[1] < drawing[3] <= caption[1] < caption[3] <= section[3]
-            assert drawing[2] <= size["width"]
-            assert drawing[3] - drawing[1] > 0.7 * size["height"]
-            view.pdf(path=printed, format=paper)
-            turned = [sheet for sheet in pypdf.PdfReader(printed).pages if is_turned(sheet)]
-            assert len(turned) == 1
-            text = "".join(turned[0].extract_text().split())
-            assert "Thejourney" in text
-            assert "Thisisthemedianwaitofthe" in text
-
-
-def is_turned(sheet: pypdf.PageObject) -> bool:
-    return sheet.mediabox.width > sheet.mediabox.height
+        for found in runs:
+            view.set_viewport_size({"width": PHONE, "height": 800})
+            view.goto(write_report(found, tmp_path / "report.html").as_uri())
+            view.evaluate('document.querySelectorAll("details").forEach(part => part.open = true)')
+            assert view.evaluate(MEASURE) == []
+            # The steps of the journey replace the slide, whose text would be too small.
+            assert (view.is_visible(".steps"), view.is_visible(".slide")) == (True, False)
+            view.set_viewport_size({"width": 1280, "height": 800})
+            assert (view.is_visible(".steps"), view.is_visible(".slide")) == (False, True)

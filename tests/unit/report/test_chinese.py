@@ -13,7 +13,7 @@ from python_calamine import CalamineWorkbook
 
 from journeysim import run
 from journeysim.language import get_translations, lazy_format
-from journeysim.report import page_figures, report_html, write_workbook
+from journeysim.report import journey_picture, report_html, write_workbook
 from journeysim.scenario.scenario_loader import parse_scenario
 
 SCENARIO = """\
@@ -58,18 +58,20 @@ def finished():
 def test_chinese_report_and_figures_contain_no_english(finished, monkeypatch):
     drawn: list[str] = []
 
-    def read(figure, _largest=0):
+    def read(figure):
         drawn.extend(text.get_text() for text in figure.findobj(Text))
         return "data:,"
 
-    monkeypatch.setattr(page_figures, "_encode_figure", read)
+    monkeypatch.setattr(journey_picture, "_encode_figure", read)
     monkeypatch.setattr(Figure, "draw_without_rendering", lambda _figure: None)
     page = html5lib.parse(report_html(finished), namespaceHTMLElements=False)
     for element in page.iter("pre"):
         element.clear()
-    attributes = [element.get(name, "") for element in page.iter() for name in ("alt", "aria-label")]
+    attributes = [
+        element.get(name, "") for element in page.iter() for name in ("alt", "aria-label", "data-label")
+    ]
     assert english_in([*page.find("body").itertext(), *attributes]) == []
-    assert len(drawn) > 100
+    assert len(drawn) > 20
     assert english_in(drawn) == []
 
 

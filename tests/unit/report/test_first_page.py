@@ -33,13 +33,16 @@ PAYS = {
 }  # fmt: skip
 
 
+def render_report(run, language) -> Element:
+    with pytest.MonkeyPatch.context() as patch:
+        # Skip the persona map, which dominates the rendering time.
+        patch.setattr(page_module, "render_journey_picture", lambda _run: None)
+        return html5lib.parse(report_html(run, language), namespaceHTMLElements=False)
+
+
 def render_first_page(run, language="en") -> Element:
     """Return the first page of a run's report, including the headline."""
-    with pytest.MonkeyPatch.context() as patch:
-        # Skip the figures of later pages, which dominate the rendering time.
-        patch.setattr(page_module, "render_report_figures", lambda _run: ())
-        patch.setattr(page_module, "render_journey_image", lambda _run: None)
-        page = html5lib.parse(report_html(run, language), namespaceHTMLElements=False)
+    page = render_report(run, language)
     (section,) = (section for section in page.iter("section") if section.get("class") == "first")
     section.insert(0, page.find("body/header"))
     return section
@@ -54,17 +57,10 @@ def chinese() -> Element:
     return render_first_page(make_run(OPTIONS, PAYS, months=12), "zh")
 
 
-def test_first_page_has_day_chart_and_change_table(chinese):
+def test_first_page_has_a_table_of_changes(chinese):
     assert texts(chinese, "header/h1") == ["建议：VIP window opened to all"]
-    # Both peaks are at the same time, and the worse one is higher.
-    today, change = chinese.findall("figure//{*}circle")
-    assert (today.get("class"), change.get("class")) == ("today", "change")
-    assert today.get("cx") == change.get("cx")
-    assert float(today.get("cy")) < float(change.get("cy"))
-    labels = chinese.findall("figure//{*}text")
-    assert [label.text for label in labels if "peak" in label.get("class")] == ["30", "20"]
     # Chinese reports show money in units of 10,000.
-    rows = chinese.findall("div/table/tbody/tr")
+    rows = chinese.findall("div/table/tbody/tr[th]")
     assert [texts(row, "*")[:3] for row in rows] == [
         ["VIP window opened to all", "无", "+27.0"],
         ["Fifth teller", "+3.0", "+2.0"],
@@ -90,7 +86,7 @@ def test_page_table_and_summary_agree_for_a_market(language):
     best, other = page.changes.rows
     _ = get_translations(language).gettext
     for row, ahead in ((best, 16), (other, 8)):
-        assert row.verdict_text.startswith(_("{n} of {worlds}").format(n=ahead, worlds=16))
+        assert row.verdict_text.endswith(_("better in {n} of {all}").format(n=ahead, all=16))
         assert sum(dot.is_better for dot in row.dots) == ahead
     worth = dict(zip(table.options, table.columns[-1].texts, strict=True))
     for row in (best, other):
@@ -105,12 +101,11 @@ def test_run_without_a_market_has_no_replication_dots():
     assert not any(row.dots for row in changes.rows)
 
 
-def test_baseline_is_kept_and_drawn_alone_if_nothing_pays_off():
+def test_baseline_is_kept_if_nothing_pays_off():
     page = render_first_page(
         make_run(OPTIONS, {"Fifth teller": {"worth_3_years": (-9e4, 1e3)}}, months=12, replications=16)
     )
     assert texts(page, "header/h1") == ["Keep Today"]
-    assert [line.get("class") for line in page.findall("figure//{*}polyline")] == ["today"]
 
 
 def test_option_names_can_contain_braces():
@@ -129,21 +124,52 @@ def test_run_without_a_market_is_ranked_by_service_level():
 
 
 def test_satisfaction_only_change_is_ranked_by_satisfied_visits():
-    """There is no chart of waits, because the waits do not change."""
     changes = {"Fifth teller": {"good_visits_fraction": (0.03, 0.001)}}
     page = render_first_page(make_run(OPTIONS, changes))
     assert texts(page, "header/h1") == ["Recommended: Fifth teller"]
     assert "Satisfied visits, % points" in texts(page, "div/table/thead/tr/th")
     assert texts(page, "div/table/tbody/tr/td")[1] == "+3"
-    assert page.find("figure") is None
 
 
-def test_cost_saving_shows_the_unchanged_waits():
-    saves = {"worth_3_years": (270_000.0, 30_000.0), "staff_cost_per_year": (-90_000.0, 0.0)}
-    for changes, lines in ((saves, ["today", "change"]), ({"worth_3_years": (270_000.0, 30_000.0)}, [])):
-        page = render_first_page(make_run(OPTIONS, {"VIP window opened to all": changes}, months=12))
-        assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
-        assert [line.get("class") for line in page.findall("figure//{*}polyline")] == lines
+def test_chinese_summary_names_each_option_once():
+    page = render_report(make_run(OPTIONS, PAYS, months=12), "zh")
+    summary = texts(page, ".//ul[@class='answers']/li")[0]
+    assert summary.count("Fifth teller") == 1
+    assert texts(page, ".//ul[@class='answers']/li/strong")[0] == "Fifth teller"
+
+
+def test_npv_is_split_into_income_and_discounted_costs():
+    changes = {"Fifth teller": {"worth_3_years": (100_000.0, 10.0), "customers_end": (40.0, 1.0)}}
+    row = build_first_page(make_run(OPTIONS, changes, months=12)).changes.rows[0]
+    costs = sum(30_000 / 12 / 1.1 ** (month / 12) for month in range(1, 37)) / 1000
+    assert row.effect == "+100"
+    assert row.explanation == (
+        "Customers in month 12: +40. "
+        f"Over 3 years (thousand CNY): income +{100 + costs:.0f}, costs +{costs:.0f}."
+    )
+
+
+@pytest.mark.parametrize(
+    ("changes", "reason"),
+    [
+        (
+            {"segment/regular/customers_end": (72.0, 1.0), "segment/vip/customers_end": (-7.0, 0.1)},
+            "The loss of 7 vip customers outweighs the gain in other customers.",
+        ),
+        (
+            {"acquisition_cost_per_year": (50_000.0, 10.0)},
+            "The new customers cost more to acquire than they bring in within 3 years.",
+        ),
+    ],
+)
+def test_free_option_that_gains_customers_and_loses_money_is_explained(changes, reason):
+    changes = changes | {"worth_3_years": (-58_000.0, 10.0), "customers_end": (65.0, 1.0)}
+    run = make_run("  Today: {}\n  Open: {}\n", {"Open": changes}, months=12)
+    (row,) = build_first_page(run).changes.rows
+    assert (
+        row.explanation
+        == f"Customers in month 12: +65. Over 3 years (thousand CNY): income −58, costs 0. {reason}"
+    )
 
 
 def test_contact_reduction_is_ranked_by_contacts_per_case():
@@ -162,7 +188,6 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
     page = render_first_page(run)
     assert texts(page, "header/h1") == ["Recommended: VIP window opened to all"]
     assert "Contacts per case" in texts(page, "div/table/thead/tr/th")
-    assert page.find("figure") is None
     rows = build_first_page(run).changes.rows
     assert [(row.name, row.effect, row.verdict, row.verdict_text) for row in rows] == [
         ("VIP window opened to all", "−2.0", "good", "fewer"),
@@ -203,7 +228,7 @@ def test_contact_reduction_is_ranked_by_contacts_per_case():
         ),
     ],
 )
-def test_next_steps_are_given_without_commands(replications, number, words):
+def test_next_steps_are_in_the_appendix_and_have_no_commands(replications, number, words):
     """Readers of the report have no terminal, so only `run` prints commands."""
     drawn = [place / replications for place in range(1, replications + 1)]
     goes_with_none = [abs(place - 0.5) for place in drawn]
@@ -215,9 +240,12 @@ def test_next_steps_are_given_without_commands(replications, number, words):
         worlds={"leaving": goes_with_none} | ({number: drawn} if number else {}),
     )
     for language in ("en", "zh"):
-        text = " ".join(render_first_page(run, language).itertext())
-        assert not re.search(r"--\w|journeysim ", text)
-        assert (words in text) == (language == "en")
+        page = render_report(run, language)
+        front = " ".join(texts(page, "body/header") + texts(page, ".//section[@class='first']"))
+        (back,) = texts(page, ".//section[@aria-labelledby='analyst']")
+        assert not re.search(r"--\w|journeysim ", front + back)
+        assert not re.search(r"[a-z]\.[a-z]|[Rr]un (more|\d)|请", front)
+        assert (words in back) == (language == "en")
 
 
 def test_workbook_next_steps_are_given_without_commands(tmp_path):
@@ -258,5 +286,6 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) ->
     first, second = (" ".join(sheet.extract_text().split()) for sheet in pypdf.PdfReader(printed).pages[:2])
     assert "Recommended" in first
     assert "More changes on the next pages: 4." in first
-    assert "Full results and assumptions follow" in first
-    assert "Lunch Simulated days" in second[:40]
+    assert "Before you decide" in first
+    assert "Before you decide" not in second
+    assert "Appendix" not in first

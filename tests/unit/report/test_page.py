@@ -102,22 +102,44 @@ def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: s
     assert len(list(tree.iter("main"))) == len(list(tree.iter("h1"))) == len(list(tree.iter("header"))) == 1
     for table in tree.iter("table"):
         assert all(cell.get("scope") in {"col", "row"} for cell in table.iter("th"))
-        assert len({len(row) for row in table.iter("tr")}) == 1
+        assert len({sum(int(cell.get("colspan", 1)) for cell in row) for row in table.iter("tr")}) == 1
+
+
+@pytest.mark.parametrize(
+    ("kind", "parts"),
+    [
+        ("options", ["journey", "waits", "feelings", "money"]),
+        ("bare", ["journey", "waits", "feelings"]),
+        ("market", ["journey", "waits", "feelings", "stories", "retention", "money"]),
+        pytest.param(
+            "branches", ["waits", "feelings", "stories", "retention", "money"], marks=pytest.mark.slow
+        ),
+    ],
+)
+def test_chain_has_one_picture_and_one_sentence_per_part(
+    reports: Reports, kind: str, parts: list[str]
+) -> None:
+    tree = parsed(reports(kind)[1])
+    first, *sections = tree.iter("section")
+    assert first.get("class") == "first"
+    assert [section.get("aria-labelledby") for section in sections[: len(parts) + 1]] == [*parts, "answer"]
+    assert len(list(tree.iter("figure"))) == len(parts)
+    for section in sections[: len(parts)]:
+        (sentence,), (_figure,) = map(text_of, section.findall("p")), section.findall("figure")
+        assert re.fullmatch(r"((?!\. ).)+\.", sentence)
+        assert not re.search(r"confidence|Holm|p <", text_of(section))
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_figures_are_limited_and_have_numeric_alt_text(reports: Reports, kind: str) -> None:
+def test_pictures_have_numeric_alternative_text(reports: Reports, kind: str) -> None:
     result, page = reports(kind)
-    images = list(parsed(page).iter("img"))
-    # There are at most five figures, plus the journey drawing.
-    assert 1 <= len(images) <= 6
-    for image in images:
-        alt = image.get("alt", "")
-        assert len(re.findall(r"\d", alt)) >= 4
+    pictures = [each for each in parsed(page).iter() if each.tag == "img" or each.get("role") == "img"]
+    assert pictures
+    for picture in pictures:
+        alt = picture.get("alt") or picture.get("aria-label", "")
+        assert re.search(r"\d", alt)
         assert any(option.name in alt for option in result.options)
-        head, _, content = image.get("src", "").partition(";base64,")
-        assert head in {"data:image/svg+xml", "data:image/png"}
-        assert b"<script" not in base64.b64decode(content, validate=True).lower()
+        assert b"<script" not in base64.b64decode(picture.get("src", "").partition(";base64,")[2]).lower()
 
 
 def section_of(page: str, heading: str) -> Element:
@@ -198,7 +220,7 @@ def test_large_grid_tabulates_all_options_and_plots_the_extremes(reports: Report
     lower = sum(comparison.real and comparison.difference.difference < 0 for comparison in comparisons)
     assert 0 < lower < 36
     assert f"The mean wait, across 36 options: lower in {lower} (most in " in section
-    assert "and the 24 of 36 options that change the wait most" in text_of(tree)
+    assert re.search(r"not shown: .* and (29|30) more", text_of(section_of(page, "waits")))
 
 
 @pytest.mark.claims

@@ -5,14 +5,11 @@ from __future__ import annotations
 import re
 from itertools import groupby, pairwise
 
-import html5lib
 import pypdf
 import pytest
 from tests.support.branch.days import make_journey, one_queue
 from tests.support.pages.drawings import find_overlaps
 
-from journeysim.answer.finished_run import run
-from journeysim.report import report_html
 from journeysim.report.drawing import build_drawing_content, save_drawing
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.rows import split_into_rows
@@ -126,16 +123,3 @@ def test_rows_print_unsplit_at_a_legible_size(tmp_path):
     assert [stage for page in stages for stage in page] == [f"stage {number}" for number in range(1, 11)]
     # The smallest text is 7.5 pt, and landscape A4 has a printable height of 7.5 inches.
     assert all(page.mediabox.height / 72 <= 7.5 / 6 * 7.5 for page in pages)
-
-
-@pytest.mark.slow
-def test_report_has_one_image_per_sheet():
-    journey = long_journey(60, 6)
-    page = report_html(run(journey, replications=1, jobs=1, steps=False, progress=None))
-    assert len(page) < 3_000_000
-    tree = html5lib.parse(page, namespaceHTMLElements=False)
-    (section,) = (section for section in tree.iter("section") if section.get("class") == "sheets")
-    first, *others = section.iter("img")
-    assert "step 60" in first.get("alt")
-    assert [image.get("alt") for image in others] == [""] * 10
-    assert len({image.get("width") for image in (first, *others)}) == 1

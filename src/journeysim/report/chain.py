@@ -1,0 +1,407 @@
+"""The report's causal chain: waits, how visits felt, word of mouth, retention and money.
+
+Each part has one picture and one sentence. A run gets only the parts for which it has results.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+
+from journeysim.answer import (
+    CUSTOMERS,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
+    SATISFIED_VISITS,
+    SERVICE_LEVEL,
+    Adviser,
+    EffectSize,
+    OptionResult,
+    Recommendation,
+    format_days_phrase,
+    format_signed,
+)
+from journeysim.language import _, translate_name
+from journeysim.report.chain_money import build_money_part
+from journeysim.report.chain_parts import (
+    ChainContext,
+    ChainPart,
+    Selection,
+    compose_sentence,
+    describe_no_difference,
+    get_mean,
+    label_months,
+    qualify,
+)
+from journeysim.report.page_charts import Bar, BarChart, lay_out_lines
+from journeysim.units import HALF_HOUR_MIN, format_time
+
+_MAX_HOUR_LABELS = 10
+_MIN_VISITS_FRACTION = 0.1
+"""Half hours with less than this fraction of the mean number of visits are too noisy to plot."""
+_MIN_LATE_PERCENT = 1.0
+"""The time of day is worth plotting only if this percentage of customers misses the target at some time."""
+_MIN_CASE_DAYS = 1.0
+"""If a case takes at least this many days, the days matter more to customers than the minutes in a queue."""
+_MIN_VISIBLE_GAP = 0.25
+"""Retention curves are hard to tell apart if their gap is below this fraction of the baseline's loss."""
+_RETAINED = "retained_fraction"
+
+
+def build_chain(adviser: Adviser, advice: Recommendation) -> tuple[ChainPart, ...]:
+    """Build the parts of a report that follow the journey, in order from cause to effect."""
+    context = ChainContext(adviser, advice)
+    builders = (_build_waits, _build_feelings, _build_word_of_mouth, _build_retention, build_money_part)
+    return tuple(filter(None, (build(context) for build in builders)))
+
+
+def _build_waits(context: ChainContext) -> ChainPart | None:
+    """Describe how long cases take or, for single visits, who misses the target wait."""
+    metric = DAYS_TO_SUCCESS if context.adviser.has_outcomes else DAYS_TO_RESOLUTION
+    if get_mean(context.baseline, metric) >= _MIN_CASE_DAYS:
+        return _build_case_durations(context, metric)
+    if math.isnan(get_mean(context.baseline, SERVICE_LEVEL)):
+        return None
+    return _build_waits_by_time(context) or _build_waits_by_option(context)
+
+
+def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
+    adviser, selection = context.adviser, context.select_by_metric(metric)
+    effects = [adviser.get_effect(option, metric) for option in (context.baseline, *selection.options)]
+    bars = tuple(
+        Bar(translate_name(option.name), (("neutral", effect.after),), effect.format(effect.after))
+        for option, effect in zip((context.baseline, *selection.options), effects, strict=True)
+    )
+    finding, title = (
+        (_("A successful case takes {days} days on average"), _("Days from the first contact to success"))
+        if metric == DAYS_TO_SUCCESS
+        else (_("A case takes {days} days on average"), _("Days from the first contact to the last"))
+    )
+    clause = ""
+    if (option := selection.named) is not None:
+        effect = adviser.get_effect(option, metric)
+        change = _("with “{option}”, it takes {days} days").format(
+            option=option.name, days=effect.format(effect.after)
+        )
+        clause = (
+            describe_no_difference(option)
+            if effect.size is EffectSize.SAME
+            else qualify(change, is_significant=effect.is_significant)
+        )
+    sentence = compose_sentence(finding.format(days=bars[0].text), clause)
+    return ChainPart("waits", _("The waits"), sentence, bars=BarChart(title, bars), note=selection.note)
+
+
+def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
+    """Plot the share who miss the target wait by arrival time, or return None if hardly anybody does."""
+    adviser, half_hours = context.adviser, context.adviser.run.half_hours
+    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in adviser.options}
+    today = late[context.baseline.name]
+    if len(today) < 2 or max(today.values()) < _MIN_LATE_PERCENT:
+        return None
+
+    def measure_gap(option: OptionResult) -> float:
+        gaps = [abs(value - today[at]) for at, value in late[option.name].items() if at in today]
+        return sum(gaps) if gaps else math.nan
+
+    selection, peak = context.select(measure_gap), max(today, key=today.__getitem__)
+
+    start = peak - HALF_HOUR_MIN // 2
+
+    def label_peak(option: OptionResult) -> str:
+        effect = adviser.get_effect(option, SERVICE_LEVEL, "half_hour", half_hours[start])
+        is_different = option is selection.named and effect.size is not EffectSize.SAME
+        is_labelled = peak in late[option.name] and (option is context.baseline or is_different)
+        return f"{late[option.name][peak]:.0f}%" if is_labelled else ""
+
+    series = context.build_series(selection, lambda option: late[option.name], label_peak)
+    first, last = min(today), max(today) + HALF_HOUR_MIN // 2
+    hours = range(60 * (first // 60), last + 1, 60 * math.ceil((last - first) / 60 / _MAX_HOUR_LABELS))
+    chart = lay_out_lines(
+        _("Customers not served within {target}, by arrival time").format(target=adviser.target_label),
+        series,
+        {hour: format_time(hour) for hour in hours},
+        unit="%",
+        marked_x=peak,
+        step=HALF_HOUR_MIN,
+    )
+    finding = _(
+        "In the worst half hour, from {time}, {peak} of customers are not served within {target} ({share} "
+        "over the whole day)"
+    ).format(
+        time=format_time(start),
+        peak=series[0].label,
+        share=_format_shortfall(adviser, context.baseline, SERVICE_LEVEL),
+        target=adviser.target_label,
+    )
+    clause = ""
+    if (named := selection.named) is not None:
+        clause = _describe_peak_change(adviser, named, half_hours[start], late[named.name].get(peak))
+    sentence = compose_sentence(finding, clause)
+    return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
+
+
+def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str, late: float | None) -> str:
+    """Return a clause on an option's waits in the baseline's worst half hour and over the whole day.
+
+    ``late`` is the percentage who miss the target in that half hour, or None if hardly anybody arrives then.
+    """
+    effects = (
+        adviser.get_effect(option, SERVICE_LEVEL),
+        adviser.get_effect(option, SERVICE_LEVEL, "half_hour", half_hour),
+    )
+    is_same = all(effect.size is EffectSize.SAME for effect in effects)
+    if late is None or is_same or _describe_day_change(adviser, option):
+        return _describe_shortfall_change(adviser, option, SERVICE_LEVEL)
+    clause = _("with “{option}”, the share is {peak} ({share} over the whole day)").format(
+        option=option.name, peak=f"{late:.0f}%", share=_format_shortfall(adviser, option, SERVICE_LEVEL)
+    )
+    return qualify(clause, is_significant=any(effect.is_significant for effect in effects))
+
+
+def _describe_day_change(adviser: Adviser, option: OptionResult) -> str:
+    """Return a clause on the waits on the days that an option is meant for, which an average would hide."""
+    day = adviser.find_day_effect(option)
+    if day is None or not day.is_significant:
+        return ""
+    return _("with “{option}”, the whole day's share {days} goes from {before} to {after}").format(
+        option=option.name,
+        days=format_days_phrase(day.key.name),
+        before=day.format_with_unit(1 - day.before),
+        after=day.format_with_unit(1 - day.after),
+    )
+
+
+def _compute_late_by_half_hour(option: OptionResult, names: Mapping[int, str]) -> dict[int, float]:
+    """Return the percentage of customers who miss the target wait, keyed by each half hour's middle."""
+    half_hours = option.by("half_hour")
+    visits = [metrics["visits_per_day"].mean for metrics in half_hours.values()]
+    return {
+        start + HALF_HOUR_MIN // 2: 100 * (1 - half_hours[name][SERVICE_LEVEL].mean)
+        for start, name in names.items()
+        if name in half_hours
+        and half_hours[name]["visits_per_day"].mean > _MIN_VISITS_FRACTION * sum(visits) / len(visits)
+        and not math.isnan(half_hours[name][SERVICE_LEVEL].mean)
+    }
+
+
+def _build_waits_by_option(context: ChainContext) -> ChainPart:
+    adviser, selection = context.adviser, context.select_by_metric(SERVICE_LEVEL)
+    bars = []
+    for option in (context.baseline, *selection.options):
+        effect = adviser.get_effect(option, SERVICE_LEVEL)
+        bars.append(
+            Bar(
+                translate_name(option.name),
+                (("bad", 1 - effect.after), ("good", effect.after)),
+                effect.format_with_unit(effect.after),
+                _format_shortfall(adviser, option, SERVICE_LEVEL),
+            )
+        )
+    target = adviser.target_label
+    chart = BarChart(
+        _("Customers by their wait"),
+        tuple(bars),
+        (
+            ("bad", _("not served within {target}").format(target=target)),
+            ("good", _("served within {target}").format(target=target)),
+        ),
+    )
+    sentence = compose_sentence(
+        _("{share} of customers are not served within {target}").format(
+            share=bars[0].left_text, target=target
+        ),
+        _describe_shortfall_change(adviser, selection.named, SERVICE_LEVEL),
+    )
+    return ChainPart("waits", _("The waits"), sentence, bars=chart, note=selection.note)
+
+
+def _format_shortfall(adviser: Adviser, option: OptionResult, metric: str) -> str:
+    """Format 100% minus an option's share metric, rounded like the metric in the answer."""
+    effect = adviser.get_effect(option, metric)
+    return effect.format_with_unit(1 - effect.after)
+
+
+def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, metric: str) -> str:
+    """Return a clause on how an option changes the share who are served late or are dissatisfied."""
+    if option is None:
+        return ""
+    effect = adviser.get_effect(option, metric)
+    if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(adviser, option)):
+        return on_its_days
+    if effect.size is EffectSize.SAME:
+        return describe_no_difference(option)
+    clause = (
+        _("with “{option}”, that share falls to {share}")
+        if effect.gain > 0
+        else _("with “{option}”, that share rises to {share}")
+    ).format(option=option.name, share=_format_shortfall(adviser, option, metric))
+    return qualify(clause, is_significant=effect.is_significant)
+
+
+def _build_feelings(context: ChainContext) -> ChainPart | None:
+    """Split the visits into those that dissatisfy, satisfy and delight the customer."""
+    adviser = context.adviser
+    if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
+        return None
+    selection, bars = context.select_by_metric(SATISFIED_VISITS), []
+    for option in (context.baseline, *selection.options):
+        effect = adviser.get_effect(option, SATISFIED_VISITS)
+        satisfied = effect.after
+        # The NPS is the delighted share minus the dissatisfied share.
+        delighted = get_mean(option, "visit_promoter_score") + 1 - satisfied
+        has_delighted = not math.isnan(delighted)
+        delighted = min(max(delighted, 0.0), satisfied) if has_delighted else 0.0
+        bars.append(
+            Bar(
+                translate_name(option.name),
+                (("bad", 1 - satisfied), ("neutral", satisfied - delighted), ("good", delighted)),
+                effect.format_with_unit(delighted) if has_delighted else "",
+                _format_shortfall(adviser, option, SATISFIED_VISITS),
+            )
+        )
+    chart = BarChart(
+        _("Visits by how the customer felt afterwards"),
+        tuple(bars),
+        (("bad", _("dissatisfied")), ("neutral", _("satisfied")), ("good", _("very satisfied"))),
+    )
+    sentence = compose_sentence(
+        _("{share} of visits leave the customer dissatisfied").format(share=bars[0].left_text),
+        _describe_shortfall_change(adviser, selection.named, SATISFIED_VISITS),
+    )
+    return ChainPart("feelings", _("How visits felt"), sentence, bars=chart, note=selection.note)
+
+
+def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
+    """Compare the numbers of people who hear of bad and of good visits in an average month."""
+    market = context.adviser.run.scenario.baseline_option.market
+    if market is None:
+        return None
+    told = {
+        option.name: (
+            get_mean(option, "told_bad") / market.months,
+            get_mean(option, "told_good") / market.months,
+        )
+        for option in context.adviser.options
+    }
+    if not any(bad + good > 0 for bad, good in told.values()):
+        return None
+    bad, good = told[context.baseline.name]
+    selection = context.select(
+        lambda option: abs(told[option.name][0] - bad) + abs(told[option.name][1] - good)
+    )
+    bars = []
+    for option in (context.baseline, *selection.options):
+        its_bad, its_good = told[option.name]
+        name = translate_name(option.name)
+        bars.append(Bar(name, (("bad", -its_bad), ("good", its_good)), f"{its_good:,.0f}", f"{its_bad:,.0f}"))
+    chart = BarChart(
+        _("People told in an average month"),
+        tuple(bars),
+        (("bad", _("of a bad visit")), ("good", _("of a good visit"))),
+    )
+    finding = _("Each month, {bad} people hear of a bad visit and {good} of a good one")
+    clause = ""
+    if (named := selection.named) is not None:
+        its_bad, its_good = told[named.name]
+        more_bad, more_good = round(its_bad) - round(bad), round(its_good) - round(good)
+        clause = _describe_stories(context.adviser, named, more_bad, more_good)
+    sentence = compose_sentence(finding.format(bad=bars[0].left_text, good=bars[0].text), clause)
+    return ChainPart("stories", _("What people told each other"), sentence, bars=chart, note=selection.note)
+
+
+def _describe_stories(adviser: Adviser, option: OptionResult, more_bad: int, more_good: int) -> str:
+    """Return a clause on an option's clearest effect on word of mouth, given the changes per month."""
+    bad = (
+        _("with “{option}”, {n} more hear of a bad visit")
+        if more_bad > 0
+        else _("with “{option}”, {n} fewer hear of a bad visit")
+    )
+    good = (
+        _("with “{option}”, {n} more hear of a good visit")
+        if more_good > 0
+        else _("with “{option}”, {n} fewer hear of a good visit")
+    )
+    effects = [
+        (adviser.get_comparison(option, metric).real, abs(change), clause)
+        for metric, change, clause in (("told_bad", more_bad, bad), ("told_good", more_good, good))
+        if change
+    ]
+    if not effects:
+        return describe_no_difference(option)
+    is_significant, count, clause = max(effects)
+    return qualify(clause.format(option=option.name, n=f"{count:,}"), is_significant=is_significant)
+
+
+def _build_retention(context: ChainContext) -> ChainPart | None:
+    """Plot the share of the initial customers who remain, and magnify small gaps between the options."""
+    by_month = {option.name: option.by_month().get("retained") for option in context.adviser.options}
+    last, fraction = by_month[context.baseline.name], get_mean(context.baseline, _RETAINED)
+    if not last or not fraction > 0:
+        return None
+    # The initial number is not stored, but the retention rate is the last month's number divided by it.
+    months, initial = len(last), last[-1].mean / fraction
+    retained = {
+        name: dict(enumerate([initial, *(count.mean for count in counts)]))
+        for name, counts in by_month.items()
+        if counts
+    }
+    today = retained[context.baseline.name]
+    gaps = {
+        name: {month: count - today[month] for month, count in counts.items() if month in today}
+        for name, counts in retained.items()
+    }
+    selection = context.select(
+        lambda option: max(map(abs, gaps.get(option.name, {}).values()), default=math.nan)
+    )
+    largest_gap = max((abs(gaps[option.name][months]) for option in selection.options), default=0.0)
+    is_magnified = 1 <= largest_gap < _MIN_VISIBLE_GAP * (initial - today[months])
+    series = context.build_series(
+        selection,
+        lambda option: {month: 100 * count / initial for month, count in retained[option.name].items()},
+        lambda option: (
+            f"{retained[option.name][months] / initial:.0%}"
+            if option is context.baseline or (largest_gap >= 1 and not is_magnified)
+            else ""
+        ),
+    )
+    ticks, x_title = label_months(months), _("month")
+    title = _("Initial customers who remain")
+    charts = [lay_out_lines(title, series, ticks, unit="%", x_title=x_title, reference=100.0)]
+    if is_magnified:
+        differences = context.build_series(
+            selection,
+            lambda option: gaps[option.name],
+            lambda option: "" if option is context.baseline else format_signed(gaps[option.name][months]),
+        )
+        title = _("Close-up: customers kept, compared with {baseline}").format(baseline=context.baseline.name)
+        charts.append(lay_out_lines(title, differences, ticks, x_title=x_title))
+    finding = _("{share} of the initial customers remain at the end of month {months}").format(
+        share=series[0].label, months=months
+    )
+    sentence = compose_sentence(finding, _describe_retention(context.adviser, selection, gaps, months))
+    return ChainPart("retention", _("Retention"), sentence, tuple(charts), series, note=selection.note)
+
+
+def _describe_retention(
+    adviser: Adviser, selection: Selection, gaps: Mapping[str, Mapping[int, float]], months: int
+) -> str:
+    """Return a clause on the initial customers that an option keeps, and on its total gain in customers."""
+    if (option := selection.named) is None:
+        return ""
+    kept, total = round(gaps[option.name][months]), adviser.get_effect(option, CUSTOMERS)
+    if not kept:
+        clause = _("“{option}” keeps about as many of them").format(option=option.name)
+    else:
+        clause = qualify(
+            (
+                _("“{option}” keeps {n} more of them") if kept > 0 else _("“{option}” loses {n} more of them")
+            ).format(option=option.name, n=f"{abs(kept):,}"),
+            is_significant=adviser.get_comparison(option, _RETAINED).real,
+        )
+    if not total.is_significant or total.change_text == format_signed(kept):
+        return clause
+    # The first page quotes the total, which would otherwise seem to contradict this number.
+    return _("{effect} ({total} customers in all, counting newcomers)").format(
+        effect=clause, total=total.change_text
+    )

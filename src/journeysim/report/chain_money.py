@@ -1,0 +1,249 @@
+"""The last part of the report's causal chain: what each option costs and earns."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+
+from journeysim.answer import (
+    DAILY_NET_VALUE,
+    NPV,
+    Adviser,
+    OptionResult,
+    format_signed,
+)
+from journeysim.language import _, translate_name
+from journeysim.report.chain_parts import (
+    ChainContext,
+    ChainPart,
+    compose_sentence,
+    describe_no_difference,
+    get_mean,
+    label_months,
+    qualify,
+)
+from journeysim.report.page_charts import Bar, BarChart, Tone, lay_out_lines
+from journeysim.report.page_sections import add_unit
+
+_ANNUAL_NET_VALUE = "net_value_per_year"
+
+
+def build_money_part(context: ChainContext) -> ChainPart | None:
+    """Describe the options' NPV, net result or cost, whichever is the fullest account that a run supports.
+
+    Without a financial difference between options, the part describes the baseline's income and costs.
+    """
+    return (
+        _build_payback(context)
+        or _build_net_results(context)
+        or _build_extra_costs(context)
+        or _build_baseline_account(context.adviser)
+    )
+
+
+def _build_payback(context: ChainContext) -> ChainPart | None:
+    """Plot each option's cumulative discounted gain over the baseline, which ends at the option's NPV."""
+    adviser = context.adviser
+    today = _get_cumulative_npv(context.baseline)
+    if not today or not adviser.uses_npv:
+        return None
+    selection = context.select(
+        lambda option: (
+            get_mean(option, NPV) - get_mean(context.baseline, NPV) if adviser.has_npv(option) else math.nan
+        )
+    )
+    if selection.named is None:
+        return None
+    factor, _decimals, unit = adviser.npv_scale
+
+    def compute_gains(option: OptionResult) -> dict[int, float]:
+        values = _get_cumulative_npv(option)
+        return {0: 0.0} | {month: (values[month] - value) * factor for month, value in today.items()}
+
+    series = context.build_series(
+        selection,
+        compute_gains,
+        lambda option: "" if option is context.baseline else adviser.format_npv(option).mean,
+    )
+    title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
+    chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
+    sentence = _describe_payback(adviser, selection.named, compute_gains(selection.named))
+    return ChainPart("money", _("The money"), sentence, (chart,), series, note=selection.note)
+
+
+def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
+    return dict(sorted((int(month), metrics["worth"].mean) for month, metrics in option.by("ahead").items()))
+
+
+def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int, float]) -> str:
+    """Return a sentence on when an option recovers its costs, and on how far ahead or behind it ends."""
+    npv, summary = adviser.format_npv_for_sentence(option), adviser.get_gain_distribution(option)
+    if npv.mean == "0":
+        return compose_sentence(describe_no_difference(option))
+    last_behind = max((month for month, gain in gains.items() if gain < 0), default=0)
+    if summary.mean < 0:
+        finding = _("On average, “{option}” is {amount} behind {baseline} after 3 years")
+    elif last_behind:
+        finding = _("On average, “{option}” breaks even in month {month} and is {amount} ahead after 3 years")
+    else:
+        finding = _("On average, “{option}” gains from the first month and is {amount} ahead after 3 years")
+    exception, count = (
+        (_("it ends ahead in {n} of {all} simulations"), summary.win_count)
+        if summary.mean < 0
+        else (_("it ends behind in {n} of {all} simulations"), summary.loss_count)
+    )
+    amount = f"{npv.mean[1:]} {npv.unit}".rstrip()
+    return compose_sentence(
+        finding.format(
+            option=option.name, amount=amount, baseline=adviser.baseline.name, month=last_behind + 1
+        ),
+        exception.format(n=count, all=summary.sample_count) if count else "",
+    )
+
+
+def _build_net_results(context: ChainContext) -> ChainPart | None:
+    """Compare the options' income minus costs, for runs that have an income but no NPV."""
+    adviser = context.adviser
+    metric, period = _get_net_metric(adviser), _get_net_period(adviser)
+    if not _get_income(adviser):
+        return None
+    gains = {
+        option.name: get_mean(option, metric) - get_mean(context.baseline, metric)
+        for option in adviser.others
+    }
+    selection = context.select(lambda option: gains[option.name] if adviser.has_npv(option) else math.nan)
+    if (named := selection.named) is None:
+        return None
+    title = _("Net result {period}, and each option's difference").format(period=period)
+    amounts = [(option.name, gains[option.name]) for option in selection.options]
+    clause = (
+        _("After costs, “{option}” earns {amount} more {period} than {baseline}")
+        if gains[named.name] > 0
+        else _("After costs, “{option}” earns {amount} less {period} than {baseline}")
+    ).format(
+        option=named.name,
+        amount=adviser.format_amount(gains[named.name]),
+        period=period,
+        baseline=context.baseline.name,
+    )
+    sentence = compose_sentence(
+        qualify(clause, is_significant=adviser.get_comparison(named, metric).real)
+        if round(gains[named.name])
+        else describe_no_difference(named)
+    )
+    chart = _plot_changes(adviser, title, get_mean(context.baseline, metric), amounts, direction=1)
+    return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
+
+
+def _build_extra_costs(context: ChainContext) -> ChainPart | None:
+    """Compare the options' running costs, for runs without an income."""
+    adviser = context.adviser
+    selection = context.select(adviser.compute_extra_cost)
+    amounts = [(option.name, adviser.compute_extra_cost(option)) for option in selection.options]
+    if (named := selection.named) is None or not any(cost for _name, cost in amounts):
+        return None
+    period = _("a year") if adviser.has_market else adviser.period_label
+    cost, total = adviser.compute_extra_cost(named), adviser.compute_total_cost(context.baseline)
+    clause = (
+        _("“{option}” costs {amount} more {period}")
+        if cost > 0
+        else _("“{option}” saves {amount} {period}")
+        if cost < 0
+        else _("“{option}” does not change the running costs")
+    ).format(option=named.name, amount=adviser.format_amount(cost), period=period)
+    finding = _("Running costs are {amount} {period}").format(
+        amount=adviser.format_amount(total), period=period
+    )
+    title = _("Running costs {period}, and each option's difference").format(period=period)
+    sentence = compose_sentence(finding if total else "", _add_one_off_cost(adviser, named, clause))
+    chart = _plot_changes(adviser, title, total, amounts, direction=-1)
+    return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
+
+
+def _add_one_off_cost(adviser: Adviser, option: OptionResult, clause: str) -> str:
+    if adviser.compute_one_off_cost(option) <= 0:
+        return clause
+    return _("{effect}, and has a one-off cost of {amount}").format(
+        effect=clause, amount=adviser.format_one_off_amount(option)
+    )
+
+
+def _build_baseline_account(adviser: Adviser) -> ChainPart | None:
+    """Show the baseline's income and costs or, without an income, its staff costs by group."""
+    baseline, income, period = adviser.baseline, _get_income(adviser), _get_net_period(adviser)
+    net = get_mean(baseline, _get_net_metric(adviser))
+    if income and not math.isnan(net):
+        staff = get_mean(baseline, "staff_cost_per_year" if adviser.has_market else "staff_cost_per_day")
+        parts = [(_("Income"), income), (_("Staff"), -staff), (_("Everything else"), net - income + staff)]
+        amounts = [*(part for part in parts if abs(part[1]) >= 1), (_("Net result"), net)]
+        finding = (
+            _("Income is {income} {period}, of which {net} remains after costs")
+            if net >= 0
+            else _("Income is {income} {period}, which is {net} less than the costs")
+        ).format(income=adviser.format_amount(income), period=period, net=adviser.format_amount(net))
+        chart = _plot_amounts(adviser, _("Income and costs {period}").format(period=period), amounts)
+        return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
+    costs = [(name, metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()]
+    costs = sorted((part for part in costs if part[1] > 0), key=lambda part: -part[1])
+    total, visits = get_mean(baseline, "staff_cost_per_day"), get_mean(baseline, "visits_per_day")
+    if not costs or not visits > 0:
+        return None
+    finding = _("Staff cost {amount} a day, or {each} per visit").format(
+        amount=adviser.format_amount(total), each=_format_small_amount(adviser, total / visits)
+    )
+    chart = _plot_amounts(adviser, _("Daily staff cost"), costs, tone="neutral")
+    return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
+
+
+def _format_small_amount(adviser: Adviser, amount: float) -> str:
+    """Format an amount of money, with two decimals if it is below 10."""
+    if amount >= 10:
+        return adviser.format_amount(amount)
+    return f"{amount:.2f} {adviser.choose_money_scale(0.0)[2]}".rstrip()
+
+
+def _get_net_metric(adviser: Adviser) -> str:
+    return _ANNUAL_NET_VALUE if adviser.has_market else DAILY_NET_VALUE
+
+
+def _get_net_period(adviser: Adviser) -> str:
+    return _("a year") if adviser.has_market else _("a day")
+
+
+def _get_income(adviser: Adviser) -> float:
+    """Return the baseline's annual margin in a market and otherwise its daily value of outcomes, or 0."""
+    income = get_mean(adviser.baseline, "margin_per_year" if adviser.has_market else "value_per_day")
+    return income if income > 0 else 0.0
+
+
+def _plot_changes(
+    adviser: Adviser, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
+) -> BarChart:
+    """Return bars of the baseline's and each option's total, labelling each option with its difference.
+
+    ``direction`` is 1 if a larger amount is better, and -1 if it is worse.
+    """
+    factor, decimals, unit = adviser.choose_column_scale(max(abs(change) for _name, change in changes))
+    text = format_signed(total * factor, decimals).removeprefix("+")
+    bars = [Bar(translate_name(adviser.baseline.name), (("neutral", total),), text)]
+    for name, change in changes:
+        tone: Tone = "neutral" if not change else "good" if change * direction > 0 else "bad"
+        text = format_signed(change * factor, decimals)
+        bars.append(Bar(translate_name(name), ((tone, total + change),), text))
+    return BarChart(add_unit(title, unit), tuple(bars))
+
+
+def _plot_amounts(
+    adviser: Adviser, title: str, amounts: Sequence[tuple[str, float]], tone: Tone = "good"
+) -> BarChart:
+    """Return one bar for each named amount of money, with positive amounts in the given tone."""
+    factor, decimals, unit = adviser.choose_column_scale(max(abs(amount) for _name, amount in amounts))
+    bars = tuple(
+        Bar(
+            translate_name(name),
+            ((tone if amount > 0 else "bad", amount),),
+            format_signed(amount * factor, decimals).removeprefix("+"),
+        )
+        for name, amount in amounts
+    )
+    return BarChart(add_unit(title, unit), bars)

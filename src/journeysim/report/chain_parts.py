@@ -1,0 +1,144 @@
+"""What the parts of the report's causal chain share: their form, and the options that they show."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from journeysim.answer import Adviser, OptionResult, Recommendation, add_full_stop, format_name_preview
+from journeysim.language import _, translate_name
+from journeysim.report.page_charts import BarChart, LineChart, Series
+
+MAX_DIFFERENT_OPTIONS = 3
+"""The number of options that a chart shows besides the baseline and the recommended option."""
+
+_MIN_RELATIVE_DIFFERENCE = 0.05
+"""An option whose difference is below this fraction of the largest difference would hide the baseline."""
+_LINE_STYLES = ("dashed", "dotted", "mixed", "broken")
+_MAX_MONTH_TICKS = 6
+
+
+@dataclass(frozen=True)
+class ChainPart:
+    """One link of the chain from waiting to money: a heading, one sentence and one picture."""
+
+    key: str  # the id of the heading in the page
+    heading: str
+    sentence: str
+    lines: tuple[LineChart, ...] = ()  # panels side by side; empty if the picture is ``bars``
+    legend: tuple[Series, ...] = ()
+    bars: BarChart | None = None
+    note: str = ""  # says which options the picture omits
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The what-if options that one picture shows besides the baseline."""
+
+    options: tuple[OptionResult, ...]  # in the order of the scenario
+    named: OptionResult | None  # the option that the sentence is about; None without what-if options
+    note: str
+
+
+class ChainContext:
+    """Chooses the options for each picture of a report, and gives each option a consistent line style.
+
+    Parameters
+    ----------
+    adviser : the figures behind the answer, so that the chain agrees with the first page.
+    advice : the recommendation. Every sentence of the chain follows the option that it discusses.
+    """
+
+    def __init__(self, adviser: Adviser, advice: Recommendation) -> None:
+        self.adviser, self.baseline = adviser, adviser.baseline
+        # Without options to choose from, the answer is about an event, not about its reference cases.
+        references = {name for contrast in adviser.run.scenario.contrasts for name in contrast.less}
+        events = [
+            each.name for each in adviser.others if not adviser.proposals and each.name not in references
+        ]
+        subject = adviser.get_result(advice.subject or next(iter([*advice.described, *events]), None))
+        self.subject = None if subject is self.baseline else subject
+        self._styles = {self.baseline.name: "today"}
+        if self.subject is not None:
+            self._styles[self.subject.name] = "change"
+
+    def select(self, measure: Callable[[OptionResult], float]) -> Selection:
+        """Select the options that differ most from the baseline, and the option that the answer discusses.
+
+        ``measure`` returns an option's difference in the picture's subject, or NaN if it has no value.
+        """
+        others = self.adviser.others
+        sizes = {option.name: size for option in others if not math.isnan(size := abs(measure(option)))}
+        ranked = sorted(
+            (option for option in others if option.name in sizes), key=lambda option: -sizes[option.name]
+        )
+        named = next((option for option in ranked if option is self.subject), ranked[0] if ranked else None)
+        threshold = _MIN_RELATIVE_DIFFERENCE * max(sizes.values(), default=0.0)
+        largest = {option.name for option in ranked[:MAX_DIFFERENT_OPTIONS] if sizes[option.name] > threshold}
+        options = tuple(option for option in others if option is named or option.name in largest)
+        omitted = [
+            translate_name(option.name)
+            for option in ranked
+            if option is not named and option.name not in largest
+        ]
+        if not omitted:
+            return Selection(options, named, "")
+        note = _("Closer to {baseline} and not shown: {options}.")
+        return Selection(
+            options, named, note.format(baseline=self.baseline.name, options=format_name_preview(omitted))
+        )
+
+    def select_by_metric(self, metric: str) -> Selection:
+        """Select the options that differ most from the baseline in the mean of one metric."""
+        return self.select(lambda option: get_mean(option, metric) - get_mean(self.baseline, metric))
+
+    def build_series(
+        self,
+        selection: Selection,
+        get_values: Callable[[OptionResult], Mapping[int, float]],
+        get_label: Callable[[OptionResult], str],
+    ) -> tuple[Series, ...]:
+        """Return one line for the baseline and one for each selected option."""
+        options = (self.baseline, *selection.options)
+        styles = self._assign_styles([option.name for option in options])
+        return tuple(
+            Series(translate_name(option.name), styles[option.name], get_values(option), get_label(option))
+            for option in options
+        )
+
+    def _assign_styles(self, names: Sequence[str]) -> dict[str, str]:
+        """Return a distinct style for each option, keeping the style from earlier charts where possible."""
+        styles: dict[str, str] = {}
+        for name in sorted(names, key=lambda name: name not in self._styles):
+            by_use = sorted(_LINE_STYLES, key=[*self._styles.values()].count)
+            candidates = (self._styles.get(name), *by_use)
+            styles[name] = next(style for style in candidates if style and style not in styles.values())
+            self._styles.setdefault(name, styles[name])
+        return styles
+
+
+def get_mean(option: OptionResult, metric: str) -> float:
+    """Return an option's mean of a metric, or NaN if the run does not have the metric."""
+    return option.metrics[metric].mean if metric in option.metrics else math.nan
+
+
+def compose_sentence(finding: str, effect: str = "") -> str:
+    """Join a finding about the baseline and an option's effect into one sentence."""
+    return add_full_stop(_("; ").join(filter(None, (finding, effect))))
+
+
+def qualify(clause: str, *, is_significant: bool) -> str:
+    """Add a warning to a clause about an option's effect, unless the effect is statistically significant."""
+    return clause if is_significant else _("{effect}, which may be random variation").format(effect=clause)
+
+
+def describe_no_difference(option: OptionResult) -> str:
+    """Return the clause for an option that has no clear effect on a picture's subject."""
+    return _("“{option}” makes no clear difference").format(option=option.name)
+
+
+def label_months(last: int) -> dict[int, str]:
+    """Return evenly spaced labels for an axis from month 0 to the ``last`` month."""
+    step = next(step for step in (1, 2, 3, 6, 12, 24, 60, last) if last <= step * _MAX_MONTH_TICKS)
+    return {month: str(month) for month in range(0, last + 1, step)}

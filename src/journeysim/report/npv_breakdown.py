@@ -1,0 +1,102 @@
+"""The line on the report's first page that explains an option's NPV by its customers, income and costs."""
+
+from __future__ import annotations
+
+from journeysim.answer import (
+    CUSTOMERS,
+    Adviser,
+    EffectSize,
+    OptionResult,
+    format_signed,
+    get_programme_cost,
+    join_names,
+)
+from journeysim.language import _, join_sentences
+from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
+from journeysim.report.page_sections import add_unit
+
+
+def explain_npv(adviser: Adviser, option: OptionResult) -> str:
+    """Return an option's change in customers, and the changes in income and costs that make up its NPV.
+
+    A reason follows if the income and the number of customers move in opposite directions.
+    """
+    if not (adviser.has_market and adviser.uses_npv and adviser.has_npv(option)):
+        return ""
+    customers, npv = adviser.get_effect(option, CUSTOMERS), adviser.get_gain_distribution(option).mean
+    market = adviser.run.scenario.baseline_option.market
+    assert market is not None
+    count = (
+        _("The number of customers does not clearly change.")
+        if customers.size is EffectSize.SAME
+        else _("Customers in month {month}: {change}.")
+        if customers.is_significant
+        else _("Customers in month {month}: {change}, which may be random variation.")
+    ).format(month=market.months, change=customers.change_text)
+    cost = _compute_present_cost(adviser, option)
+    if cost is None:
+        # Without costs, the NPV is the income.
+        is_free = not (adviser.compute_extra_cost(option) or adviser.compute_one_off_cost(option))
+        return join_sentences([count, *(_explain_conflict(adviser, option, npv) if is_free else [])])
+    factor, _decimals, unit = adviser.npv_scale
+    # Rounding both amounts like the NPV makes the printed numbers add up.
+    decimals = len(adviser.format_npv(option).mean.partition(".")[2])
+    shown_cost, shown_npv = round(cost * factor, decimals), round(npv * factor, decimals)
+    # A programme's cost is stored as an annual mean, so its discounting is approximate.
+    period = _("Over 3 years, roughly") if get_programme_cost(option) else _("Over 3 years")
+    amounts = _("{period}: income {income}, costs {costs}.").format(
+        period=add_unit(period, unit),
+        income=format_signed(shown_npv + shown_cost, decimals),
+        costs=format_signed(shown_cost, decimals),
+    )
+    return join_sentences([count, amounts, *_explain_conflict(adviser, option, npv + cost)])
+
+
+def describe_discounting(adviser: Adviser) -> str:
+    """Return a note that says how the NPV follows from income and costs."""
+    rate = adviser.run.scenario.behaviour.behaviour.money.discount
+    return _(
+        "The NPV is the change in income minus the change in costs, discounted at {rate} a year."
+    ).format(rate=f"{100 * rate:g}%")
+
+
+def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | None:
+    """Return the discounted sum of an option's extra costs over 3 years.
+
+    The result is None for a temporary change, because a run does not store when its costs arise.
+    """
+    if any(each.passes for each in adviser.get_definition_pair(option)):
+        return None
+    discount = compute_discount_factors(adviser.run.scenario.behaviour.behaviour.money)
+    monthly = adviser.compute_extra_cost(option) / MONTHS_PER_YEAR
+    return float(monthly * discount.sum() + adviser.compute_one_off_cost(option) * discount[0])
+
+
+def _explain_conflict(adviser: Adviser, option: OptionResult, income: float) -> list[str]:
+    """Return a sentence on why income falls although customers increase, or the reverse, if that happens."""
+    customers = adviser.get_effect(option, CUSTOMERS)
+    if customers.size is EffectSize.SAME or customers.gain * income >= 0:
+        return []
+    if (price := adviser.compute_mean_price_change(option)) * income > 0:
+        return [
+            _("The higher prices outweigh the customers lost.")
+            if price > 0
+            else _("The lower prices outweigh the customers gained.")
+        ]
+    if adviser.get_comparison(option, "value_per_day").difference.difference * income > 0:
+        return [_("The change in the value of outcomes outweighs the change in customers.")]
+    changes = {
+        name: adviser.get_comparison(option, CUSTOMERS, "segment", name).difference.difference
+        for name in option.by("segment")
+    }
+    if opposed := {name: change for name, change in changes.items() if round(change) * income > 0}:
+        sentence = (
+            _("The loss of {n} {segments} customers outweighs the gain in other customers.")
+            if income < 0
+            else _("The gain of {n} {segments} customers outweighs the loss of other customers.")
+        )
+        segments = join_names([adviser.format_key(name) for name in opposed], _("and"))
+        return [sentence.format(n=f"{abs(sum(opposed.values())):,.0f}", segments=segments)]
+    if adviser.get_comparison(option, "acquisition_cost_per_year").difference.difference > 0 > income:
+        return [_("The new customers cost more to acquire than they bring in within 3 years.")]
+    return []

@@ -1,0 +1,189 @@
+"""Layout of the report's line and bar charts, which ``chain.html.j2`` draws as SVG and HTML.
+
+Positions are percentages of the plot area. A chart therefore fills any width while its text keeps its size,
+so that one chart is legible both on a phone and on paper.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from matplotlib.ticker import MaxNLocator
+
+from journeysim.language import _
+
+Tone = Literal["good", "bad", "neutral"]
+
+_MIN_LABEL_GAP = 10.0
+"""Smallest vertical distance between two labels, as a percentage of the plot's height."""
+_MAX_TICKS_ON_PHONE = 5
+
+
+@dataclass(frozen=True)
+class Series:
+    """The values of one line in a line chart."""
+
+    name: str
+    style: str  # CSS class that sets the line's colour and dashes
+    values: Mapping[int, float]  # by position on the x-axis, in ascending order
+    label: str = ""  # printed at the marked position; empty for no marker
+
+
+@dataclass(frozen=True)
+class Tick:
+    """A labelled position on an axis."""
+
+    position: float
+    text: str
+    is_minor: bool = False  # whether narrow screens omit the label
+
+
+@dataclass(frozen=True)
+class Marker:
+    """A dot on a line, with a value printed at the height ``text_y``."""
+
+    x: float
+    y: float
+    text_y: float
+    text: str
+    style: str
+
+
+@dataclass(frozen=True)
+class LineChart:
+    """A line chart that is ready to draw."""
+
+    title: str
+    alt: str  # alternative text with the chart's main numbers
+    paths: tuple[tuple[str, str], ...]  # each line's CSS class and SVG path
+    levels: tuple[Tick, ...]
+    ticks: tuple[Tick, ...]
+    markers: tuple[Marker, ...]
+    has_end_labels: bool  # whether the values are printed to the right of the lines
+    x_title: str
+
+
+def lay_out_lines(
+    title: str,
+    series: Sequence[Series],
+    ticks: Mapping[int, str],
+    *,
+    unit: str = "",
+    x_title: str = "",
+    reference: float = 0.0,
+    marked_x: int | None = None,
+    step: int = 1,
+) -> LineChart:
+    """Scale lines to a common plot area and place their labels so that none overlap.
+
+    Parameters
+    ----------
+    ticks : the labels of the x-axis, by position.
+    unit : text after each number on the y-axis.
+    reference : a value that the y-axis always includes.
+    marked_x : the position at which values are printed. The default is the end of the lines.
+    step : the distance between neighbouring points. A longer gap, such as a lunch closure, breaks a line.
+    """
+    positions = [*ticks, *(x for line in series for x in line.values)]
+    levels = _choose_levels([reference, *(value for line in series for value in line.values.values())])
+    x, y = _make_scale(min(positions), max(positions)), _make_scale(levels[-1], levels[0])
+
+    def trace(line: Series) -> str:
+        # A segment of zero length makes an isolated point visible.
+        return "".join(
+            f"L{x(at)} {y(value)}" if at - step in line.values else f"M{x(at)} {y(value)}h0"
+            for at, value in line.values.items()
+        )
+
+    at = max(max(line.values) for line in series) if marked_x is None else marked_x
+    marked = sorted(
+        (line for line in series if line.label and at in line.values), key=lambda line: -line.values[at]
+    )
+    heights = [y(line.values[at]) for line in marked]
+    # Within the plot, the highest value goes above its line and the others below theirs.
+    offsets = [0.0 if marked_x is None else 8.0 if rank else -8.0 for rank in range(len(marked))]
+    text_heights = _spread([height + offset for height, offset in zip(heights, offsets, strict=True)])
+    every = math.ceil(len(ticks) / _MAX_TICKS_ON_PHONE)
+    return LineChart(
+        title=title,
+        alt=_("{subject}: {text}").format(
+            subject=f"{title} ({ticks.get(at, x_title)})" if marked_x is None else title,
+            text=_("; ").join(f"{line.name} {line.label}" for line in marked),
+        ),
+        paths=tuple((line.style, trace(line)) for line in series),
+        levels=tuple(Tick(y(level), f"{level:,.10g}{unit}".replace("-", "−")) for level in levels),
+        ticks=tuple(Tick(x(at), text, bool(rank % every)) for rank, (at, text) in enumerate(ticks.items())),
+        markers=tuple(
+            Marker(x(at), height, text_height, line.label, line.style)
+            for line, height, text_height in zip(marked, heights, text_heights, strict=True)
+        ),
+        has_end_labels=marked_x is None,
+        x_title=x_title,
+    )
+
+
+def _choose_levels(values: Sequence[float]) -> list[float]:
+    """Return round numbers for the grid lines, from just below the lowest value to just above the highest."""
+    low, high = round(min(values), 6), round(max(values), 6)
+    high = high if high > low else low + 1
+    locator = MaxNLocator(nbins=5, steps=[1, 2, 5, 10])
+    # Adding 0.0 turns a negative zero into zero.
+    return [round(float(level), 9) + 0.0 for level in locator.tick_values(low, high)]
+
+
+def _make_scale(start: float, end: float) -> Callable[[float], float]:
+    """Return a linear scale that maps ``start`` to 0 and ``end`` to 100."""
+    return lambda value: round(100 * (value - start) / ((end - start) or 1.0), 2) + 0.0
+
+
+def _spread(heights: Iterable[float]) -> list[float]:
+    """Move labels, given from top to bottom, apart until they neither overlap nor reach below the plot."""
+    spread: list[float] = []
+    for height in heights:
+        spread.append(max(height, spread[-1] + _MIN_LABEL_GAP) if spread else height)
+    return [
+        round(min(height, 100 - _MIN_LABEL_GAP * (len(spread) - 1 - rank)), 2)
+        for rank, height in enumerate(spread)
+    ]
+
+
+@dataclass(frozen=True)
+class Bar:
+    """One row of a bar chart, with a number printed at either end."""
+
+    name: str
+    parts: tuple[tuple[Tone, float], ...]  # stacked amounts; negative amounts extend to the left of zero
+    text: str
+    left_text: str = ""
+
+
+@dataclass(frozen=True)
+class BarChart:
+    """A chart of horizontal bars on one scale."""
+
+    title: str
+    bars: tuple[Bar, ...]
+    legend: tuple[tuple[Tone, str], ...] = ()
+
+    @property
+    def zero(self) -> float:
+        """The position of zero on the chart's axis."""
+        return self._scale(0.0)
+
+    def place(self, bar: Bar) -> list[tuple[Tone, float, float]]:
+        """Return the tone, left edge and width of each part of a bar."""
+        placed, left, right = [], 0.0, 0.0
+        for tone, amount in bar.parts:
+            start = left + amount if amount < 0 else right
+            left, right = left + min(amount, 0), right + max(amount, 0)
+            edge = self._scale(start)
+            placed.append((tone, edge, round(self._scale(start + abs(amount)) - edge, 2)))
+        return placed
+
+    def _scale(self, value: float) -> float:
+        low = min(sum(min(amount, 0) for _tone, amount in bar.parts) for bar in self.bars)
+        high = max(sum(max(amount, 0) for _tone, amount in bar.parts) for bar in self.bars)
+        return _make_scale(low, high)(value)
