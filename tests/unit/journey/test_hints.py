@@ -109,6 +109,11 @@ def outcomes(of_signed: str) -> tuple[str, str]:
 
 
 FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] = {
+    # Words and labels.
+    "for example patient": (in_map, [("currency: CNY", "currency: CNY\nwords: {en: {customer: a/b}}")], [("currency: CNY", "currency: CNY\nwords: {en: {customer: patient}}")]),
+    "for example patient, or [child, children]": (in_map, [("currency: CNY", "currency: CNY\nwords: {en: {customer: {one: child}}}")], [("currency: CNY", "currency: CNY\nwords: {en: {customer: [child, children]}}")]),
+    "to show the name itself, remove the label": (in_map, [("currency: CNY", "currency: CNY\nlabels: {zh: {names: {door: ' '}}}")], []),
+    "use the name as it is written elsewhere in the file, or remove the label": (in_map, [("currency: CNY", "currency: CNY\nlabels: {zh: {names: {xyz: 门口}}}")], [("currency: CNY", "currency: CNY\nlabels: {zh: {names: {door: 门口}}}")]),
     # Text and keys.
     "remove the key": (in_map, [("fails: 0.08", "fails: null")], [("    fails: 0.08\n", "")]),
     "remove it": (in_map, [("currency: CNY", "currency: !money CNY")], []),
