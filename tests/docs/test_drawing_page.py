@@ -13,7 +13,7 @@ PAGE = (ROOT / "docs/how-to/drawing.md").read_text(encoding="utf-8")
 
 
 def test_picture_is_an_svg_without_a_timestamp():
-    (picture,) = re.findall(r"!\[[^\]]+\]\(([^)]+)\)", PAGE)
+    (picture,) = re.findall(r"!\[[^\]]+\]\(([^)]+\.svg)\)", PAGE)
     text = (ROOT / "docs/how-to" / picture).resolve().read_text(encoding="utf-8")
     assert text.startswith("<?xml")
     assert "<dc:date>" not in text

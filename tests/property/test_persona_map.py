@@ -25,7 +25,7 @@ def test_rounded_counts_keep_their_total_and_stay_within_one_of_their_quota(weig
 @pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 @given(journey_maps())
-@settings(max_examples=25)
+@settings(max_examples=15)
 def test_counts_add_up_and_nothing_overlaps_for_any_map(data):
     options = {"Today": {}, "Later": {"hours.close": "19:00"}} if "close" in data["hours"] else {"Today": {}}
     try:

@@ -114,7 +114,7 @@ def test_diagram_lists_the_changes_and_keeps_one_scale(done):
     compared = build_diagram(done, compare="More")
     changes = {card.name: card.changes for card in compared.cards}
     assert changes["hello"] == ()
-    assert changes["counter"][0] == "tellers 2 → 6"
+    assert changes["counter"][0] == "tellers: 2 → 6"
     assert changes["counter"][1].startswith("wait ")
     assert find_overlaps(lay_out_drawing(compared)) == []
     # Six tellers leave hardly any wait, so their bar must be far shorter than today's.
@@ -167,6 +167,17 @@ def test_python_functions_return_figures(done):
     width, height = draw_persona(done, "all:loan", compare="More").get_size_inches()
     assert width / height == pytest.approx(16 / 9)
     assert "What changes" in [text.get_text() for text in draw_journey(done, compare="More").axes[0].texts]
+
+
+@pytest.mark.slow
+def test_headline_names_a_step_that_gets_worse():
+    options = {
+        "Today": {},
+        "Open": {"staff.vip_window.serves": ["vip_adviser_line", "adviser_line", "counter_line"]},
+    }
+    done = run("city-branch", options=options, days=10, replications=8, jobs=1, steps=False)
+    headline = build_persona_map(done, "regular:advice", compare="Open").headline
+    assert headline.endswith("but “Adviser” gets worse")
 
 
 @pytest.mark.slow

@@ -12,7 +12,6 @@ from journeysim.report.drawing.formats import (
     ShownValue,
     format_display_name,
     format_duration,
-    format_mean_count,
     format_score,
     format_share,
     format_staff_count,
@@ -29,7 +28,6 @@ _RESULT_TEXTS = (
     ("withdrawn", gettext_noop("withdraw {change}"), format_share),
     ("unhappy", gettext_noop("unhappy {change}"), format_share),
     ("score_mean", gettext_noop("score {change}"), format_score),
-    ("per_hundred", gettext_noop("customers {change}"), format_mean_count),
 )
 """The simulated results that are compared, each with its text and its number format."""
 
@@ -98,7 +96,7 @@ def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Itera
         ]
         label = format_display_name(group)
         if counts[0] != counts[1]:
-            yield f"{label} {counts[1]} → {counts[0]}"
+            yield f"{label}: {counts[1]} → {counts[0]}"
         elif now.journey.staff.get(group) != before.journey.staff.get(group):
             yield _("{group}: other settings").format(group=label)
     queues = [
@@ -134,7 +132,7 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
             yield from _describe(template, shares, touchpoint=format_display_name(target))
     delays = [[rule.after for rule in each.journey.touchpoints[name].next] for each in (now, before)]
     if list(filter(None, delays[0])) != list(filter(None, delays[1])):
-        yield _("another delay follows")
+        yield _("the delay that follows changes")
 
 
 def _describe(template: str, texts: Sequence[str], **names: str) -> Iterator[str]:

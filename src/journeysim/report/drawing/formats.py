@@ -80,7 +80,6 @@ _LEAST_CHANGES: dict[Callable[[float], str], tuple[float, float]] = {
     format_duration: (0.2, 0.05),
     format_share: (0.005, 0.1),
     format_score: (0.03, 0.0),
-    format_mean_count: (0.5, 0.02),
 }
 """The smallest change worth highlighting in each kind of number: absolute, and relative to the as-is value.
 

@@ -57,7 +57,8 @@ _FEW_CASES = 100
 class PersonaStep:
     """The content of one column of a persona map.
 
-    The customers who arrive from the previous column are those who finish, are lost or continue here.
+    The customers who arrive from the previous column are those who finish, are lost or continue here. If
+    several touchpoints share the column, the counts cover them all, and the rest describes the main one.
     """
 
     touchpoints: tuple[str, ...]  # names in the map; several if they share the column
@@ -222,7 +223,7 @@ def _build_step(
     point: Touchpoint = next(
         each.touchpoints[column.main] for each in maps if column.main in each.touchpoints
     )
-    here = [each.steps.filter(pl.col("touchpoint").is_in(column.touchpoints)) for each in options]
+    here = [each.steps.filter(touchpoint=column.main) for each in options]
 
     def measure(value: pl.Expr) -> list[Measurement]:
         return [each.measure(steps, value) for each, steps in zip(options, here, strict=True)]
@@ -274,12 +275,9 @@ def _describe_change(name: str, steps: Sequence[PersonaStep], lost: ShownValue) 
     gain = abs(finished - finished_before) if lost.is_changed else 0
     completion = _("{option}: {n} of 100 finish instead of {before}")
     # Two more or fewer who finish outrank any other change. A minute counts like 2% who are unhappy.
-    candidates = [
-        (
-            math.inf if gain > 1 else 0.1 * gain,
-            completion.format(option=name, n=finished, before=finished_before),
-        )
-    ]
+    # Each candidate has its size, its sentence, whether it is an improvement, and its step.
+    sentence = completion.format(option=name, n=finished, before=finished_before)
+    candidates = [(math.inf if gain > 1 else 0.1 * gain, sentence, finished > finished_before, "")]
     for step in steps:
         users = step.reached.value / 100
         for shown, weight, template in (
@@ -288,9 +286,16 @@ def _describe_change(name: str, steps: Sequence[PersonaStep], lost: ShownValue) 
         ):
             if shown.is_changed and (size := abs(shown.value - shown.before)) > 0:
                 text = template.format(option=name, step=step.title, now=shown.text, before=shown.before_text)
-                candidates.append((weight * size * max(users, 0.01), text))
-    size, text = max(candidates, key=lambda candidate: candidate[0])
-    return text if size > 0 else _("{option}: no clear difference for these customers").format(option=name)
+                candidates.append(
+                    (weight * size * max(users, 0.01), text, shown.value < shown.before, step.title)
+                )
+    (size, text, is_better, title), *others = sorted(candidates, key=lambda candidate: -candidate[0])
+    if not size:
+        return _("{option}: no clear difference for these customers").format(option=name)
+    worse = [other[3] for other in others if not other[2] and other[3] not in ("", title)]
+    if is_better and worse:
+        return _("{result}, but “{step}” gets worse").format(result=text, step=worse[0])
+    return text
 
 
 def _describe_basis(run: Run, cases: PersonaCases) -> Iterator[str]:

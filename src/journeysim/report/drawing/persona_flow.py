@@ -240,9 +240,9 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
     numbers, end = range(len(columns)), pl.col("end")
     finished = [cases.measure(endings, ~IS_LOST & (end == number)) for number in numbers]
     lost = [cases.measure(endings, IS_LOST & (end == number)) for number in numbers]
-    lost_total = round(100 * sum(share.value for share in lost))
-    lost_counts = apportion(np.array([share.value for share in lost]), lost_total)
-    finished_counts = apportion(np.array([share.value for share in finished]), 100 - lost_total)
+    lost_shares = np.array([share.value for share in lost])
+    lost_counts = apportion(lost_shares, round(100 * float(lost_shares.sum())))
+    finished_counts = _round_in_order(np.array([share.value for share in finished]), 100 - sum(lost_counts))
     counts, arriving = [], 100
     for number in numbers:
         # Only a case that began after the warm-up shows whether the customer skipped the column.
@@ -283,6 +283,16 @@ def apportion(weights: FloatArray, total: int) -> list[int]:
     counts = np.floor(quotas).astype(int)
     counts[np.argsort(counts - quotas, kind="stable")[: total - counts.sum()]] += 1
     return [int(count) for count in counts]
+
+
+def _round_in_order(shares: FloatArray, total: int) -> list[int]:
+    """Convert shares to counts out of 100 that add up to ``total``, by rounding their running sums.
+
+    An early count then stays the same under a what-if option that only changes later steps.
+    """
+    running = np.cumsum(shares)
+    rounded = np.where(running == running[-1], total, np.minimum(np.rint(100 * running), total))
+    return [int(count) for count in np.diff(rounded, prepend=0)]
 
 
 def count_personas(sample: StepSample) -> Mapping[tuple[str, str], int]:
