@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from array import array
 from collections.abc import Generator, Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from itertools import accumulate, chain
 from typing import Any, get_args
@@ -46,7 +47,8 @@ def simulate_days(plan: BranchPlan, draws: Draws, rules: OwnRules | None = None)
     while True:
         inputs = _build_engine_inputs(plan, draws, occurrences, callback)
         status, day, steps, effects, rule_calls, route = compiled.simulate_days(inputs, day, buffer_size)
-        parts.append(StepArrays(*steps, effects=None if plan.queue_rules is None else effects))
+        part = StepArrays(*steps)
+        parts.append(part if plan.queue_rules is None else replace(part, effects=effects))
         if callback is not None:
             callback.prepare_retry(rule_calls)
         if status == EngineStatus.DONE:

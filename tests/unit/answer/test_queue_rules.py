@@ -1,0 +1,37 @@
+"""The answer recommends a callback that ends all hang-ups, and names the customers who get no ticket."""
+
+from __future__ import annotations
+
+import re
+
+from tests.support.branch.days import one_queue
+
+import journeysim
+from journeysim.answer import build_headline_table, describe_adverse_effects, recommend_option
+
+
+def compare(options, **changes):
+    journey = journeysim.load_journey(one_queue(hours="09:00-17:00", staff__tellers__count=1, **changes))
+    return journeysim.run(journey, options={"Today": {}, **options}, replications=8, jobs=1, progress=None)
+
+
+def test_callback_is_recommended_and_shown_in_the_table() -> None:
+    run = compare(
+        {"Callback": {"queues.line.callback": {}}},
+        arrivals__per_hour=10,
+        queues__line={"patience": {"exponential": {"mean": "3 min"}}},
+    )
+    assert recommend_option(run).option == "Callback"
+    columns = {column.metric: column for column in build_headline_table(run).columns}
+    assert columns["callback_fraction"].texts[0] == "0%"
+    assert 45 < columns["callback_fraction"].numbers[1] < 55
+    assert 4 < columns["callback_wait_mean_min"].numbers[1] < 8
+    assert describe_adverse_effects(run, "Callback") == ()
+
+
+def test_customers_without_a_ticket_are_worse_off_even_if_nothing_is_recommended() -> None:
+    run = compare({"Last ticket": {"queues.line.last_ticket": "16:00"}}, arrivals__per_hour=10)
+    assert recommend_option(run).option is None
+    (line,) = describe_adverse_effects(run, None)
+    assert re.fullmatch(r"Last ticket: .* are turned away rises by (9|10|11) a day", line)
+    assert line.removeprefix("Last ticket: ") in describe_adverse_effects(run, "Last ticket")
