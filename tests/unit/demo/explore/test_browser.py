@@ -217,7 +217,7 @@ def long_server(tmp_path_factory):
         TINY_MAP.replace("Corner branch", "</script><b>The Northern Riverside Cooperative</b> " * 3)
         .replace("tellers", LONG_GROUP)
         .replace("advisers", "对公业务及个人贷款综合服务高级客户经理")
-        .replace("cv: 0.5}}}", "cv: 0.5}}, next: [{to: exit, outcome: signed}]}")
+        .replace("cv: 0.5}}}", "cv: 0.5}}, next: [{to: leave, outcome: signed}]}")
     )
     text += "outcomes: {signed: {kind: success}}\nwords: {en: {customer: patient}, zh: {customer: 患者}}\n"
     with create_explorer(tmp_path_factory.mktemp("long"), text) as explorer, serve(explorer) as serving:
