@@ -8,6 +8,6 @@ All simulation is done by `journeysim.Explorer`. This package must not import th
 """
 
 from journeysim.demo.explore.live import InvalidQueryError, LivePage
-from journeysim.demo.explore.offline import MAX_OFFLINE_BYTES, build_offline_page
+from journeysim.demo.explore.offline import build_offline_page
 
-__all__ = ["MAX_OFFLINE_BYTES", "InvalidQueryError", "LivePage", "build_offline_page"]
+__all__ = ["InvalidQueryError", "LivePage", "build_offline_page"]

@@ -13,7 +13,8 @@ from journeysim.demo.explore.document import render_explore_page, translate_erro
 from journeysim.errors import InputError, JourneySimError
 
 if TYPE_CHECKING:
-    from journeysim.exploration import Explorer, Snapshot
+    from journeysim.exploration import Explorer
+    from journeysim.exploration.results import Snapshot
 
 _SLIDER_VALUE = re.compile(r"0|-?[1-9][0-9]{0,8}")
 

@@ -43,8 +43,8 @@ PICTURES = "canvases => canvases.map(canvas => canvas.toDataURL())"
 
 FACE_AREAS = """canvas => {
     const { width, height } = canvas;
-    const side = Math.floor(height / 4), columns = Math.max(10, Math.floor(4 * width / height));
-    const cell = Math.floor(width / columns);
+    const size = Math.min(width / 10, height / 4);
+    const [cell, side] = [width, height].map(length => Math.floor(length / Math.round(length / size)));
     const copy = new OffscreenCanvas(width, height).getContext("2d", { willReadFrequently: true });
     copy.drawImage(canvas, 0, 0);
     return [[0, 0], [width - cell, height - side]].map(([x, y]) =>

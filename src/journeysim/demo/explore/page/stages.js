@@ -5,7 +5,7 @@
 //   caption   (part, today's part) => the line below the picture
 //   draw      (card, part, both rows' parts) => draws the picture
 
-const [FACE_ROWS, MIN_FACE_COLUMNS] = [4, 10];
+const [MIN_FACE_ROWS, MIN_FACE_COLUMNS] = [4, 10];
 const MAX_FIGURES_TODAY = 60;
 
 const STAGES = [
@@ -117,12 +117,13 @@ const getFaceSprite = (mood, radius) =>
 
 // Draw a sample of customers after their visits, column by column, so that the faces form a bar.
 function drawMoods({ ctx, width, height }, { unhappy, happy }) {
-  const columns = Math.max(MIN_FACE_COLUMNS, Math.floor((FACE_ROWS * width) / height));
-  const [across, down, count] = [width / columns, height / FACE_ROWS, columns * FACE_ROWS];
+  const cell = Math.min(width / MIN_FACE_COLUMNS, height / MIN_FACE_ROWS);
+  const [columns, rows] = [width, height].map((length) => Math.round(length / cell));
+  const [across, down, count] = [width / columns, height / rows, columns * rows];
   for (let i = 0; i < count; i++) {
     const share = (i + 0.5) / count;
     const sprite = getFaceSprite(share < unhappy ? -1 : Number(share > 1 - happy), 0.45 * Math.min(across, down));
-    drawSprite(ctx, sprite, (Math.floor(i / FACE_ROWS) + 0.5) * across, ((i % FACE_ROWS) + 0.5) * down);
+    drawSprite(ctx, sprite, (Math.floor(i / rows) + 0.5) * across, ((i % rows) + 0.5) * down);
   }
 }
 

@@ -3,7 +3,7 @@
 
 const BLOCK_SIDE = 8;
 const HOP_MONTHS = 0.35; // the part of a month that a story takes to travel
-const TRAIL_MONTHS = 4; // how long the path of a story stays visible
+const TRAIL_MONTHS = 3; // how long the path of a story stays visible
 
 // Return a person's [column, row]. People with adjacent numbers know each other, and a Hilbert curve keeps them close.
 function findHome(person) {
@@ -83,7 +83,7 @@ function drawTown({ ctx, width, height }, town, time) {
   const firstHand = recent.filter(({ sender, depth }) => sender >= 0 && depth === 1);
   for (const [sender, { sign, opacity }] of new Map(firstHand.map((story) => [story.sender, story]))) {
     ctx.globalAlpha = opacity;
-    drawSprite(ctx, getFaceSprite(sign, 1.6 * radius), ...positions[sender]);
+    drawSprite(ctx, getFaceSprite(sign, (sign < 0 ? 1.5 : 1.35) * radius), ...positions[sender]);
   }
   ctx.globalAlpha = 1;
 }
