@@ -196,6 +196,7 @@ def test_town_moves_until_it_is_paused(open_page, server):
         return page.locator("article:has(.month) canvas").evaluate_all(PICTURES)
 
     assert len({*read_towns(3), *read_towns(9)}) == 4
+    assert page.evaluate(SMALLEST_FONT) >= 15
     page.get_by_role("button", name="Pause").click()
     month = page.evaluate("journeysim.state.month")
     page.wait_for_timeout(200)
