@@ -99,15 +99,17 @@ class LunchPlanResults:
     def rank_days(self) -> IntArray:
         """Rank the simulated days from the most typical (0) to the least typical.
 
-        On a typical day, abandonment is close to its average, and the audience's scores put the lunch plans
-        in the same order as the averages do. Days on which another plan can beat the best plan come last.
+        On a typical day, the audience's scores are close to their averages, and put the lunch plans in the
+        order of average abandonment. Days on which another plan can beat the best plan come last.
         """
         means = self.abandonments.mean(axis=1)
-        distances = np.abs(self.abandonments - means[:, None]).sum(axis=0)
+        # Square roots give the good plans, which lose few customers, as much weight as the bad ones.
+        roots = np.sqrt([crowd.scores for crowd in self.crowds])
+        distances = np.square(roots - roots.mean(axis=0)).sum(axis=(1, 2))
         excess = np.maximum(means[:, None] - means, 0)[:, :, None]
         misorders = [(excess * (crowd.scores[:, None] < crowd.scores)).sum() for crowd in self.crowds]
         is_upset = np.array([not crowd.winners[self.best_plan].all() for crowd in self.crowds])
-        return _rank(_rank(distances) + _rank(np.array(misorders)) + 2 * len(self.days) * is_upset)
+        return _rank(2 * _rank(distances) + _rank(np.array(misorders)) + 3 * len(self.days) * is_upset)
 
 
 def _rank(values: FloatArray | IntArray) -> IntArray:

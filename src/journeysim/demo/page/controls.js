@@ -125,7 +125,9 @@ function openMenu() {
     addItem(other.lesson, other === lesson && !["street", "later"].includes(state.step), () => openLesson(other.key));
   const last = listLessons(lesson.language).at(-1).key;
   if (listSummaryRows().length)
-    addItem(translate("What each lesson costs in customers"), state.step === "street", () => openLesson(last, "street"));
+    addItem(translate("What each lesson costs in customers"), state.step === "street", () =>
+      openLesson(last, "street"),
+    );
   addItem(translate("A week later"), state.step === "later", () => openLesson(last, "later"));
   const keys = createElement("p", "keys", translate(KEY_HELP).replaceAll(" · ", "\n"));
   $("#menu").replaceChildren(createElement("h2", "", translate("Lessons")), list, keys);

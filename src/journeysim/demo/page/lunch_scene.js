@@ -267,7 +267,8 @@ function drawYearCosts({ ctx, width, height }) {
     name: getYearLoss(plan) === 0 ? `${names[i]}: ${translate("no plan is better")}` : names[i],
     won: -getYearLoss(plan),
   }));
-  if (rows.every(({ won }) => won)) rows.push({ plan: parsePlan(findYearWinner()), name: translate("Best plan"), won: 0 });
+  if (rows.every(({ won }) => won))
+    rows.push({ plan: parsePlan(findYearWinner()), name: translate("Best plan"), won: 0 });
   const table = Math.min(14.5 * font, 0.42 * width);
   const [from, until, h] = [table + Math.min(7 * font, 0.24 * width), width - 0.4 * font, height / rows.length];
   const heights = rows.map(({ won: gain }) => layOutFigures(gain, from, until).h || 0);
