@@ -12,10 +12,10 @@ function getTableResults(table) {
 
 const getWait = ({ joined, started }) => started - joined;
 
-// Return the customer who waited longest before giving up at a table, with the name of the day; undefined if none did.
+// Return the customer who waited longest before giving up at a table, with the day's number; undefined if none did.
 const findCardCustomer = (table) =>
   getTableResults(table)
-    .flatMap(({ name, lost }) => lost.map((customer) => ({ ...customer, day: name })))
+    .flatMap(({ lost }, day) => lost.map((customer) => ({ ...customer, day: day + 1 })))
     .toSorted((a, b) => getWait(b) - getWait(a))[0];
 
 // Build a table's card. `numbers` lists the participants on all cards, so that each of them has the same name on all.
@@ -32,7 +32,7 @@ function buildCard(table, lost, numbers) {
   card.append(hours);
   addLine("h3", translate("On Friday, who will count how many gave up?"));
   addLine("hr");
-  addLine("h3", joinNotes(translate("A customer we lost"), hasTwoDays() && lost?.day));
+  addLine("h3", formatMessage(lost && hasTwoDays() ? "A customer we lost on day {day}" : "A customer we lost", lost));
   if (!lost) addLine("hr");
   else {
     const [time, n] = [formatClock(lost.joined), Math.max(1, Math.round(getWait(lost)))];

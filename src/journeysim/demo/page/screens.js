@@ -197,7 +197,7 @@ function describeYearBasis() {
   // The range counts in the direction of the headline, so that "fewer" has positive numbers.
   const [low, high] = range.map((end) => Math.sign(gain) * end + 0).toSorted((a, b) => a - b);
   const ends = { low: formatNumber(low), high: formatNumber(high) };
-  return joinNotes(basis, formatMessage("80% range: {low} to {high}", ends));
+  return joinNotes(formatMessage("80% range: {low} to {high}", ends), basis);
 }
 
 const formatFigureLegend = () =>
