@@ -25,7 +25,7 @@ from journeysim.answer import (
     choose_money_unit,
     group_values_by_option,
 )
-from journeysim.language import Language, _, get_language, gettext_noop, use_language
+from journeysim.language import Language, _, capitalise, get_language, gettext_noop, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.caller_axes import AxesLike
 from journeysim.report.run_inputs import choose_currency, choose_language, explain_missing
@@ -197,9 +197,7 @@ def retention_against_staffing(
     x_axis = build_metric_label(cost, currency, _find_max_abs(costs, "mean"))
     y_axis = build_metric_label(metric, currency)
     styles = make_dot_styles(len(options))
-    with open_figure(
-        title or f"{y_axis.label[:1].upper()}{y_axis.label[1:]} against staff cost", 3.4, ax
-    ) as figure:
+    with open_figure(title or f"{capitalise(y_axis.label)} against staff cost", 3.4, ax) as figure:
         (axes,) = create_panels(figure, 1)
         for row, style in zip(both.iter_rows(named=True), styles, strict=True):
             x, y = row["mean"] * x_axis.factor, row["mean_held"] * y_axis.factor

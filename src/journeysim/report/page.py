@@ -33,7 +33,7 @@ from journeysim.answer import (
 )
 from journeysim.calibration import EffectSummary, load_month_summary
 from journeysim.files import write_atomically
-from journeysim.language import Language, _, get_language, translate_name, use_language
+from journeysim.language import Language, _, capitalise, get_language, translate_name, use_language
 from journeysim.metric_table import METRICS
 from journeysim.report.chain import build_chain
 from journeysim.report.first_page import (
@@ -204,11 +204,7 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
             subject = METRICS[metric].phrases[get_language()]
             sentence = _("{metric}, across {n} options: {counts}.")
             counts = _format_effect_counts(comparisons, run.scenario.baseline)
-            sentences.append(
-                sentence.format(
-                    metric=f"{subject[0].upper()}{subject[1:]}", n=len(comparisons), counts=counts
-                )
-            )
+            sentences.append(sentence.format(metric=capitalise(subject), n=len(comparisons), counts=counts))
     return sentences
 
 

@@ -38,7 +38,15 @@ from journeysim.answer import (
     recommend_option,
 )
 from journeysim.files import write_atomically
-from journeysim.language import Language, _, get_language, gettext_noop, translate_name, use_language
+from journeysim.language import (
+    Language,
+    _,
+    capitalise,
+    get_language,
+    gettext_noop,
+    translate_name,
+    use_language,
+)
 from journeysim.metric_table import METRICS
 from journeysim.report.option_figures import plot_option_gains
 from journeysim.report.roster import build_wall_roster
@@ -280,7 +288,7 @@ class _SheetWriter:
         ]
         gap = "" if get_language() == "zh" else " "
         labels = [gap.join(column.heading_in().replace("%", "").split()) for column in shown]
-        headings = [label[:1].upper() + label[1:] for label in labels]  # `capitalize` would lower "NPS"
+        headings = list(map(capitalise, labels))
         formats = ["plain", "plain", *(_choose_number_style(column.metric) for column in shown)]
         title = _(title)
         self._write_table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
