@@ -190,7 +190,7 @@ def queue_lengths_by_time(
         raise ValueError(f"queue: no customer joined {queue!r}; the queues are {known}")
     options = list_unique_names(steps)
     first = steps.select(pl.col("joined_min").min() // 60 * 60).item()
-    last = waiting.select(pl.coalesce("started_min", "ended_min").max()).item()
+    last = waiting.select(pl.max("left_min")).item()
     moments = np.arange(first, min(last, first + _DAY_MIN) + every_min, every_min, dtype=np.float64)
     columns = 1 if len(options) == 1 else 2 if len(options) < 5 else 3
     rows = -(-len(options) // columns)
@@ -226,7 +226,7 @@ def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: 
     queued = _repeat_overnight_steps(waiting).join(days, on=["replication", "day"])
     change = np.zeros((days.height, moments.size + 1))
     day = queued["index"].to_numpy()
-    left_min = queued.select(pl.coalesce("started_min", "ended_min")).to_series().to_numpy()
+    left_min = queued["left_min"].to_numpy()
     # A customer who joins exactly at a sample time is counted; one who leaves then is not.
     np.add.at(change, (day, np.searchsorted(moments, queued["joined_min"].to_numpy(), side="left")), 1.0)
     np.add.at(change, (day, np.searchsorted(moments, left_min, side="left")), -1.0)
@@ -242,15 +242,20 @@ def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
     """
     later = steps.filter(pl.col("ended_min") > _DAY_MIN)
     return pl.concat(
-        [steps, later.with_columns(pl.col("day") + 1, pl.col("^(joined|started|ended)_min$") - _DAY_MIN)]
+        [steps, later.with_columns(pl.col("day") + 1, pl.col("^(joined|started|ended|left)_min$") - _DAY_MIN)]
     )
 
 
 def _select_queued_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Select the steps in which a customer joined a queue, including those with no wait."""
+    """Select the steps in which a customer joined a queue, including those with no wait.
+
+    The added column ``left_min`` is when the wait ended. Accepting a callback ends a wait.
+    """
+    # Runs saved by earlier versions have no callbacks.
+    callback_min = pl.col("callback_wait_min").fill_null(0.0) if "callback_wait_min" in steps.columns else 0.0
     return steps.filter(
         pl.col("queue_length_seen").is_not_null() & ~pl.col("outcome").is_in(["balked", "rejected"])
-    )
+    ).with_columns(left_min=pl.coalesce("started_min", "ended_min") - callback_min)
 
 
 def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
@@ -272,7 +277,7 @@ def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_
             f"touchpoint: a touchpoint with a queue that customers joined is required, found {touchpoint!r}"
         )
     return joined.with_columns(
-        wait=pl.coalesce("started_min", "ended_min") - pl.col("joined_min"),
+        wait=pl.col("left_min") - pl.col("joined_min"),
         slot=(pl.col("joined_min") // slot_min * slot_min).cast(pl.Int32),
     )
 

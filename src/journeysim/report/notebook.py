@@ -25,6 +25,7 @@ from journeysim.answer import (
     build_headline_table,
     build_options_table,
     collect_answer_notes,
+    describe_main_effects,
     describe_sampling,
     list_map_warnings,
     recommend_option,
@@ -131,7 +132,11 @@ def _render_answer(run: Run) -> list[str]:
             _render_table("", table.head, table.rows),
             _render_paragraph(_("; ").join(table.legend)),
             *map(_render_paragraph, collect_answer_notes(run)),
-            *(_render_paragraph(answer) for answer in run.answers.values() if answer not in sentences),
+            *(
+                _render_paragraph(answer)
+                for answer in describe_main_effects(run).values()
+                if answer not in sentences
+            ),
         ]
 
 

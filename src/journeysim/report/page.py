@@ -79,11 +79,8 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     run : a run of any scenario or map, either new or loaded by `open_run`.
     language : language of the report. The default is the map's language.
     """
-    if isinstance(run, VariantComparison):
-        with use_language(next(iter(run.runs.values())).scenario.spoken(language)):
-            return render_variant_page(run)
     with use_language(run.scenario.spoken(language)):
-        return _render_run_report(run)
+        return render_variant_page(run) if isinstance(run, VariantComparison) else _render_run_report(run)
 
 
 def _render_run_report(run: Run) -> str:

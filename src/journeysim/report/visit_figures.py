@@ -215,7 +215,7 @@ _OUTCOME_STYLES: dict[str, tuple[str, dict[str, Any]]] = {
     "failed": ("service failed", {"facecolor": COLOURS[5], "hatch": "///"}),
     "balked": ("did not join the queue", {"facecolor": COLOURS[4], "hatch": "..."}),
     "reneged": ("abandoned the queue", {"facecolor": COLOURS[1], "hatch": "\\\\\\"}),
-    "rejected": ("found the queue full", {"facecolor": COLOURS[3], "hatch": "xxx"}),
+    "rejected": ("turned away", {"facecolor": COLOURS[3], "hatch": "xxx"}),
     "closed": ("sent home at closing", {"facecolor": "#555555"}),
     "in_progress": ("still inside", {"facecolor": "#FFFFFF", "hatch": "---"}),
     "": ("has further steps", {"facecolor": "#FFFFFF"}),

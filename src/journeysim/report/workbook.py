@@ -101,12 +101,10 @@ def write_workbook(run: Run | VariantComparison, path: str | Path, language: Lan
     # User-supplied names must not be converted to formulas or links.
     as_text = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     if isinstance(run, VariantComparison):
-        title, scenario = run.name, next(iter(run.runs.values())).scenario
-        fill = partial(fill_variant_workbook, comparison=run)
+        title, fill = run.name, partial(fill_variant_workbook, comparison=run)
     else:
-        title, scenario = run.scenario.name, run.scenario
-        fill = partial(_fill_workbook, run=run)
-    with use_language(scenario.spoken(language)), Workbook(content, as_text) as book:
+        title, fill = run.scenario.name, partial(_fill_workbook, run=run)
+    with use_language(run.scenario.spoken(language)), Workbook(content, as_text) as book:
         book.set_properties({"title": translate_name(title), "created": datetime(2000, 1, 1, tzinfo=UTC)})
         fill(book)
     write_atomically(path, content.getvalue())

@@ -48,6 +48,12 @@ def test_lines_show_the_mean_wait_per_slot(two: pl.DataFrame) -> None:
     assert np.asarray(today.get_xdata())[0] == 570
 
 
+def test_time_until_a_callback_is_not_plotted_as_waiting(two: pl.DataFrame) -> None:
+    called_back = two.with_columns(callback_wait_min=(pl.col("started_min") - pl.col("joined_min")) / 2)
+    whole, halved = (wait_by_time(table, "counter").axes[0].get_lines()[0] for table in (two, called_back))
+    assert np.asarray(halved.get_ydata()) == pytest.approx(np.asarray(whole.get_ydata()) / 2)
+
+
 def test_one_replication_has_no_band() -> None:
     figure = wait_by_time(simulate_steps("Today", 0), "counter")
     (line,), (band,) = figure.axes[0].get_lines(), figure.axes[0].collections
