@@ -80,7 +80,9 @@ def report_html(run: Run | VariantComparison, language: Language | None = None) 
     language : language of the report. The default is the map's language.
     """
     with use_language(run.scenario.spoken(language)):
-        return render_variant_page(run) if isinstance(run, VariantComparison) else _render_run_report(run)
+        if isinstance(run, VariantComparison):
+            return render_variant_page(run)
+        return _render_run_report(run.named_in(get_language()))
 
 
 def _render_run_report(run: Run) -> str:

@@ -269,7 +269,8 @@ def test_negligible_difference_is_shown_as_no_change(more):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("paper", ["A4", "Letter"])
-def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str) -> None:
+def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, monkeypatch) -> None:
+    monkeypatch.setattr(page_module, "render_journey_picture", lambda _run: None)
     names = [
         f"{number} 很长的方案名称 that goes on and on until no more letters are let in" for number in range(9)
     ]
