@@ -29,8 +29,8 @@ from journeysim.demo.explore import LivePage
 from journeysim.exploration import Explorer
 from journeysim.journey import load_journey
 from journeysim.language import use_language
-from journeysim.report import wait_by_time, write_report
-from journeysim.report.drawing import build_drawing_content, save_drawing
+from journeysim.report import quiet_style, wait_by_time, write_report
+from journeysim.report.drawing import build_drawing_content, draw_persona, save_drawing
 from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search import golden, golden_answer
 
@@ -55,6 +55,7 @@ def main() -> None:
     draw_windows()
     draw_explore()
     draw_city_branch()
+    draw_persona_maps()
     for name, figure in render_gallery(GALLERY.read_text(encoding="utf-8")):
         save_figure(figure, ROOT / "docs" / name)
 
@@ -153,6 +154,23 @@ def draw_city_branch() -> None:
     improved = () if point is None else point.notch.touches
     content = build_drawing_content(journey, result, golden=improved, notes=[golden_answer(search)])
     save_drawing(content, PICTURES / "city-branch.svg")
+
+
+def draw_persona_maps() -> None:
+    """Draw the persona map of the main example for the README and the guide, in English and Chinese."""
+    result = run(load_scenario(ROOT / "scenarios" / "lunch-hour.yaml"), steps=False)
+    save_persona_map(draw_persona(result, "regular:advice", language="en"), PICTURES / "persona.png")
+    save_persona_map(draw_persona(result, "regular:advice", language="zh"), PICTURES / "persona.zh.png")
+
+
+def save_persona_map(figure: Figure, path: Path) -> None:
+    """Save a persona map as a small image, 1,600 pixels wide."""
+    image = io.BytesIO()
+    with quiet_style(), mpl.rc_context({"text.hinting": "none"}):
+        figure.savefig(image, format="png", dpi=120)
+    Image.open(image).convert("RGB").quantize(64, Image.Quantize.MAXCOVERAGE, kmeans=2).save(
+        path, optimize=True
+    )
 
 
 def draw_lessons() -> None:

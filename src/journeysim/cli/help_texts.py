@@ -203,6 +203,7 @@ problems are.
 
 \b
 Examples:
+  journeysim draw RUN --persona regular:advice -o slide.png
   journeysim draw city-branch --week 2027-02-01 -o next-week.html
   journeysim draw wangdian -o wangdian.pdf
   journeysim draw RUN --option Today --golden counter

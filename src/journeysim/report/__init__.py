@@ -42,6 +42,7 @@ from journeysim.report.drawing import (
     SavedGoldenPoint as SavedGoldenPoint,
     build_drawing_content as build_drawing_content,
     draw_journey,
+    draw_persona,
     read_golden_point as read_golden_point,
     save_drawing as save_drawing,
 )
@@ -81,6 +82,7 @@ __all__ = [
     "churn_by_reason",
     "customers_by_rung",
     "draw_journey",
+    "draw_persona",
     "emotion_curve",
     "export",
     "gains_by_world",

@@ -13,7 +13,7 @@ from journeysim import report
 FIGURES = sorted(
     name
     for name in report.__all__
-    if getattr(report, name).__annotations__.get("return") == "Figure" and name != "draw_journey"
+    if getattr(report, name).__annotations__.get("return") == "Figure" and not name.startswith("draw_")
 )
 """Functions that draw a figure from tables."""
 
