@@ -109,7 +109,7 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
     return DrawingContent(
         title=draw(NAMES),
         description=draw(NAMES) * 3,
-        caption="Today: 30 replications of 20 days, seed 7, 314 visits a day",
+        caption="Today: 314 visits a day",
         stages=tuple(draw(NAMES) for _ in used),
         cards=tuple(touchpoints),
         routes=tuple(
