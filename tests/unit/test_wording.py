@@ -8,6 +8,7 @@ from string import Formatter
 import pytest
 
 import journeysim
+from journeysim.answer import format_source
 from journeysim.journey.schema.wording import Words, build_wording
 from journeysim.language import (
     MapLanguage,
@@ -139,3 +140,10 @@ def test_a_language_keeps_its_wording_in_another_process():
 def test_capitalise_changes_only_the_first_letter():
     assert list(map(capitalise, ["the NPS", "", "客户"])) == ["The NPS", "", "客户"]
     assert Noun.from_singular("day") == ("day", "days")
+
+
+def test_cited_sources_keep_their_words():
+    cited = "survey of Chinese bank customers, 2007: waits above 10 min cause irritation"
+    with speak("en", **CLINIC):
+        assert format_source(cited) == cited
+        assert format_source("assumption; the bank's own figure") == "assumption; the clinic's own figure"

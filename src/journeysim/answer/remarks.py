@@ -302,10 +302,15 @@ SET_BY_SCENARIO = (
 """Source labels for a parameter that the scenario sets, without and with a previous value."""
 
 
+_CITATION = re.compile(r"\b(?:19|20)\d\d\b|service training|city branch")
+"""A source note that cites a study, bank training or the example to which a parameter was fitted."""
+
+
 def format_source(source: str) -> str:
     """Translate a parameter's source note. Comments from a user's own files are returned unchanged."""
-    # The sources are about banks, so a map's own words would misquote them.
-    return render_message(str(get_language()), lazy_format(source))
+    # A plain language code has none of the map's own words, which would misquote evidence about banks.
+    language = str(get_language()) if _CITATION.search(source) else get_language()
+    return render_message(language, lazy_format(source))
 
 
 _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
