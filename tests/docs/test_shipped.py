@@ -17,6 +17,7 @@ from tests.support.commands import journeysim
 from journeysim.answer import Adviser
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.recommendation import recommend_option
+from journeysim.cli.printed_answer import format_answer
 from journeysim.journey import Journey, load_journey
 from journeysim.language import Language, use_language
 from journeysim.report.chain import build_chain
@@ -107,6 +108,15 @@ def test_front_of_the_report_has_no_commands_and_one_language(file: Path, langua
     assert not [text for text in sentences if re.search(r"--\w|journeysim |\bnan\b", text)]
     if language == "zh":
         assert not [text for text in sentences if re.search("[a-z]{2}", text)]
+
+
+@pytest.mark.parametrize("file", runs_of_all())
+def test_chinese_answer_has_no_english_except_flags_and_keys(file: Path) -> None:
+    done = short_run(file)
+    with use_language(done.scenario.spoken("zh")):
+        answer = format_answer(done.named_in("zh"), width=1000)
+    typed = r"--[a-z-]+|[a-z_]+(?:\.[a-z_]+)+|\b(?:behaviour|value)\b"
+    assert re.findall("[A-Za-z]{2,}", re.sub(typed, "", answer)) == []
 
 
 @pytest.mark.parametrize("file", runs_of_all())
