@@ -2,7 +2,7 @@
 
 - ``explorer``: the public `Explorer`, and ``results``: the figures that it returns.
 - ``sliders``: the settings that a journey map offers, and ``scenarios``: the scenario for each what-if.
-- ``preview``: a quick simulation of the branch alone.
+- ``evaluation``: the stages of one what-if, which start with a ``preview`` of the branch alone.
 - ``replications``: the warmed-up replications of a market, which ``pool`` distributes over ``workers``
   within the limits in ``memory``.
 - ``estimates``: figures from the replications that have finished, and ``town``: stories among neighbours.

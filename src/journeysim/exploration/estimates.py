@@ -83,10 +83,6 @@ class MarketEstimator:
         """Today's results in every replication."""
         return [each.today for each in self.warm_up.replications]
 
-    def summarise_today(self) -> MarketFigures:
-        """Return today's final figures for word of mouth and churn."""
-        return self.estimate(self.today, self.warm_up.town)[0]
-
     def estimate(self, finished: Sequence[Measurement], town: Town) -> tuple[MarketFigures, MarketEffect]:
         """Return a what-if's figures and effects, given its results in some or all replications."""
         today = average_metrics([each.metrics for each in self.today])

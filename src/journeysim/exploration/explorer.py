@@ -7,38 +7,32 @@ import threading
 import weakref
 from collections import OrderedDict
 from collections.abc import Callable, Generator, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass
+from functools import cache, partial
 from numbers import Integral
 from typing import Any, Self
 
 from journeysim.errors import InputError, StoppedEarly, preview_value
-from journeysim.exploration.estimates import (
-    MarketEstimator,
-    average_what_if,
-    build_branch_figures,
-    shift_metrics,
-)
+from journeysim.exploration.estimates import build_branch_figures
+from journeysim.exploration.evaluation import Evaluation
 from journeysim.exploration.memory import CacheSweeper
 from journeysim.exploration.pool import WarmPool
-from journeysim.exploration.preview import Preview, average_metrics, preview_branch, select_overall
-from journeysim.exploration.replications import Measurement
+from journeysim.exploration.preview import preview_branch
 from journeysim.exploration.results import OptionFigures, Snapshot
 from journeysim.exploration.scenarios import MODELS, Baseline, Source, load_baseline
 from journeysim.exploration.sliders import Slider, check_values, convert_to_changes, list_sliders
 from journeysim.exploration.workers import Cancelled, make_checkpoint
 from journeysim.journey import has_outcomes
 from journeysim.market.projection.stored_baseline import Checkpoint
-from journeysim.running.tasks import build_branch_tasks
 from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 
 _MAX_CACHED_RESULTS = 64
-_SWEEP_INTERVAL = 16
+_SWEEP_INTERVAL = 12
 """Number of what-ifs after which the engine's caches in the main process are emptied."""
-_MIN_REPLICATIONS = 2
-"""Replications for a first estimate. One replication alone is often more than 20% from the final result."""
 _REFERENCE_STEPS = {"service_time": 20, "attentive": -10}
 """The reference change, which shows how strongly customers react to worse service in each replication."""
 
@@ -50,6 +44,7 @@ class _Request:
     baseline: Baseline
     values: dict[str, int]  # the slider values that differ from today
     changes: dict[str, Any]  # the what-if's ``set`` in the scenario
+    only_sliders: bool  # whether all changes come from the sliders
     checkpoint: Checkpoint
 
     @property
@@ -126,6 +121,8 @@ class Explorer:
         self._close_pool: Callable[[], object] = lambda: None
         self._results: OrderedDict[str, Snapshot] = OrderedDict()
         self._sweeper = CacheSweeper(_SWEEP_INTERVAL)
+        # The C allocator keeps freed memory per thread, and a server calls from a new thread every time.
+        self._preview_thread = ThreadPoolExecutor(1)
 
     def __repr__(self) -> str:
         return f"Explorer({self.scenario.name!r}: {self.scenario.size})"
@@ -210,7 +207,8 @@ class Explorer:
         listed = self._list_changes(checked, changes)
         with self._lock:
             self.cancel()
-            return self._serve(_Request(self._baseline, checked, listed, make_checkpoint(self._cancellation)))
+            checkpoint = make_checkpoint(self._cancellation)
+            return self._serve(_Request(self._baseline, checked, listed, not changes, checkpoint))
 
     def evaluate(
         self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
@@ -312,15 +310,14 @@ class Explorer:
                 if request.baseline.model is not None:
                     self._open_pool(request.checkpoint)
                 return
-            try:
-                with closing(self._simulate(request)) as snapshots:
-                    for snapshot in snapshots:
-                        if snapshot.final:
-                            self._remember(request.key, snapshot)
-                        request.checkpoint()
-                        yield snapshot
-            finally:
-                self._sweeper.count_use()
+            self._sweeper.count_use()
+            with closing(self._simulate(request)) as snapshots:
+                for snapshot in snapshots:
+                    if snapshot.final:
+                        self._remember(request.key, snapshot)
+                    request.checkpoint()
+                    yield snapshot
+                    self._sweeper.sweep_if_due()  # after the first figures, which must not wait for it
 
     def _remember(self, key: str, snapshot: Snapshot) -> None:
         with self._lock:
@@ -329,85 +326,34 @@ class Explorer:
                 self._results.popitem(last=False)
 
     def _simulate(self, request: _Request) -> Generator[Snapshot]:
+        evaluation = self._preview_thread.submit(self._preview, request).result()
+        if request.baseline.model is None:
+            yield evaluation.first
+            yield evaluation.simulate_branch()
+            return
+        if self._pool is None:
+            yield evaluation.first  # before the workers start, which would delay it
+        yield from evaluation.simulate_market(self._open_pool(request.checkpoint))
+
+    def _preview(self, request: _Request) -> Evaluation:
+        """Simulate a what-if's branch without a market, which gives the first figures."""
         request.checkpoint()
-        baseline = request.baseline
-        scenario = baseline.build_scenario(request.changes)
-        preview = (
-            preview_branch(scenario, request.checkpoint, self._today) if request.changes else self._today
-        )
+        baseline, today = request.baseline, self._today
+        load_scenario = cache(partial(baseline.build_scenario, request.changes))
+        sketch = (
+            baseline.sketch_scenario(request.changes) if request.only_sliders else None
+        ) or load_scenario()
+        what_if = preview_branch(sketch, request.checkpoint, today) if request.changes else today
         first = Snapshot(
             values=request.values,
             model=baseline.model,
             final=False,
             warm_up=float(baseline.model is None),
             replications_done=0,
-            replications=scenario.replications,
+            replications=sketch.replications,
             scenario_yaml=baseline.format_scenario(request.changes),
-            today=OptionFigures(build_branch_figures(self._today.metrics, self._today, scenario)),
-            what_if=OptionFigures(build_branch_figures(preview.metrics, preview, scenario)),
+            today=OptionFigures(build_branch_figures(today.metrics, today, sketch)),
+            what_if=OptionFigures(build_branch_figures(what_if.metrics, what_if, sketch)),
             effect=None,
         )
-        if baseline.model is None:
-            yield first
-            yield self._finish_branch(first, scenario, preview, request.checkpoint)
-            return
-        if self._pool is None:
-            yield first  # before the workers start, which would delay it
-        pool = self._open_pool(request.checkpoint)
-        for done in pool.follow_warm_up(request.checkpoint):
-            yield replace(first, warm_up=done / pool.steps)
-        yield from self._simulate_market(first, scenario, preview, pool, request.checkpoint)
-
-    def _finish_branch(
-        self, first: Snapshot, scenario: Scenario, preview: Preview, checkpoint: Checkpoint
-    ) -> Snapshot:
-        """Simulate all replications of a scenario without a market, and return the final results."""
-        by_option: list[list[dict[str, float]]] = [[] for _ in scenario.options]
-        for task, replications in zip(build_branch_tasks(scenario), by_option, strict=True):
-            for replication in range(scenario.replications):
-                checkpoint()
-                replications.append(select_overall(task.run_replication(replication)[0].metrics))
-        today, what_if = average_metrics(by_option[0]), average_what_if(by_option[-1], scenario)
-        return replace(
-            first,
-            final=True,
-            replications_done=scenario.replications,
-            today=OptionFigures(build_branch_figures(today, self._today, scenario)),
-            what_if=OptionFigures(build_branch_figures(what_if, preview, scenario)),
-        )
-
-    def _simulate_market(
-        self, first: Snapshot, scenario: Scenario, preview: Preview, pool: WarmPool, checkpoint: Checkpoint
-    ) -> Iterator[Snapshot]:
-        """Yield the results of a what-if in a warmed-up market, as its replications finish."""
-        market, warm_up = scenario.baseline_option.market, pool.warm_up
-        assert market is not None
-        assert warm_up is not None
-        estimator = MarketEstimator(warm_up, count_our_customers(market))
-        metrics = average_metrics([each.metrics for each in estimator.today])
-        today = OptionFigures(
-            build_branch_figures(metrics, self._today, scenario), estimator.summarise_today()
-        )
-        warm = replace(first, warm_up=1.0, today=today)
-        if len(scenario.options) == 1:
-            _, effect = estimator.estimate(estimator.today, warm_up.town)
-            yield replace(warm, final=True, replications_done=warm.replications, what_if=today, effect=effect)
-            return
-        branch = build_branch_figures(shift_metrics(metrics, self._today, preview), preview, scenario)
-        yield replace(warm, what_if=OptionFigures(branch))
-        finished: list[Measurement] = []
-        town = None
-        for measurement in pool.measure(scenario, checkpoint):
-            finished = sorted([*finished, measurement], key=lambda each: each.replication)
-            town = town or measurement.town
-            is_final = len(finished) == warm.replications
-            if town is None or not (is_final or len(finished) >= _MIN_REPLICATIONS):
-                continue
-            if is_final:
-                means = average_what_if([each.metrics for each in finished], scenario)
-                branch = build_branch_figures(means, preview, scenario)
-            figures, effect = estimator.estimate(finished, town)
-            what_if = OptionFigures(branch, figures)
-            yield replace(
-                warm, final=is_final, replications_done=len(finished), what_if=what_if, effect=effect
-            )
+        return Evaluation(first, today, what_if, sketch, load_scenario, request.checkpoint)

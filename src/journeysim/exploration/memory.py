@@ -5,6 +5,7 @@ The sizes are resident memory as measured on Linux; ``python -m bench.explore`` 
 
 from __future__ import annotations
 
+import gc
 import sys
 from dataclasses import dataclass
 
@@ -51,14 +52,18 @@ class CacheSweeper:
     interval: int  # number of uses between two sweeps
     _uses: int = 0
 
-    def count_use(self) -> bool:
-        """Count one simulation of new maps, empty the caches when due, and return whether they were."""
+    def count_use(self) -> None:
+        """Count one simulation of new journey maps."""
         self._uses += 1
-        if self._uses % self.interval:
-            return False
+
+    def sweep_if_due(self) -> None:
+        """Empty the caches of journey maps if enough simulations have been counted since the last time."""
+        if self._uses < self.interval:
+            return
+        self._uses = 0
         modules = [module for name, module in sys.modules.copy().items() if name.startswith("journeysim.")]
         for value in (value for module in modules for value in list(vars(module).values())):
             # Caches without a size limit hold constants, such as the compiled library.
             if hasattr(type(value), "cache_clear") and value.cache_info().maxsize is not None:
                 value.cache_clear()
-        return True
+        gc.collect()  # the command and its workers rarely run the garbage collector by themselves

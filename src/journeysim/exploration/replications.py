@@ -5,7 +5,6 @@ A task holds today as its first option and a what-if as its last. All tasks have
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
@@ -87,8 +86,8 @@ class ReplicationStore:
         return simulator.measure(len(task.alternatives) - 1, neighbours)
 
     def _create_simulator(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> _Simulator:
-        if self._sweeper.count_use():
-            gc.collect()  # worker processes rarely run the garbage collector by themselves
+        self._sweeper.sweep_if_due()
+        self._sweeper.count_use()
         return _Simulator(self, task, replication, checkpoint)
 
     def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:

@@ -80,6 +80,18 @@ class Baseline:
             raise InputError.at("changes", problem, ", ".join(changes), "compare them with journeysim.run")
         return scenario
 
+    def sketch_scenario(self, changes: Mapping[str, Any]) -> Scenario | None:
+        """Quickly build a scenario that is good enough to preview changes to a single branch's journey map.
+
+        The what-if's market is still today's, and the changes must not affect the opening days. The result
+        is None if there are several branches.
+        """
+        today = self.scenario.baseline_option
+        if not changes or today.branches > 1:
+            return None
+        what_if = replace(today, name=WHAT_IF, journey=today.journey.patched(changes))
+        return replace(self.scenario, options=(today, what_if))
+
     def format_scenario(self, changes: Mapping[str, Any]) -> str:
         """Return the YAML of the scenario that compares a what-if with today."""
         return to_yaml({**self.data, "options": _build_options(changes)})

@@ -212,9 +212,10 @@ def test_sweeping_empties_the_caches_of_maps():
 
     journeysim.load_scenario("classic-bank")
     sweeper = memory.CacheSweeper(2)
-    assert not sweeper.count_use()
-    assert _get_plan_cache.cache_info().currsize > 0
-    assert sweeper.count_use()
+    for _ in range(2):
+        assert _get_plan_cache.cache_info().currsize > 0
+        sweeper.count_use()
+        sweeper.sweep_if_due()
     assert _get_plan_cache.cache_info().currsize == 0
 
 
