@@ -12,6 +12,7 @@ import pytest
 from tests.conftest import ROOT
 
 import journeysim
+from journeysim.former_names import FORMER_NAMES
 
 
 @pytest.mark.parametrize("name", journeysim.__all__)
@@ -50,6 +51,11 @@ def test_subpackages_export_only_names_used_elsewhere():
         ):
             if not path.is_relative_to(ROOT / "src/journeysim" / package):
                 imported[package] |= {name.split(" as ")[0].strip() for name in (several or one).split(",")}
+    # Programs written for version 0.4.1 import these names, some of them under a former name.
+    released = (ROOT / "tests/back/exports-0.4.1.txt").read_text(encoding="utf-8")
+    for package, names in re.findall(r"^(?:journeysim\.)?(\w+):(.*(?:\n +.*)*)", released, re.MULTILINE):
+        former = FORMER_NAMES.get(package, {})
+        imported[package] |= {former.get(name, name).rpartition(":")[2] for name in names.split()}
     promised = (ROOT / "docs/reference/interface.txt").read_text(encoding="utf-8")
     unused = [
         f"{module.name}.{name}"

@@ -19,7 +19,7 @@ from journeysim.report.drawing.formats import (
 )
 from journeysim.report.drawing.persona_flow import WITHDRAWN, ColumnCounts, PersonaCases
 from journeysim.report.drawing.steps import IS_UNHAPPY, Measurement
-from journeysim.units import format_time
+from journeysim.units import format_duration as format_exact_duration, format_time
 
 MAX_PAIN_POINTS = 3
 _FINDINGS_PER_POINT = 2
@@ -125,12 +125,12 @@ def _iter_annoyances(
 
     # Nobody is present at a queue that is not scored, such as a tray of files.
     is_late = (pl.col("queue_min") > target_min) & pl.col("score").is_not_null()
-    target, peak = f"{target_min:g}", _find_peak(steps[-1].filter(is_late))
+    target, peak = format_exact_duration(target_min), _find_peak(steps[-1].filter(is_late))
     if peak is None:
-        yield describe(measure(is_late), _("{share} wait over {n} min"), n=target)
+        yield describe(measure(is_late), _("{share} wait over {target}"), target=target)
     else:
-        late = _("{share} wait over {n} min, mostly {start}–{end}")
-        yield describe(measure(is_late), late, n=target, start=peak[0], end=peak[1])
+        late = _("{share} wait over {target}, mostly {start}–{end}")
+        yield describe(measure(is_late), late, target=target, start=peak[0], end=peak[1])
     yield describe(measure(pl.col("outcome") == "failed"), _("{share} of attempts fail"))
     unhappy = measure(IS_UNHAPPY)
     if any(share.value >= _MIN_UNHAPPY_SHARE for share in unhappy):
