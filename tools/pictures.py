@@ -91,7 +91,7 @@ def draw_first_page() -> None:
         browser = driver.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
         page = browser.new_page(viewport={"width": 800, "height": 1000}, color_scheme="light")
         page.goto(report.as_uri())
-        first = page.locator("section.first").bounding_box()
+        first = page.locator("section[aria-labelledby=journey]").bounding_box()
         assert first
         clip: FloatRect = {"x": 0, "y": 0, "width": 800, "height": first["y"] + first["height"]}
         save_screenshot(page.screenshot(full_page=True, clip=clip), PICTURES / "yanglaojin.png")
