@@ -120,7 +120,9 @@ ModelT = TypeVar("ModelT", bound=BaseModel)
 def validate_leniently(
     document: Document, model: type[ModelT]
 ) -> tuple[ModelT | None, list[Problem], frozenset[Loc]]:
-    """Validate a document against a model, removing or replacing invalid values so that checks can go on.
+    """Validate a YAML document against a pydantic model, continuing past invalid values.
+
+    Invalid values are removed or replaced, so that the checks can go on.
 
     Returns
     -------

@@ -14,7 +14,9 @@ from journeysim.units import WEEKDAYS, format_time
 
 
 def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
-    """Estimate a map's ``arrivals`` section from counts during opening hours, and return it as YAML.
+    """Estimate arrival rates from customer counts, and return them as YAML for a journey map.
+
+    The result is the ``arrivals`` section. Only counts during opening hours are used.
 
     The rates are means over the typical days of each weekday. A day is typical unless it matches one of the
     map's day names or directly follows such a day (``after``). Names that cover every date of a weekday are
@@ -70,7 +72,7 @@ def estimate_arrivals_yaml(table: CountGrid, journey: Journey) -> str:
 
 
 def _restrict_to_open_hours(journey: Journey, grid: CountGrid) -> CountGrid:
-    """Return a table of counts without the time slots in which the branch is closed."""
+    """Return a table of arrival counts without the time slots in which the branch is closed."""
     counts = {
         day: {
             minute: count
@@ -84,7 +86,7 @@ def _restrict_to_open_hours(journey: Journey, grid: CountGrid) -> CountGrid:
 
 
 def _compute_mean_counts(grid: CountGrid, days: Iterable[date]) -> dict[int, dict[int, float]]:
-    """Return the mean counts over the given dates, by weekday and then by minute."""
+    """Average a table of counts over the given dates, for each weekday and time of day."""
     samples: dict[int, dict[int, list[float]]] = {}
     for day in days:
         for minute, count in grid.counts[day].items():

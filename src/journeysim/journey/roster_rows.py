@@ -14,7 +14,7 @@ from journeysim.tables import DataFileError, match_team_groups, normalise_name
 
 @dataclass(frozen=True)
 class TeamAssignment:
-    """The teams of a roster file that belong to one staff group, and those that are excluded from it."""
+    """The teams in a roster file that are included in, or excluded from, one staff group."""
 
     own: frozenset[str]  # teams that belong to the group
     excluded: frozenset[str]  # teams whose rows do not count for the group
@@ -38,7 +38,7 @@ def find_groups_sharing_roster(journey: Journey, roster: RosterFile) -> tuple[st
 
 
 def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> TeamAssignment:
-    """Decide which teams of a roster file belong to the staff group that reads it.
+    """Decide which of the teams listed in a roster file belong to a staff group.
 
     The ``team`` key takes precedence. Without it, a team belongs to the group with the same or an equivalent
     name. A team that matches no group counts for this one, unless the file is shared and this group has its
@@ -101,7 +101,10 @@ def assign_teams(journey: Journey, roster: RosterFile, teams: Sequence[str]) -> 
 
 
 def select_group_columns(journey: Journey, roster: RosterFile, headings: Sequence[str]) -> list[str]:
-    """Return the columns of a headcount table that belong to a staff group; empty if no heading matches."""
+    """Return the columns of a staffing table whose headings match a given staff group.
+
+    The result is empty if no heading matches.
+    """
     if roster.team is not None:
         own = assign_teams(journey, roster, headings).own
         return [heading for heading in headings if heading in own]

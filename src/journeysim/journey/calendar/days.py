@@ -117,7 +117,7 @@ class Calendar:
         self._match_cache: dict[tuple[str, date], bool] = {}
 
     def holds(self, key: str, day: date) -> bool:
-        """Return whether a date matches a day key, such as ``mon-fri``.
+        """Return whether a date belongs to a set of days such as ``mon-fri``.
 
         One matching term is enough. Unknown terms never match.
         """
@@ -170,8 +170,9 @@ class Calendar:
         return [first + _DAY * number for number in range((last - first).days + 1)]
 
     def _expand_term(self, term: str) -> list[str]:
-        """Replace a user-defined name for a set of days with its definition, recursively.
+        """Expand a user-defined name for a set of days into the days that the name stands for.
 
+        Names within a definition are expanded recursively.
         The term itself comes first.
         """
         name = re.sub("^(after|before) ", "", term)
@@ -202,7 +203,9 @@ class Calendar:
         return False
 
     def _is_adjacent_bank_day(self, term: str, day: date, side: str, *, instead: bool) -> bool:
-        """Return whether a date is the banking day just before or after a given type of day.
+        """Return whether a date is the banking day next to a given type of day, such as a holiday.
+
+        ``term`` gives the type of day, and ``side`` selects before or after.
 
         With ``instead``, ``day`` qualifies only as a substitute for a matching day that is not a banking day.
         """
@@ -254,7 +257,10 @@ _DATES = re.compile(
 
 @lru_cache(maxsize=4096)
 def _normalise_day_term(text: str) -> tuple[str, ...]:
-    """Convert an unambiguous description of days to standard terms, or return an empty tuple."""
+    """Convert a description of days to standard notation, such as ``15th``.
+
+    Return an empty tuple if the description is ambiguous or not recognised.
+    """
     if _compile_date_predicate(text) is not None:
         return (text,)
     if text in _CHINESE_DAY_TERMS:
@@ -323,7 +329,7 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Return the existing day selectors that take precedence over a newly added selector.
+    """Return the entries of a day-by-day setting, such as holidays, that override a new entry.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
     Thursday.
@@ -340,7 +346,7 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """A rank for how specific a day selector is, from days of the week (0) to exact dates (3).
+    """A rank of how specifically a set of days is given, from weekdays (0) to exact dates (3).
 
     Days of the month and holidays are in between.
     """
@@ -522,7 +528,7 @@ StepFunction = tuple[tuple[int, float], ...]
 
 
 def get_step_value(steps: Iterable[tuple[int, float]], minute: int) -> float:
-    """Return the value of a step function at ``minute``, or 0 before its first step."""
+    """Return the value of a step function at a given minute, or 0 before the first step."""
     value = 0.0
     for start, step in steps:
         if start <= minute:
@@ -552,19 +558,25 @@ class OpeningHours:
 
     @property
     def nearer_to_opening_min(self) -> int:
-        """The time of day halfway between closing and the next opening, in minutes.
+        """The time halfway between the branch's closing and its next opening, in minutes after midnight.
 
         This is the first minute that is closer to opening, assuming the same hours every day.
         """
         return (self.close_min + self.open_min + MINUTES_PER_DAY) // 2 + 1
 
     def minute(self, time: Minute) -> Minute:
-        """Convert a time of day to a minute of this working day, adding 1440 for the next morning."""
+        """Convert a clock time to minutes since 00:00 of the day on which the branch opened.
+
+        If the opening hours run overnight, 1440 is added to a time on the next morning.
+        """
         later = time + 1440
         return later if time < self.open_min and later < self.close_min else time
 
     def steps(self, value: float | Mapping[int, float] | None) -> StepFunction:
-        """Convert a constant, or a mapping from times of day to values, to a step function for this day."""
+        """Convert a setting that may vary by time of day to a step function over one working day.
+
+        The setting is a constant, or a mapping from times of day to values.
+        """
         if value is None:
             return ()
         if not isinstance(value, Mapping):
@@ -575,7 +587,7 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Return the time of the last schedule entry that is still in force when the branch opens.
+        """Find the entry of a daily schedule that is in force when the branch opens, and return its time.
 
         Return None if there is no such entry.
 
@@ -593,7 +605,10 @@ class OpeningHours:
         return max(times) if max(times) >= self.evening_min else None
 
     def while_open(self, steps: StepFunction) -> StepFunction:
-        """Return a copy of a daily schedule set to 0 during closures such as a lunch break."""
+        """Return a copy of a daily schedule that is 0 while the branch is closed, such as for lunch.
+
+        Only closures between two periods of opening on the same day are affected.
+        """
         for (_, closes), (opens, _) in pairwise(self.spans):
             outside = [step for step in steps if not closes <= step[0] <= opens]
             steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))

@@ -113,7 +113,7 @@ def find_regions_on_holiday(code: str, day: date) -> list[str]:
 
 
 def is_weekend_schedule_missing(code: str, year: int) -> bool:
-    """Return whether a country has yet to announce which weekend days are worked in a given year.
+    """Return whether the holiday data lacks a year's list of weekend days on which people must work.
 
     This applies only to countries that have make-up working weekends.
     """
@@ -149,13 +149,16 @@ def _skip_weekend(code: str, day: date, step: timedelta) -> date:
 
 @lru_cache(maxsize=8192)
 def is_weekend(code: str, day: date) -> bool:
-    """Return whether a date falls on a country's weekend: Saturday or Sunday if ``code`` is empty."""
+    """Return whether a date falls on the weekend in a given country.
+
+    If ``code`` is empty, the weekend is Saturday and Sunday.
+    """
     return _load_holidays(code, "en").is_weekend(day) if code else day.weekday() >= SATURDAY
 
 
 @lru_cache(maxsize=8192)
 def is_working_weekend(code: str, day: date) -> bool:
-    """Return whether a date is a weekend day that is worked in exchange for a day off at a holiday."""
+    """Return whether a date is a weekend day on which people work to make up for a holiday."""
     return is_weekend(code, day) and _load_holidays(code, "en").is_working_day(day)
 
 
@@ -168,7 +171,10 @@ def compute_days_per_workday(code: str) -> float:
 
 
 def is_working_day(code: str, day: date) -> bool:
-    """Return whether banks in a country work on a date: Monday to Friday if ``code`` is empty."""
+    """Return whether a date is a working day for the banks of a country.
+
+    If ``code`` is empty, the working days are Monday to Friday.
+    """
     if not code:
         return not is_weekend(code, day)
     return is_working_weekend(code, day) or not (is_weekend(code, day) or is_public_holiday(code, day))

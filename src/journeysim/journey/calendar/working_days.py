@@ -29,7 +29,7 @@ _MIN_CLOSURE_MIN = 180
 
 
 class WorkingDays:
-    """A converter from calendar dates and clock times to working days.
+    """A converter that assigns each timestamp to a working day, which may run past midnight.
 
     An event between the end of overnight hours and the next opening is assigned to whichever is closer.
 
@@ -47,7 +47,10 @@ class WorkingDays:
         self._are_weekdays = are_weekdays
 
     def begins_min(self, day: date) -> int:
-        """Return the minute at which a date's working day starts and the previous night's hours end."""
+        """Return the time of day that separates the previous night's opening hours from a date's own.
+
+        The result is the minute at which the date's working day starts.
+        """
         before, own = self._hours_on(day - _DAY), self._hours_on(day)
         if before is None or before.close_min < MINUTES_PER_DAY:
             return 0
@@ -55,7 +58,10 @@ class WorkingDays:
         return max(ends, (ends + (MINUTES_PER_DAY if own is None else own.open_min)) // 2)
 
     def of_moments(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Return the working day of each timestamp, and its time in minutes from 00:00 of that day."""
+        """Return the working day and time of each timestamp.
+
+        The time is in minutes from 00:00 of the working day.
+        """
         begins = {day: self.begins_min(day) for day in dates.unique().drop_nulls()}
         if not any(begins.values()):
             return dates, minutes
@@ -64,7 +70,9 @@ class WorkingDays:
         return dates.dt.offset_by("-1d").zip_with(night, dates), since
 
     def of_arrivals(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Return the working day of each arrival, and its time in minutes from 00:00 of that day.
+        """Return the working day and time of each customer arrival.
+
+        The time is in minutes from 00:00 of the working day.
 
         Unlike in `of_moments`, an arrival in the evening before an after-midnight opening is assigned to the
         next day, with a negative time.
@@ -81,7 +89,7 @@ class WorkingDays:
         return dates.dt.offset_by("1d").zip_with(early, dates), since
 
     def of_table(self, grid: CountGrid) -> CountGrid:
-        """Regroup a table of counts by working day.
+        """Regroup a table of arrival counts by working day, which may run past midnight.
 
         A column is read as a calendar date or weekday, unless reading it as one night puts more of the counts
         within the opening hours. Unknown counts are reported only for times at which the branch is open.
@@ -100,7 +108,9 @@ class WorkingDays:
         return replace(grid, counts=counts, unknown=unknown)
 
     def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
-        """Regroup rosters by working day, as the number of staff on duty from each minute on.
+        """Regroup staff rosters by working day, which may run past midnight.
+
+        Each roster gives the number of staff on duty from each minute on.
 
         If a date has no entry for opening time, the last earlier count applies. A final date that only
         describes the end of the previous night gets no roster, unless all dates that follow a night do so.
@@ -125,7 +135,7 @@ class WorkingDays:
         return by_day
 
     def _regroup_by_working_day(self, table: CountsByDay) -> CountsByDay:
-        """Regroup counts so that the hours after midnight belong to the working day that began earlier.
+        """Move the counts for hours after midnight to the working day that began on the previous date.
 
         The counts may be listed by calendar date or by the night's start date.
         """
@@ -140,7 +150,11 @@ class WorkingDays:
         return {day: dict(sorted(by_day[day].items())) for day in sorted(by_day)}
 
     def _locate_minute(self, day: date, minute: int) -> tuple[date, date, int]:
-        """Return (calendar date, working day, minute of the working day) for a minute of ``day``."""
+        """Return the calendar date and the working day of a time, allowing for overnight opening hours.
+
+        The time is a minute of ``day``. The result is (calendar date, working day, minute of the working
+        day).
+        """
         days, clock = divmod(minute, MINUTES_PER_DAY)
         calendar_date = self._add_days(day, days)
         if clock < self.begins_min(calendar_date):
@@ -156,7 +170,7 @@ class WorkingDays:
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
-        """Return the total of the counts in a table's time slots outside the opening hours."""
+        """Sum the counts that a table gives for times at which the branch is closed."""
         return sum(
             number
             for day, numbers in table.items()
@@ -166,8 +180,9 @@ class WorkingDays:
         )
 
     def _is_count_missing(self, day: date, minute: int, grid: CountGrid, counts: CountsByDay) -> bool:
-        """Return whether a blank count is missing data, because the branch was open at that time.
+        """Return whether a blank cell in a table of arrival counts falls within the opening hours.
 
+        Such a cell is missing data.
         The time must also be within the period that the file covers.
         """
         _, working_day, start = self._locate_minute(day, minute)
@@ -179,8 +194,9 @@ class WorkingDays:
         return not grid.counts[day] or bool(counts.get(working_day))
 
     def _for_typical_week(self) -> WorkingDays:
-        """Return a working-day converter for data given by weekday instead of by date.
+        """Return a converter that assigns times to working days, using a typical week's opening hours.
 
+        The converter is for data given by weekday instead of by date.
         It uses each weekday's most common opening hours over a year.
         """
         typical = [
@@ -191,8 +207,9 @@ class WorkingDays:
 
 
 def group_by_working_day(grid: CountGrid) -> CountGrid:
-    """Regroup a table of counts by working day when the opening hours are unknown.
+    """Regroup arrival counts by working day, guessing from the counts when each day ends.
 
+    The opening hours are not needed.
     If customers arrive both before and after midnight, the working day ends at the longest daily gap in
     arrivals.
     """

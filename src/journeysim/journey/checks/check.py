@@ -64,7 +64,9 @@ _ROUTING_KEYS = ("next", "if_failed", "if_balked", "if_reneged", "if_rejected")
 def check_journey(
     journey: Journey, document: Document, invalid_locs: frozenset[Loc] = frozenset(), *, is_valid: bool = True
 ) -> tuple[list[Problem], list[Problem]]:
-    """Check that the individually valid values of a map are consistent, and return errors and warnings.
+    """Check that the settings of a journey map agree with each other, and return errors and warnings.
+
+    Each value has already been validated on its own.
 
     Parameters
     ----------
@@ -187,7 +189,10 @@ _REFERENCE_KEYS: Mapping[type, Mapping[str, tuple[str, ...]]] = {
 
 
 def _check_references(checker: MapChecker) -> None:
-    """Check that every name that the map refers to is defined, and that routing shares sum to 1."""
+    """Check that every name used in a journey map is defined.
+
+    Also check that routing shares sum to 1.
+    """
     journey = checker.journey
     for outer, part in journey.parts:
         for key, (section, *also) in _REFERENCE_KEYS.get(type(part), {}).items():
@@ -295,7 +300,10 @@ def _check_distributions(checker: MapChecker) -> None:
 
 
 def _reject_if_too_large(checker: MapChecker) -> bool:
-    """Report an error and return True if the map is so large that route analysis would take minutes."""
+    """Report an error and return True if a journey map is too large for its routes to be analysed.
+
+    The analysis of such a map would take minutes.
+    """
     journey = checker.journey
     count = len(journey.segments) * len(journey.needs) * len(journey.touchpoints)
     if count > MAX_COMBINATIONS:
@@ -404,7 +412,7 @@ def _check_loads(checker: MapChecker) -> None:
 
 
 def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
-    """Find consecutive routing rules whose probabilities look like shares of one total.
+    """Find consecutive routing rules whose probabilities seem meant as percentages of the same total.
 
     Yield the index range of each such sequence.
 
@@ -471,7 +479,7 @@ def _check_balk(checker: MapChecker, loc: Loc, balk: Balk, capacity: int | None)
 
 
 def _check_line_group(checker: MapChecker, group: str, lines: tuple[str, ...]) -> None:
-    """Check that a group of parallel queues has at least two queues with matching settings.
+    """Check that a group of parallel queues has at least two queues, all with matching settings.
 
     All its queues must have the same patience and balking probability.
     """
@@ -557,7 +565,10 @@ _KIND_ERRORS_AND_HINTS = {
 
 
 def _check_servers(checker: MapChecker) -> None:
-    """Check that each group of employees or machines has a size and only applicable settings."""
+    """Check that each group of employees or machines has a size, and no settings of the wrong type.
+
+    Some settings apply only to employees, and others only to machines.
+    """
     for name, group in checker.journey.staff.items():
         loc: Loc = ("staff", name)
         has_nobody = group.count is None and group.shifts is None and group.people is None
@@ -577,7 +588,10 @@ def _check_servers(checker: MapChecker) -> None:
 
 
 def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> None:
-    """Check that breakdown times do not depend on the customer, and that the uptime is long enough."""
+    """Validate a machine's time between breakdowns and its repair time.
+
+    Neither time may depend on the customer, and the uptime must be long enough.
+    """
     by_customer = [
         (*loc, key, *inner, part.family)
         for key, distribution in (("uptime", breakdown.uptime), ("repair", breakdown.repair))
@@ -687,7 +701,7 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
 
 
 def _check_blocking(checker: MapChecker) -> None:
-    """Warn if staff who stay reserved for a customer after service could cause a deadlock.
+    """Warn if employees who stay reserved for a customer's next step could cause a deadlock.
 
     In a deadlock, all servers are held for customers whom only they can serve.
     """

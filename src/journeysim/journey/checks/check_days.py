@@ -49,7 +49,7 @@ _MIDNIGHT = 24 * 60
 
 
 def check_days(checker: MapChecker) -> None:
-    """Check the day names, opening hours, arrivals and rosters of a map."""
+    """Check the names of days, opening hours, arrivals and staff rosters in a journey map."""
     is_known = _check_day_keys(checker) and checker.is_valid("hours") and checker.is_valid("days")
     dates = checker.journey.open_dates if is_known else ()
     if is_known and not dates:
@@ -73,7 +73,7 @@ def check_days(checker: MapChecker) -> None:
 
 
 def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
-    """Yield the location and value of every map entry that can vary by day."""
+    """Yield the location and value of every journey map setting that can vary by day."""
     journey = checker.journey
     yield ("hours",), journey.hours.lines
     yield ("arrivals", "per_hour"), journey.arrivals.per_hour
@@ -156,7 +156,7 @@ _DAY_TERM_HINTS = {
 
 
 def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
-    """Return a hint on how to correct a day name that is not recognised.
+    """Return a hint on how to correct an unrecognised name for a day or a set of days.
 
     The hint gives the map notation, a similar name or a way to define the name.
     """
@@ -205,7 +205,7 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 
 
 def _to_map_notation(term: str) -> str:
-    """Convert an informal description of days to a selector such as ``mon-fri``.
+    """Convert an informal description of days to journey map notation, such as ``mon-fri``.
 
     The result is an empty string if this is not possible.
 
@@ -522,7 +522,7 @@ def _find_serving_groups(
 
 
 def _find_unstaffed_spans(rosters: Sequence[StepFunction], hours: OpeningHours) -> Iterator[tuple[int, int]]:
-    """Yield the periods within the opening hours in which no roster has any staff on duty."""
+    """Yield the periods in which the branch is open but none of the given rosters has anyone on duty."""
     for opens_min, closes in hours.spans:
         changes = {minute for roster in rosters for minute, _ in roster if opens_min < minute < closes}
         spans = pairwise(sorted({opens_min, closes, *changes}))
@@ -551,7 +551,7 @@ _IGNORED_ARRIVAL_KEYS = {
 
 
 def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
-    """Check that the map has a valid source of arrivals and that its arrival rates are realistic."""
+    """Check that a journey map has a valid source of arriving customers, with realistic rates."""
     journey, arrivals = checker.journey, checker.journey.arrivals
     has_invalid = any(loc[:1] == ("arrivals",) and loc[1:2] != ("scale",) for loc in checker.invalid_locs)
     sources = [key for key in ("per_hour", "counts", "from_log") if getattr(arrivals, key) is not None]
@@ -620,7 +620,7 @@ def _check_weekday_coverage(
     problem: str,
     hint: str,
 ) -> None:
-    """Check that a table by date or weekday covers every weekday on which the branch is open."""
+    """Check that a data table has entries for every day of the week on which the branch is open."""
     missing = sorted({day.weekday() for day in weekdays_open} - {day.weekday() for day in table})
     if missing:
         checker.error(loc, problem, describe_weekdays(missing), hint, key=True)
@@ -653,7 +653,10 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
 
 
 def _check_arrival_files(checker: MapChecker) -> None:
-    """Check that recorded arrivals and appointments are within opening hours and on simulated dates."""
+    """Check that the arrivals and appointments in data files fall within the simulated opening hours.
+
+    Both the times and the dates are checked.
+    """
     arrivals, loc = checker.journey.arrivals, ("arrivals", "appointments")
     rule, recorded, booked = arrivals.appointments, arrivals.recorded, arrivals.booked
     for warning in arrivals.doubts:
@@ -685,7 +688,7 @@ def _check_arrival_files(checker: MapChecker) -> None:
 
 
 def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:
-    """Count the listed arrivals that are outside the opening hours.
+    """Count the customers in a list of arrivals who come when the branch is closed.
 
     An arrival without a date counts only if it is outside the hours of every open day.
     """
@@ -704,7 +707,10 @@ def _count_outside_hours(journey: Journey, listed: ListedArrivals) -> int:
 def _report_outside_hours(
     checker: MapChecker, loc: Loc, outside: int, rows: int, if_all: str, if_some: str
 ) -> None:
-    """Report an error if all rows of a file are outside the opening hours, or a warning if some are."""
+    """Report the rows of an arrivals file that fall outside the opening hours.
+
+    The report is an error if all rows are outside the hours, and a warning otherwise.
+    """
     if outside == rows:
         checker.error(loc, if_all, key=True)
     elif outside:

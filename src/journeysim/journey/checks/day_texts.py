@@ -30,7 +30,7 @@ GroupKey = TypeVar("GroupKey", bound=Hashable)
 
 
 def format_weekdays_key(weekdays: list[int]) -> str:
-    """Format weekday numbers as a day key, such as ``mon-fri`` or ``mon, wed``."""
+    """Format weekday numbers in journey map notation, such as ``mon-fri`` or ``mon, wed``."""
     if len(weekdays) > 2 and weekdays[-1] - weekdays[0] == len(weekdays) - 1:
         return f"{WEEKDAYS[weekdays[0]]}-{WEEKDAYS[weekdays[-1]]}"
     return ", ".join(WEEKDAYS[day] for day in weekdays)
@@ -104,12 +104,15 @@ def describe_day_term(term: str) -> str:
 
 
 def format_day_key(key: str) -> str:
-    """Translate a day selector such as ``mon-fri`` for display; English text is unchanged."""
+    """Translate a set of days such as ``mon-fri`` into the user's language.
+
+    English text is unchanged.
+    """
     return key if get_language() == "en" else format_days_heading(key)
 
 
 def format_days_heading(key: str) -> str:
-    """Format a day key as a table heading, such as "Mon to Fri" for ``mon-fri``.
+    """Format a set of days as a table heading, such as "Mon to Fri" for ``mon-fri``.
 
     Custom day names are unchanged, even a name such as 周末. In English, so are days of the month such as
     ``15th``.

@@ -27,7 +27,7 @@ from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY
 
 
 class Duty(NamedTuple):
-    """A number of employees who work the same hours on one day."""
+    """A work shift on one day, with the number of employees who work that shift."""
 
     # Start and end are in minutes after midnight.
     start: int
@@ -98,7 +98,7 @@ def _remove_break(spans: Iterable[Span], break_span: Span) -> tuple[Span, ...]:
 
 
 def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty]:
-    """Convert staff counts over a day to working hours for individual employees.
+    """Convert the number of staff on duty through a day to working hours for individual employees.
 
     Employee n works while the count is at least n.
     """

@@ -15,7 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 
 
 def list_named_outcomes(journey: Journey) -> list[str]:
-    """Return the ways a customer's case can end that are classified, such as success or loss.
+    """Return the endings of a customer journey that have a category, such as success or loss.
 
     The other outcomes count as unnamed.
     """
@@ -23,17 +23,19 @@ def list_named_outcomes(journey: Journey) -> list[str]:
 
 
 def has_outcomes(journey: Journey) -> bool:
-    """Return whether a journey map marks any ending of a customer's case as a success or a loss."""
+    """Return whether a journey map marks any ending of a customer journey as a success or a loss."""
     return bool(list_named_outcomes(journey))
 
 
 def has_outcome_values(journey: Journey) -> bool:
-    """Return whether any ending of a customer's case, such as a sale, has a monetary value."""
+    """Return whether any ending of a customer journey, such as a sale, has a monetary value."""
     return any(journey.outcomes[name].value for name in list_named_outcomes(journey))
 
 
 def flag_tracked_needs(journey: Journey) -> list[bool]:
-    """Flag the types of customer request that count towards the success rate and the funnel.
+    """Flag each type of customer request that is included in the reported success rate.
+
+    The funnel includes the same types of request.
 
     A need counts if it can reach a named outcome or, if no outcome has a ``kind``, any outcome of the map.
     """
@@ -41,14 +43,14 @@ def flag_tracked_needs(journey: Journey) -> list[bool]:
 
 
 def flag_valued_needs(journey: Journey) -> list[bool]:
-    """Flag the types of customer request that can end in an outcome with a monetary value."""
+    """Flag each type of customer request whose result, such as a sale, can have a monetary value."""
     return flag_needs_reaching_outcomes(
         journey, [name for name in list_named_outcomes(journey) if journey.outcomes[name].value]
     )
 
 
 def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) -> list[bool]:
-    """Flag the types of customer request that can end in one of the given outcomes.
+    """Flag each type of customer request whose journey can have one of the given endings.
 
     Every route counts, however unlikely.
     """
@@ -87,7 +89,7 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
 
 
 def check_outcomes(checker: MapChecker) -> None:
-    """Check that the outcomes in a journey map, such as a signed contract, avoid reserved names.
+    """Check that no ending of a customer journey, such as a signed contract, has a reserved name.
 
     Also reject withdrawals (``patience``) in a map that has no outcomes.
     """
@@ -107,7 +109,7 @@ def check_outcomes(checker: MapChecker) -> None:
 
 
 def check_working_days(checker: MapChecker) -> None:
-    """Reject delays in working days if the branch is never open on a working day.
+    """Reject delays that are measured in working days if the branch never opens on a working day.
 
     The rest of the map must already be valid.
     """
@@ -138,7 +140,7 @@ def note_cost_free_delays(journey: Journey) -> list[Problem]:
 
 
 def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
-    """Warn about customer outcomes that are unused or not classified as a success or a loss.
+    """Warn about endings of a customer journey that are unused or not marked as success or loss.
 
     A map with no success outcome also causes a warning.
 

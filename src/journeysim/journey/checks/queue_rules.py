@@ -39,7 +39,10 @@ def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) ->
 
 
 def check_queue_rules(checker: MapChecker) -> None:
-    """Check calling ratios, tickets, no-show times, waiting areas and the thresholds of staff groups."""
+    """Validate the optional queue settings of a journey map, such as the time of the last ticket.
+
+    The checks cover calling ratios, tickets, no-show times, waiting areas and the thresholds of staff groups.
+    """
     for name, queue in checker.journey.queues.items():
         if queue.calls is not None and checker.is_valid("queues", name, "calls"):
             _check_calls(checker, name, list(queue.calls))
@@ -54,7 +57,10 @@ def check_queue_rules(checker: MapChecker) -> None:
 
 
 def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
-    """Check that a calling ratio covers either all customer segments or all types of request."""
+    """Check the names in a ratio for calling customers, such as 3 VIP customers to 1 regular customer.
+
+    The ratio must cover either all customer segments or all types of request.
+    """
     loc: Loc = ("queues", queue, "calls")
     section = "segments" if checker.journey.is_calling_by_segment(queue) else "needs"
     defined = checker.list_names(section)
@@ -81,7 +87,7 @@ def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
 
 
 def _check_last_ticket(checker: MapChecker, queue: str, last_ticket: int) -> None:
-    """Warn if the time of a queue's last ticket is outside the opening hours."""
+    """Warn if a queue is set to stop issuing tickets at a time outside the opening hours."""
     journey, loc = checker.journey, ("queues", queue, "last_ticket")
     spans = []
     for hours in journey.hours_of(journey.open_dates).values():
@@ -99,7 +105,7 @@ def _check_last_ticket(checker: MapChecker, queue: str, last_ticket: int) -> Non
 
 
 def _check_no_show_time(checker: MapChecker, name: str) -> None:
-    """Warn about a no-show time in a queue that customers never abandon."""
+    """Warn if a time to wait for absent customers is set for a queue that nobody ever abandons."""
     queue, segments = checker.journey.queues[name], checker.journey.segments.values()
     has_patience = queue.patience is not None or any(segment.patience for segment in segments)
     if (queue.never_reneges or not has_patience) and not checker.invalid_locs:
@@ -128,7 +134,10 @@ def _check_waiting_areas(checker: MapChecker) -> None:
 
 
 def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
-    """Check that the queues of a line group share the rules that apply before a customer picks a line."""
+    """Check that parallel queues agree on settings such as the daily limit on tickets.
+
+    These settings apply before a customer picks a line.
+    """
     journey, first = checker.journey, checker.journey.queues[lines[0]]
     for name in lines[1:]:
         line = journey.queues[name]
@@ -157,7 +166,7 @@ def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
 
 
 def _check_thresholds(checker: MapChecker) -> None:
-    """Warn about a backup counter that is a queue's only server or that can never open.
+    """Warn if a backup counter can never open, or is the only counter that serves a queue.
 
     Such an overflow window opens only when the queue or a customer's wait is long.
     """
@@ -187,13 +196,13 @@ def _check_thresholds(checker: MapChecker) -> None:
 
 
 def _list_counted_lines(journey: Journey, queue: str) -> tuple[str, ...]:
-    """Return the queues whose customers count towards the length at which a queue's window opens."""
+    """Return the queues whose combined length decides when a backup counter opens."""
     line_group = journey.queues[queue].line_group
     return journey.line_groups()[line_group] if line_group and journey.is_reserve_line(queue) else (queue,)
 
 
 def _find_room(journey: Journey, lines: tuple[str, ...]) -> int | None:
-    """Return how many customers can wait in some queues of one line group, or None if there is no limit."""
+    """Return how many customers fit into a set of parallel queues, or None if there is no limit."""
     queues, area = [journey.queues[line] for line in lines], journey.find_waiting_area(lines[0])
     capacities = [queue.capacity for queue in queues if queue.capacity is not None]
     limits = [sum(capacities)] if len(capacities) == len(queues) else []

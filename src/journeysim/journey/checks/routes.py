@@ -48,7 +48,7 @@ class RuleDestination:
 def compute_destination_shares(
     touchpoint: Touchpoint, segment: str, need: str, *, failed_before: bool, waited_min: float = 0.0
 ) -> dict[RuleDestination, float]:
-    """Return the probability of each destination after a successful service at a touchpoint.
+    """Return the probability of each place that a customer can go after being served successfully.
 
     Parameters
     ----------
@@ -86,7 +86,7 @@ class RuleShare(NamedTuple):
 def iter_rule_shares(
     touchpoint: Touchpoint, segment: str, need: str, *, failed_before: bool, waited_min: float = 0.0
 ) -> Iterator[RuleShare]:
-    """Yield the share of served customers that each routing rule sends to each of its targets.
+    """Yield the share of served customers that each routing rule sends to each destination.
 
     The shares sum to 1. See `compute_destination_shares` for the parameters.
     """
@@ -105,7 +105,7 @@ def iter_rule_shares(
 def _iter_retained_shares(
     touchpoint: Touchpoint, segment: str, need: str, country: str, *, failed_before: bool
 ) -> Iterator[RuleShare]:
-    """Yield the shares of customers sent to each next step, excluding those who drop out.
+    """Yield the share of customers who go on to each next step of their journey without dropping out.
 
     Customers drop out (withdraw) during a delay.
     """
@@ -189,7 +189,7 @@ def compute_visit_steps(journey: Journey) -> FloatArray:
 
 
 def compute_case_steps(journey: Journey) -> FloatArray:
-    """Return how often a customer is expected to use each touchpoint across all visits of a case.
+    """Return a customer's expected number of uses of each touchpoint, including follow-up visits.
 
     The result is given by segment and need.
 
@@ -199,7 +199,7 @@ def compute_case_steps(journey: Journey) -> FloatArray:
 
 
 def compute_case_state_steps(journey: Journey, start: str | None = None) -> FloatArray:
-    """Return how often a customer's case is expected to pass through each touchpoint.
+    """Return how often a customer is expected to reach each touchpoint, including follow-up visits.
 
     Steps before and after a failed service are counted separately.
 
@@ -217,7 +217,7 @@ def compute_case_state_steps(journey: Journey, start: str | None = None) -> Floa
 
 
 def compute_case_contacts(journey: Journey) -> tuple[float, float]:
-    """Return the expected number and spacing of a customer's contacts in a multi-visit case.
+    """Return the expected number and spacing of the contacts needed to complete a customer's request.
 
     The spacing is the mean number of days between contacts.
 
@@ -257,7 +257,7 @@ def compute_fundamental_matrix(
 
 
 def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, country: str) -> float:
-    """Return the mean number of days until a customer returns after a touchpoint.
+    """Return the mean number of days between a customer's service at a touchpoint and the next visit.
 
     This is the mean delay of the touchpoint's ``after`` rules, plus 1 for the next open day.
     """
@@ -271,7 +271,9 @@ def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, co
 
 
 def _compute_expected_steps(journey: Journey, start: str | None, *, contacts: bool) -> FloatArray:
-    """Return how often each type of customer is expected to enter each state of the routing chain.
+    """Return how often each type of customer is expected to reach each step of the journey.
+
+    Each step is a state of the Markov chain that routes customers.
 
     Rows are states; columns are segments and needs.
     """
@@ -297,7 +299,10 @@ def _sum_by_touchpoint(states: FloatArray) -> FloatArray:
 
 
 def _solve_traffic_equations(matrix: FloatArray, start: int) -> FloatArray:
-    """Solve for the expected number of steps in each state, which is infinite if a loop never ends."""
+    """Return the expected number of visits to each state of a Markov chain.
+
+    The result is infinite if a loop never ends.
+    """
     reached = find_reachable_nodes([start], lambda state: np.flatnonzero(matrix[state]).tolist())
     # Drop unreachable states, because an endless loop among them would make the system singular.
     matrix = np.where(np.isin(np.arange(len(matrix)), list(reached))[:, None], matrix, 0)
@@ -335,7 +340,10 @@ class RouteLoop:
 
     @property
     def description(self) -> str:
-        """The loop as text for error messages, with each touchpoint and its outcome joined by arrows."""
+        """A description of a loop in a customer's route, for use in error messages.
+
+        Each touchpoint is shown with its outcome, and the touchpoints are joined by arrows.
+        """
         steps = [
             lazy_format("{} ({})", name, outcome)
             for name, outcome in zip(self.touchpoints, self.outcomes, strict=True)
@@ -358,7 +366,7 @@ _BALKED, _RENEGED, _REJECTED = lazy_format("balked"), lazy_format("reneged"), la
 
 @dataclass(frozen=True)
 class _StateTransition:
-    """One possible result of a service step, with the probabilities of where the customer goes next.
+    """One possible result of serving a customer, with the probability of each next step.
 
     Next states on the same day and on later days are kept separately.
     """
@@ -368,7 +376,7 @@ class _StateTransition:
     later_targets: tuple[tuple[int, float], ...] = ()
 
     def scale(self, factor: float) -> _StateTransition:
-        """Return a copy of the transition with all probabilities multiplied by ``factor``."""
+        """Return a copy of this routing step with all its probabilities multiplied by a given factor."""
         return _StateTransition(
             self.outcome,
             tuple((state, probability * factor) for state, probability in self.targets),
@@ -441,7 +449,9 @@ class RouteAnalysis:
     def _build_transitions(
         self, segment_name: str, segment: Segment, need: str
     ) -> list[list[_StateTransition]]:
-        """Build the possible moves between touchpoints for one customer segment and request type.
+        """Build the possible moves between touchpoints for one type of customer.
+
+        A type of customer is one segment with one type of request.
 
         The states are the touchpoints, followed by the touchpoints after a failed service. The first
         transition
@@ -539,7 +549,7 @@ class RouteAnalysis:
                     self.loops.append(loop)
 
     def _find_endless_cases(self, transitions: list[list[_StateTransition]], reached: list[int]) -> None:
-        """Record the routing loops in which customers keep returning on later days forever.
+        """Record the loops in a journey map that make customers return for further visits forever.
 
         All customers are assumed to be served at once.
         """
@@ -563,7 +573,7 @@ class RouteAnalysis:
     def _trace_loop(
         self, choice: dict[int, _StateTransition], survival: dict[int, float], worst: float
     ) -> RouteLoop:
-        """Trace a routing loop by following the most likely next step until a step repeats.
+        """Trace a loop in a customer's route by following the most likely next step until a step repeats.
 
         The worst-case transitions are used.
         """
@@ -581,7 +591,10 @@ class RouteAnalysis:
 
 
 def _find_successors(transitions: list[list[_StateTransition]], state: int) -> set[int]:
-    """Return the routing states that a customer can enter next, on the same day or a later one."""
+    """Return the steps that can directly follow a given step of a customer's journey.
+
+    The steps are routing states, on the same day or a later one.
+    """
     return {
         target
         for transition in transitions[state]
@@ -610,7 +623,7 @@ def _find_cyclic_components(
 def _compute_worst_survival(
     transitions: list[list[_StateTransition]], group: list[int]
 ) -> tuple[dict[int, float], dict[int, _StateTransition]]:
-    """Compute the worst-case probability that a customer is still in a routing loop after many steps.
+    """Compute the highest possible probability that a customer is still in a loop after many steps.
 
     The loop is a set of states, and the number of steps is `MAX_STEPS`.
 

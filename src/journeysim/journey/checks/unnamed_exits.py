@@ -36,7 +36,7 @@ _TOLERANCE = 1e-6
 
 
 class _ExitShares(NamedTuple):
-    """The shares of customers who leave at a touchpoint, leave at a later one or return another day.
+    """The shares of customers who leave after a service, leave further on, or return another day.
 
     The shares are of the customers served at the touchpoint.
     """
@@ -49,7 +49,7 @@ class _ExitShares(NamedTuple):
 
 @dataclass(frozen=True)
 class _ExitRouting:
-    """The probabilities of where one type of customer goes and leaves, assuming no waiting.
+    """The probabilities of the routes and exits that one type of customer takes if nobody has to wait.
 
     A type of customer is one segment with one need.
     """
@@ -62,7 +62,7 @@ class _ExitRouting:
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find where a what-if option changes how many customers leave with no recorded outcome.
+    """Find where a what-if option changes how many customers leave with no recorded result.
 
     An outcome is a named ending of a case, such as a signed contract.
 
@@ -84,7 +84,7 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Find where two journey maps differ in the share of customers who leave with no outcome.
+    """Find where two journey maps differ in how many customers leave with no recorded result.
 
     Return the (touchpoint, need) pair of each such exit.
     """
@@ -119,7 +119,7 @@ def _build_routing_key(journey: Journey) -> tuple[object, ...]:
 
 
 def _without_patience(journey: Journey) -> Journey:
-    """Return a copy of a journey map in which customers never drop out between visits.
+    """Return a copy of a journey map in which customers always come back for their follow-up visits.
 
     A withdrawal is a named outcome and not a routing share.
     """
@@ -144,7 +144,7 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the touchpoints where two journey maps differ in how many leave with no outcome.
+    """Yield the touchpoints where two journey maps differ in departures with no recorded result.
 
     The routings are those of one segment and need.
     """
@@ -170,7 +170,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether two journey maps differ in the share of customers who leave at a touchpoint.
+    """Return whether two journey maps differ in the share of customers who leave after a given step.
 
     A change that only follows from a change at a preceding named exit does not count.
     """
@@ -297,14 +297,14 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
 
 @dataclass
 class _ExitNamer:
-    """A helper that adds an outcome label to each route on which customers leave without one."""
+    """A helper that names each unnamed way in which a customer's journey can end."""
 
     baseline: Journey
     changed: set[str]  # touchpoints of the changed exits
     kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Add an outcome label to each unlabelled exit route of the given types of customer request.
+        """Name each unnamed way in which a journey can end, for the given types of customer request.
 
         Return the changed rules by touchpoint.
 
@@ -327,7 +327,7 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Guess whether each newly labelled ending of a customer's journey is a success or a loss.
+        """Guess whether each automatically named ending of a customer journey is a success or a loss.
 
         If none is guessed to be a success, the last one becomes one.
         """
@@ -347,7 +347,10 @@ _MAX_STEM_LENGTH = 60
 
 
 def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool:
-    """Return whether an option keeps the baseline's routing rules and targets for a touchpoint."""
+    """Return whether a what-if option leaves the routes out of a touchpoint unchanged.
+
+    The option's routing rules and their targets are compared with those of the baseline.
+    """
 
     def list_rules(journey: Journey) -> list[object]:
         loc, rules = ("touchpoints", touchpoint, "next"), journey.touchpoints[touchpoint].next

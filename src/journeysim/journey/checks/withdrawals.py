@@ -45,7 +45,10 @@ def _compute_retained_share(key: IdentityKey, segment: str, need: str, country: 
 
 
 def _survival_function(distribution: Distribution, minutes: FloatArray) -> FloatArray:
-    """Return the probability that a duration exceeds each of the given positive ``minutes``."""
+    """Return the probability that a random duration is longer than each given number of minutes.
+
+    The values of ``minutes`` must be positive.
+    """
     if distribution.mixture is not None:
         return np.asarray(
             sum(part.share * _survival_function(part.of, minutes) for part in distribution.mixture)

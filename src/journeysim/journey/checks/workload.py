@@ -31,7 +31,10 @@ class ArrivalSource:
     start: str | None = None  # first touchpoint, or None for the start of each need
 
     def count_per_day(self, hours: OpeningHours) -> float:
-        """Return the expected number of customers from this source on a day with the given hours."""
+        """Return the expected number of customers per day from one source, such as walk-ins.
+
+        ``hours`` gives the opening hours of the day.
+        """
         edges = {hours.open_min, hours.close_min, *(minute for minute, _ in self.per_hour)}
         breakpoints = sorted(edge for edge in edges if hours.open_min <= edge <= hours.close_min)
         customers = sum(
@@ -88,7 +91,7 @@ def list_arrival_sources(
 
 
 def _build_population_source(journey: Journey, population: Population) -> ArrivalSource:
-    """Build the arrival source for a fixed population of returning customers, assuming no waiting."""
+    """Compute the arrivals from a fixed population of returning customers, assuming no waiting."""
     mix, frequency = compute_mix_from_shares(journey), journey.arrivals.total_scale
     away_min = sum(
         share * population.back_after.mean_min(segment)
@@ -107,7 +110,7 @@ def _build_file_source(
     similar_dates: Collection[date],
     attendance: float = 1.0,
 ) -> ArrivalSource:
-    """Build an arrival source from a file of customers.
+    """Describe the customers listed in a data file as an `ArrivalSource`.
 
     Only the share ``attendance`` of these customers arrive.
 
@@ -330,7 +333,9 @@ def _group_equivalent_days(journey: Journey) -> list[tuple[date, ...]]:
 def compute_work_by_touchpoint(
     journey: Journey, mix: FloatArray, start: str | None = None
 ) -> dict[str, float]:
-    """Return the mean staff time per customer case at each touchpoint, in minutes.
+    """Return the mean minutes of staff time that one customer's request takes at each touchpoint.
+
+    All visits of a multi-visit case are included.
 
     ``mix`` and ``start`` are as in `ArrivalSource`.
     """
@@ -383,7 +388,7 @@ def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple
 
 
 def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
-    """Yield the sets of queues to check for understaffing.
+    """Yield each set of queues whose combined workload must be compared with staff capacity.
 
     Each queue and line group comes first, followed by each set of queues that are connected by shared staff.
     """
@@ -410,7 +415,7 @@ def _compute_overload(
     work: Sequence[tuple[ArrivalSource, float]],
     days: tuple[date, ...],
 ) -> Overload | None:
-    """Return how far the workload of some queues exceeds staff capacity, or None if it does not.
+    """Return how far the workload of a set of queues exceeds staff capacity, or None if staff suffice.
 
     The calculation covers one group of equivalent days.
 
@@ -461,13 +466,18 @@ def _compute_overload(
 
 
 def _compute_load(part: tuple[int, int, float, float]) -> float:
-    """Return workload ÷ capacity for a period given as (start, end, workload, capacity)."""
+    """Return the ratio of workload to staff capacity in one period of the day.
+
+    The period is given as (start, end, workload, capacity).
+    """
     demand, capacity = part[2:]
     return demand / capacity if capacity else math.inf if demand else 0.0
 
 
 def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction:
-    """Return a staff group's effective number of servers over a day, as a step function.
+    """Return how many employees or machines of a group are effectively available through a day.
+
+    The result is a step function.
 
     The count is averaged over comparable dates and adjusted for service speed and for machine uptime.
     """
@@ -491,7 +501,7 @@ def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction
 
 
 def _select_roster_dates(journey: Journey, roster: RosterFile, day: date) -> list[date]:
-    """Return the dates over which to average a roster file.
+    """Choose the dates in a roster file from which to compute average staffing.
 
     These are the dates of the arrival log if there is one, and otherwise the file's dates on the same
     weekday.

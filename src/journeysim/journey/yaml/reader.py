@@ -112,7 +112,10 @@ class Document:
         return self.where(loc) if mark is None or mark.key is None else mark.key
 
     def part(self, loc: Loc) -> Document:
-        """Return the value at ``loc`` as a separate document that keeps its source positions."""
+        """Extract one section of a YAML document as a new document, keeping its line numbers.
+
+        The section is the value at ``loc``.
+        """
         depth = len(loc)
         marks = {old[depth:]: mark for old, mark in self.marks.items() if old[:depth] == loc}
         refused = frozenset(old[depth:] for old in self.refused if old[:depth] == loc)
@@ -378,7 +381,7 @@ class _YamlReader:
         self._node_count = 0
 
     def read(self) -> Any:
-        """Parse the whole text and return it as plain data."""
+        """Parse the whole YAML text into dictionaries, lists and simple values."""
         documents = 0
         for event in self._events:
             if isinstance(event, yaml.DocumentStartEvent):
@@ -456,7 +459,7 @@ class _YamlReader:
                 self._read_value(entry, (*loc, len(value)), value.append)
 
     def _read_scalar(self, event: Any, loc: Loc) -> str | int | float | None:
-        """Return the value of a scalar event, or None if it is empty or invalid."""
+        """Read a single YAML value, such as a number or string; return None if it is empty or invalid."""
         text: str = event.value
         if not event.implicit[0]:
             return text
@@ -494,7 +497,7 @@ class _YamlReader:
             )
 
     def _read_mapping(self, loc: Loc, entries: dict[str, Any], *, is_flow: bool) -> None:
-        """Read the entries of a YAML mapping into ``entries``."""
+        """Read the keys and values of a YAML mapping into a given dictionary."""
         previous = _RawEntry()
         while not isinstance(event := self._next_event(loc), yaml.MappingEndEvent):
             if isinstance(event, yaml.AliasEvent):
@@ -593,7 +596,7 @@ class _YamlReader:
         return latest
 
     def to_problem(self, mistake: SyntaxMistake) -> Problem:
-        """Convert a syntax mistake to a `Problem` in this file."""
+        """Convert a YAML syntax mistake to a `Problem` that can be reported to the user."""
         return Problem(
             self.file, mistake.line, mistake.column, "", mistake.problem, mistake.found, mistake.hint
         )
@@ -623,7 +626,10 @@ def _is_increment(text: str, section: Loc) -> bool:
 
 
 def format_loc(loc: Iterable[str | int]) -> str:
-    """Format a location as a dotted path for messages, quoting names that contain a dot or space."""
+    """Format the location of a value in a YAML document as a dotted path, such as ``queues.main``.
+
+    Names that contain a dot or a space are quoted.
+    """
     path = ""
     for part in loc:
         if isinstance(part, int):

@@ -62,7 +62,10 @@ class StrictModel(BaseModel):
             raise
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
-        """Return the model's cross-field constraints. The first violated one is reported."""
+        """Return the constraints that involve several fields of this pydantic model.
+
+        The first violated constraint is reported.
+        """
         return ()
 
     @model_validator(mode="after")
@@ -198,12 +201,12 @@ def parse_time(value: object) -> int:
 
 
 def is_time_like(key: str) -> bool:
-    """Return whether a key looks like a time of day, even a malformed one, and not like a day key."""
+    """Return whether a YAML key looks like a time of day (even a malformed one) rather than a day."""
     return _TIME_LIKE.fullmatch(key) is not None or parse_time_of_day(key) is not None
 
 
 def format_map_duration(minutes: float) -> str:
-    """Format a number of minutes as a duration in a map, such as ``6 min``."""
+    """Format a number of minutes as a journey map writes durations, such as ``6 min``."""
     return f"{minutes:.6g} min"
 
 
@@ -225,7 +228,9 @@ def _is_number(value: object) -> bool:
 
 
 def check_name(value: str) -> str:
-    """Validate the name of a segment, need, queue, staff group or touchpoint, and return it.
+    """Validate a name that is defined in a journey map, such as a queue's name, and return it.
+
+    The name can be that of a segment, need, queue, staff group or touchpoint.
 
     Raises
     ------
@@ -244,7 +249,7 @@ def check_name(value: str) -> str:
 
 
 def sanitise_name(text: str) -> str:
-    """Convert a label from a bank's records to the closest valid name for a map."""
+    """Convert a label from a bank's records to the closest name that a journey map allows."""
     cleaned = " ".join("".join(char if char.isprintable() and char != '"' else " " for char in text).split())
     if len(cleaned) > _MAX_DERIVED_NAME_LENGTH:
         half = _MAX_DERIVED_NAME_LENGTH // 2
@@ -373,7 +378,10 @@ ONE_OR_MANY = (Field(min_length=1), BeforeValidator(_wrap_in_list), ShortFormSch
 
 
 class _ErrorContext(dict[str, Any]):
-    """A hashable error context, needed because the members of a ``|`` union must be hashable."""
+    """A hashable dictionary of details for a pydantic error message.
+
+    The members of a ``|`` union must be hashable.
+    """
 
     __hash__ = object.__hash__  # type: ignore[assignment]
 
