@@ -91,7 +91,10 @@ class MeasurementComparison:
 
 
 def compare_with_measurements(journey: Journey) -> tuple[MeasurementComparison, ...]:
-    """Compare each measurement listed in a map with the simulated value, in map order."""
+    """Compare the queue statistics measured in a real branch with their simulated values.
+
+    The comparisons follow the order of the measurements in the journey map.
+    """
     return _compare_with_measurements(IdentityKey(journey)) if journey.measured else ()
 
 

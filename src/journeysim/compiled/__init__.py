@@ -77,11 +77,17 @@ STEP_COLUMN_COUNT = 13
 
 
 class ArrivalStrips(Struct):
-    """Inputs for sampling arrivals by thinning, as declared in arrivals.c."""
+    """Inputs of the C function that draws random arrival times.
+
+    The arrivals are sampled by thinning. The struct is declared in arrivals.c.
+    """
 
 
 class TotalsArgs(Struct):
-    """Simulated steps and the output arrays for their totals, as declared in totals.c."""
+    """Arguments of the C function that sums the steps of simulated visits.
+
+    They are the steps and the output arrays for their totals, as declared in totals.c.
+    """
 
 
 class ReplayArgs(Struct):
@@ -98,7 +104,10 @@ class ScoringArgs(Struct):
 def draw_uniforms(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> FloatArray:
-    """Draw one uniform number in (0, 1) per draw id from the stream with the given key."""
+    """Draw one uniform random number in (0, 1) per identifier.
+
+    The key selects the random stream.
+    """
     out = np.empty(low.size)
     call("fill_uniforms", out, low, high, day, replication, *key, low.size)
     return out
@@ -107,7 +116,10 @@ def draw_uniforms(
 def draw_uniform_pairs(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> tuple[FloatArray, FloatArray]:
-    """Draw two independent uniform numbers per draw id from the stream with the given key."""
+    """Draw two independent uniform random numbers per identifier.
+
+    The key selects the random stream.
+    """
     first, second = np.empty(low.size), np.empty(low.size)
     call("fill_pairs", first, second, low, high, day, replication, *key, low.size)
     return first, second
@@ -116,7 +128,10 @@ def draw_uniform_pairs(
 def draw_words(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> WordArray:
-    """Return four raw words from the Philox random generator for each draw, shape (4, draws)."""
+    """Draw four 32-bit integers per identifier from the Philox random number generator.
+
+    The result has shape (4, draws).
+    """
     out = np.empty((4, low.size), dtype=np.uint32)
     call("fill_words", out, low, high, day, replication, *key, low.size)
     return out

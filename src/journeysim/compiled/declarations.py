@@ -66,7 +66,7 @@ class CDeclarations:
         return _parse_declarations(struct, bodies[0].split(";"))
 
     def parse_signature(self, name: str) -> CSignature:
-        """Return the signature of an exported function or of a function typedef.
+        """Return the parameter and return types of a C function or function typedef.
 
         Raises
         ------

@@ -30,7 +30,10 @@ DELAY_RATIO_SCALE = 1 << 20
 
 @dataclass(frozen=True)
 class FollowUpDelays(ColumnArrays):
-    """Delays until each customer's next follow-up contact, as arrays of shape (cases,)."""
+    """Delays until each customer's next follow-up contact with the bank.
+
+    The arrays have shape (cases,).
+    """
 
     days: IntArray  # calendar days until the contact is due
     withdrawal_days: IntArray  # calendar days until the customer withdraws; 0 if they do not
@@ -46,7 +49,7 @@ def draw_delays(
     contacts: PendingContacts,
     streams: RandomStreams,
 ) -> FollowUpDelays:
-    """Draw the delay until each visit's follow-up, and whether the customer drops out first.
+    """Draw the delay until each customer's follow-up visit, and whether the customer drops out first.
 
     A delay is rounded up to whole days and lasts at least 1 day. Patience and the acceptable wait are
     compared

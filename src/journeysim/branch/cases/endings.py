@@ -53,7 +53,7 @@ class CaseTracker:
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
     ) -> tuple[StepArrays, CaseEndings | None]:
-        """Schedule follow-up contacts after a batch of days, and record the cases that have ended.
+        """Schedule follow-up visits after a batch of days, and record which customers need no more.
 
         The engines record both follow-ups and named outcomes in ``steps.follow_up``. This method separates
         the two.
@@ -100,7 +100,7 @@ class CaseTracker:
     def _find_outcomes(
         self, plan: BranchPlan, steps: StepArrays, last: IntArray
     ) -> tuple[IntArray, IntArray]:
-        """Return the outcome that each multi-visit case would have if it ended with the current visit.
+        """Return the result, such as an approved loan, that each customer has if no further visit follows.
 
         The row of the step that decides the outcome is also returned.
         """

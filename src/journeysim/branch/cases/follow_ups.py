@@ -54,7 +54,7 @@ class PendingContacts:
         return day + days + skipped, skipped
 
     def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
-        """Return the days from a given day until the branch next opens, after a minimum delay.
+        """Count the days from a given day until the branch next opens, allowing for a minimum delay.
 
         The result is `NONE` if that day is after the end of the run.
         """
@@ -122,7 +122,7 @@ class PendingContacts:
     def pop_arrivals(
         self, plan: BranchPlan, day: OpenDay, streams: RandomStreams, log: RecordedArrivals | None
     ) -> list[ArrivalArrays]:
-        """Remove the contacts due on a day and return them as arrivals.
+        """Remove the follow-up contacts due on a day from the schedule, and return them as arrivals.
 
         Arrival times follow that day's arrival profile. The day's map can differ from the map that scheduled
         a
@@ -156,7 +156,7 @@ class PendingContacts:
         ]
 
     def drop_people(self, is_gone: BoolArray) -> None:
-        """Cancel the scheduled follow-ups of people who have left the market.
+        """Cancel the scheduled follow-up visits of people who have left the simulated population.
 
         Otherwise, the people who replace them would inherit their cases.
 
@@ -190,7 +190,9 @@ class PendingContacts:
 
 
 class _ContactRows(NamedTuple):
-    """Fields of pending contacts, each of shape (contacts,) and defined as in `ArrivalArrays`.
+    """Scheduled follow-up contacts, stored as one array per attribute.
+
+    Each array has shape (contacts,) and is defined as in `ArrivalArrays`.
 
     ``low`` and ``high`` are the two words of each contact's draw id.
     """
@@ -208,7 +210,7 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Renumber the request types and touchpoints of follow-ups to match another journey map.
+    """Renumber the request types and touchpoints of follow-up visits to match another journey map.
 
     The indices are converted from plan ``origin`` to ``plan``.
     """

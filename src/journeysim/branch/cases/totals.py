@@ -64,7 +64,7 @@ class CaseTotals:
 
     @property
     def value_days(self) -> float:
-        """Sum of the values of customers' case outcomes, each weighted by the days the case took.
+        """Sum over finished cases, such as loan applications, of monetary value times duration in days.
 
         Divided by the calendar days, this is the mean value of the open cases (Little's law).
         """
@@ -77,7 +77,7 @@ class CaseTotals:
 
     @property
     def step_cost_days(self) -> float:
-        """Sum of all service step costs, each weighted by the days since the customer's case began.
+        """Sum of service costs, each multiplied by the days since the customer's first visit.
 
         Divided by the calendar days, this is the mean remaining cost of the open cases.
         """
@@ -196,7 +196,7 @@ def _sum_money(amounts: list[int], index: IntArray, weight: IntArray | None = No
 def _count_exits(
     plan: BranchPlan, names: tuple[str, ...], outcome: IntArray, last_steps: StepArrays
 ) -> Counter[tuple[str, str]]:
-    """Count multi-visit cases by where and why they ended."""
+    """Count multi-visit cases, such as loan applications, by where and why they ended."""
     causes = (*names, *map(format_unserved_cause, OUTCOMES))
     cause = np.where(outcome == UNSERVED, len(names) + last_steps.outcome, outcome)
     counts = np.bincount(last_steps.touchpoint * len(causes) + cause)

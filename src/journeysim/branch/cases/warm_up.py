@@ -85,7 +85,7 @@ def _count_warm_up_days(key: IdentityKey) -> int:
 
 
 class ShortLog(NamedTuple):
-    """A record that an arrival log is too short for slow multi-visit cases to finish.
+    """Details of an arrival log that is too short for multi-visit cases, such as loans, to finish.
 
     It holds the length of the log and the time that those cases take.
     """
@@ -108,7 +108,7 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Select the days of an arrival log that give a representative sample of multi-visit cases.
+    """Select the days of an arrival log from which to measure multi-visit cases, such as loans.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
     None
@@ -136,7 +136,7 @@ def _count_closed_weekdays(journey: Journey) -> int:
 
 
 def _estimate_geometric_warm_up(journey: Journey) -> int:
-    """Estimate the warm-up days, assuming a geometric number of contacts per case.
+    """Estimate the warm-up days, assuming a geometrically distributed number of visits per request.
 
     The need with the most contacts determines the estimate.
     """
@@ -171,7 +171,7 @@ def _compute_coverage_days(journey: Journey, shortfall: float, closed_days: int)
 def _compute_transitions(
     journey: Journey, follow_ups: Sequence[FollowUp], segment: str, need: str
 ) -> tuple[FloatArray, FloatArray]:
-    """Return the probabilities that one customer contact leads to each type of follow-up.
+    """Return the probabilities that one contact with the bank leads to each type of follow-up.
 
     They cover transitions from the first contact and transitions between follow-ups.
     """
@@ -214,7 +214,7 @@ def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: i
 def _solve_renewal_quantile(
     first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
 ) -> int:
-    """Return the first day by which nearly all contacts of each follow-up type have occurred.
+    """Compute the days after a first visit by which nearly all follow-ups of each type have occurred.
 
     ``shortfall`` is the share of the contacts that can occur later.
 

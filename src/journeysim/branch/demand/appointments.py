@@ -98,7 +98,7 @@ def _compare_slots(
 
 
 def _get_slot_interval_min(journey: Journey) -> float | None:
-    """Return the minutes between appointment slots, or None if the map has no slots."""
+    """Return the minutes between appointment slots, or None if the branch offers no slots."""
     rule = journey.arrivals.appointments
     return None if rule is None else rule.every_min
 
@@ -135,7 +135,7 @@ def _compile_plan_with_bookings(maps: IdentityKey, days: tuple[date, ...]) -> Br
 
 @dataclass(frozen=True)
 class BookingComparison:
-    """Expected numbers of booked visits in the baseline and in an option, by customer segment."""
+    """Expected numbers of booked visits in the baseline and in a what-if option, by customer segment."""
 
     baseline: FloatArray  # attended appointments in the baseline
     option: FloatArray  # attended appointments in the option
@@ -150,7 +150,7 @@ def compare_bookings(
     segment_map: Journey,
     extra_walk_ins: FloatArray,
 ) -> BookingComparison:
-    """Compare the expected visits by appointment in an option with those in the baseline.
+    """Compare the expected numbers of booked visits in a what-if option and in the baseline.
 
     Parameters
     ----------

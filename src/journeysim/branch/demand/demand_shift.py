@@ -64,7 +64,7 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compute the expected visits of an option compared with the baseline on ``days``.
+        """Compute the visits expected on the given dates in a what-if option and in the baseline.
 
         Parameters
         ----------
@@ -84,7 +84,7 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compute the mean weekly visits expected in an option and in the baseline.
+        """Compute the mean weekly visits expected in a what-if option and in the baseline.
 
         See `between` for the method.
         """
@@ -94,12 +94,12 @@ class ExpectedVisits:
 
     @classmethod
     def together(cls, parts: Sequence[ExpectedVisits]) -> ExpectedVisits:
-        """Return the sum of one or more `ExpectedVisits`."""
+        """Add up several sets of expected visit counts."""
         return cls(*(np.sum([getattr(part, each.name) for part in parts], axis=0) for each in fields(cls)))
 
     @property
     def ratio(self) -> FloatArray:
-        """Ratio of the option's expected visits to the baseline's, by segment.
+        """Ratio of a what-if option's expected visits to the baseline's, by customer segment.
 
         The shape is (segments,). A segment without visits has a ratio of 1.
         """
@@ -109,7 +109,10 @@ class ExpectedVisits:
 
     @property
     def ratio_by_arrivals(self) -> float:
-        """Ratio of a what-if option's total visits to the baseline's, ignoring extra appointments."""
+        """Ratio of total visits in a what-if option to total visits in the baseline.
+
+        Appointments in excess of the baseline's are ignored.
+        """
         usual = float((self.usual + self.booked).sum())
         coming = self.walk_ins + self.moved + self.later + np.minimum(self.booked, self.booked_now)
         return float(coming.sum()) / usual if usual else 1.0
@@ -121,26 +124,26 @@ class ExpectedVisits:
 
     @property
     def let_in(self) -> float:
-        """Share of the would-be visitors who are able to visit the branch."""
+        """Share of intended visits that are not lost to closures, missing staff or full bookings."""
         coming = float((self.walk_ins + self.moved + self.booked_now).sum())
         return coming / (coming + self.turned_away) if self.turned_away else 1.0
 
     @property
     def is_closed(self) -> bool:
-        """Whether the option has no walk-ins although the baseline has some."""
+        """Whether a what-if option has no walk-in visits although the baseline has some."""
         return bool(self.usual.any()) and not self.walk_ins.any()
 
     def beside_another_branch(self, share: float) -> ExpectedVisits:
-        """Return a copy of the expected visits in which some lost visits move to another branch.
+        """Return a copy of the expected visit counts, with some lost visits moved to another branch.
 
         ``share`` is the fraction of the lost visits that move.
         """
         return replace(self, moved=self.moved + share * self.lost, lost=(1 - share) * self.lost)
 
     def with_part_at_another_time(self, part: float) -> ExpectedVisits:
-        """Return a copy of the expected visits in which only some rescheduled visits take place.
+        """Return a copy of the expected visit counts in which fewer customers come at another time.
 
-        ``part`` is the fraction that take place.
+        ``part`` is the fraction of the rescheduled visits that take place.
         """
         moved, later = part * self.moved, part * self.later
         return replace(
@@ -148,7 +151,7 @@ class ExpectedVisits:
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Return the multiplier that scales the map's walk-in rate to the expected number of visits.
+        """Return the factor that scales the walk-in arrival rate to match the expected number of visits.
 
         With this factor, the customers who still come do so as often as expected, rescheduled visits
         included.
@@ -164,7 +167,7 @@ class ExpectedVisits:
 def _iter_closed_days(
     dates: Iterable[date], get_visits: DailyVisitsLookup
 ) -> Iterator[tuple[date, float, list[date]]]:
-    """Yield each date on which an option closes the branch.
+    """Yield each date on which a what-if option closes the branch.
 
     Each date comes with its missed visits and the nearby open dates.
     """
@@ -185,7 +188,7 @@ def compute_shiftable_share(dates: Iterable[date], get_visits: DailyVisitsLookup
 def shift_visits_to_open_days(
     months: Sequence[ExpectedVisits], dates: Sequence[Sequence[date]], get_visits: DailyVisitsLookup
 ) -> tuple[list[ExpectedVisits], list[ExpectedVisits]]:
-    """Move the visits of dates on which an option closes the branch to nearby open dates.
+    """Move visits to nearby open dates when a what-if option closes the branch for a day.
 
     Customers come up to 2 weeks earlier or later. If the branch is not open in that window, they stay away.
 
@@ -278,7 +281,9 @@ def _compute_expected_visits(
 
 @dataclass(frozen=True)
 class _DayComparison:
-    """Expected walk-ins of the baseline and of an option on one date, summed over all segments.
+    """Expected walk-in visits on one date in the baseline and in a what-if option.
+
+    The visits are summed over all segments.
 
     ``baseline_walk_ins`` and ``walk_ins`` are the totals of the baseline and the option. ``baseline_overlap``
     and
@@ -314,7 +319,7 @@ def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
 def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
-    """Group the dates that have the same schedule in both the baseline and the option.
+    """Group the dates that share one schedule in the baseline and one schedule in a what-if option.
 
     One date and the number of dates are returned for each group.
     """

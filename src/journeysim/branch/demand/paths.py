@@ -19,7 +19,7 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 def mask_visits_avoiding(
     plan: BranchPlan, arrivals: ArrivalArrays, streams: RandomStreams, touchpoints: frozenset[str]
 ) -> BoolArray:
-    """Return a mask of the visits whose route avoids ``touchpoints``, assuming no failures."""
+    """Return a mask of the visits that reach none of the given touchpoints if no service fails."""
     draws, avoided = Draws(plan, arrivals, (), streams), _find_touchpoint_indices(plan, touchpoints)
     onward = [draws.get_step_draws(number, 0).destination[0] for number in range(len(plan.touchpoints))]
     # The last row represents having left the branch, which is an absorbing state.
@@ -79,7 +79,10 @@ def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> Fl
 
 
 def _decode_touchpoint(target: IntArray) -> IntArray:
-    """Convert `RouteTable` targets to touchpoint indices, or `LEAVE` if the visit ends."""
+    """Convert routing destination codes to touchpoint indices, or to `LEAVE` if the visit ends.
+
+    The codes are the targets of a `RouteTable`.
+    """
     return np.where(target < 0, LEAVE, target % HOLDS_SERVER)
 
 

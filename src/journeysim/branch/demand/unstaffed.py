@@ -17,7 +17,7 @@ from journeysim.journey import Journey
 
 
 def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) -> frozenset[str]:
-    """Return the touchpoints that are staffed on a date in the baseline but not in the option."""
+    """Return the touchpoints that a what-if option leaves without their usual staff on a date."""
     if plan_day(option, day) is None:
         return frozenset()
     return frozenset(option.touchpoints) & _find_staffed_touchpoints(
@@ -26,7 +26,7 @@ def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) ->
 
 
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
-    """Return whether the option leaves any of the baseline's touchpoints unstaffed on any of ``days``."""
+    """Return whether a what-if option leaves a touchpoint without its usual staff on any given date."""
     # Parameter sampling changes only a map's numbers, so its rosters and document identify the result.
     cached = _get_result_cache(
         IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days
@@ -38,7 +38,7 @@ def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[da
 
 @lru_cache(maxsize=256)
 def _get_result_cache(maps: IdentityKey, days: tuple[date, ...]) -> list[bool]:  # noqa: ARG001
-    """Return the list in which `has_unstaffed_touchpoints` caches its result across replications."""
+    """Return the list in which `has_unstaffed_touchpoints` caches its result."""
     return []
 
 

@@ -33,7 +33,10 @@ class _BatchDay(NamedTuple):
 def simulate_continuous_days(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], engine: Callable[[BranchPlan, Draws], StepArrays]
 ) -> Iterator[StepArrays]:
-    """Simulate each unbroken stretch of days as one period, and yield the steps of each batch."""
+    """Simulate consecutive days of a 24-hour branch without emptying the queues at midnight.
+
+    Each unbroken stretch of days is simulated as one period. The steps are yielded batch by batch.
+    """
     all_arrivals = ArrivalArrays.together([draws.arrivals for _, draws in batches])
     steps = StepArrays.together(
         [_simulate_stretch(stretch, all_arrivals, engine) for stretch in _group_continuous_days(batches)]
@@ -68,7 +71,7 @@ def _simulate_stretch(
     all_arrivals: ArrivalArrays,
     engine: Callable[[BranchPlan, Draws], StepArrays],
 ) -> StepArrays:
-    """Simulate one unbroken stretch of days and return its steps.
+    """Simulate consecutive days with no closure in between, and return the steps of all visits.
 
     Visits are indices into ``all_arrivals``, and times are ticks after the midnight of each visit's own day.
     """

@@ -73,7 +73,7 @@ class VisitSoFar:
 
 
 class OwnRules:
-    """Base class for custom rules that override the journey map's behaviour.
+    """Base class for user-written Python rules that control routing, priority and timing in a branch.
 
     Override the methods that you need, and return None to follow the map. A result must depend only on the
     method's arguments, including `VisitSoFar.luck`. Replications run in several processes, each with its own

@@ -70,7 +70,7 @@ class RuleAdapter:
         self.rule_mask: IntArray = np.array([mask if name in enabled else 0 for name in plan.touchpoints])
 
     def evaluate(self, inputs: Sequence[int]) -> int:
-        """Call the custom rule selected by ``inputs`` and return its result encoded as an integer.
+        """Call the custom Python rule that the simulation engine requests, and return an integer result.
 
         A result of None is encoded as `USE_DEFAULT`.
 
@@ -90,7 +90,7 @@ class RuleAdapter:
 
     @cached_property
     def needs(self) -> list[str]:
-        """Name of the type of request (the need) of each visit."""
+        """Name of each visit's type of request."""
         return [self.draws.plan.needs[number] for number in self.draws.arrivals.need.tolist()]
 
     def get_arrival_tick(self, inputs: Sequence[int]) -> int:
@@ -100,7 +100,7 @@ class RuleAdapter:
         return inputs[1 - VALUES_PER_STEP] if len(inputs) > self.steps_offset else inputs[JOINED]
 
     def get_midnight_tick(self, inputs: Sequence[int]) -> int:
-        """Return the tick of the midnight from which the current visit's times are measured."""
+        """Return the tick of the midnight that is time zero for the current visit."""
         if self.draws.midnight is None:
             return 0
         if not self._is_population_member(inputs[VISIT]):
@@ -178,7 +178,10 @@ def _index_names(names: Sequence[str], first: int) -> dict[str, int]:
 
 
 class _LazyVisitView(VisitSoFar):
-    """A `VisitSoFar` that computes its attributes on demand, because most rules read only a few."""
+    """A view of a visit for custom rules, with attributes that are computed on demand.
+
+    Most rules read only a few attributes of a `VisitSoFar`.
+    """
 
     __slots__ = ("_adapter", "_inputs")
 

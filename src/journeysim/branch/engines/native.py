@@ -85,7 +85,7 @@ class _RuleBridge:
         self.call_rule = compiled.RuleCallback(calls.send)
 
     def _serve_calls(self, adapter: RuleAdapter) -> Generator[int, int, None]:
-        """Answer the C engine's calls to custom rules, as a generator.
+        """Run a generator that evaluates custom Python rules whenever the C engine asks for one.
 
         For each call, the generator receives the number of inputs and yields the rule's result.
 
@@ -110,7 +110,7 @@ class _RuleBridge:
         yield _RULE_ERROR
 
     def prepare_retry(self, done: int) -> None:
-        """Prepare to resume the C engine, or re-raise an error from a custom rule.
+        """Prepare to resume an interrupted C simulation, or re-raise an error from a custom rule.
 
         The rule results after the first ``done`` are replayed.
         """
@@ -177,7 +177,10 @@ def _build_engine_inputs(
 
 
 def _pack_service_quantiles(draws: Draws) -> dict[str, Any]:
-    """Return the recorded service-time quantiles as one array, with each touchpoint's offset."""
+    """Pack the percentile ranks of recorded service times into one array for the C engine.
+
+    The offset of each touchpoint in the array is also returned.
+    """
     visits, quantiles = draws.arrivals.tick.size, draws.service_quantiles
     begin = np.full(len(draws.plan.touchpoints), NO_DURATION)
     begin[[*quantiles]] = visits * np.arange(len(quantiles))
@@ -227,7 +230,10 @@ def _to_columns(rows: Sequence[tuple[int, ...]], width: int) -> IntArray:
 
 @lru_cache(maxsize=64)
 def _pack_rules(key: IdentityKey) -> dict[str, Any]:
-    """Return the fields of `EngineInputs` that describe a map's touchpoints, queues and groups."""
+    """Convert touchpoints, queues and staff groups to inputs for the C simulation engine.
+
+    The result holds fields of `EngineInputs`.
+    """
     points, queues, groups, durations = key.objects
     point_queues = _RaggedArray(point.queues for point in points)
     limits = _RaggedArray(point.route.waited_limits for point in points)
@@ -296,7 +302,10 @@ def _pack_rules(key: IdentityKey) -> dict[str, Any]:
 
 @lru_cache(maxsize=64)
 def _pack_queue_rules(key: IdentityKey) -> dict[str, Any]:
-    """Return the fields of `EngineInputs` that describe a map's optional queue rules."""
+    """Convert optional queue settings, such as callbacks, to inputs for the C simulation engine.
+
+    The result holds fields of `EngineInputs`.
+    """
     (rules,) = key.objects
     if rules is None:
         return {"lines": None, "servers": None, "from_wait": None, "call_tables": None, "area_count": 0}
@@ -331,7 +340,7 @@ class _RaggedArray:
         return self._ends[number], self._ends[number + 1]
 
     def get_bounds(self, name: str, number: int) -> dict[str, int]:
-        """Return the start and end offsets of one stored sequence, as C struct fields.
+        """Return the start and end offsets of one sequence in the concatenated array.
 
         The fields are named ``<name>_begin`` and ``<name>_end``.
         """

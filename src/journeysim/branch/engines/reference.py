@@ -297,7 +297,7 @@ class BranchDay:
         self.enter(visit)
 
     def enter(self, visit: VisitState) -> None:
-        """Start a customer's first step, or record the visit as closed if the doors are shut."""
+        """Start an arriving customer's visit, or turn the customer away if the branch has closed."""
         if self.now < self.plan.day.closes:
             self.advance_visit(visit, self.first_touchpoint(visit))
             return
@@ -364,7 +364,10 @@ class BranchDay:
         return outcome
 
     def turn_away(self, visit: VisitState, outcome: StepOutcome) -> int:
-        """End the step of a customer who balks or is rejected, and return where the customer goes next."""
+        """Record that a customer refuses to join a queue or is not admitted.
+
+        The result is where the customer goes next.
+        """
         point = self.plan.touchpoint_plans[visit.steps[-1].touchpoint]
         self.end_unserved(visit, outcome)
         return point.if_rejected if outcome == StepOutcome.REJECTED else point.if_balked
@@ -412,7 +415,7 @@ class BranchDay:
         self.dispatch_held_servers(group)
 
     def close_overflow_windows(self, queue: QueueState) -> None:
-        """Close the windows that opened for a long queue, if the queue is now empty."""
+        """Close the extra service windows that opened for a long queue, if the queue is now empty."""
         if not queue.waiting:
             queue.peak_length = queue.peak_floor
 
@@ -473,7 +476,7 @@ class BranchDay:
                 queue.peak_length = max(queue.peak_length, queue.peak_floor)
 
     def is_still_serving(self, group: GroupState, queue: QueueState) -> bool:
-        """Return whether a group still takes customers from a queue.
+        """Return whether a staff group still takes customers from a queue.
 
         A server who stays late does so only for queues that nobody else will serve today.
         """
@@ -494,7 +497,7 @@ class BranchDay:
         return sum(other.position[0] <= level for other in queue.waiting)
 
     def is_expected_wait_too_long(self, visit: VisitState, queue: QueueState) -> bool:
-        """Return whether the wait expected from the queue's length exceeds the acceptable wait.
+        """Return whether a customer who sees a queue expects to wait longer than they find acceptable.
 
         The comparison is in integer ticks, so it is exact.
         """
@@ -541,7 +544,7 @@ class BranchDay:
             self.schedule(visit.reneges_at, END_OF_PATIENCE + visit.order, self.renege, visit)
 
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Add a customer to a queue, and open any overflow window that the longer queue calls for."""
+        """Add a customer to a queue, and open an extra service window if the queue is now long enough."""
         self.start_patience(visit)
         self.enqueue(visit, queue)
         length = len(queue.waiting)
@@ -554,12 +557,12 @@ class BranchDay:
         self.queues[visit.steps[-1].queue].waiting.remove(visit)
 
     def dequeue(self, visit: VisitState) -> None:
-        """Remove a customer from their queue and add the wait to their total."""
+        """Remove a customer from a queue and add the time spent there to the customer's total wait."""
         self.unlink(visit)
         self.count_wait(visit)
 
     def count_wait(self, visit: VisitState) -> None:
-        """Stop a customer's patience, and add the wait to their total."""
+        """Add a finished wait to a customer's total waiting time, and cancel their pending abandonment."""
         step = visit.steps[-1]
         visit.reneges_at = NEVER
         step.joined = max(step.joined, min(visit.wait_start, self.now))
@@ -634,7 +637,10 @@ class BranchDay:
                 self.jockey(visit, other)
 
     def find_open_line(self, group: GroupState, queue: QueueState) -> QueueState | None:
-        """Return the line that a staff group currently serves in the line group of a queue, or None."""
+        """Return the parallel queue that a staff group is currently serving, or None.
+
+        Only the line group of the given queue is searched.
+        """
         lines = (line for line in group.queues if line.plan.line_group == queue.plan.line_group)
         return next(filter(group.is_serving, lines), None)
 
@@ -717,7 +723,10 @@ class BranchDay:
         return target - HOLDS_SERVER if target >= HOLDS_SERVER else target
 
     def end_service(self, visit: VisitState) -> None:
-        """Finish a service, release or hold the server, and route the customer onwards."""
+        """Finish serving a customer and send the customer to the next step of the visit.
+
+        The server is either released or kept for the same customer.
+        """
         step, held = visit.steps[-1], visit.held
         if step.outcome == StepOutcome.FAILED:
             visit.has_failed = True
@@ -743,7 +752,7 @@ class BranchDay:
         self.schedule_return(visit)
 
     def end_unserved(self, visit: VisitState, outcome: StepOutcome) -> None:
-        """End a step without service, and release any server held for the customer."""
+        """End a step in which the customer was not served, and release any server reserved for them."""
         step, held = visit.steps[-1], visit.held
         step.ended = step.released = self.now
         step.outcome = outcome
@@ -807,7 +816,7 @@ class BranchDay:
         return next((held for held in group.held if is_alone or held is not visit.held), None)
 
     def dispatch_held_servers(self, group: GroupState) -> None:
-        """Assign waiting back-office work to servers who are idle but reserved for a customer."""
+        """Assign waiting back-office work to idle servers who are reserved for a customer."""
         if not group.held:
             return
 

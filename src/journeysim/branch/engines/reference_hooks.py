@@ -96,7 +96,10 @@ class _CustomRulesDay(BranchDay):
         return default if custom is None else custom
 
     def get_rank(self, visit: VisitState, queue: QueueState) -> Rank:
-        """Return a customer's rank, applying the custom ``priority`` rule in priority queues."""
+        """Return a customer's priority in a queue, applying any custom ``priority`` rule.
+
+        The rule applies only in priority queues.
+        """
         default = super().get_rank(visit, queue)
         if queue.plan.discipline != "priority":
             return default

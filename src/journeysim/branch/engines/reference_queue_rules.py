@@ -59,7 +59,7 @@ class WaitState:
 
 @dataclass(slots=True, eq=False)
 class LineState:
-    """Mutable state of a queue's optional rules."""
+    """Mutable state of a queue's optional features, such as tickets and callbacks."""
 
     rules: LineRules
     tickets: list[Ticket] = field(default_factory=list)  # in calling order, including no-shows
@@ -94,7 +94,10 @@ class QueueRulesDay(BranchDay):
     # -- the course of a wait ------------------------------------------------------------------------------
 
     def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Give a customer a ticket and start any extra wait, or return why the customer is turned away."""
+        """Handle a customer's arrival at a queue, applying ticket limits and any preliminary wait.
+
+        If the customer is turned away, the reason is returned.
+        """
         line = self.lines[queue.number]
         visit.steps[-1].queue_length_seen += line.delayed - line.callbacks
         if not self.issue_ticket(visit, line.rules):
@@ -112,14 +115,20 @@ class QueueRulesDay(BranchDay):
         return None
 
     def is_full(self, visit: VisitState, queue: QueueState) -> bool:
-        """Return whether a queue or its waiting area has no room. Callbacks take no room."""
+        """Return whether a queue or its waiting area has no room for another customer.
+
+        Customers who are waiting for a callback take up no room.
+        """
         line = self.lines[queue.number]
         return len(queue.waiting) - line.callbacks >= queue.plan.capacity or self.is_area_full(
             visit, line.rules
         )
 
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Add a customer to a queue, and set the timers for a callback and for help after a wait."""
+        """Add a customer to a queue, and set timers for offering a callback and for calling extra staff.
+
+        The extra staff help once the customer has waited long enough.
+        """
         rules, since = self.lines[queue.number].rules, max(self.now, visit.wait_start)
         self.enter_area(visit, rules)
         if self.draws.rule_draws["u_callback"][visit.number] < rules.callback_probability:
@@ -133,7 +142,7 @@ class QueueRulesDay(BranchDay):
         self.open_reserve_lines(queue)
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
-        """Insert a customer into a queue and their ticket into its calling order."""
+        """Insert a customer into a queue and record the customer's ticket."""
         super().enqueue(visit, queue)
         line, wait = self.lines[queue.number], self.waits[visit]
         since = max(visit.entered, visit.wait_start)
@@ -144,7 +153,10 @@ class QueueRulesDay(BranchDay):
             reserve.peak_length = max(reserve.peak_length, self.count_line_group(queue))
 
     def unlink(self, visit: VisitState) -> None:
-        """Take a customer out of their queue, together with their ticket unless that is a no-show."""
+        """Take a customer out of their queue.
+
+        The customer's ticket is removed too, unless it remains to be called as a no-show.
+        """
         super().unlink(visit)
         line, wait = self.lines[visit.steps[-1].queue], self.waits[visit]
         assert wait.ticket is not None
@@ -154,7 +166,10 @@ class QueueRulesDay(BranchDay):
         line.callbacks -= wait.hung_up_at != NEVER
 
     def dequeue(self, visit: VisitState) -> None:
-        """End a customer's extra wait or time in a queue, and add the time on hold to their total wait."""
+        """End a customer's wait in or before a queue, and update the customer's total waiting time.
+
+        Time spent waiting for a callback is not added to the total.
+        """
         wait = self.waits[visit]
         if wait.ready_at != NEVER:
             self.end_extra_wait(visit)
@@ -163,7 +178,10 @@ class QueueRulesDay(BranchDay):
         visit.waited -= max(self.now - wait.hung_up_at, 0)
 
     def end_wait(self, visit: VisitState) -> WaitState:
-        """Record how a customer's wait was spent, and return the final state of that wait."""
+        """Record how long a customer stood or waited for a callback.
+
+        The final state of the wait is returned.
+        """
         wait, step = self.waits.pop(visit, None) or WaitState(), visit.steps[-1]
         self.leave_area(wait)
         step.standing = max(wait.stood_until - step.joined, 0)
@@ -173,26 +191,35 @@ class QueueRulesDay(BranchDay):
     def start_service(
         self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
     ) -> None:
-        """Start serving a customer, and count the call in the queue's calling ratio."""
+        """Start serving a customer who has been called.
+
+        The call counts towards the queue's calling ratio.
+        """
         self.end_wait(visit)
         if (queue := visit.steps[-1].queue) != NONE:
             self.count_call(self.lines[queue], self.get_turn(visit, self.lines[queue]))
         super().start_service(visit, group, lending_step)
 
     def end_unserved(self, visit: VisitState, outcome: StepOutcome) -> None:
-        """End a step without service. A customer who does not join the queue uses up no ticket."""
+        """End a step of a visit in which the customer was not served.
+
+        A customer who does not join the queue uses up no ticket.
+        """
         wait = self.end_wait(visit)
         if wait.issue is not None and outcome in _TURNED_AWAY:
             self.issued[wait.issue] -= 1
         super().end_unserved(visit, outcome)
 
     def skip_courtesy(self, visit: VisitState) -> int:
-        """End any wait for an optional touchpoint without staff, and return the next touchpoint."""
+        """Let a customer skip an optional touchpoint that has no staff, and return the next touchpoint.
+
+        Any wait for the skipped touchpoint ends.
+        """
         self.end_wait(visit)
         return super().skip_courtesy(visit)
 
     def send_home(self) -> None:
-        """End the visits of all waiting customers, including those in an extra wait."""
+        """End the visits of all customers who are still waiting, whether in a queue or before one."""
         super().send_home()
         for visit in self.visits:
             if visit in self.waits and self.waits[visit].ready_at != NEVER:
@@ -200,11 +227,14 @@ class QueueRulesDay(BranchDay):
                 self.end_unserved(visit, StepOutcome.CLOSED)
 
     def set_timer(self, visit: VisitState, tick: int) -> None:
-        """Schedule a check of the rules that depend on how long a customer has waited."""
+        """Schedule a check of whether a customer's wait triggers an action, such as a callback offer."""
         self.schedule(tick, TIMER + visit.order, self.check_timers, visit)
 
     def check_timers(self, visit: VisitState) -> None:
-        """End a customer's extra wait, offer a callback or call for help, whichever is due now."""
+        """Take the action that is due for a waiting customer, such as offering a callback.
+
+        The other actions are ending an extra wait and calling other staff to help.
+        """
         wait = self.waits[visit]
         if wait.ready_at == self.now:
             self.proceed_to_queue(visit)
@@ -219,7 +249,10 @@ class QueueRulesDay(BranchDay):
     # -- 13. extra waits -----------------------------------------------------------------------------------
 
     def end_extra_wait(self, visit: VisitState) -> None:
-        """End a customer's extra wait and add it to their total wait."""
+        """End a customer's preliminary wait before a queue, such as a recorded announcement.
+
+        The time is added to the customer's total wait.
+        """
         line = self.lines[visit.steps[-1].queue]
         line.delayed -= 1
         self.waits[visit].ready_at = NEVER
@@ -227,7 +260,10 @@ class QueueRulesDay(BranchDay):
         self.count_wait(visit)
 
     def proceed_to_queue(self, visit: VisitState) -> None:
-        """Let a customer whose extra wait is over go to the queue, as if arriving there now."""
+        """Send a customer to a queue after a preliminary wait, such as a recorded announcement.
+
+        The customer is treated as arriving at the queue now.
+        """
         step = visit.steps[-1]
         point = self.plan.touchpoint_plans[step.touchpoint]
         self.waits[visit].reneges_at = visit.reneges_at
@@ -241,7 +277,10 @@ class QueueRulesDay(BranchDay):
             self.advance_visit(visit, self.turn_away(visit, outcome))
 
     def start_patience(self, visit: VisitState) -> None:
-        """Start a customer's patience, or continue the patience that began with an extra wait."""
+        """Schedule the time at which a waiting customer will give up and leave the queue.
+
+        If the customer's patience began to run during an extra wait, the original deadline is kept.
+        """
         reneges_at = self.waits[visit].reneges_at
         if reneges_at is None:
             super().start_patience(visit)
@@ -252,7 +291,7 @@ class QueueRulesDay(BranchDay):
     # -- 14. last ticket and daily quota -------------------------------------------------------------------
 
     def issue_ticket(self, visit: VisitState, rules: LineRules) -> bool:
-        """Issue a ticket to a customer who needs one, and return whether the customer is admitted."""
+        """Issue a queue ticket to a customer who needs one, and return whether the customer is admitted."""
         if rules.ticket_line == NONE or self.has_ticket(visit, rules):
             return True
         day_start, closes = self.draws.day_start, self.plan.day.closes
@@ -268,7 +307,11 @@ class QueueRulesDay(BranchDay):
         return True
 
     def has_ticket(self, visit: VisitState, rules: LineRules) -> bool:
-        """Return whether a customer has an appointment or was admitted to a queue earlier in the visit."""
+        """Return whether a customer already holds a queue ticket or has an appointment.
+
+        A customer holds a ticket after being admitted, earlier in the visit, to a queue that shares these
+        tickets.
+        """
         return bool(self.draws.rule_draws["has_appointment"][visit.number]) or any(
             self.lines[step.queue].rules.ticket_line == rules.ticket_line
             for step in visit.steps[:-1]
@@ -283,7 +326,10 @@ class QueueRulesDay(BranchDay):
         return is_outside and self.areas[rules.area].present >= rules.area_capacity
 
     def enter_area(self, visit: VisitState, rules: LineRules) -> None:
-        """Let a customer into a queue's waiting area, to stand if all seats are taken."""
+        """Let a customer into a queue's waiting area.
+
+        The customer stands if all seats are taken.
+        """
         wait = self.waits[visit]
         if rules.area != NONE and wait.area == NONE:
             wait.area, area = rules.area, self.areas[rules.area]
@@ -292,7 +338,10 @@ class QueueRulesDay(BranchDay):
                 area.standing.append(wait)
 
     def leave_area(self, wait: WaitState) -> None:
-        """Take a customer out of their waiting area, and give a free seat to whoever has stood longest."""
+        """Take a customer out of a waiting area.
+
+        If a seat becomes free, it goes to the customer who has stood longest.
+        """
         if wait.area == NONE:
             return
         wait.area, area = NONE, self.areas[wait.area]
@@ -305,12 +354,15 @@ class QueueRulesDay(BranchDay):
     # -- 16. calling ratios and no-shows -------------------------------------------------------------------
 
     def get_turn(self, visit: VisitState, line: LineState) -> int:
-        """Return the turn of a queue's calling ratio to which a customer belongs, or 0 without a ratio."""
+        """Return the position of a customer's segment in the cycle in which a queue calls segments.
+
+        The position is 0 if the queue has no calling ratio.
+        """
         turns = line.rules.turn_of_class
         return turns[self.draws.customer_class.item(visit.number)] if turns else 0
 
     def count_call(self, line: LineState, turn: int) -> None:
-        """Record which turn of a queue's calling ratio has just been called."""
+        """Count one called customer towards a queue's ratio of calls, such as 1 VIP to 3 others."""
         line.calls_in_turn = line.calls_in_turn + 1 if turn == line.turn else 1
         line.turn = turn
 
@@ -340,7 +392,11 @@ class QueueRulesDay(BranchDay):
         return min(tickets, key=lambda ticket: (ticket.turn - due) % len(calls), default=None)
 
     def select_next_ticket(self, group: GroupState) -> Ticket | None:
-        """Return the next ticket of a staff group's preferred queue, or the oldest of its queues' tickets."""
+        """Choose the ticket that a staff group calls next from among all of the group's queues.
+
+        The group takes either the next ticket of its preferred queue or the oldest of its queues' next
+        tickets.
+        """
         queues = (queue for queue in group.queues if self.is_still_serving(group, queue))
         heads = filter(None, (self.find_next_ticket(group, queue) for queue in queues))
         if self.plan.group_plans[group.number].takes_longest_wait:
@@ -348,7 +404,10 @@ class QueueRulesDay(BranchDay):
         return next(heads, None)
 
     def dispatch(self, group: GroupState) -> None:
-        """Let the free servers of a staff group call tickets, before they take any other work."""
+        """Let the free servers of a staff group call waiting customers in ticket order.
+
+        Tickets are called before the servers take any other work.
+        """
         while group.free > 0 and (ticket := self.select_next_ticket(group)):
             if ticket.is_no_show:
                 self.call_no_show(ticket, group)
@@ -358,14 +417,17 @@ class QueueRulesDay(BranchDay):
         super().dispatch(group)
 
     def renege(self, visit: VisitState) -> None:
-        """Let a customer abandon a queue, leaving their ticket in it if the queue has a no-show time."""
+        """Let a customer who has run out of patience leave a queue.
+
+        If the queue has a no-show time, the customer's ticket keeps its place in the calling order.
+        """
         ticket = self.waits[visit].ticket
         if visit.reneges_at == self.now and ticket is not None:
             ticket.is_no_show = self.lines[ticket.step.queue].rules.no_show_time > 0
         super().renege(visit)
 
     def call_no_show(self, ticket: Ticket, group: GroupState) -> None:
-        """Occupy a server with calling a customer who has left."""
+        """Keep a server busy calling the ticket of a customer who has already left."""
         step, line = ticket.step, self.lines[ticket.step.queue]
         line.tickets.remove(ticket)
         self.count_call(line, ticket.turn)
@@ -384,7 +446,7 @@ class QueueRulesDay(BranchDay):
     # -- 17. callbacks -------------------------------------------------------------------------------------
 
     def accept_callback(self, visit: VisitState) -> None:
-        """Let a customer leave the line or the waiting area while keeping their place in the queue."""
+        """Let a customer stop waiting and be called back, without losing their place in the queue."""
         wait = self.waits[visit]
         wait.offer_at, wait.hung_up_at, visit.reneges_at = NEVER, self.now, NEVER
         self.lines[visit.steps[-1].queue].callbacks += 1
@@ -393,36 +455,51 @@ class QueueRulesDay(BranchDay):
     # -- 18. reserve lines ---------------------------------------------------------------------------------
 
     def list_line_group(self, queue: QueueState) -> list[QueueState]:
-        """Return all lines of a queue's line group, or none if the queue is not in a line group."""
+        """Return the parallel queues at the same touchpoint, including the given queue.
+
+        The list is empty if the queue is not in a line group.
+        """
         line_group = queue.plan.line_group
         return (
             [] if line_group == NONE else [line for line in self.queues if line.plan.line_group == line_group]
         )
 
     def list_reserve_lines(self, queue: QueueState) -> list[QueueState]:
-        """Return the lines of a queue's line group that open only when the line group is long."""
+        """Return the parallel queues that open only when many customers are waiting at a touchpoint.
+
+        These reserve lines belong to the same line group as the given queue.
+        """
         return [line for line in self.list_line_group(queue) if self.lines[line.number].rules.is_reserve]
 
     def count_line_group(self, queue: QueueState) -> int:
-        """Count the customers who are waiting in all lines of a queue's line group."""
+        """Count the customers waiting in a queue and in the queues parallel to it.
+
+        The count is 0 if the queue is not in a line group.
+        """
         return sum(len(line.waiting) for line in self.list_line_group(queue))
 
     def open_reserve_lines(self, queue: QueueState) -> None:
-        """Put the staff of a reserve line to work if a queue's line group has become long enough."""
+        """Open additional service windows if enough customers are waiting in a set of parallel queues."""
         for reserve in self.list_reserve_lines(queue):
             for group in reserve.groups:
                 if group.from_length[reserve.number] <= self.count_line_group(queue):
                     self.dispatch(group)
 
     def close_overflow_windows(self, queue: QueueState) -> None:
-        """Close the overflow windows of an empty queue, and the reserve lines of an empty line group."""
+        """Close the extra service windows that opened for a long queue, once nobody is waiting.
+
+        Reserve lines close when their whole line group is empty.
+        """
         super().close_overflow_windows(queue)
         if not self.count_line_group(queue):
             for reserve in self.list_reserve_lines(queue):
                 super().close_overflow_windows(reserve)
 
     def cover_absences(self) -> None:
-        """Assign backup staff to queues, and open reserve lines, if the regular staff are absent all day."""
+        """Assign backup staff to any queue whose regular staff are all absent today.
+
+        Reserve lines open too if the regular staff of their line group are absent all day.
+        """
         super().cover_absences()
         for queue in self.queues:
             reserves = self.list_reserve_lines(queue)

@@ -79,7 +79,10 @@ class StepArrays(ColumnArrays):
         return np.where(self.started != NONE, self.started, self.ended) - self.joined - self.callback_wait
 
     def find_busy_spans(self, group: int) -> tuple[IntArray, IntArray, IntArray]:
-        """Return the visit, start and end of every service and no-show call of a staff group."""
+        """Return the time intervals in which the servers of a staff group were busy.
+
+        The result holds the visit, start and end of every service and of every call of an abandoned ticket.
+        """
         rows = np.flatnonzero(self.group == group)
         start, end = self.started[rows], self.released[rows]
         if (effects := self.effects) is not None:
@@ -154,7 +157,7 @@ STEPS_COLUMNS = (
 
 
 def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Aggregate a steps table to one row per visit.
+    """Aggregate a table with one row per step of a visit into a table with one row per visit.
 
     Parameters
     ----------

@@ -61,16 +61,22 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Tag each date's day type, such as pay day, with the date's other categories."""
+    """Append extra tags to each date's label, such as pay day."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 
 def split_kind(kind: str) -> tuple[str, list[str]]:
-    """Split a day type label into its base type (possibly empty) and its extra tags."""
+    """Split a day's label into its main category, such as pay day, and any additional tags.
+
+    The main category can be empty.
+    """
     base_kind, *tags = kind.split(_TAG_SEPARATOR)
     return base_kind, tags
 
 
 def with_kinds(days: Sequence[OpenDay], kinds: Mapping[date, str]) -> tuple[OpenDay, ...]:
-    """Return the open days, each labelled with its day type from `classify_dates`."""
+    """Return the given open days, each labelled with its day type, such as pay day.
+
+    The day types come from `classify_dates`.
+    """
     return tuple(day._replace(kind=kinds.get(day.date, "")) for day in days)

@@ -61,7 +61,7 @@ class ServerSchedule:
 
     @property
     def is_off_roster(self) -> tuple[bool, ...]:
-        """Whether the staff group has finished its last shift, at each time in the schedule."""
+        """Whether the staff group's last shift is over, for each interval of the day's schedule."""
         last = max((index for index, servers in enumerate(self.rostered) if servers), default=-1)
         return tuple(index > last for index in range(len(self.counts)))
 
@@ -178,7 +178,10 @@ def is_open_overnight(journey: Journey, day: date) -> bool:
 
 @lru_cache(maxsize=256)
 def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa: ARG001
-    """Return a map's cache of day plans, keyed by date and by day type."""
+    """Return the cache of a journey map's daily opening hours, arrival rates and rosters.
+
+    The cache is keyed by date and by day type.
+    """
     return {}
 
 
@@ -197,7 +200,7 @@ def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple
 
 @lru_cache(maxsize=256)
 def get_calendar_cache(calendars: IdentityKey) -> dict[Hashable, Any]:  # noqa: ARG001
-    """Return a cache of date calculations that is shared by all maps with the same calendar.
+    """Return a cache of date calculations, shared by all journey maps with the same calendar.
 
     Maps that differ only in parameter values share their calendar.
     """
@@ -235,7 +238,10 @@ def _intern_day_plan(
     rosters: tuple[StepFunction, ...],
     full_rosters: tuple[StepFunction, ...],
 ) -> DayPlan:
-    """Build a day plan, cached so that equivalent dates share one object and are batched together."""
+    """Build and cache the opening hours, arrival rates and rosters of a day.
+
+    Equivalent dates share one cached object, so that they are batched together.
+    """
     opens, closes = to_ticks(spans[0][0]), to_ticks(spans[-1][1])
     pauses = [(span[1], next_span[0]) for span, next_span in pairwise(spans)]
     continuous = [_bridge_roster_gaps(roster, pauses, spans[-1][1]) for roster in rosters]
@@ -370,7 +376,7 @@ def is_open(journey: Journey, day: date) -> bool:
 
 
 def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
-    """Return the total opening time, in ticks, from the start of the run to the start of a day.
+    """Return the total ticks for which the branch is open from the first simulated day to a given day.
 
     The result is negative for days before the run.
     """

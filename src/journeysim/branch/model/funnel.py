@@ -9,20 +9,22 @@ _QUEUE_OUTCOMES = ("balked", "reneged", "rejected", "closed", "in_progress")
 
 
 def format_unserved_cause(step_outcome: str) -> str:
-    """Return the label for a customer who left without service, such as ``unserved (reneged)``."""
+    """Return the label for a reason why a customer was not served, such as ``unserved (reneged)``."""
     return f"{_UNSERVED} ({step_outcome})"
 
 
 def format_exit_name(touchpoint: str, cause: str) -> str:
-    """Return the metric label for customer journeys that end at a given touchpoint and cause.
+    """Return a label that names the touchpoint where a customer journey ended and the reason.
 
-    These metrics have the scope ``exit``.
+    The label names metrics that have the scope ``exit``.
     """
     return f"{touchpoint}: {cause}"
 
 
 def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
-    """List every (touchpoint, cause) pair at which a customer's case can end, in map order.
+    """List every touchpoint and reason with which a customer journey can end.
+
+    The (touchpoint, cause) pairs are in the order of the journey map.
 
     A cause is an outcome of the map, ``withdrawn``, ``other`` or a result of `format_unserved_cause`. Every
     replication reports all pairs, so a cause that does not occur in a replication counts as 0 in the mean.

@@ -128,7 +128,10 @@ class TouchpointPlan:
 
 
 class NamedOutcome(NamedTuple):
-    """A possible result of a customer's case, such as an approved loan, with its kind and value."""
+    """A named result of a customer's request, such as an approved loan.
+
+    Each result has a kind and a monetary value.
+    """
 
     name: str
     kind: str | None  # ``success`` or ``loss``; None counts as unnamed
@@ -183,12 +186,12 @@ class BranchPlan:
     def with_day(
         self, day: DayPlan, booked: BookedArrivals | None, *, is_open_overnight: bool = False
     ) -> BranchPlan:
-        """Return a copy of the plan with the hours, rosters and bookings of a given day."""
+        """Return a copy of the compiled journey map with one day's hours, rosters and bookings."""
         return replace(self, day=day, booked=booked, is_open_overnight=is_open_overnight)
 
     @cached_property
     def candidates_key(self) -> Hashable:
-        """Cache key shared by all plans that generate the same potential arrivals."""
+        """Cache key shared by all compiled journey maps that generate the same potential arrivals."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
@@ -196,7 +199,7 @@ class BranchPlan:
 
     @cached_property
     def arrivals_key(self) -> Hashable:
-        """Cache key shared by all plans that generate the same arrivals.
+        """Cache key shared by all compiled journey maps that generate the same arrivals.
 
         The arrivals include walk-ins, appointments and the queues at opening time.
         """
@@ -343,7 +346,7 @@ def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ..
 
 
 def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
-    """Return the rank of a customer class under the queue's discipline."""
+    """Return a queue's priority values for one customer segment and type of request."""
     match queue.discipline:
         case "fifo":
             level = 0
@@ -383,7 +386,10 @@ def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected
 
 
 def _find_opening_length(group: StaffGroup, queue: str) -> int:
-    """Return the queue length from which a staff group serves all customers of a queue."""
+    """Return the queue length at which a staff group starts to serve a queue.
+
+    From that length, the group serves any customer of the queue, however short the customer's wait.
+    """
     threshold = group.get_threshold(queue)
     return 0 if threshold is None else threshold.from_length or NO_LIMIT
 

@@ -14,7 +14,10 @@ from journeysim.units import NEVER, to_ticks
 
 @dataclass(frozen=True)
 class LineRules:
-    """The optional rules of one queue. The defaults have no effect."""
+    """Settings for one queue's optional features, such as callbacks and ticket limits.
+
+    The defaults have no effect.
+    """
 
     # extra_wait, extra_wait_once: the wait before the queue that applies every time, and once per visit
     extra_wait: int = 0
@@ -37,7 +40,10 @@ class LineRules:
 
 @dataclass(frozen=True)
 class ServerRules:
-    """The optional rules of one staff group. The defaults have no effect."""
+    """Settings for a staff group's optional features, such as working faster when a queue is long.
+
+    The defaults have no effect.
+    """
 
     from_wait: tuple[int, ...]  # by queue, the wait from which the group serves a customer
     # speed_up_length, speed_up_factor: the queue length from which service times change, and the factor
@@ -47,7 +53,10 @@ class ServerRules:
 
 @dataclass(frozen=True)
 class QueueRulesPlan:
-    """The optional rules of all queues and staff groups of a journey map, in map order."""
+    """Compiled settings for optional queue features, such as callbacks and ticket limits.
+
+    All queues and staff groups are listed, in the order of the journey map.
+    """
 
     lines: tuple[LineRules, ...]
     servers: tuple[ServerRules, ...]

@@ -41,7 +41,7 @@ class FollowUp:
 
     @staticmethod
     def encode_target(number: int) -> int:
-        """Encode the index of a follow-up contact as a routing destination code.
+        """Encode the index of a follow-up contact as a negative number for use in a routing table.
 
         The code is less than `LEAVE`.
         """
@@ -71,13 +71,13 @@ class RouteTable:
 
     @property
     def situations(self) -> int:
-        """Number of distinct visit states (earlier failure, total wait) that affect routing."""
+        """Number of combinations of earlier failure and total wait that the routing rules distinguish."""
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Return the index of the routing situation, based on a visit's failures and total wait.
+        """Return the routing table index for a visit's earlier failures and total wait.
 
-        The state depends on any earlier failure and on the total wait in ticks.
+        The total wait is in ticks.
         """
         passed = bisect_left(self.waited_limits, waited)
         return (len(self.waited_limits) + 1) * (self.checks_failure and has_failed) + passed
@@ -185,7 +185,7 @@ def compile_route(
 
 
 def _partition_unit_interval(rules: list[tuple[float, list[tuple[int, float]]]]) -> list[tuple[float, int]]:
-    """Convert sequential routing rules to an ordered list of (cumulative probability, target).
+    """Convert a sequence of routing rules to a list of (cumulative probability, destination) pairs.
 
     Each rule's probability applies to the customers that earlier rules have not routed.
     """

@@ -96,12 +96,15 @@ class ArrivalArrays(ColumnArrays):
 
     @property
     def wait_start(self) -> IntArray:
-        """Tick from which each visit's wait counts: the arrival, or a later appointment time."""
+        """Tick at which each customer's wait starts to count: the later of arrival and appointment time."""
         return self.tick + self.early_ticks
 
     @property
     def visit_id(self) -> IntArray:
-        """Id of each visit, which is the same in every option (see `make_visit_ids`)."""
+        """Identifier of each visit, which stays the same across what-if options.
+
+        See `make_visit_ids`.
+        """
         return make_visit_ids(self.draw_id.day_number, self.order)
 
 
@@ -118,13 +121,16 @@ def argsort_arrivals(arrivals: ArrivalArrays) -> IntArray:
 
 
 def make_visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
-    """Pack day numbers and within-day ids into visit ids that are the same in every option."""
+    """Combine day numbers and within-day numbers into visit identifiers.
+
+    The identifiers are the same in every what-if option.
+    """
     return (day_number << 42) | order
 
 
 @dataclass(frozen=True)
 class CandidateArrivals(ColumnArrays):
-    """Candidate arrivals on a batch of days, from which the actual visits are selected."""
+    """Randomly timed potential arrivals at a branch, of which some become actual visits."""
 
     day: IntArray  # shape (points,), position of the day in the batch
     tick: IntArray  # shape (points,), ticks after midnight
@@ -137,12 +143,15 @@ class CandidateArrivals(ColumnArrays):
 
     @classmethod
     def empty(cls) -> CandidateArrivals:
-        """Return an empty set of candidate arrivals."""
+        """Return an arrival list that contains no customers."""
         blank = np.zeros(0, dtype=np.int64)
         return cls(blank, blank, blank, blank, blank, DrawId.of(blank, 0, blank), blank)
 
     def to_arrivals(self, plan: BranchPlan, streams: RandomStreams) -> ArrivalArrays:
-        """Convert all candidate arrivals to visits, drawing any missing request types."""
+        """Convert all potential arrivals to actual visits.
+
+        Any missing types of request are drawn at random.
+        """
         need = self.need
         if (need == _ANY_NEED).any():
             need = draw_needs(plan, self.segment, self.draw_id, streams)
@@ -248,7 +257,7 @@ def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStr
 def _list_strips(
     key: IdentityKey, shares: tuple[float, ...], factors: tuple[float, ...]
 ) -> tuple[IntArray, IntArray, IntArray]:
-    """Split a day's arrival rates into the blocks from which arrivals are sampled.
+    """Split a day's arrival rates into hourly blocks for drawing random arrival times.
 
     Each block (strip) is identified by its segment, hour and layer.
 
@@ -299,7 +308,9 @@ def replay_candidates(
     branch: str,
     scale: FloatArray,
 ) -> CandidateArrivals:
-    """Read the candidate arrivals of a batch of days from a log, drawing any missing segments.
+    """Read the arrivals of a batch of days from a log of real visits.
+
+    A customer's segment is drawn at random if the log does not give one.
 
     Arrivals outside the opening hours are dropped. The id of a recorded visit is its row in the log.
 
@@ -340,7 +351,7 @@ def replay_candidates(
 
 
 def find_log_rows(case: IntArray, rows: int) -> IntArray:
-    """Return the arrival log row of each customer's case, or -1 if the case was not recorded.
+    """Return the row of the arrival log that records each customer's first visit, or -1 if none.
 
     The log has ``rows`` rows.
 

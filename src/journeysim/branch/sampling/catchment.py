@@ -31,7 +31,7 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 class DrawCache:
-    """Cache of one month's random draws, shared by all options of a replication."""
+    """Cache of one month's random numbers, shared by all what-if options in a replication."""
 
     def __init__(self) -> None:
         self._results: dict[Hashable, Any] = {}
@@ -43,7 +43,7 @@ class DrawCache:
         return self._results[key]
 
     def clear(self) -> None:
-        """Empty the cache at the end of a month."""
+        """Discard the cached random numbers at the end of a simulated month."""
         self._results.clear()
 
 
@@ -58,7 +58,7 @@ class PotentialVisits:
 
 @dataclass(frozen=True)
 class Catchment:
-    """The people in a market who live near a branch."""
+    """The simulated people who live near a branch."""
 
     branch_name: str  # part of the arrivals' draw ids; empty if there is only one branch
     members: IntArray  # person indices, grouped by the map's segments
@@ -72,7 +72,7 @@ class Catchment:
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
-        """Return a copy of the catchment that marks who was a customer when arrivals were logged.
+        """Return a copy of the local population that marks who was a customer when visits were logged.
 
         ``is_customer`` has shape (people in the market,).
         """
@@ -175,7 +175,10 @@ class BranchCustomers:
     is_customer: BoolArray  # shape (people in the market,), true for customers of the branch's bank
 
     def select_arrivals(self, potential: PotentialVisits, streams: RandomStreams) -> ArrivalArrays:
-        """Select the potential visits that belong to customers, ordered by day and time."""
+        """Keep only the potential visits that are made by current customers of the branch.
+
+        The visits are ordered by day and time.
+        """
         all_arrivals, person = potential.arrivals, potential.arrivals.person.copy()
         scheduled = slice(potential.scheduled_count)
         person[scheduled] = self._draw_bookers(
@@ -197,7 +200,7 @@ class BranchCustomers:
         return comes
 
     def _draw_bookers(self, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:
-        """Draw the customer for each scheduled arrival slot, or `ANONYMOUS` for an empty slot.
+        """Draw a random customer for each appointment slot, or `ANONYMOUS` if the slot stays empty.
 
         The list of slots is fixed at the start. With fewer customers some slots stay empty, and with more the
         list
@@ -215,7 +218,7 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Return the random stream keys used to assign appointment slots to customers.
+    """Return the random number generator keys used to assign appointment slots to customers.
 
     The streams decide whether a slot is booked and who is offered it.
     """

@@ -51,7 +51,10 @@ STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 
 @dataclass(frozen=True)
 class StepDraws:
-    """Random inputs for the k-th step at one touchpoint, for every visit in a batch."""
+    """Random inputs, such as service times, for one step at a touchpoint, with one value per visit.
+
+    Each repetition of the touchpoint within a visit has its own draws.
+    """
 
     service: IntArray  # shape (visits,), ticks, capped at `MAX_DURATION_TICKS`
     wrap_up: IntArray  # shape (visits,), ticks for which the server is busy after the customer has left
@@ -78,7 +81,7 @@ class TouchpointDurations:
 
 @dataclass(frozen=True)
 class Draws:
-    """All random inputs for simulating a batch of days: arrivals, capacities and step draws."""
+    """All random inputs for simulating a batch of days, such as arrivals and service times."""
 
     plan: BranchPlan  # the compiled map and day plan
     arrivals: ArrivalArrays  # the visits of the batch
@@ -93,7 +96,7 @@ class Draws:
 
     @property
     def day_start(self) -> int:
-        """Time of day, in ticks, at which a new day begins for the purpose of issuing tickets."""
+        """Time of day, in ticks, at which the daily quota of queue tickets is reset."""
         return self.plan.day.opens if self.changeover is None else self.changeover
 
     @cached_property
@@ -103,13 +106,16 @@ class Draws:
 
     @cached_property
     def acceptable_wait(self) -> IntArray:
-        """Acceptable wait of each visit in ticks, or `NEVER` if the map gives none."""
+        """Longest wait, in ticks, that each visitor finds acceptable, or `NEVER` if there is no limit."""
         table, by_class = _compile_acceptable_waits(IdentityKey(self.plan.acceptable_wait))
         return self._draw_ticks(table, table.make_keys(self.streams, [""]), by_class)
 
     @cached_property
     def rule_draws(self) -> StructArray:
-        """Each visit's inputs to the optional queue rules, with the fields of `RuleDraws` in branch_day.h."""
+        """Per-visit inputs for optional queue features, such as a random number for accepting a callback.
+
+        The fields are those of `RuleDraws` in branch_day.h.
+        """
         arrivals = self.arrivals
         draws = np.zeros(arrivals.tick.size, dtype=RULE_DRAWS_DTYPE)
         draws["has_appointment"] = is_booked_visit(arrivals.case) & (arrivals.contact == 1)
@@ -172,7 +178,7 @@ class Draws:
 
     @cached_property
     def _key_cache(self) -> dict[int, StructArray]:
-        """Cache of the random stream keys used to draw durations at touchpoints.
+        """Cache of the random number generator keys used to draw durations at touchpoints.
 
         There is one entry per occurrence of a touchpoint in a visit.
         """
@@ -219,7 +225,10 @@ class Draws:
         return array_to_ticks(draw_table_minutes(table, number, keys, self.arrivals.draw_id, self.streams))
 
     def _get_balk_probability(self, point: TouchpointPlan) -> float:
-        """Return the balking probability at a touchpoint, which is the same for all of its lines."""
+        """Return the probability that a customer refuses to join the queue at a touchpoint.
+
+        The probability is the same for all of the touchpoint's lines.
+        """
         return self.plan.queue_plans[point.queues[0]].balk_probability if point.queues else 0.0
 
     def _draw_bernoulli(self, stream: str, probability: float) -> BoolArray:
@@ -240,7 +249,9 @@ def _compile_acceptable_waits(by_class: IdentityKey) -> tuple[DurationTable, lis
 def draw_acceptable_callback_min(
     plan: BranchPlan, callers: ArrivalArrays, queue: IntArray, streams: RandomStreams
 ) -> FloatArray:
-    """Draw the time until a callback, in minutes and above 0, that each of some customers finds acceptable.
+    """Draw how many minutes each given customer is willing to wait for a callback.
+
+    Every result is above 0.
 
     ``queue`` holds the queue in which each customer accepted the callback.
     """
@@ -252,14 +263,20 @@ def draw_acceptable_callback_min(
 
 @lru_cache(maxsize=64)
 def _compile_callback_waits(key: IdentityKey) -> tuple[DurationTable, IntArray]:
-    """Return the distributions of acceptable waits for callbacks, and their indices by queue and class."""
+    """Build a table of the distributions of how long customers are willing to wait for a callback.
+
+    The indices into the table are also returned, by queue and customer class.
+    """
     table, by_queue = DurationTable(), [line.callback_acceptable for line in key.objects[0].lines]
     stream, unset = table.add_stream("callback/acceptable"), [None] * max(map(len, by_queue))
     return table, np.array([table.add_by_class(by_class or unset, stream) for by_class in by_queue])
 
 
 def compile_durations(plan: BranchPlan) -> tuple[DurationTable, tuple[TouchpointDurations, ...]]:
-    """Compile the duration distributions of all touchpoints, cached for all days of a map."""
+    """Compile the duration distributions of all touchpoints into one cached table.
+
+    All days of a journey map share the table.
+    """
     return _compile_durations(IdentityKey(plan.touchpoints, plan.touchpoint_plans))
 
 
@@ -303,7 +320,10 @@ def draw_capacities(
 
 @lru_cache(maxsize=1024)
 def _repeat_rosters(rosters: IdentityKey, days: int) -> tuple[tuple[ServerSchedule, ...], ...]:
-    """Repeat the rosters for each day, cached so that all replications share one object."""
+    """Return a cached tuple that repeats the same staff rosters for each day.
+
+    Because of the cache, all replications share one object.
+    """
     return (rosters.objects,) * days
 
 

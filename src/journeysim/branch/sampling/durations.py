@@ -69,11 +69,17 @@ class DurationTable:
 
     @cached_property
     def arrays(self) -> tuple[StructArray, FloatArray]:
-        """The duration distributions as C structs, together with their array of data values."""
+        """The duration distributions as arrays that can be passed to the C library.
+
+        One array holds a C struct per distribution, and the other holds the distributions' data values.
+        """
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Return the random stream keys for the given repetitions of a visit step."""
+        """Return the random number generator keys used to draw durations.
+
+        Each repetition of a step within a visit has its own keys.
+        """
         return streams.keys(
             [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
         )
@@ -169,7 +175,10 @@ _gamma_table = lru_cache(maxsize=256)(compiled.tabulate_gamma)
 def draw_minutes(
     distribution: Distribution, stream: str, draw_id: DrawId, streams: RandomStreams
 ) -> FloatArray:
-    """Draw one duration in minutes per draw id from a distribution, using the named stream."""
+    """Draw one random duration, in minutes, per identifier from a distribution.
+
+    The random numbers come from the named stream.
+    """
     table = DurationTable()
     number = table.add(distribution, table.add_stream(stream))
     return draw_table_minutes(

@@ -40,12 +40,12 @@ class ColumnArrays:
         return type(self)(*(None if each is None else each.take(rows) for each in vars(self).values()))
 
     def take(self, rows: IntArray) -> Self:
-        """Select rows by index, like `numpy.take`, which is faster than fancy indexing."""
+        """Return the rows at the given indices."""
         return self[rows]
 
     @classmethod
     def together(cls, parts: Sequence[Self]) -> Self:
-        """Concatenate the rows of several instances."""
+        """Concatenate several objects of this class row by row."""
         if len(parts) == 1:
             return parts[0]
         columns = zip(*(vars(part).values() for part in parts), strict=True)
@@ -60,7 +60,7 @@ def _concatenate_column(parts: Sequence[Any]) -> Any:
 
 @dataclass(frozen=True)
 class DrawId(ColumnArrays):
-    """Counters that identify the person and day to which each random draw belongs."""
+    """Identifiers that tie each random number to one person and one day."""
 
     # low, high: shape (people,), the person's 64-bit id as two 32-bit words
     low: WordArray
@@ -111,7 +111,7 @@ class RandomStreams:
         return compiled.draw_uniform_pairs(*self._build_counter(address), self._get_key_words(stream))
 
     def words(self, stream: str, address: DrawId) -> tuple[WordArray, WordArray]:
-        """Draw two random 32-bit words per person, to use as the draw ids of new visits.
+        """Draw two random 32-bit integers per person, for use as identifiers of new visits.
 
         Returns
         -------
@@ -127,7 +127,10 @@ class RandomStreams:
         )
 
     def key(self, stream: str) -> Key:
-        """Return the replication index and the two words of a stream's key, for the C library."""
+        """Return the three integers that identify a random stream in the C library.
+
+        They are the replication index and the two words of the stream's key.
+        """
         return self.replication, *self._get_key_words(stream)
 
     def _get_key_words(self, stream: str) -> tuple[int, int]:
@@ -147,7 +150,7 @@ def _hash_stream_key(seed: int, stream: str) -> bytes:
 
 
 def hash_name(name: str) -> int:
-    """Hash a name to a stable 32-bit integer for use in draw ids."""
+    """Hash a name to a stable 32-bit integer for use in identifying random draws."""
     return int.from_bytes(blake2b(name.encode(), digest_size=4).digest(), "little")
 
 

@@ -44,7 +44,7 @@ class ChainTransitions:
 
 @dataclass(frozen=True)
 class TransientSolution:
-    """Final state of a Markov chain over a period, and the state's integral over time."""
+    """Solution of a Markov chain's equations at the end of a period, and its integral over time."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes
@@ -186,7 +186,7 @@ class QueueChain:
         return np.where(busy < self.servers, busy, full)
 
     def map_to_next_period(self, following: QueueChain) -> IntArray:
-        """Map each queue state to the state it becomes when the next period starts.
+        """Return the state that each queue state becomes when staffing changes for the next period.
 
         Any new servers take waiting customers immediately.
         """
@@ -194,7 +194,7 @@ class QueueChain:
         return following.get_state_index(self.busy + taken, self.waiting - taken)
 
     def build_queue_generator(self) -> sparse.csr_array:
-        """Build the generator matrix of the whole queue."""
+        """Build the Markov generator matrix for the numbers of busy servers and waiting customers."""
         arriving = np.full(self.states, self.arrivals_per_min)
         transitions = [
             self._build_transitions(self.has_free, arriving, busy=1),
@@ -241,7 +241,7 @@ class QueueChain:
 
 
 def solve_after_closing(chain: QueueChain) -> FloatArray:
-    """Compute the expected outcomes of the last customer in the queue after closing, by state.
+    """Compute the expected wait and chance of service of the last customer in line at closing time.
 
     There are no further arrivals, and the servers stay until the queue is empty.
 
@@ -484,7 +484,10 @@ def _check_day(
 def _build_chains(
     periods: Sequence[Period], places: int, service_mean_min: float, patience_mean_min: float
 ) -> list[QueueChain]:
-    """Build each period's Markov chain, allowing for servers still busy from earlier periods."""
+    """Build one Markov chain of a queue for each period of the day.
+
+    Each chain allows for servers who are still busy from earlier periods.
+    """
     max_busy = accumulate((period.servers for period in periods), max)
     return [
         QueueChain(
@@ -536,7 +539,9 @@ def _solve_forward(
 def _solve_backward(
     periods: Sequence[Period], chains: Sequence[QueueChain], initial: Sequence[FloatArray]
 ) -> list[_PeriodSums]:
-    """Return the expected waiting and service totals of queuing customers, by period of arrival.
+    """Compute the expected waits of queuing customers by solving a Markov chain backwards in time.
+
+    The result holds the expected waiting and service totals, by period of arrival.
 
     Three values for the last customer in the queue are propagated backwards from closing: the expected wait,
     the
