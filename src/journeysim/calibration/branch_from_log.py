@@ -95,12 +95,15 @@ class FittedMaps:
 
     @property
     def journey(self) -> Journey:
-        """The fitted map, loaded and ready to modify or simulate."""
+        """The journey map that was estimated from the log, loaded and ready to modify or simulate."""
         return load_journey(self.path)
 
     @cached_property
     def ratings(self) -> RatingComparison | None:
-        """Customers' ratings compared with the map's satisfaction model, or None without ratings."""
+        """A comparison of customers' recorded ratings with their simulated satisfaction.
+
+        The value is None if the log has no ratings.
+        """
         if not self.fit.lines:
             return None
         names = {} if self.renewal is None else self.renewal.names
@@ -124,7 +127,7 @@ class FittedMaps:
 
     @property
     def usual_day(self) -> Path:
-        """The path of the map file that describes the branch's typical day.
+        """The path of the journey map file that describes the branch's typical day.
 
         Use this map for what-if questions that a replay of the recorded days cannot answer.
         """
@@ -272,7 +275,10 @@ def read_records_for_map(
 
 
 def _infer_country(path: Path, zone: str | None, language: str) -> str:
-    """Return the branch's country from its existing map, or otherwise from its time zone or language."""
+    """Infer the country in which a branch is located.
+
+    The country comes from the existing journey map, or otherwise from the time zone or language.
+    """
     declared = read_document(path).data.get("country", "") if path.is_file() and path.stat().st_size else ""
     country = declared or find_time_zone_country(zone or "") or ("CN" if language == "zh" else "")
     return country if country and is_supported_country(country) else ""

@@ -45,7 +45,10 @@ class ArrivalFit:
 
     @property
     def span_s(self) -> tuple[int, int]:
-        """The earliest opening and latest closing time of the week, in seconds after midnight."""
+        """The branch's earliest opening time and latest closing time, in seconds after midnight.
+
+        All weekdays are considered.
+        """
         begins, ends = zip(*self.hours.values(), strict=True)
         return 60 * min(begins), 60 * max(ends)
 
@@ -179,7 +182,10 @@ def _infer_opening_hours(counts: IntArray, weekdays: IntArray) -> dict[int, Span
 
 
 def _find_busy_span(mean: FloatArray) -> tuple[int, int]:
-    """Return the index of the first busy half hour and the index after the last busy one."""
+    """Return the range of half hours from the first to the last with substantial customer arrivals.
+
+    The result is the index of the first busy half hour and the index after the last busy one.
+    """
     busy = np.flatnonzero(mean >= OPEN_SHARE_THRESHOLD * mean.max())
     return int(busy[0]), int(busy[-1]) + 1
 
@@ -253,7 +259,10 @@ class RecurringDays:
 
 @dataclass(frozen=True)
 class _DayDeviation:
-    """The log ratio of a date's arrivals to those of neighbouring dates, with its standard error."""
+    """A measure of how far one date's customer arrivals differ from those of nearby dates.
+
+    The measure is the logarithm of their ratio, with its standard error.
+    """
 
     log_ratio: float
     error: float
@@ -314,7 +323,10 @@ def _estimate_day_factor(
 
 
 def _compute_deviations(dates: Sequence[date], customers: IntArray) -> dict[date, _DayDeviation]:
-    """Compare each date's arrivals with nearby dates on the same weekday, skipping rare weekdays."""
+    """Compare the number of arrivals on each date with the same weekday in nearby weeks.
+
+    Weekdays with too few recorded dates are skipped.
+    """
     logs, weekdays = np.log(customers + 0.5), np.array([day.weekday() for day in dates])
     expected = np.full(len(dates), np.nan)
     for weekday in range(7):
@@ -361,7 +373,10 @@ def _compute_z_score(dates: Sequence[date], deviations: Mapping[date, _DayDeviat
 
 
 def _list_day_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]]]:
-    """Yield each day-of-month or holiday pattern with the open dates that it matches."""
+    """Yield recurring types of day, such as the last day of the month, with the dates that match.
+
+    The types are days of the month and holiday patterns. Only dates on which the branch was open are matched.
+    """
     if country:
         yield from _list_holiday_patterns(dates, country)
     opened, bank_days = set(dates), [day for day in dates if is_working_day(country, day)]

@@ -32,7 +32,7 @@ _MAX_ERROR_SHARE, _MAX_ERROR_RATIO = 0.2, 0.5
 
 @dataclass(frozen=True)
 class CallingRatioFit:
-    """The estimated numbers of customers of each type that a queue calls in turn."""
+    """The estimated ratio in which a queue serves customer types, such as two VIPs per other customer."""
 
     calls: Mapping[str, int]  # calls in a row by segment or need, in the order of their turns
     choices: int  # number of choices between two waiting types
@@ -40,12 +40,14 @@ class CallingRatioFit:
 
     @property
     def explained_share(self) -> float:
-        """The share of the recorded choices between customer types that follow the calling ratio."""
+        """The share of decisions on whom to serve next that fit the estimated ratio of customer types."""
         return 1 - self.errors / self.choices
 
 
 def detect_calling_ratios(steps: pl.DataFrame) -> dict[str, CallingRatioFit]:
-    """Detect the queues that call customer segments, or types of request, in a fixed ratio.
+    """Detect the queues that serve customer types in a fixed ratio, such as two VIPs per other customer.
+
+    A customer type is a segment or a type of request.
 
     Parameters
     ----------
@@ -66,7 +68,7 @@ def detect_calling_ratios(steps: pl.DataFrame) -> dict[str, CallingRatioFit]:
 
 
 def _list_groupings(types: pl.Series, count_in_map: int) -> Iterator[tuple[str, ...]]:
-    """Yield the ways in which a ticket machine may group the types of customer in a queue.
+    """Yield the ways in which a ticket machine might group customer types when choosing whom to call.
 
     A journey map must cover all its types, so the last name is `OTHER_TYPES` unless every type is listed.
     """
@@ -81,7 +83,10 @@ def _list_groupings(types: pl.Series, count_in_map: int) -> Iterator[tuple[str, 
 
 @dataclass(frozen=True)
 class _CallSequence:
-    """The calls of one queue in time order, with the state of the queue at each call."""
+    """The order in which the customers of one queue were called for service.
+
+    The state of the queue at each call is also stored.
+    """
 
     names: Sequence[str]  # the customer types
     called: IntArray  # the type that was called, shape (calls,)
@@ -118,7 +123,10 @@ class _CallSequence:
         return cls(names, called[later], called[later - 1], run[later - 1], heads[:, later])
 
     def fit_ratio(self) -> CallingRatioFit | None:
-        """Return the calling ratio that explains the calls best, or None if a ratio does not explain them."""
+        """Estimate the fixed ratio in which a queue serves different types of customer.
+
+        The result is the ratio that explains the calls best, or None if no ratio explains them.
+        """
         types = np.arange(len(self.names))[:, None]
         passed_over = np.isfinite(self.joined_s) & (types != self.called)
         choices, rival_errors = int(passed_over.sum()), self._count_head_start_errors(passed_over)
@@ -140,7 +148,7 @@ class _CallSequence:
         return CallingRatioFit({self.names[number]: int(runs[number]) for number in order}, choices, errors)
 
     def _fit_run(self, number: int, passed_over: BoolArray) -> int:
-        """Estimate how many customers of one type are called in a row while another type is waiting."""
+        """Estimate how many customers of one type are served consecutively while another type is waiting."""
         was_last = self.previous == number
         stayed = self.run[was_last & (self.called == number) & passed_over.any(axis=0)]
         switched = self.run[was_last & passed_over[number]]
@@ -149,7 +157,10 @@ class _CallSequence:
         )
 
     def _count_head_start_errors(self, passed_over: BoolArray) -> int:
-        """Count the choices that contradict the best head start between each pair of customer types."""
+        """Count the decisions on whom to serve next that a priority rule cannot explain.
+
+        Priority is modelled as the best-fitting head start between each pair of customer types.
+        """
         errors = 0
         for one, other in combinations(range(len(self.names)), 2):
             chose_one = (self.called == one) & passed_over[other]

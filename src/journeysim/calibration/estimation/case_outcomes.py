@@ -64,5 +64,5 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
 
 
 def rename_built_in(names: pl.Expr) -> pl.Expr:
-    """Capitalise outcome names in a log that clash with built-in names, such as ``withdrawn``."""
+    """Capitalise the names of logged results that clash with reserved names, such as ``withdrawn``."""
     return names.replace({name: name.capitalize() for name in BUILT_IN_OUTCOMES})

@@ -169,9 +169,10 @@ def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
 
 
 def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date | None:
-    """Return the date of a branch's latest change that is followed by enough recorded days.
+    """Return the date on which a branch's current period of stable operation began.
 
-    At least `MIN_STABLE_DAYS` days are required.
+    This is the date of the latest change that is followed by enough recorded days. At least
+    `MIN_STABLE_DAYS` days are required.
 
     Parameters
     ----------
@@ -456,7 +457,7 @@ def detect_renamed_needs(tickets: pl.DataFrame) -> dict[str, str]:
 
 
 def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
-    """Find the customer needs that have different names in an old and a new map.
+    """Find the types of request that were renamed between two versions of a journey map.
 
     This is used when the old records are no longer available.
     """
@@ -476,7 +477,10 @@ def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
 
 
 def _match_nearest_pairs(pairs: Iterable[tuple[float, str, str]]) -> dict[str, str]:
-    """Match old names one-to-one to new names, given candidate pairs sorted by distance."""
+    """Pair old names with new names one-to-one, taking the most similar pairs first.
+
+    The candidate pairs must be sorted by distance.
+    """
     successors: dict[str, str] = {}
     for _, old, new in pairs:
         if old not in successors and new not in successors.values():

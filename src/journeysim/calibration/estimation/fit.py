@@ -77,7 +77,7 @@ class TouchpointFit:
 
     @property
     def has_service_times(self) -> bool:
-        """Whether this touchpoint's service time was measured rather than assumed."""
+        """Whether the service time at a service point was measured rather than assumed."""
         return any(part.fitted.mean_s.n for of_need in self.service.values() for part in of_need.values())
 
 
@@ -115,12 +115,12 @@ class BranchFit:
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """The names of all queues, in the order of their touchpoints."""
+        """The names of all queues in the branch, ordered by service point."""
         return tuple(dict.fromkeys(place.line for place in self.places.values() if place.line is not None))
 
     @property
     def rule(self) -> Rule | None:
-        """An unused staffing rule, kept for backward compatibility.
+        """An obsolete setting for how staffing is inferred, kept for backward compatibility.
 
         It can be passed as the ``rule`` argument of `back_test`, which ignores it.
 
@@ -215,7 +215,10 @@ def fit_branch(
 
 
 def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float], rules: QueueRules) -> pl.DataFrame:
-    """Rescale the service times of slower staff, and of staff in a hurry, to the normal pace."""
+    """Rescale recorded service times to the normal working pace.
+
+    This corrects for slower staff and for staff in a hurry.
+    """
     pace = pl.col("group").replace_strict(dict(time_factor), default=1.0, return_dtype=pl.Float64)
     return rules.remove_speed_ups(steps).with_columns(pl.col("service_s") / pace)
 
@@ -392,7 +395,7 @@ def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
 def _rank_group_lines(
     groups: Mapping[str, frozenset[str]], steps: pl.DataFrame
 ) -> tuple[dict[str, tuple[str, ...]], frozenset[str]]:
-    """Rank the queues that each staff group serves in order of preference.
+    """Rank the queues that each staff group serves, starting with the queue that it attends to first.
 
     Also return the groups that serve the longest-waiting customer first.
     """
@@ -418,7 +421,10 @@ _QUANTILE_EPSILON = 1e-12
 
 
 def list_service_columns(fit: BranchFit, touchpoints: Iterable[str]) -> dict[str, str]:
-    """Return the name of the service time column for each touchpoint whose service time varies."""
+    """Return the names of the table columns that hold recorded service times.
+
+    There is one column for each touchpoint whose service time varies.
+    """
     if "place" not in fit.steps.columns:
         return {}  # queue displays show queue lengths, but no individual services
     return {
@@ -485,7 +491,7 @@ def to_visits(tickets: pl.DataFrame) -> pl.DataFrame:
 def _compute_service_quantiles(
     steps: pl.DataFrame, service: Mapping[str, Mapping[str, ServiceFit]]
 ) -> pl.DataFrame:
-    """Return the quantile of each visit's service time in the fitted distribution.
+    """Return where each recorded service time falls in the fitted distribution, as a quantile.
 
     The columns are ``visit`` and ``shorter`` (the quantile).
 

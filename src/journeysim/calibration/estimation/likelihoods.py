@@ -197,7 +197,9 @@ class PatienceFit:
 def fit_patience(
     wait_s: FloatArray, reneged: BoolArray, min_reneged: int = MIN_SAMPLE_SIZE
 ) -> PatienceFit | None:
-    """Fit a patience distribution to waiting times, treating the waits of served customers as censored.
+    """Estimate the distribution of how long customers will wait before abandoning the queue.
+
+    The waits of served customers are treated as censored.
 
     A parametric family is used if it stays within `MAX_SURVIVAL_GAP` of the Kaplan-Meier curve. Otherwise the
     curve itself is used, with its remaining probability placed at the longest observed wait. With fewer than
@@ -248,7 +250,9 @@ def fit_patience(
 def fit_bounded_patience(
     wait_s: FloatArray, reneged: BoolArray, left_earlier: BoolArray, min_reneged: int = MIN_SAMPLE_SIZE
 ) -> PatienceFit | None:
-    """Fit a patience distribution when a log shows only that customers had left by the time of their call.
+    """Estimate how long customers will wait, from a log that does not show exactly when they left.
+
+    The log shows only that a customer had left by the time of their call.
 
     Such current status data say little about the shape of the distribution. Patience is therefore exponential
     unless a Weibull or lognormal distribution is clearly more likely.
@@ -296,7 +300,9 @@ def fit_bounded_patience(
 
 
 def kaplan_meier(reneged: IntArray, served: IntArray) -> FloatArray:
-    """Return the Kaplan-Meier survival curve of patience, treating served customers as censored.
+    """Estimate the share of customers willing to wait each length of time, by the Kaplan-Meier method.
+
+    The waits of served customers are treated as censored.
 
     Parameters
     ----------
@@ -333,7 +339,10 @@ def _fit_patience_families(at: FloatArray, reneged: IntArray, served: IntArray) 
 def _maximise_likelihood(
     family: str, cost: Callable[[FloatArray], float], guess: list[float], n: int
 ) -> DistributionFit:
-    """Fit a distribution by minimising a negative log-likelihood of its log mean and optional log shape."""
+    """Fit a probability distribution by numerical maximum likelihood estimation.
+
+    The negative log-likelihood is minimised over the log of the mean and, optionally, the log of the shape.
+    """
     best = optimize.minimize(cost, guess, method="Nelder-Mead", options={"xatol": 1e-4})
     errors = np.sqrt(np.maximum(np.diag(np.linalg.pinv(_compute_hessian(cost, best.x))), 0))
     ends = np.minimum(

@@ -30,7 +30,10 @@ def _seconds_between(start: str, end: str) -> pl.Expr:
 
 
 def add_call_times(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add ``call``, the recorded time at which each ticket was called, whether or not the customer came."""
+    """Add a ``call`` column with the time at which staff called each ticket number.
+
+    The time is the recorded one, whether or not the customer came.
+    """
     steps = steps.with_columns(
         pl.lit(None, kind).alias(name)
         for name, kind in _OPTIONAL_COLUMNS.items()
@@ -42,7 +45,10 @@ def add_call_times(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _add_next_calls(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add the time of the same server's next call, and the arrival time of the customer called then."""
+    """Add log columns about the next customer whom the same staff member called.
+
+    The columns hold the time of that call and the customer's arrival time.
+    """
     is_known = pl.col("server").is_not_null() & pl.col("call").is_not_null()
     following = (
         pl.col("call", "arrived").shift(-1).over("date", "server", is_known, order_by=["call", "served"])
@@ -51,13 +57,15 @@ def _add_next_calls(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _has_recorded_calls(tickets: pl.DataFrame) -> bool:
-    """Return whether a queue's log records the call of nearly every abandoned ticket."""
+    """Return whether a log shows when staff called nearly every customer who had left the queue."""
     calls = tickets.filter(~pl.col("served"))["call"]
     return calls.count() >= _MIN_CALLED_SHARE * calls.len()
 
 
 def detect_no_show_times(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate the seconds that a server loses per abandoned ticket, in each queue that shows such a loss.
+    """Estimate how many seconds staff lose by calling a customer who has already left.
+
+    There is one estimate for each queue that shows such a loss.
 
     Parameters
     ----------
@@ -74,7 +82,7 @@ def detect_no_show_times(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 
 
 def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
-    """Estimate the time lost per no-show from the recorded calls.
+    """Estimate the time that staff lose calling an absent customer, from a log that records such calls.
 
     The best evidence is the time until the server called the next waiting customer, because a ticket can be
     closed at once or left open. Without enough such evidence, the recorded durations are used.
@@ -95,7 +103,9 @@ def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
 
 
 def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
-    """Estimate the time lost per no-show from a log that does not record the calls.
+    """Estimate the time that staff lose calling an absent customer, from the pauses between services.
+
+    This method is for logs that do not record such calls.
 
     After a waiting customer has been called, the next ticket goes to the next server who finishes. That
     server's pause is compared between tickets whose holder had left and tickets whose holder came. The pauses
@@ -144,7 +154,9 @@ def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
 
 
 def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.DataFrame:
-    """Replace the estimated wait of each no-show with the time until the call, which is what a log records.
+    """Set the wait of each customer who missed their call to the time until that call.
+
+    That time is what a log records. It replaces the estimated wait.
 
     The added column ``left_earlier`` marks these waits as upper bounds on the customers' patience.
 
@@ -160,7 +172,7 @@ def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.Data
 
 
 def append_no_show_calls(steps: pl.DataFrame, no_show_s: Mapping[str, float]) -> pl.DataFrame:
-    """Append a row to a log for each period that a server spent calling customers who had left.
+    """Add log rows for the time that staff spent calling customers who had already left.
 
     The rows look like services without a wait. The server then counts as on duty and busy, instead of absent
     or idle while customers wait.
@@ -195,7 +207,10 @@ def append_no_show_calls(steps: pl.DataFrame, no_show_s: Mapping[str, float]) ->
 
 
 def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
-    """Return the recorded calls of no-shows, with ``started`` and ``service_s`` set to the time lost."""
+    """Return the log rows in which staff called a customer who had already left.
+
+    ``started`` and ``service_s`` are set to the start and the length of the time lost.
+    """
     until_next = _seconds_between("call", "next_call")
     is_followed = (pl.col("next_arrived") <= pl.col("call")) & (
         until_next <= _BREAK_FACTOR * lost_s + _BREAK_MARGIN_S
@@ -206,7 +221,9 @@ def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
 
 
 def _infer_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
-    """Return the parts of servers' pauses that unrecorded calls of no-shows explain.
+    """Infer when staff were calling customers who had already left, from the pauses between services.
+
+    The result holds the parts of the pauses that these unrecorded calls explain.
 
     A pause can contain the calls of those abandoned tickets whose turn came during that pause.
     """

@@ -40,7 +40,10 @@ _MAX_CARRIED_ERROR = 1.5
 
 
 class Rule(Enum):
-    """Rules that earlier versions used to infer staffing. They are still accepted but have no effect."""
+    """Obsolete methods of inferring staffing from a log, kept for backward compatibility.
+
+    The values are still accepted but have no effect.
+    """
 
     WAITING = "while somebody waits, everybody is busy"
     GAPS = "a gap of up to half an hour is presence, unless passed over or somebody waits"
@@ -60,7 +63,7 @@ class Presence:
     notes: tuple[str, ...] = ()  # how a roster file was interpreted, and which parts were ignored
 
     def within(self, hours: Mapping[int, Span]) -> Presence:
-        """Return a copy of the staffing data with a constant headcount outside the opening hours.
+        """Return a copy of the staffing data in which headcounts change only during opening hours.
 
         Weekdays without opening hours are left unchanged, because a back office may work on earlier cases
         then.
@@ -100,7 +103,9 @@ class Presence:
     def typical(
         self, chosen: Sequence[date] | None = None, lines: Sequence[Collection[str]] | None = None
     ) -> IntArray:
-        """Return the median headcount by group and half hour, over the chosen dates or all dates.
+        """Return each staff group's median headcount for every half hour of the day.
+
+        The median is taken over the chosen dates or over all dates.
 
         Groups that share queues cover for each other from day to day, so separate medians would undercount
         staff. Their means are rounded jointly instead.
@@ -174,9 +179,9 @@ def infer_presence(
 
 
 def average_over_steps(cells: IntArray | BoolArray) -> FloatArray:
-    """Average a fine-grained time series over intervals of `STEP_S` seconds.
+    """Resample a time series to longer intervals by averaging.
 
-    Time is the last axis.
+    Each interval lasts `STEP_S` seconds. Time is the last axis.
     """
     return np.asarray(cells.reshape(*cells.shape[:-1], -1, STEP_S // _CELL_S).mean(axis=-1))
 
@@ -196,7 +201,7 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """Count the busy servers at the nearest moments when a customer was waiting.
+    """For each time of day, count the busy servers at the closest times when a customer was waiting.
 
     Both the nearest earlier and the nearest later moment are used.
 
@@ -401,7 +406,10 @@ def _to_second_of_day(column: str) -> pl.Expr:
 
 
 def encode_as_index(column: str, names: Sequence[object]) -> pl.Expr:
-    """Replace each value of a column with its index in ``names``, or with null if it is not listed."""
+    """Replace each value of a column with its position in a list of names.
+
+    Values that are not in ``names`` become null.
+    """
     return pl.col(column).replace_strict(
         list(names), list(range(len(names))), default=None, return_dtype=pl.Int64
     )

@@ -15,7 +15,10 @@ from journeysim.calibration.estimation.speed_up import SpeedUpFit, compute_speed
 
 @dataclass(frozen=True)
 class QueueRules:
-    """The calling ratios, no-show times and speed-ups that were found in a log, each by queue."""
+    """The rules of each queue that were detected in a log, such as the order of calling customers.
+
+    The rules are calling ratios, the time lost per no-show, and faster work while the queue is long.
+    """
 
     calls: Mapping[str, CallingRatioFit] = field(default_factory=dict)
     no_show_s: Mapping[str, IntervalEstimate] = field(default_factory=dict)
@@ -23,7 +26,9 @@ class QueueRules:
 
     @classmethod
     def detect(cls, steps: pl.DataFrame, groups: Mapping[str, Sequence[str]]) -> QueueRules:
-        """Detect the calling ratios, no-show times and speed-ups in a log.
+        """Detect the rules of each queue in a log, such as the order of calling customers.
+
+        The rules are calling ratios, the time lost per no-show, and faster work while the queue is long.
 
         Parameters
         ----------
@@ -36,16 +41,22 @@ class QueueRules:
 
     @property
     def keys(self) -> frozenset[tuple[str, str]]:
-        """The journey map key and the queue of each rule that was found."""
+        """The queue rules that were detected in a log, as pairs of YAML key and queue name."""
         found = {"calls": self.calls, "no_show_time": self.no_show_s, "speeds_up": self.speed_ups}
         return frozenset((key, line) for key, lines in found.items() for line in lines)
 
     def append_no_show_calls(self, steps: pl.DataFrame) -> pl.DataFrame:
-        """Append the calls of customers who had left to a log, as services; see `append_no_show_calls`."""
+        """Add log rows for the time that staff spent calling customers who had already left.
+
+        The rows count as services; see `append_no_show_calls`.
+        """
         return append_no_show_calls(steps, {line: lost.value for line, lost in self.no_show_s.items()})
 
     def remove_speed_ups(self, steps: pl.DataFrame) -> pl.DataFrame:
-        """Rescale the service times in a log to the unhurried pace, which is the pace in a journey map."""
+        """Rescale the service times in a log to remove the effect of staff hurrying during long queues.
+
+        Service times in a journey map are given at this unhurried pace.
+        """
         if not self.speed_ups:
             return steps
         rules = {line: (fit.from_length, fit.time_factor.value) for line, fit in self.speed_ups.items()}

@@ -40,7 +40,7 @@ class ReturnVisitFit:
 
     @property
     def is_pooled(self) -> bool:
-        """Whether the delay before a return visit was estimated from the pooled data of rare routes."""
+        """Whether the time until customers return was estimated jointly for several rare routes."""
         return self.delay.mean_s.n > self.count
 
 
@@ -83,7 +83,9 @@ class BalkingFit:
 
 
 def fit_balking(steps: pl.DataFrame) -> BalkingFit:
-    """Estimate a queue's capacity, balking threshold and balking rate.
+    """Estimate a queue's capacity and customers' tendency to leave without joining the queue.
+
+    The estimates are the queue's capacity, balking threshold and balking rate.
 
     Parameters
     ----------
@@ -167,14 +169,14 @@ def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _find_commonest_target(steps: pl.DataFrame) -> str:
-    """Return the place where customers most often went next on the same day."""
+    """Return the most common next destination of customers on the same day."""
     if steps.is_empty():
         return LEAVE
     return next(iter(_count_same_day_targets(steps)))
 
 
 def _count_same_day_targets(steps: pl.DataFrame) -> dict[str, int]:
-    """Count how often customers went on to each touchpoint on the same day, or left.
+    """Count how often customers went on to each service point on the same day, or left the branch.
 
     Leaving is counted as `LEAVE`. The most common destination comes first.
     """

@@ -50,7 +50,7 @@ class ServiceFit:
         return 0.0 if self.short is None else round(self.short.value, 4)
 
     def share_below(self, seconds: FloatArray) -> FloatArray:
-        """Return the quantile of each service time in the fitted distribution.
+        """Return where each service time falls in the fitted distribution, as a quantile.
 
         Very short services are placed at the top.
         """
@@ -230,7 +230,7 @@ def add_service_gaps(tickets: pl.DataFrame) -> pl.DataFrame:
 
 
 def add_held_servers(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add a log column for the time that a server spent accompanying a customer at the next step.
+    """Add a log column for the time that staff spent accompanying a customer to another service point.
 
     The column is named ``kept_s``.
 

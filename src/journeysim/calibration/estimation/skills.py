@@ -88,7 +88,7 @@ class _SkillMatrix:
 
 
 def _infer_skills(served: pl.DataFrame, needs: Sequence[str]) -> _SkillMatrix:
-    """Infer which types of request the server could handle in each shift.
+    """Infer which types of request each staff member could handle in each shift.
 
     The evidence is that day's services or, if they are too few, all the server's days.
     """
@@ -299,7 +299,10 @@ class CallOrderCounts:
         )
 
     def compute_ranks(self) -> dict[str, int]:
-        """Return each customer type's priority rank: 1 plus the number of types served ahead of it."""
+        """Return the priority rank of each type of customer, where 1 is served first.
+
+        The rank is 1 plus the number of types that are served ahead of that type.
+        """
         return {kind: 1 + int(self.has_priority[:, number].sum()) for number, kind in enumerate(self.kinds)}
 
 
@@ -320,7 +323,9 @@ def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrd
 
 
 def count_overtaking(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> tuple[IntArray, IntArray]:
-    """Count how often two customer types waited together, and how often the later one was called first.
+    """Count how often customers of two types were served out of their order of arrival.
+
+    The number of times that the two types waited together is also returned.
 
     Parameters
     ----------
@@ -359,7 +364,10 @@ def flag_out_of_turn_calls(customers: pl.DataFrame) -> BoolArray:
 
 @dataclass(frozen=True)
 class PriorityFit:
-    """The inferred order in which types of customer are served, and the queues where it applies."""
+    """The estimated priority of each type of customer in a branch's queues.
+
+    The queues in which the priorities apply are also stored.
+    """
 
     of: str  # what determines priority: ``segment`` or ``need``
     ranks: dict[str, int]  # rank of each segment or need; 1 is served first
@@ -400,7 +408,7 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate each customer segment's priority in a queue as a head start in seconds.
+    """Estimate how far each customer segment may jump ahead in a queue, as a head start in seconds.
 
     A customer with this head start is treated as having joined the queue that much earlier.
 
@@ -437,9 +445,9 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Return lower and upper bounds on the head start that priority customers get in a queue.
+    """Return lower and upper bounds on how far priority customers jump ahead in a queue, in seconds.
 
-    The bounds follow from the order of service.
+    The bounds on this head start follow from the order of service.
 
     Each call gives a lower and an upper bound. The days of the calls are also returned.
     """
@@ -516,7 +524,7 @@ class _WaitArrays:
 def _count_call_order(
     chosen: pl.DataFrame, column: str, kinds: tuple[str, ...], served_by: Sequence[BoolArray] | None = None
 ) -> CallOrderCounts:
-    """Count how often each customer type was served while a customer of another type was waiting.
+    """Count how often each type of customer was served while another type was waiting.
 
     Parameters
     ----------

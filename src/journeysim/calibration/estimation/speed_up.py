@@ -55,7 +55,9 @@ def count_others_waiting(steps: pl.DataFrame) -> IntArray:
 
 
 def compute_speed_factors(steps: pl.DataFrame, speed_ups: Mapping[str, tuple[int, float]]) -> FloatArray:
-    """Return the multiplier that a long queue put on each service time in a log, or 1 if there was none.
+    """Compute how much each logged service was shortened by staff hurrying during a long queue.
+
+    The result is a multiplier on each service time, which is 1 if the queue was not long.
 
     Parameters
     ----------
@@ -89,7 +91,10 @@ def detect_speed_ups(steps: pl.DataFrame, groups: Mapping[str, Sequence[str]]) -
 
 
 def _fit_speed_up(services: pl.DataFrame) -> SpeedUpFit | None:
-    """Fit a speed-up to the services of one pool of staff, or return None if there is no clear one."""
+    """Estimate how much faster one pool of staff works while the queue is long.
+
+    The result is None if there is no clear speed-up.
+    """
     task = [name for name in ("place", "need", "segment") if name in services.columns]
     services = services.with_columns(relative=pl.col("service_s") / pl.col("service_s").mean().over(task))
     services = services.filter(pl.col("relative").is_finite())
@@ -149,9 +154,10 @@ class _Regression:
 
 
 def _regress(response: FloatArray, predictor: FloatArray, day: IntArray) -> _Regression:
-    """Regress one centred variable on another, with a standard error that allows for unusual days.
+    """Fit a linear regression with one predictor and a robust standard error.
 
-    The error is the larger of the heteroscedasticity-robust error and the error clustered by day.
+    Both variables must be centred. To allow for unusual days, the error is the larger of the
+    heteroscedasticity-robust error and the error clustered by day.
     """
     variation = float((predictor**2).sum())
     if variation < 1:

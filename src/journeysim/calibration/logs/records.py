@@ -290,7 +290,7 @@ def read_files(
 
 
 def _list_log_problems(error: UnusableLogError) -> list[Problem]:
-    """Convert a log reader's error into problems whose hints name command-line options."""
+    """Convert an error from reading a log to messages that suggest command-line options as fixes."""
     problems = []
     for file, fault in error.faults:
         problem, found, hint = fault.parts
@@ -469,9 +469,9 @@ def _fold_name(name: str) -> str:
 
 
 def _classify_statuses(cleaning: LogCleaner) -> list[str]:
-    """Add a ``fate`` column that says what happened to each customer, based on their status.
+    """Add a column that says whether each customer was served, based on the ticket's status.
 
-    Also return a note on the statuses.
+    The column is named ``fate``. Also return a note on the statuses.
     """
     statuses = classify_statuses(cleaning.rows, cleaning.sources.folder)
     if statuses is None:

@@ -200,7 +200,7 @@ def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
 
 
 def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
-    """Pair start and end events into one row per step."""
+    """Combine the start event and the end event of each service step into one log row."""
     if "lifecycle" not in events.columns:
         events = events.with_columns(lifecycle=pl.lit("complete"))
     events = events.with_columns(moment=_TRANSITION).sort("case", "at", maintain_order=True)
@@ -231,7 +231,7 @@ def _pair_events(events: pl.DataFrame) -> pl.DataFrame:
 
 
 def _clean_steps(cleaning: LogCleaner) -> None:
-    """Drop rows that are not valid steps, and discard impossible durations."""
+    """Remove invalid rows and impossible durations from a log of service steps."""
     rows = add_missing_columns(cleaning.rows, pl.String, ("case", "activity", "resource"))
     cleaning.rows = add_missing_columns(rows, pl.Datetime("us"), _TIME_COLUMNS)
     cleaning.drop_rows(

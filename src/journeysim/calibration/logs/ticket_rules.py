@@ -44,7 +44,9 @@ _NULL_DURATION, _NULL_TIME = pl.lit(None, pl.Float64), pl.lit(None, pl.Datetime(
 
 
 def add_wait_and_service_columns(cleaning: LogCleaner, log_columns: set[str], slack_s: int) -> None:
-    """Add ``served``, ``wait_s`` and ``service_s`` to the rows of a log.
+    """Add log columns for each customer's wait, service time and whether they were served.
+
+    The columns are ``wait_s``, ``service_s`` and ``served``.
 
     Parameters
     ----------
@@ -105,7 +107,10 @@ def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
 
 def _discard_reset_times(cleaning: LogCleaner) -> None:
-    """Discard leaving times shared by many unserved tickets, which indicate a daily system reset."""
+    """Discard departure times that were written by the ticket machine's daily reset.
+
+    A reset shows as a leaving time that many unserved tickets share.
+    """
     gone = ~pl.col("served") & pl.col("left").is_not_null()
     same_time_count = pl.len().over(pl.when(gone).then(pl.col("left").dt.time()))
     is_reset = (
@@ -364,7 +369,10 @@ class LogSummary:
 
     @classmethod
     def from_tickets(cls, tickets: pl.DataFrame) -> LogSummary:
-        """Summarise a log's tickets, with NaN for durations that the log does not record."""
+        """Compute summary statistics, such as the mean wait, from the tickets in a log.
+
+        Durations that the log does not record are NaN.
+        """
         served = tickets.filter("served")
         wait_s, service_s = served.select(pl.col("wait_s", "service_s").mean().fill_null(math.nan)).row(0)
         return cls(wait_s, service_s, 1 - served.height / tickets.height, tickets["date"].n_unique())

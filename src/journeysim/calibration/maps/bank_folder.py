@@ -150,7 +150,7 @@ def find_unmatched_wages(bank: Path, groups: Collection[str]) -> dict[str, str]:
 
 
 def find_obsolete_maps(bank: Path, former: Mapping[str, str]) -> dict[str, str]:
-    """Warn about duplicate journey maps that are left over after a branch moved.
+    """Warn about duplicate journey maps that are left over after a branch relocated.
 
     Such maps were fitted before the move was declared.
 

@@ -70,7 +70,7 @@ def write_map(
     trust: Trust | None = None,
     rating: IntervalEstimate | None = None,
 ) -> Path:
-    """Write a fitted map and the data files that it refers to.
+    """Write a journey map that was estimated from a log, together with its data files.
 
     Parameters
     ----------
@@ -167,7 +167,7 @@ class MapRenderer:
         return [f"# {line}" for line in lines]
 
     def _format_file_name(self, what: str) -> str:
-        """Return the name of one of the map's data files, quoted for YAML."""
+        """Return the name of a data file that a journey map refers to, quoted for YAML."""
         return format_yaml_key(f"{self.stem}-{what}.csv")
 
     def _format_assumption(self, sentence: str) -> list[str]:

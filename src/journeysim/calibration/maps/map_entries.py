@@ -32,7 +32,7 @@ YAML_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 @dataclass(frozen=True)
 class MapEntry:
-    """One key of a YAML map, with its value, nested entries and comments."""
+    """One key of a journey map's YAML file, with its value, nested entries and comments."""
 
     key_text: str = ""  # the key exactly as written
     above: Sequence[str] = ()  # comment lines before the key, indented relative to it
@@ -55,7 +55,7 @@ class MapEntry:
 
 
 def parse_entries(text: str) -> MapEntry:
-    """Parse the YAML text of a valid map into a tree of entries.
+    """Parse the YAML text of a valid journey map into a tree of entries.
 
     The comments at the end of the text are stored in ``below``.
     """
@@ -176,7 +176,10 @@ _SECTION_BY_PATH: dict[tuple[str, ...], str] = {
 
 
 def rename_in_map(text: str, names: NameChanges) -> str:
-    """Apply name changes to a map's text, wherever the names are defined or referred to."""
+    """Apply name changes throughout the text of a journey map.
+
+    Both definitions and references are changed.
+    """
     if not any(names.values()):
         return text
     root = yaml.compose(text, Loader=YAML_LOADER)
@@ -198,7 +201,10 @@ def format_yaml_key(name: str) -> str:
 
 
 def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tuple[yaml.ScalarNode, str]]:
-    """Yield every YAML node in a map that holds a name, with the section that defines the name."""
+    """Yield every YAML node of a journey map that holds a name, such as the name of a queue.
+
+    Each node comes with the section that defines the name.
+    """
     if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "calls"):
         # A calling ratio lists either segments or needs.
         yield from ((key, section) for key, _ in node.value for section in ("segments", "needs"))
@@ -217,7 +223,7 @@ def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tup
 
 
 def parse_section(text: str, name: str) -> dict[str, Any]:
-    """Parse one section of a map, such as ``needs``, or return an empty dict if it is missing."""
+    """Parse one section of a journey map, or return an empty dict if the section is missing."""
     root = yaml.compose(text, Loader=YAML_LOADER)
     assert root is not None
     section = node_to_data(root).get(name)
@@ -268,7 +274,10 @@ def _match_names(pairs: Iterable[tuple[str, str]], section: _SectionPair) -> dic
 
 
 def detect_user_renames(generated: str, edited: str) -> NameChanges:
-    """Detect the user's renames in an edited map, as a mapping from generated names to the user's names."""
+    """Detect which names the user changed in a generated journey map.
+
+    The result maps the generated names to the user's names.
+    """
     names: dict[str, dict[str, str]] = {}
     for section in NAMED_SECTIONS:
         renames = _detect_section_renames(parse_section(generated, section), parse_section(edited, section))
@@ -279,7 +288,7 @@ def detect_user_renames(generated: str, edited: str) -> NameChanges:
 
 
 def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
-    """Replace the names in a table of records with the names that the map uses."""
+    """Replace the names in a table of log records with the matching names from a journey map."""
     return rows.with_columns(
         pl.col(column).replace(dict(names[section]))
         for column, section in _SECTION_BY_COLUMN.items()
@@ -288,7 +297,7 @@ def apply_map_names(rows: pl.DataFrame, names: NameChanges) -> pl.DataFrame:
 
 
 def _detect_section_renames(generated: Mapping[str, Any], edited: Mapping[str, Any]) -> dict[str, str]:
-    """Detect the keys that the user renamed in one section of a map.
+    """Detect the keys that the user renamed in one section of a journey map.
 
     A rename is a new key at the position of an old key, with similar content.
     """
@@ -318,7 +327,7 @@ def iter_scalars(data: Any) -> Iterator[str]:
 
 
 def get_served_lines(group: Mapping[str, Any]) -> Sequence[str]:
-    """Return the queues that a map's staff group serves, as a sequence."""
+    """Return the queues that a staff group in a journey map serves."""
     lines = group.get("serves", ())
     return [lines] if isinstance(lines, str) else lines
 
@@ -352,7 +361,10 @@ def detect_map_language(log: Log, existing_map: Path) -> Language:
 
 
 def detect_language_from_names(existing_map: Path, *names: Sequence[str]) -> Language:
-    """Return the existing map's language or, if there is no map, the language of the given names."""
+    """Return the language of an existing journey map, or guess a language from the given names.
+
+    The names are used only if there is no map.
+    """
     if not existing_map.is_file():
         return detect_records_language(*names)
     return (
@@ -377,7 +389,7 @@ def choose_channel_wording(log: Log, language: Language) -> Language:
 
 
 def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
-    """Translate the automatically generated names in a fitted branch model.
+    """Translate the automatically generated names in a branch model that was estimated from a log.
 
     Names that come from the records are left unchanged.
     """
@@ -404,7 +416,7 @@ def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
 
 
 def _rename_recursively(value: T, names: Mapping[str, str]) -> T:
-    """Replace names throughout nested dataclasses, containers and DataFrames."""
+    """Apply a set of name changes throughout nested dataclasses, containers and DataFrames."""
     changed: Any = value
     match changed:
         case str():

@@ -43,7 +43,9 @@ def build_route_entries(place: TouchpointFit) -> tuple[list[MapEntry], list[str]
 
 
 def build_outcome_sections(fit: BranchFit) -> list[MapEntry]:
-    """Build the ``outcomes`` section of a fitted map, which lists the ways a case can end.
+    """Build the journey map section that lists how a case, such as a loan application, can end.
+
+    The section is named ``outcomes``.
 
     The outcomes have no kinds or values. The result is an empty list if there are no outcomes.
     """
@@ -111,7 +113,7 @@ def _format_rules(rule: RouteRuleFit, keeps_server: frozenset[str]) -> Iterator[
 
 
 def _format_return(return_visit: ReturnVisitFit, condition: str) -> str:
-    """Format the YAML routing rule for customers who return on a later day."""
+    """Format the YAML line that says which customers come back to the branch on a later day."""
     note = _("{:,} returned; {}; {}").format(
         return_visit.count, format_interval(return_visit.share, ".4f"), format_intervals(return_visit.delay)
     )

@@ -33,7 +33,7 @@ def format_intervals(fitted: DistributionFit) -> str:
 
 
 def join_clauses(*clauses: str) -> str:
-    """Join the parts of a comment with the current language's semicolon."""
+    """Join phrases with semicolons, using the punctuation of the current language."""
     return _("; ").join(clauses)
 
 
@@ -45,7 +45,7 @@ def round_shares(shares: Sequence[float]) -> list[float]:
 
 
 def format_duration(seconds: float) -> str:
-    """Format a duration for a map, to 4 significant digits."""
+    """Format a duration for a journey map file, to 4 significant digits."""
     if seconds < 90:
         return f"{seconds:.4g} s"
     return f"{seconds / 60:.4g} min" if seconds < DAY_S else f"{seconds / DAY_S:.4g} days"

@@ -133,7 +133,7 @@ def merge_map(
 
 
 def add_wages(text: str, wages: Mapping[str, float], names: Mapping[str, str] | None = None) -> str:
-    """Add the bank-wide hourly wages to the staff groups in a map's text.
+    """Add the bank's hourly wages to the staff groups in the text of a journey map.
 
     Parameters
     ----------
@@ -187,7 +187,7 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Copy a journey map's validation rating so that a merge does not treat it as a user edit.
+    """Prevent a journey map's validation rating from being mistaken for a user edit during a merge.
 
     The ``trust`` key is copied into the merge base.
     """
@@ -224,7 +224,7 @@ def read_last_fitted_map(path: Path) -> str | None:
 
 
 def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChanges:
-    """Return the mapping from names in the records to the names that an existing map uses for them.
+    """Return a mapping from the names in a log to the corresponding names in an existing journey map.
 
     For ``renamed_needs``, see `Log.renamed`.
     """
@@ -238,7 +238,7 @@ def find_map_renames(path: Path, renamed_needs: Mapping[str, str]) -> NameChange
 
 
 def _is_merge_base(base_text: str, edited_text: str) -> bool:
-    """Return whether an edited map was derived from a given earlier version.
+    """Return whether a journey map that the user edited was derived from a given earlier version.
 
     This is assumed if at least half of that version's measured values remain.
     """
@@ -260,7 +260,7 @@ def _is_measured(entry: MapEntry) -> bool:
 
 
 def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Reconstruct the map as it was before the user's edits, when no saved copy exists.
+    """Reconstruct a journey map as it was before the user's edits, when no saved copy exists.
 
     Every key that a fit writes is assumed to be unedited.
     """
@@ -290,9 +290,10 @@ def _infer_merge_base(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _keep_edited_rosters(base: MapEntry, edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Copy rosters that the user rewrote in another format into the newly fitted map.
+    """Copy user-edited staff rosters into a regenerated journey map.
 
-    This prevents staff from being counted twice.
+    Only rosters that the user rewrote in another format are copied. This prevents staff from being counted
+    twice.
     """
     staff, edited_staff, base_staff = (
         entry.entries.get("staff", MapEntry()) for entry in (fitted, edited, base)
@@ -327,7 +328,7 @@ def _iter_comment_lines(entry: MapEntry) -> Iterator[str]:
 
 
 def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozenset[str]) -> MapEntry:
-    """Remove generated comments that ended up above a key that the user inserted."""
+    """Remove auto-generated YAML comments that ended up above a key that the user inserted."""
     entries = {
         key: _drop_generated_comments(entry, base.entries[key], generated)
         if key in base.entries
@@ -382,7 +383,10 @@ def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
 
 
 def _normalise_shares(section: MapEntry, name: str, edited_paths: Sequence[str]) -> MapEntry:
-    """Rescale the customer shares in a journey map section to sum to 1, keeping edited values."""
+    """Rescale the shares of customers in one section of a journey map so that they sum to 1.
+
+    Values that the user edited are kept.
+    """
     shares = {
         key: entry.entries["share"].data if "share" in entry.entries else entry.data.get("share")
         for key, entry in section.entries.items()
@@ -482,7 +486,7 @@ def _merge_entry(
 
 
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
-    """Rewrite the request type keys of a newly fitted journey map to match the existing map.
+    """Make a regenerated journey map use the same keys for types of request as the existing map.
 
     This applies to the keys under ``by_need``.
 
@@ -536,7 +540,7 @@ def _merge_comments(base: MapEntry | None, edited: MapEntry, fitted: MapEntry) -
 
 
 def _abbreviate(entry: MapEntry) -> str:
-    """Format an entry's value on one line, truncated if it is long."""
+    """Format the value of a YAML entry on one line, truncated if it is long."""
     lines = (line.strip() for inner in entry.entries.values() for line in inner.format_lines())
     text = " ".join([entry.value, *map(str.strip, entry.below), *lines]).strip()
     return text if len(text) <= _MAX_VALUE_CHARS else f"{text[:_MAX_VALUE_CHARS]}…"

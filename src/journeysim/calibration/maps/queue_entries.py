@@ -22,7 +22,10 @@ from journeysim.language import _
 
 
 def build_queue_entry(fit: BranchFit, line: str) -> MapEntry:
-    """Build the YAML entry of one queue, with a line per key if a calling ratio or no-show time was found."""
+    """Build the YAML entry that describes one queue in a journey map.
+
+    The entry has one line per key if a calling ratio or a no-show time was detected.
+    """
     keys = [make_entry("discipline", "priority")] if line in fit.priorities.lines else []
     if line in fit.never_reneges:
         keys.append(make_entry("patience", "none"))
@@ -41,7 +44,10 @@ def build_queue_entry(fit: BranchFit, line: str) -> MapEntry:
 
 
 def _build_rule_entries(fit: BranchFit, line: str) -> Iterator[MapEntry]:
-    """Yield the YAML entries for a queue's calling ratio and no-show time, if the log showed them."""
+    """Yield the YAML entries for the queue rules that were detected in a log.
+
+    The rules are the queue's calling ratio and the time lost per no-show.
+    """
     if ratio := fit.queue_rules.calls.get(line):
         calls = ", ".join(f"{format_yaml_key(name)}: {count}" for name, count in ratio.calls.items())
         note = _("explains {:.0%} of {:,} decisions on whom to serve next")
@@ -54,7 +60,10 @@ def _build_rule_entries(fit: BranchFit, line: str) -> Iterator[MapEntry]:
 
 
 def build_speed_up_entries(fit: BranchFit, group: str) -> Iterator[MapEntry]:
-    """Yield the YAML entry for a staff group that works faster while the queue is long, if the group does."""
+    """Yield the YAML entry that says how much faster a staff group works while the queue is long.
+
+    Nothing is yielded if the group does not speed up.
+    """
     if speed_up := fit.queue_rules.speed_ups.get(fit.groups[group][0]):
         factor = speed_up.time_factor
         note = _("from {:,} services while the queue was this long: {}").format(
@@ -66,7 +75,10 @@ def build_speed_up_entries(fit: BranchFit, group: str) -> Iterator[MapEntry]:
 
 
 def expand_flow_mapping(entry: MapEntry) -> MapEntry:
-    """Rewrite a YAML mapping in braces with one entry per key, so that its keys can be merged separately."""
+    """Split an inline YAML mapping, such as ``{a: 1, b: 2}``, into one entry per key.
+
+    The keys can then be merged separately.
+    """
     text = "\n".join([entry.value, *entry.below])
     if entry.entries or not isinstance(entry.data, dict):
         return entry
@@ -86,7 +98,9 @@ def expand_flow_mapping(entry: MapEntry) -> MapEntry:
 
 
 def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Extend fitted calling ratios to the segments or needs that the user added to a journey map.
+    """Extend each queue's ratio for calling customer types to the types that the user added.
+
+    The types are the segments or needs in the journey map.
 
     A calling ratio must cover every type of customer, so the user's types get one turn under ``other``.
     """

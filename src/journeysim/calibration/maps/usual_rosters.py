@@ -77,7 +77,10 @@ def build_typical_rosters(
 
 
 def _format_absences(presence: Presence, group: int, similar_days: Iterable[tuple[int, ...]]) -> str:
-    """Format the dates on which a group had fewer staff than usual, or return an empty string."""
+    """Format the dates on which a staff group was short of people.
+
+    The result is an empty string if the group never had fewer staff than usual.
+    """
     # Count the staff present for at least 2 hours of the day, so that lunch breaks are not absences.
     people = np.sort(presence.people[group], axis=1)[:, ::-1][:, : 7200 // STEP_S][:, -1].round()
     missing = {
@@ -98,7 +101,10 @@ def _format_absences(presence: Presence, group: int, similar_days: Iterable[tupl
 
 
 def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -> tuple[str, str]:
-    """Return the YAML key and value of a group's roster, given opening times and half-hourly headcounts."""
+    """Format a staff group's roster as a YAML key and value.
+
+    The roster is built from opening times and half-hourly headcounts.
+    """
     worked: dict[tuple[str, str], list[int]] = {}
     for similar_days, (opened, counts) in by_weekday.items():
         for shift in infer_shifts(counts):
@@ -121,7 +127,9 @@ def _format_roster(by_weekday: Mapping[tuple[int, ...], tuple[int, IntArray]]) -
 
 
 def infer_shifts(counts: IntArray) -> list[_InferredShift]:
-    """Return the fewest shifts that reproduce the half-hourly headcounts, exactly or nearly.
+    """Infer work shifts from the number of staff on duty in each half hour.
+
+    The result is the fewest shifts that reproduce the headcounts, exactly or nearly.
 
     A dip in the middle of the day is treated as breaks if it amounts to at most 2 hours per person.
     Otherwise, each continuous period on duty becomes a separate shift.

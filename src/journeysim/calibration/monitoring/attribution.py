@@ -83,7 +83,10 @@ class Diagnosis:
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
     def find_further_impacts(self, main: CauseImpact) -> list[CauseImpact]:
-        """Return the other significant causes that add to the main cause of a change in service level."""
+        """Return the secondary causes of a change in a branch's service level.
+
+        These causes are significant and act in the same direction as the main cause.
+        """
         return [
             impact
             for impact in self.impacts
@@ -218,7 +221,7 @@ Spans = tuple[tuple[float, float], ...]
 
 @dataclass(frozen=True)
 class ObservedShift:
-    """One server's time on duty on one day."""
+    """The periods during which one staff member was on duty on one day."""
 
     name: str
     spans: Spans  # periods on duty
@@ -229,7 +232,10 @@ ObservedShifts = Sequence[ObservedShift]
 
 
 class MonthReplay:
-    """A simulation of a recorded month that can be rerun without a change, such as a staff absence."""
+    """A simulation of a recorded month, used to test the effect of events such as a staff absence.
+
+    The month can be simulated again without such an event.
+    """
 
     def __init__(self, branch: BranchHistory, pools: Sequence[ServerPool]) -> None:
         self._dates = [day for day in branch.dates if day >= branch.month.first]
@@ -237,7 +243,9 @@ class MonthReplay:
         self._pools = [_PoolReplay(branch, pool, self._dates) for pool in pools]
 
     def count_late(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
-        """Return how many customers per day are not served within the target wait in each replication.
+        """Count the customers per day who wait too long in each simulation of a recorded month.
+
+        A wait is too long if the customer is not served within the target wait.
 
         The count is the mean over the days between two dates.
 
@@ -296,7 +304,9 @@ class _PoolReplay:
         self._patience = _fit_weibull_patience(tickets["wait"].to_numpy(), tickets["served"].to_numpy())
 
     def simulate(self, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Simulate the month and count the customers served within the target wait on each day.
+        """Simulate a recorded month and count the customers served on time each day.
+
+        A customer is on time if served within the target wait.
 
         The result also holds the count of all customers, and has shape (2, replications, days).
         """
@@ -310,7 +320,9 @@ class _PoolReplay:
         return self._cache[causes]
 
     def _simulate_once(self, streams: RandomStreams, removed_causes: Sequence[Cause]) -> FloatArray:
-        """Simulate the month once and count each day's customers served within the target wait.
+        """Simulate a recorded month once and count the customers served on time each day.
+
+        A customer is on time if served within the target wait.
 
         The daily counts of all customers are also returned.
         """
@@ -350,7 +362,10 @@ class _PoolReplay:
     def _build_counterfactual_shifts(
         self, at: int, removed_causes: Sequence[Cause], u: float
     ) -> ObservedShifts:
-        """Return the shifts that staff would have worked on a day if given changes had not occurred."""
+        """Return the shifts that staff would have worked without given events, such as an absence.
+
+        The shifts are those of one day.
+        """
         day, shifts = self._dates[at], self._shifts[at]
         for cause in removed_causes:
             if not cause.since <= day <= cause.until:
@@ -369,7 +384,7 @@ class _PoolReplay:
         return shifts
 
     def _sample_reference_spans(self, day: date, who: Sequence[str], u: float) -> Spans:
-        """Sample a staff member's working hours from an earlier date with the same day of the week.
+        """Pick a staff member's working hours at random from the same weekday in an earlier week.
 
         The server is one of the given servers, or any server if none are given.
         """

@@ -139,7 +139,10 @@ class BranchMonth:
 
     @property
     def supports_staffing_forecast(self) -> bool:
-        """Whether the branch's records have passed every test needed to predict the effect of more staff."""
+        """Whether a branch's model is reliable enough to predict the effect of adding staff.
+
+        The branch's records must have passed every test that such a prediction requires.
+        """
         has_failed = self.verdict is not None and self.verdict.fits(again=True) is False
         # The replay of the month keeps each service's duration, although hurried staff would slow down.
         is_misjudged = self.has_speed_up or "shared-servers" in self.limitations
@@ -157,7 +160,7 @@ def read_branch_records(
 
 
 def count_customers_by_date(records: CleanedRecords) -> dict[date, int]:
-    """Count the arrivals on each date, including unusual days."""
+    """Count the customers who arrived on each date, without excluding any unusual days."""
     tickets = records.log.tickets
     arrivals = tickets.filter("begins") if "begins" in tickets.columns else tickets
     return dict(arrivals.group_by("date").len().sort("date").iter_rows())
@@ -229,7 +232,7 @@ def review_branch_month(
 def _validate_existing_map(
     path: Path, records: CleanedRecords
 ) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
-    """Test a branch's existing map against days recorded after it was fitted.
+    """Test a branch's existing journey map against records that are newer than the map's source data.
 
     Return the verdict and the basis for the new trust rating.
 
@@ -276,7 +279,11 @@ class FlaggedBranch:
 
     @property
     def more_late_per_day(self) -> float:
-        """The recorded rise in customers a day not served within the target wait, since all causes began."""
+        """The recorded increase in the daily number of customers who waited too long.
+
+        The increase is measured over the days since all the causes began. A wait is too long if the customer
+        is not served within the target wait.
+        """
         latest = max((self.impact, *self.further), key=lambda impact: impact.cause.since)
         return latest.service_level.more_late_per_day
 
@@ -301,7 +308,10 @@ class BankMonth:
 
     @property
     def flagged_branches(self) -> list[FlaggedBranch]:
-        """The branches whose service got worse or, if there are none, those that improved."""
+        """The branches to highlight in the monthly review because their service level changed.
+
+        These are the branches whose service got worse or, if there are none, those that improved.
+        """
         return self.find_changed_branches(1) or self.find_changed_branches(-1)
 
     def find_changed_branches(self, sign: int) -> list[FlaggedBranch]:
@@ -610,7 +620,10 @@ def load_month_summary(bank: Path) -> MonthSummary:
 
 
 def load_change_messages(bank: Path) -> tuple[str, ...]:
-    """Return the latest monthly summary's sentences about changes in branches, if a summary exists."""
+    """Load the sentences that describe changes at branches from a bank's latest monthly summary.
+
+    The result is empty if there is no summary.
+    """
     try:
         month = load_month_summary(bank)
     except InputError:

@@ -55,12 +55,14 @@ class ServiceLevelGap:
 
     @property
     def lost_per_day(self) -> float:
-        """How many more customers per day waited too long than in the earlier reference period."""
+        """The daily number of extra customers who waited too long, compared with an earlier period."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 
 def to_minute_columns(tickets: pl.DataFrame) -> pl.DataFrame:
-    """Convert tickets to the columns that `BranchHistory` needs, with times in minutes.
+    """Convert the times in a ticket log to minutes, for the analysis of a branch's service level.
+
+    The result has the columns that `BranchHistory` needs.
 
     Each wait lasts until the customer was called, whether or not they were still there.
 
@@ -196,7 +198,10 @@ _DEMAND_Z_THRESHOLD, _PARTIAL_MONTH_Z_THRESHOLD = 3.2, 4.0
 
 
 class CauseKind(Enum):
-    """The type of a cause: staffing, pace of service, demand, opening hours, or unknown."""
+    """A category of reasons for a change in a branch's service level, such as staffing or demand.
+
+    The other categories are pace of service, opening hours and unknown.
+    """
 
     PEOPLE = "people"
     PACE = "pace"
@@ -207,7 +212,10 @@ class CauseKind(Enum):
 
 @dataclass(frozen=True)
 class Cause:
-    """A change over a range of days that may explain a difference in a branch's service level."""
+    """An event, such as a staff shortage, that may explain a change in a branch's service level.
+
+    The event covers a range of days.
+    """
 
     kind: CauseKind
     since: date
@@ -282,7 +290,7 @@ def _detect_headcount_causes(branch: BranchHistory, tickets: pl.DataFrame, pool:
 
 
 def _find_strongest_run(deviations: Sequence[int], first: int) -> tuple[int, int, float]:
-    """Find the run of consecutive values that is most clearly above the expected level.
+    """Find the stretch of a series that is most clearly above its expected level.
 
     The run must reach index ``first``. The result is (start, end, score).
     """

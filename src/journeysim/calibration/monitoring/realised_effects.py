@@ -76,11 +76,13 @@ class OptionForecast:
 
     @property
     def change(self) -> float:
-        """The forecast change in the service level."""
+        """The forecast effect of a proposed branch change on the share of customers served on time."""
         return self.share - self.today
 
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
-        """Estimate the 3-year net present value of a branch change from its effect on service level.
+        """Estimate the 3-year net present value of a change that a branch has implemented.
+
+        The estimate is based on the change's effect on the service level.
 
         Return the low, mean and high estimates.
 
@@ -316,7 +318,7 @@ class RealisedEffect:
 
     @property
     def change(self) -> float:
-        """The estimated effect of the change on the service level."""
+        """The estimated effect of an implemented branch change on the share of customers served on time."""
         return self.recorded - self.counterfactual
 
 
@@ -327,7 +329,9 @@ def estimate_realised_effect(
     target_wait_min: float,
     control_arrivals: Mapping[date, float] | None = None,
 ) -> RealisedEffect:
-    """Estimate a change's effect on the service level by simulating the same period without it.
+    """Estimate how an implemented change affected a branch's service level.
+
+    The same period is simulated without the change.
 
     Parameters
     ----------
@@ -407,7 +411,7 @@ class _ReplayPeriod:
 
     @property
     def full_days(self) -> _ReplayPeriod:
-        """A copy of the period without its unusually short days, such as New Year's Eve.
+        """A copy of a recorded period without the days with short opening hours, such as New Year's Eve.
 
         These days cannot hold a full day's customers.
 
@@ -453,14 +457,14 @@ class _ReplayPeriod:
         )
 
     def estimate_service_level(self, journey: Journey) -> float:
-        """Return the period's simulated service level, averaged over a few replications."""
+        """Estimate the share of customers served on time in a past period by simulating it a few times."""
         return float(
             np.mean([self.simulate_service_level(journey, number) for number in range(_BIAS_REPLICATIONS)])
         )
 
 
 def _plan_rosters(journey: Journey, dates: Iterable[date]) -> dict[str, dict[date, StepFunction]]:
-    """Return a map's planned headcounts on the given dates, by staff group."""
+    """Return the number of staff that a journey map schedules on the given dates, by staff group."""
 
     def to_steps(counts: ServerSchedule) -> StepFunction:
         return tuple(
@@ -507,7 +511,9 @@ def _build_counterfactual(
     changes: Mapping[str, Any],
     control_arrivals: Mapping[date, float],
 ) -> tuple[Journey, Iterator[_ReplayPeriod]]:
-    """Build the map and the customers for simulating a period as if a change had not been made.
+    """Build the inputs for simulating a past period as if a branch had not implemented a change.
+
+    The inputs are the journey map and the customers.
 
     The periods are resampled. This is used for changes that affect more than staffing.
     """
@@ -533,7 +539,9 @@ def _resample_month(
     control_arrivals: Mapping[date, float],
     replication: int,
 ) -> _ReplayPeriod:
-    """Build a month of customers as if a change had not been made, by resampling earlier days.
+    """Generate a month of customer arrivals by sampling days from before a change at the branch.
+
+    The month represents demand as if the change had not been made.
 
     Customers are drawn from the same weekdays before the change.
 
@@ -577,7 +585,10 @@ def _resample_month(
 
 
 def _draw_uniforms(replication: int, stream: str, size: int) -> FloatArray:
-    """Draw uniform random numbers between 0 and 1 from a named stream of one replication."""
+    """Draw reproducible uniform random numbers between 0 and 1 for one simulation run.
+
+    The numbers come from a named stream of one replication.
+    """
     return RandomStreams(1, replication).uniforms(
         stream, DrawId.of(np.arange(size), 0, np.zeros(size, dtype=np.int64))
     )

@@ -81,7 +81,10 @@ def estimate_paces(tickets: pl.DataFrame, first: date) -> TeamPaces:
 
 
 def _estimate_shrunk_paces(services: pl.DataFrame) -> dict[str, float]:
-    """Return each server's mean relative service time, shrunk towards the typical time."""
+    """Estimate each staff member's service time relative to the typical time.
+
+    The mean is shrunk towards the typical time, most strongly for staff with few services.
+    """
     return dict(
         services.group_by("server").agg(pl.col("work").sum() / (pl.len() + _PRIOR_SERVICES)).iter_rows()
     )
@@ -107,7 +110,10 @@ class _Shift:
     error: float = math.inf  # the same, including the uncertainty about what a new server should achieve
 
     def exceeds(self, sign: int, size: float, z_score: float) -> bool:
-        """Return whether the difference, in the direction of ``sign``, is both large and significant."""
+        """Return whether a change in service times is both large and statistically significant.
+
+        Only a change in the direction of ``sign`` counts.
+        """
         return sign * self.size > max(size, z_score * self.sampling_error)
 
 
@@ -145,7 +151,10 @@ class _TeamMonth:
         return cls(baselines, days, spread)
 
     def measure_shift(self, names: list[str], since: date) -> _Shift:
-        """Compare the pooled service times of some servers, from a given date, with their baselines."""
+        """Measure how much the service times of the given staff members have changed since a given date.
+
+        Their pooled service times are compared with their baselines.
+        """
         recent = {name: [sums for day, sums in self.days[name].items() if day >= since] for name in names}
         counts = {name: sum(count for count, _ in sums) for name, sums in recent.items()}
         if not (services := sum(counts.values())):
@@ -157,7 +166,10 @@ class _TeamMonth:
         return _Shift(since, services, size, math.hypot(noise, *known), math.hypot(noise, *errors.values()))
 
     def find_clearest_shift(self, names: list[str], sign: int) -> _Shift:
-        """Find the date from which some servers were most clearly slower, or faster if ``sign`` is -1."""
+        """Find the date on which the service speed of the given staff members changed most clearly.
+
+        A ``sign`` of 1 looks for a slowdown, and -1 for a speed-up.
+        """
         dates = sorted({day for name in names for day in self.days[name]})
         are_new = all(self.baselines[name].is_new for name in names)
         shifts = [self.measure_shift(names, since) for since in (dates[:1] if are_new else dates)]
@@ -168,7 +180,10 @@ class _TeamMonth:
         )
 
     def detect_change(self, sign: int) -> Iterator[PaceChange]:
-        """Yield the team's slowdown, or its speed-up if ``sign`` is -1, if the records show one."""
+        """Yield a change in a team's speed of service, if the records show one.
+
+        A ``sign`` of 1 looks for a slowdown, and -1 for a speed-up.
+        """
         everyone = list(self.days)
 
         def is_clear(names: list[str]) -> bool:

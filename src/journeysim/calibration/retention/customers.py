@@ -340,7 +340,7 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
 
 
 def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
-    """Return the months for which the starting customer count and closed accounts are known.
+    """Select the months with a known number of customers at the start and of accounts closed.
 
     The counts can be given or derived.
     """
@@ -409,7 +409,10 @@ def _format_month_range(months: pl.Series) -> str:
 
 
 def _estimate_monthly_means(months: pl.DataFrame, file: str) -> Iterator[FittedParameter]:
-    """Yield annual churn, satisfied share and Net Promoter Score as means of their monthly values."""
+    """Yield the averages of a bank's monthly churn and customer survey figures.
+
+    The figures are annual churn, the share of satisfied customers and the Net Promoter Score.
+    """
     meanings = {
         "churn": ("leaving.per_year", gettext_noop("Annual churn is {:.1%}")),
         "satisfied": ("survey.satisfied", gettext_noop("{:.1%} of customers say that they are satisfied")),
@@ -521,7 +524,9 @@ preset: {DEFAULT_PRESET}
 
 
 def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
-    """Write the estimated customer behaviour parameters to a YAML file, and return them as loaded.
+    """Write the estimated parameters of customer behaviour, such as churn, to a YAML file.
+
+    The parameters are returned as loaded from that file.
 
     A new file takes all other parameters from the preset. An existing file keeps its other parameters.
 

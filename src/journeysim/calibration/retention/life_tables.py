@@ -99,7 +99,7 @@ def parse_number(cell: Cell) -> float | None:
 
 
 def _find_cohorts(rows: Sheet) -> Sheet | None:
-    """Find a table of customer retention by cohort in a sheet, or return None.
+    """Find a table of customer retention by joining date in a spreadsheet, or return None.
 
     The first column of the result holds the periods, starting from 0.
 
@@ -248,9 +248,9 @@ def _read_customers(
 
 
 def _find_unit(heading: str, tenure: FloatArray, file: str, notes: list[str]) -> float:
-    """Return the length in months of the time unit used in a column of customer tenures.
+    """Determine whether a column gives customers' time with the bank in months, years or another unit.
 
-    A note is added if the unit is guessed.
+    The result is the length of the unit in months. A note is added if the unit is guessed.
     """
     for words, months in _MONTHS_PER_UNIT.items():
         if re.search(words, heading, re.IGNORECASE):

@@ -39,7 +39,7 @@ class RetentionFit:
 
     @property
     def has_newcomer(self) -> bool:
-        """Whether the data cover enough periods to estimate the extra churn of new customers."""
+        """Whether there is enough data to estimate how much more often new customers leave the bank."""
         return self.parameters.size > 1
 
     @property
@@ -85,7 +85,9 @@ class RetentionFit:
 
 
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
-    """Fit a curve of customer churn by length of tenure to life tables.
+    """Fit a curve of how customer churn varies with time since joining the bank.
+
+    The data come from life tables.
 
     The churn level, newcomer factor and spread are fitted jointly, as far as the tables identify them.
 

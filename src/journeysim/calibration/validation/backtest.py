@@ -145,7 +145,7 @@ class Replay:
 
 @dataclass(frozen=True)
 class CounterSetup:
-    """The queue and mean service time for each type of customer request in a map."""
+    """The queue and mean service time for each type of customer request in a journey map."""
 
     line_by_need: Mapping[str, str]  # queue by need
     # mean time for which a customer occupies a server, by segment and need
@@ -155,7 +155,7 @@ class CounterSetup:
 
     @classmethod
     def from_journey(cls, journey: Journey) -> CounterSetup:
-        """Find the queue and mean service time for each type of customer request in a map.
+        """Find the queue and mean service time for each type of customer request in a journey map.
 
         Each need is assigned to the staffed touchpoint at which it takes longest.
         """
@@ -266,7 +266,10 @@ def _compute_out_of_turn_share(measured: FloatArray) -> float:
 
 
 def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
-    """Label each ticket with its server's staff group if slower staff are modelled separately."""
+    """Label each ticket with the staff group that served it, to tell slower staff from the others.
+
+    This is done only if slower staff are modelled separately.
+    """
     slower = {name: group for name, group in journey.staff.items() if group.time_factor > 1}
     servers = compare_server_speeds(tickets) if slower else None
     if servers is None or not servers.slower:
@@ -317,7 +320,7 @@ def get_opening_span(known: pl.DataFrame) -> tuple[int, int]:
 
 @dataclass(frozen=True)
 class DayReplayer:
-    """A simulator that replays recorded arrivals and staffing through a map."""
+    """A simulator that runs a journey map with the arrivals and staffing of recorded days."""
 
     journey: Journey
     # arrivals, presence: the recorded customers and the staff on duty
@@ -355,7 +358,7 @@ class DayReplayer:
 
 
 def rule_of(map_text: str) -> Rule:
-    """Read the legacy rule for inferring staffing from the comments of an older journey map."""
+    """Read from an older journey map's comments which method was used to estimate its staffing."""
     return next((rule for rule in Rule if f'"{rule.value}"' in map_text), Rule.WAITING)
 
 
@@ -409,7 +412,7 @@ def match_tickets_to_map(
 
 
 def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Select the tickets whose request type, segment and arrival time exist in a journey map.
+    """Select the logged tickets whose request type, segment and arrival time a journey map allows.
 
     Notes on the remaining tickets are also returned.
 
@@ -471,7 +474,10 @@ def build_recorded_arrivals(
 
 
 def _build_rosters(presence: Presence) -> dict[str, dict[date, StepFunction]]:
-    """Convert staffing to integer step functions by group and date."""
+    """Convert recorded staffing to rosters with whole-number headcounts, by staff group and date.
+
+    Each roster is a step function of time.
+    """
 
     def to_steps(counts: IntArray) -> StepFunction:
         changes = np.flatnonzero(np.append(True, np.diff(counts) != 0))
@@ -588,7 +594,10 @@ follows from Kingman's (1961) formula with a service time cv of 0.8 and 75% util
 
 @dataclass(frozen=True)
 class TypicalDayDeviation:
-    """The relative differences between some recorded days and the map's typical day."""
+    """How much the demand and staffing of recorded days differ from a journey map's typical day.
+
+    The differences are relative.
+    """
 
     customers: float  # number of arrivals
     work: float  # mean work per customer due to the mix of needs, at the map's service times
@@ -673,5 +682,5 @@ def compare_with_typical_day(
 
 
 def _compute_relative_change(value: float, baseline: float) -> float:
-    """Return ``value / baseline - 1``, or 0 if there is no baseline."""
+    """Return the relative change of a value from a baseline, or 0 if there is no baseline."""
     return value / baseline - 1 if baseline > 0 else 0.0

@@ -152,7 +152,9 @@ def backtest_cases(journey: Journey, steps: pl.DataFrame, replay: Replay) -> Cas
 def _aggregate_previous_period(
     steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]
 ) -> FloatArray:
-    """Compute totals for the customer cases in the period just before the test period.
+    """Compute totals for logged cases, such as loan applications, from before the validation period.
+
+    The totals cover the period that immediately precedes the validation period.
 
     The two periods are equally long. Cases are censored at the start of the test.
     """
@@ -271,7 +273,9 @@ class CaseVerdict:
 
     @cached_property
     def _large_errors(self) -> dict[str, Estimate]:
-        """The simulation errors above 10% in the statistics that decide whether the map is valid.
+        """The differences above 10% between simulated and recorded statistics.
+
+        Only the statistics that decide whether the journey map is valid are included.
 
         The errors are relative. Workload comes before duration.
         """

@@ -205,7 +205,7 @@ def _difference_readings(snapshots: pl.DataFrame) -> pl.DataFrame:
 
 
 def fit_displays(snapshots: pl.DataFrame, country: str = "") -> BranchFit:
-    """Estimate a map's parameters from snapshots of the screens that show a branch's queues.
+    """Estimate a journey map's parameters from snapshots of a branch's queue screens.
 
     Queues that always show the same number of open counters are assumed to share those counters. While
     customers are waiting, all open counters are busy, so the mean service time is the open counter time per
@@ -287,7 +287,10 @@ def _make_gamma_service(mean_s: IntervalEstimate) -> ServiceFit:
 
 
 def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ...]]:
-    """Group the queues that share counters, naming each group after its longest queue."""
+    """Group the queues that are served by the same counters.
+
+    Each group is named after its longest queue.
+    """
     open_by_queue = (
         snapshots.sort("queue", "at")
         .group_by("queue")
@@ -350,7 +353,7 @@ _ASSUMED_PATIENCE_S = 8 * 3600.0
 
 
 def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay) -> BackTest:
-    """Compare a map's simulated queue lengths with those shown on the branch's queue screens.
+    """Compare simulated queue lengths with the lengths shown on a branch's queue screens.
 
     Each day is simulated with the counters that were open.
 
@@ -437,7 +440,7 @@ def aggregate_queue_lengths(
 
 
 def _sum_waiting_hours(steps: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]) -> FloatArray:
-    """Sum the customer-hours of waiting in a table of simulated steps, by date, hour and need."""
+    """Sum the hours that simulated customers spent waiting, by date, hour and type of request."""
     rows = steps.filter(pl.col("queue_length_seen").is_not_null()).with_columns(
         pl.col("need").cast(pl.String)
     )

@@ -28,7 +28,7 @@ BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("re
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:
-    """Convert each row of totals to a mean wait or an abandonment rate per customer.
+    """Compute the mean wait or the abandonment rate from each row of a table of totals.
 
     A row without customers gives NaN.
     """
@@ -71,7 +71,7 @@ def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Est
 
 @dataclass(frozen=True)
 class Closeness:
-    """The accuracy of a map for one recorded measure: the mean wait or the abandonment rate.
+    """The accuracy of a simulation's mean wait or abandonment rate, compared with a log.
 
     Parameters
     ----------
@@ -88,7 +88,7 @@ class Closeness:
 
     @classmethod
     def of(cls, test: BackTest, which: int, simulated: FloatArray | None = None) -> Closeness:
-        """Compute how closely the simulation matches one recorded statistic, such as the mean wait.
+        """Compute how closely a simulation matches a recorded statistic, such as the mean wait.
 
         If ``simulated`` is given, those sums replace the backtest's own.
         """
@@ -118,7 +118,7 @@ class Closeness:
 
     @property
     def closer_rivals(self) -> tuple[str, ...]:
-        """The names of the simple benchmark forecasts that do at least as well as the simulation.
+        """The names of the simple forecasting methods that match the log at least as well as the simulation.
 
         Accuracy is compared by hour.
         """
@@ -218,7 +218,7 @@ class BacktestAssessment:
 
     @cached_property
     def _wait_at_observed_pace(self) -> Closeness:
-        """The accuracy of the simulated mean wait after correcting for the actual speed of service.
+        """The accuracy of the simulated mean wait when the simulation uses the recorded speed of service.
 
         Service times are scaled to those of the test days.
         """
@@ -261,7 +261,7 @@ class BacktestAssessment:
 
     @property
     def _is_out_of_turn(self) -> bool:
-        """Whether customers were called in a different order than the map predicts."""
+        """Whether customers were served in a different order than the journey map predicts."""
         observed, simulated = self.test.out_of_turn
         return abs(observed - simulated) > _OUT_OF_TURN_THRESHOLD
 
@@ -272,7 +272,7 @@ class BacktestAssessment:
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether there are too few days to show that the error in the mean wait exceeds 10%."""
+        """Whether too few days were recorded to show that the simulated mean wait is over 10% off."""
         error = self.wait.off_by
         return (
             abs(error.mean) - _MULTIPLE_TESTING_FACTOR * _FIT_ERROR_FACTOR * error.half_width
@@ -314,7 +314,10 @@ class BacktestAssessment:
 
     @cached_property
     def _hourly_errors(self) -> FloatArray:
-        """The absolute error in the total wait over all days, by hour of the day, shape (hours,)."""
+        """The absolute difference between simulated and recorded total waits for each hour of the day.
+
+        The waits are summed over all days. The shape is (hours,).
+        """
         error = self.test.simulated[WAIT_S] - self.test.observed[WAIT_S]
         return np.asarray(np.abs(error.sum(axis=(0, 2))))
 

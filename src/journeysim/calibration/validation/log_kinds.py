@@ -88,7 +88,7 @@ def _is_xes(path: Path) -> bool:
 
 @dataclass(frozen=True)
 class CleanedRecords:
-    """A cleaned log of any kind, with the settings needed to fit a map to it."""
+    """A cleaned log, with the settings needed to estimate a journey map from its rows."""
 
     kind: LogKind
     rows: pl.DataFrame  # tickets, case steps or display readings, depending on ``kind``
@@ -119,7 +119,10 @@ class CleanedRecords:
 def read_records(
     paths: str | Path | Iterable[str | Path], *, country: str = "", **read_options: Unpack[LogReadOptions]
 ) -> CleanedRecords:
-    """Read and clean a log of any kind; see `read_log` for the options."""
+    """Read and clean a log in any of the supported formats.
+
+    See `read_log` for the options.
+    """
     files = to_paths(paths)
     sources = tuple(file.name for file in files)
     kind = kind_of_log(files, read_options.get("columns"))

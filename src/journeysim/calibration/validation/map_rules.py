@@ -12,7 +12,11 @@ from journeysim.units import FloatArray
 
 
 def append_map_no_show_calls(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
-    """Append the calls of no-shows to a log as services, in the queues where a journey map simulates them."""
+    """Add log rows for the time that staff spent calling customers who had already left.
+
+    The rows count as services. They are added only in the queues for which the journey map simulates such
+    calls.
+    """
     lost_s = {
         name: 60 * queue.no_show_time_min for name, queue in journey.queues.items() if queue.no_show_time_min
     }
@@ -20,7 +24,10 @@ def append_map_no_show_calls(journey: Journey, tickets: pl.DataFrame) -> pl.Data
 
 
 def compute_map_speed_factors(journey: Journey, tickets: pl.DataFrame) -> FloatArray:
-    """Return the multiplier that a journey map's speed-ups put on each service in a log."""
+    """Compute how much a long queue shortens each logged service, according to a journey map.
+
+    The result is a multiplier on each service time.
+    """
     speed_ups = {
         line: (group.speeds_up.from_length, group.speeds_up.time_factor)
         for group in journey.staff.values()
@@ -31,7 +38,10 @@ def compute_map_speed_factors(journey: Journey, tickets: pl.DataFrame) -> FloatA
 
 
 def find_missing_rules(journey: Journey, found: QueueRules) -> tuple[str, ...]:
-    """Return the keys of the queue rules that a log shows but a journey map lacks, such as ``speeds_up``."""
+    """Return the queue rules that were detected in a log but are missing from a journey map.
+
+    Each rule is given by its key, such as ``speeds_up``.
+    """
     in_map = {
         *(("calls", name) for name, queue in journey.queues.items() if queue.calls),
         *(("no_show_time", name) for name, queue in journey.queues.items() if queue.no_show_time_min),

@@ -102,7 +102,7 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
-    """Summarise a map's latest monthly validation results in one line of text.
+    """Summarise a journey map's latest monthly validation results in one line of text.
 
     Each verdict is shown as a symbol with the map's relative error.
     """
@@ -132,7 +132,7 @@ def predict_days(
     seed: int = 1,
     progress: Callable[[int, int], None] | None = None,
 ) -> BackTest | CaseTest:
-    """Simulate recorded days with a map, and compare the results with the records.
+    """Simulate the days in a log with a journey map, and compare the results with the log.
 
     Parameters
     ----------
@@ -160,7 +160,9 @@ def predict_days(
 def validate_map(
     records: CleanedRecords, journey: Journey, replay: Replay, last_fitted_day: date | None
 ) -> BackTest | CaseTest:
-    """Backtest a map against cleaned records; see `predict_days`.
+    """Test a journey map by comparing its simulated results with a cleaned log.
+
+    See `predict_days`.
 
     Parameters
     ----------
@@ -179,7 +181,7 @@ def validate_map(
 
 
 def get_fitted_days(journey: Journey) -> tuple[date, ...]:
-    """Return the dates of the records to which a map was fitted, as far as they are known.
+    """Return the known dates of the log records from which a journey map was estimated.
 
     The result holds all of the dates, only the last one, or none.
     """
@@ -194,9 +196,9 @@ def get_fitted_days(journey: Journey) -> tuple[date, ...]:
 
 
 def run_backtest(journey: Journey, records: CleanedRecords, replay: Replay) -> BackTest | CaseTest:
-    """Compare a journey map's simulated results with a log, using the test for that kind of log.
+    """Test a journey map against a log by simulating the recorded days.
 
-    See `predict_days`.
+    The test depends on the kind of log; see `predict_days`.
     """
     if records.kind is LogKind.STEPS:
         return backtest_cases(journey, records.rows, replay)

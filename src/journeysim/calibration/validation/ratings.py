@@ -124,7 +124,10 @@ def compare_ratings(journey: Journey, customers: pl.DataFrame) -> RatingComparis
 
 
 def _simulate_ratings(journey: Journey, visits: int) -> pl.DataFrame:
-    """Simulate the recorded days and return each served customer's touchpoint, wait and satisfaction."""
+    """Simulate the days in a log to predict the satisfaction of each served customer.
+
+    Each customer's touchpoint and wait are also returned.
+    """
     recorded_journey = build_journey(use_recorded_days(journey.document))
     days = list_open_days(recorded_journey, recorded_journey.open_dates[0])
     tables = []

@@ -217,7 +217,7 @@ class Verdict(BacktestAssessment):
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """The array index of each statistic that is compared with the records, by name.
+        """A mapping from the name of each validated statistic, such as the mean wait, to its array index.
 
         The names are those in `document`, and the indices refer to the array of sums.
         """
