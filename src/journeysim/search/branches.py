@@ -38,7 +38,7 @@ _DEFAULT_REPLICATIONS = 5
 
 @dataclass(frozen=True)
 class BranchGains:
-    """The benefit and annual cost of each option in one branch."""
+    """The benefit and annual cost of each what-if option in one branch."""
 
     branch: str
     today: float  # the baseline's service level
@@ -68,7 +68,7 @@ class BranchRanking:
 
     @property
     def option(self) -> str:
-        """The name of the option by which the branches are ranked."""
+        """The name of the what-if option whose benefit is used to rank the branches."""
         return next(iter(self.branches[0].gains))
 
     @property
@@ -81,7 +81,7 @@ class BranchRanking:
         )
 
     def together(self, option: str) -> Estimate:
-        """Return an option's benefit summed over all branches."""
+        """Return a what-if option's benefit, summed over all branches."""
         return _sum_estimates([branch.gains[option] for branch in self.branches])
 
 
@@ -94,15 +94,19 @@ def _sum_estimates(gains: Sequence[Estimate]) -> Estimate:
 
 
 def _is_statistically_tied(gain: Estimate, best_gain: Estimate) -> bool:
-    """Return whether an estimate is not significantly below the best one, assuming independence."""
+    """Return whether an estimate is statistically tied with the best estimate.
+
+    A tied estimate is not significantly below the best one, assuming independence.
+    """
     return best_gain.mean - gain.mean < math.hypot(best_gain.mean - best_gain.low, gain.high - gain.mean)
 
 
 @dataclass(frozen=True)
 class Offer:
-    """A candidate investment: one what-if option in one branch, with its annual cost and benefit.
+    """A candidate investment in one branch, with its annual cost and benefit.
 
-    ``gain`` is the number of extra customers a day who are served within the target wait.
+    The investment is one what-if option. ``gain`` is the number of extra customers a day who are served
+    within the target wait.
     """
 
     branch: str
@@ -113,7 +117,7 @@ class Offer:
 
 @dataclass(frozen=True)
 class Spread:
-    """The allocation of an annual budget to options in several branches.
+    """The allocation of an annual budget to investments in several branches.
 
     Parameters
     ----------
@@ -265,7 +269,10 @@ def _evaluate_branch(
     seed: int | None,
     budget: float | None,
 ) -> BranchRanking:
-    """Simulate a scenario in one branch and return a ranking that contains only that branch."""
+    """Simulate a scenario in one branch and return the benefit of each what-if option there.
+
+    The result is a ranking that contains only that branch.
+    """
     scenario = scenario_from_document(question, changes)
     if len(scenario.options) < 2:
         hint = "give two options: Today and the change that you want to try"
@@ -317,7 +324,7 @@ class BranchQuestion:
 
 @dataclass(frozen=True)
 class BankQuestion:
-    """A scenario about all branches, split into one scenario per branch."""
+    """A bank-wide scenario, split into one scenario per branch."""
 
     branches: tuple[BranchQuestion, ...]  # the branches that at least one option changes
     options: tuple[str, ...]  # the names of all options
@@ -369,7 +376,7 @@ def split_question_by_branch(question: Path) -> BankQuestion:
 
 
 def in_some_branch(question: Path) -> Scenario:
-    """Load a scenario about all branches for the first branch to which it can be applied.
+    """Load a bank-wide scenario for a single branch, using the first branch for which it is valid.
 
     Raises
     ------
@@ -386,7 +393,7 @@ def in_some_branch(question: Path) -> Scenario:
 
 
 def _read_branch_map(path: Path) -> Mapping[str, Any]:
-    """Return the raw YAML data of a branch map, or an empty mapping if the file is not a map."""
+    """Return the raw YAML data of a branch's journey map, or an empty mapping for any other file."""
     try:
         data = read_document(path).data
     except InputError:
@@ -395,7 +402,7 @@ def _read_branch_map(path: Path) -> Mapping[str, Any]:
 
 
 def _find_last_recorded_day(path: Path, map_data: Mapping[str, Any]) -> date | None:
-    """Return the last date of the records that a map was fitted to, or None if it is unknown."""
+    """Return the last date in the log from which a journey map was built, or None if unknown."""
     log = get_nested(map_data, ("recorded", "arrivals", "from_log"))
     try:
         last = pl.scan_csv(path.parent / log["file"], infer_schema=False).select(pl.col(log["time"]).max())
@@ -405,7 +412,7 @@ def _find_last_recorded_day(path: Path, map_data: Mapping[str, Any]) -> date | N
 
 
 def _get_raw_options(question: Any) -> Mapping[str, Mapping[str, Any]]:
-    """Return the options from a scenario's unvalidated YAML data, skipping malformed entries."""
+    """Return the what-if options in a scenario's raw YAML data, skipping malformed entries."""
     options = question.get("options")
     options = options if isinstance(options, dict) else {}
     return {name: option for name, option in options.items() if isinstance(option, dict)}
@@ -419,7 +426,7 @@ def _list_changed_paths(option: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
 
 
 def _split_branch_path(path: Any) -> tuple[str, Any]:
-    """Split a path into a branch name and a path in that branch's map.
+    """Split a setting's dotted path into a branch name and the path within that branch.
 
     The branch name is empty if the path applies to all branches.
     """
@@ -431,11 +438,17 @@ def _split_branch_path(path: Any) -> tuple[str, Any]:
 
 
 def _build_branch_question(document: Document, path: Path, branch: str) -> BranchQuestion:
-    """Adapt a scenario about all branches to the branch whose map is at ``path``."""
+    """Adapt a bank-wide scenario to a single branch.
+
+    ``path`` is the file of the branch's journey map.
+    """
     branch_keys = {make_branch_key(branch), make_branch_key(path.stem)}
 
     def filter_changes(changes: Any) -> Any:
-        """Return the changes that apply to this branch, without the branch prefix in their paths."""
+        """Keep only the changes to settings that apply to one branch.
+
+        The branch prefix is removed from their paths.
+        """
         if isinstance(changes, dict):
             pairs = zip(map(_split_branch_path, changes), changes.values(), strict=True)
             return {

@@ -109,7 +109,7 @@ class Change:
 
     @property
     def places(self) -> list[Loc]:
-        """The journey map settings that this change sets or removes, as tuples of keys."""
+        """The paths of the journey map settings that a candidate change sets or removes, as tuples."""
         return [tuple(path) for path in self.paths]
 
     @property
@@ -119,7 +119,7 @@ class Change:
 
     @property
     def half_life_months(self) -> float | None:
-        """The half-life of a training effect in months, or None if no effect fades."""
+        """The months until the effect of staff training has halved, or None if no effect fades."""
         half_life: float | None = self.entry.get("half_life_months")
         return half_life
 
@@ -132,7 +132,7 @@ class Change:
         return any(path[-1] in ("attentive", "time_factor") for path in self.paths)
 
     def fits(self, other: Change) -> bool:
-        """Return whether this change can be combined with another change.
+        """Return whether two candidate changes to a branch can be made together.
 
         Their paths must not overlap, and if both are training they must have the same half-life.
         """
@@ -145,7 +145,7 @@ Combination = tuple[Change, ...]
 
 @dataclass(frozen=True)
 class Step:
-    """One chosen change, with the cumulative cost and benefit of all changes up to and including it.
+    """One purchase in a plan for spending a budget, with the running totals of cost and benefit.
 
     Parameters
     ----------
@@ -192,7 +192,7 @@ class Spending:
 
     @property
     def currency(self) -> str:
-        """The currency of all amounts, or an empty string if the map has none."""
+        """The currency of all amounts, or an empty string if the journey map specifies none."""
         with use_language(self.language):
             return format_currency(self.scenario.baseline_option.journey.currency)
 
@@ -320,7 +320,7 @@ def check_baseline(scenario: Scenario, file: str) -> Iterator[Problem]:
 
 
 class _BudgetSearch:
-    """A greedy search that adds one change at a time while a beneficial change is affordable."""
+    """A greedy search that spends a budget on one beneficial change at a time."""
 
     def __init__(
         self, scenario: Scenario, budget: float, changes: Sequence[Change], execution: Execution
@@ -343,9 +343,9 @@ class _BudgetSearch:
         return len(self._results.keys() - {()})
 
     def find_best(self) -> Combination:
-        """Return the best changes that fit the budget, ordered by return on cost.
+        """Return the most beneficial combination of changes that fits the budget.
 
-        The result is empty if no change helps.
+        The changes are ordered by return on cost. The result is empty if no change helps.
         """
         taken: Combination = ()
         while extended := self._add_best_change(taken):
@@ -380,7 +380,7 @@ class _BudgetSearch:
         return None
 
     def _add_best_change(self, taken: Combination) -> Combination:
-        """Extend the changes chosen so far with the one that has the best return on cost.
+        """Add the change with the highest benefit per unit of cost to the changes chosen so far.
 
         Return () if no change qualifies.
 
@@ -430,7 +430,7 @@ class _BudgetSearch:
         return float(gain.mean()) > max(min_gain, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
 
     def _filter_feasible(self, combinations: Sequence[Combination]) -> list[Combination]:
-        """Return the combinations of changes that are valid and fairly comparable with the baseline.
+        """Drop the combinations of changes that are invalid or cannot be fairly compared with the baseline.
 
         Without a market, a combination must not turn customers away, because their value is unknown.
         """
@@ -450,7 +450,7 @@ class _BudgetSearch:
                 self._options[combination] = option
 
     def _simulate(self, combinations: Sequence[Combination]) -> None:
-        """Simulate combinations of changes together with the baseline, and store the results.
+        """Simulate combinations of candidate changes alongside the baseline, and store the results.
 
         The baseline determines the demand.
         """
@@ -464,7 +464,10 @@ class _BudgetSearch:
         self._results.update(zip(together, _compute_objective_values(run, self.metric), strict=True))
 
     def _propose_extra_shifts(self, option: Option) -> list[Change]:
-        """Return changes that each add one employee where and when the most customers wait too long."""
+        """Propose extra shifts for the staff groups and hours in which the most customers wait too long.
+
+        Each proposed change adds one employee.
+        """
         if option.branches > 1:
             return []
         groups = option.journey.staff
@@ -482,7 +485,7 @@ def _compute_annual_cost(option: Option) -> float:
 
 
 def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change:
-    """Return the change that adds one employee on an extra shift to the roster."""
+    """Build a journey map change that adds an extra shift for one employee."""
     shifts, hours = option.journey.staff[extra_shift.group].shifts or {}, format_span(extra_shift.hours)
     extra = next(name for number in count(1) if (name := f"extra {number}") not in shifts)
     shift = {"people": 1, "on": extra_shift.on, "hours": hours}
@@ -493,7 +496,7 @@ def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
-    """Return each what-if option's extra annual cost of retention programmes.
+    """Return how much more each what-if option spends a year on customer retention programmes.
 
     Only options that change programmes are included.
 
@@ -519,9 +522,10 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
 
 
 def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
-    """Yield a candidate change for each of the scenario's non-baseline options that has no end date.
+    """Yield the scenario's own what-if options as candidates for spending a budget.
 
-    Every change is applied from the first day, because the search does not optimise start dates.
+    The baseline and options with an end date are left out. Every change is applied from the first day,
+    because the search does not optimise start dates.
     """
     for option in scenario.options:
         written = scenario.resolved["options"].get(option.name, {})
@@ -535,7 +539,7 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Rewrite a what-if option so that it sets each retention programme separately.
+    """Rewrite a what-if option so that each customer retention programme is a separate setting.
 
     The option can then be combined with other programmes.
     """
@@ -549,7 +553,7 @@ def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str
 
 
 def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
-    """Yield the standard improvements that reduce waiting as candidates for the budget search.
+    """Yield standard ways to shorten waits, such as faster service, as candidates for spending a budget.
 
     These are the improvements of `golden`, at their assumed costs.
     """
@@ -604,9 +608,10 @@ def _build_combination_scenario(
 
 
 def _compute_objective_values(run: Run, metric: str) -> list[FloatArray]:
-    """Return the objective's value in each replication, as one array per option.
+    """Return each what-if option's values of the metric that the budget search maximises.
 
-    With a market the objective is ``metric``. Otherwise it is customers a year served within the target wait.
+    Each option has an array with one value per replication. With a market the objective is ``metric``.
+    Otherwise it is customers a year served within the target wait.
     """
     baseline = run.scenario.baseline_option
     if baseline.market is not None:

@@ -15,9 +15,9 @@ _Answer = TypeVar("_Answer")
 
 
 def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
-    """Wrap a function that formats a search result so that it accepts the old ``found=`` keyword.
+    """Wrap a function so that it still accepts its argument under the old name ``found``.
 
-    The wrapped function uses the result's language.
+    ``function`` formats the result of a search, and is called in the result's language.
     """
 
     @wraps(function)
@@ -30,13 +30,16 @@ def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _A
 
 
 def kind_text(name: str, language: Language) -> str:
-    """Translate the name of a day type, such as ``mon-fri``. In English the map's key is unchanged."""
+    """Translate the name of a group of days, such as ``mon-fri``, into the user's language.
+
+    In English the journey map's key is unchanged.
+    """
     with use_language(language):
         return format_day_key(name)
 
 
 def setting_text(text: str, language: Language) -> str:
-    """Translate a parameter's displayed value, such as ``3 to 4`` or ``4.8 min``.
+    """Translate a parameter value such as ``3 to 4`` or ``4.8 min`` into the user's language.
 
     Text that has no translation is returned unchanged.
     """
@@ -50,7 +53,9 @@ def setting_text(text: str, language: Language) -> str:
 
 
 def write_shifts(scenario: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
-    """Write staff groups' shifts into a map, given the map's file or a scenario that refers to it.
+    """Write staff shifts into the file of a journey map.
+
+    ``scenario`` is the journey map's file or a scenario that refers to it.
 
     Returns
     -------

@@ -31,7 +31,7 @@ A user who asks for a longer run probably has a specific question already.
 
 
 def run_suggested_options(run: Run, execution: Execution) -> Run:
-    """Simulate two suggested staffing changes for a map, and return a run that includes them.
+    """Simulate two automatically suggested staffing changes and return results that include them.
 
     Parameters
     ----------
@@ -47,7 +47,7 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 
 
 def load_suggested_options(run: Run) -> Run:
-    """Add any automatically suggested staffing options to a saved run, and return the run."""
+    """Return saved simulation results together with those of any suggested staffing changes."""
     folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
     return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
 
@@ -98,7 +98,10 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
 
 
 def _count_late_by_half_hour(run: Run) -> dict[int, float]:
-    """Return the customers a day who wait too long, keyed by each half hour's starting minute."""
+    """Return how many customers wait too long in each half hour of an average day.
+
+    The keys are the half hours' starting minutes.
+    """
     metrics = run.baseline.by("half_hour")
     return {
         start: metrics[name]["visits_per_day"].mean * (1 - metrics[name][SERVICE_LEVEL].mean)

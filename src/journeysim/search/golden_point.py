@@ -63,7 +63,10 @@ ANNUAL_NET_VALUE = "net_value_per_year"
 
 
 class PricedImprovement(NamedTuple):
-    """An improvement with its option name and annual cost, as returned by `Gain.priced`."""
+    """A possible improvement to a branch, with its name and annual cost.
+
+    `Gain.priced` returns this tuple.
+    """
 
     notch: Improvement
     option: str
@@ -72,7 +75,9 @@ class PricedImprovement(NamedTuple):
 
 @dataclass(frozen=True)
 class Gain:
-    """The financial gain of one improvement over the baseline, under common random numbers.
+    """The estimated financial gain from one improvement to a branch.
+
+    The improvement is compared with the baseline under common random numbers.
 
     Parameters
     ----------
@@ -92,22 +97,28 @@ class Gain:
 
     @property
     def priced(self) -> PricedImprovement:
-        """The improvement's name and annual cost, in the form that earlier versions returned."""
+        """The improvement with its name and annual cost, as a tuple kept for backward compatibility."""
         return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
     def replications(self) -> int:
-        """The number of replications on which the gain was estimated."""
+        """The number of replications used to estimate an improvement's financial gain."""
         return self.worth.difference.n
 
     @property
     def pays(self) -> bool:
-        """Whether the improvement clearly raises the NPV without reducing successful customer outcomes."""
+        """Whether an improvement clearly pays off without fewer customers achieving their goal.
+
+        An improvement pays off if it raises the NPV.
+        """
         return self.worth.real and self.worth.difference.difference > 0 and not self.loses_successes
 
     @property
     def worth_per_cost(self) -> float | None:
-        """The 3-year NPV per unit of annual cost, or None if the cost is unknown or 0."""
+        """An improvement's 3-year net present value divided by its annual cost.
+
+        The result is None if the cost is unknown or 0.
+        """
         cost = self.notch.cost_per_year
         return self.worth.difference.difference / cost if cost else None
 
@@ -152,11 +163,11 @@ class Golden:
 
     @property
     def point(self) -> Gain | None:
-        """The gain of the recommended improvement (the golden point), or None if there is none.
+        """The financial gain from the recommended improvement, or None if none is recommended.
 
-        The winner of the screening must also pay off in the independent replications. The runner-up replaces
-        it
-        if the runner-up pays off too and is significantly better there.
+        The recommended improvement is called the golden point. The winner of the screening must also pay off
+        in the independent replications. The runner-up replaces it if the runner-up pays off too and is
+        significantly better there.
         """
         if not self.confirmed or not self.confirmed[0].pays:
             return None
@@ -174,9 +185,10 @@ def golden(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Golden:
-    """Find the small improvement to the baseline with the highest 3-year NPV per unit of cost.
+    """Find the small improvement to a bank's service that gives the best return on its cost.
 
-    All improvements are screened, and the best two are re-estimated on independent replications.
+    The return is the 3-year NPV over the baseline per unit of cost. All improvements are screened, and the
+    best two are re-estimated on independent replications.
 
     Parameters
     ----------
@@ -258,7 +270,7 @@ def golden(
 
 
 def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
-    """Yield a problem if the baseline applies only during a limited period."""
+    """Yield a problem if the scenario's baseline is restricted to a limited period of time."""
     if option.passes:
         problem = "a baseline that applies only for a period cannot be improved"
         hint = "choose a baseline without a period"
@@ -268,9 +280,10 @@ def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
 def price_improvements(
     scenario: Scenario, file: str, settings: Iterable[str] = (), language: Language | None = None
 ) -> tuple[list[Improvement], Costs]:
-    """Return the baseline's possible improvements with their annual costs, and the cost rules used.
+    """List the possible improvements to the current branches and estimate their annual costs.
 
-    See `parse_improvement_costs` for the format of ``settings``.
+    The cost rules that were used are returned too. See `parse_improvement_costs` for the format of
+    ``settings``.
     """
     option = scenario.baseline_option
     if option.market is None:
@@ -300,7 +313,10 @@ def price_improvements(
 def build_improvement_scenario(
     scenario: Scenario, improvements: Sequence[Improvement], label: str
 ) -> Scenario:
-    """Build a scenario, named with ``label``, that has the baseline and one option per improvement."""
+    """Build a scenario that compares each possible improvement with the baseline.
+
+    Each improvement is one what-if option, and ``label`` is added to the scenario's name.
+    """
     improved = {
         improvement.option: {"description": f"{improvement.title}: {improvement.detail}"}
         | build_perturbed_option(
@@ -332,7 +348,7 @@ def _compute_gains(run: Run, improvements: Sequence[Improvement]) -> tuple[Gain,
 
 
 def rank_gains(gains: Iterable[Gain]) -> tuple[Gain, ...]:
-    """Sort the gains of improvements, best first.
+    """Rank possible improvements by their financial gain, best first.
 
     Gains whose confidence interval lies above 0 come first, then other positive gains, then the rest. The
     first
@@ -355,7 +371,7 @@ def _get_rank_key(gain: Gain) -> tuple[int, float, float]:
 
 
 def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Difference | None:
-    """Estimate how much the best improvement outperforms the second best.
+    """Estimate how far the top-ranked improvement is ahead of the runner-up.
 
     The difference is paired (see `Golden.ahead`).
     """
@@ -375,7 +391,7 @@ def compute_lead_over_second(run: Run, best: Sequence[Improvement]) -> Differenc
 
 @accept_found_keyword
 def golden_answer(result: Golden) -> str:
-    """Return the recommendation of a `golden` search as text, including its uncertainty."""
+    """Return a text that recommends the best small improvement and states how certain the advice is."""
     losing = dict.fromkeys(
         gain.notch.title for gain in (*result.ranking, *result.confirmed) if gain.loses_successes
     )
@@ -395,7 +411,7 @@ def _mark_provisional(answer: str) -> str:
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
-    """Describe the improvement that leads after the first round of simulations.
+    """Describe the most promising improvement after the first round of simulations.
 
     The text serves as a preliminary answer.
     """
@@ -484,7 +500,7 @@ def _format_npv(difference: Difference, currency: str = "") -> str:
 
 @accept_found_keyword
 def golden_document(result: Golden) -> dict[str, Any]:
-    """Return the result of a `golden` search as JSON-compatible data."""
+    """Return the result of a search for the best small improvement as JSON-compatible data."""
     fresh, point = result.fresh, result.point
     return {
         "scenario": result.scenario,

@@ -33,7 +33,10 @@ class SelectionRule:
     smallest: bool = False
 
     def faults(self, options: int) -> list[str]:
-        """Return a message for each setting that is invalid for the given number of options."""
+        """Return an error message for each invalid setting of the procedure that selects the best option.
+
+        ``options`` is the number of what-if options.
+        """
         max_alpha = 1 - 1 / max(options, 1)
         ceiling = gettext_noop(
             "the maximum number of replications must be at least the {} initial replications, found {}"
@@ -99,12 +102,12 @@ class Selection:
 
     @property
     def counts(self) -> tuple[int, ...]:
-        """The number of replications used for each option."""
+        """The number of replications used for each what-if option."""
         return tuple(self.eliminated_at.get(option, self.replications) for option in range(len(self._sums)))
 
     @property
     def means(self) -> FloatArray:
-        """The mean of each option over its replications, shape (options,)."""
+        """The mean result of each what-if option over its replications, as a 1-D array."""
         means = self._sums / self.counts
         return -means if self.rule.smallest else means
 
@@ -120,19 +123,22 @@ class Selection:
 
     @property
     def last_replication(self) -> int:
-        """An upper bound on the number of replications that the selection will use."""
+        """An upper bound on the number of replications needed to select the best what-if option."""
         if self.finished:
             return self.replications
         return int(min(np.floor(self._max_horizon) + 1, self.rule.at_most))
 
     @property
     def best(self) -> int:
-        """The index of the surviving option with the best mean. Ties go to the lowest index."""
+        """The index of the remaining what-if option with the best mean result.
+
+        Ties go to the lowest index.
+        """
         return max(self.standing, key=lambda option: float(self._sums[option]))
 
     @property
     def equals(self) -> tuple[int, ...]:
-        """The remaining options that are tied with the best option.
+        """The remaining what-if options that are tied for first place.
 
         Empty until the selection is settled.
         """
@@ -140,14 +146,14 @@ class Selection:
         return tuple(i for i in self.standing if self.settled and i != best and sums[i] == sums[best])
 
     def exclude(self, options: Collection[int]) -> None:
-        """Mark options for elimination after the initial replications, whatever their results.
+        """Mark what-if options to be dropped after the initial replications, whatever their results.
 
         At least one option must remain.
         """
         self._excluded = options
 
     def take(self, values: FloatArray) -> None:
-        """Add one replication's values to an unfinished selection and eliminate inferior options.
+        """Record one replication's results and eliminate the what-if options that are clearly worse.
 
         Parameters
         ----------
@@ -174,7 +180,7 @@ class Selection:
             return np.asarray(2 * eta * (len(first) - 1) * (variances / lead / lead))
 
     def _screen(self) -> None:
-        """Eliminate each option whose mean is too far below that of another remaining option.
+        """Eliminate each what-if option whose mean result is too far behind that of a competitor.
 
         The margin is the procedure's allowance W.
         """
@@ -188,7 +194,7 @@ class Selection:
 
     @property
     def _max_horizon(self) -> float:
-        """The number of replications after which the Kim-Nelson procedure must have chosen an option.
+        """The most replications that the Kim-Nelson procedure can need to select the best what-if option.
 
         At this number, the allowance W reaches 0 for all surviving pairs.
         """

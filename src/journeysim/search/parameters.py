@@ -84,9 +84,10 @@ class Perturbation:
 
 @dataclass(frozen=True)
 class PerturbedValue:
-    """A varied parameter's new value, as journey map changes and as text such as ``4.8 min``.
+    """A parameter's new value in a sensitivity analysis.
 
-    ``is_clipped`` is true if the requested value was outside the valid range.
+    The value is held both as journey map changes and as text such as ``4.8 min``. ``is_clipped`` is true if
+    the requested value was outside the valid range.
     """
 
     patches: Mapping[str, Any]
@@ -103,7 +104,7 @@ def get_branch_maps(option: Option) -> dict[str, Journey]:
 
 @dataclass(frozen=True)
 class ParameterLocation:
-    """The place where a parameter is defined: a journey map or the customer behaviour settings.
+    """The location of a parameter in a journey map or in the customer behaviour settings.
 
     ``branch`` is empty if the bank has a single branch.
     """
@@ -121,7 +122,7 @@ class ParameterLocation:
         return get_branch_maps(option).get(self.branch, option.journey)
 
     def get_value(self, option: Option, default: Any = None) -> Any:
-        """Return the parameter's raw value in a what-if option, or a default if it is not set.
+        """Look up a parameter's value in a what-if option, falling back to a default.
 
         `PerturbationError` is raised if there is neither a value nor a default.
         """
@@ -151,7 +152,10 @@ class ParameterLocation:
 
 @dataclass(frozen=True)
 class VariableParameter(ABC):
-    """The base class of parameters that can be varied. ``name`` is the label within a branch."""
+    """The base class of the simulation parameters that can be varied.
+
+    ``name`` is the parameter's label within a branch.
+    """
 
     location: ParameterLocation
     kind: ParameterKind
@@ -169,11 +173,17 @@ class VariableParameter(ABC):
 
     @abstractmethod
     def format_base_value(self, option: Option) -> str:
-        """Return the parameter's value in an option as short text, or raise `PerturbationError`."""
+        """Format a parameter's unchanged value as short text.
+
+        `PerturbationError` is raised if the parameter has no usable value in ``option``.
+        """
 
     @abstractmethod
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the parameter's perturbed value in an option, or raise `PerturbationError`."""
+        """Return a parameter's new value after an increase, a decrease or a replacement.
+
+        `PerturbationError` is raised if the parameter cannot be varied in ``option``.
+        """
 
 
 @dataclass(frozen=True)
@@ -195,7 +205,10 @@ class DurationParameter(VariableParameter):
         return lazy_format("differs") if mean is None else _format_minutes(mean)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Scale the distribution to the requested mean. Durations of 0 stay 0."""
+        """Scale a distribution of durations so that it has the requested mean.
+
+        Durations of 0 stay 0.
+        """
         mean = self._compute_mean(option)
         if perturbation.mode is PerturbationMode.TIMES:
             factor = perturbation.apply(1.0)
@@ -225,7 +238,10 @@ class DurationParameter(VariableParameter):
         )
 
     def _compute_mean(self, option: Option) -> float | None:
-        """Return the mean duration in minutes, or None if it varies by request type or customer segment."""
+        """Return a mean duration in minutes, or None if there is no single mean for all customers.
+
+        The mean can differ by type of request or by customer segment.
+        """
         distribution = self.location.get_distribution(option)
         differs = any(inner.by_need or inner.by_segment for _, inner in distribution.walk())
         return None if differs else distribution.mean_min()
@@ -233,9 +249,9 @@ class DurationParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class RosterParameter(VariableParameter):
-    """A staff count that is varied by adding or removing employees in every staffed time slot.
+    """A parameter for the number of staff, varied by adding or removing employees.
 
-    A factor or an increment never removes the last server from a slot.
+    Every staffed time slot is changed. A factor or an increment never removes the last server from a slot.
     """
 
     def format_base_value(self, option: Option) -> str:
@@ -262,7 +278,10 @@ class RosterParameter(VariableParameter):
 
 
 def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]:
-    """Apply a perturbation to every count in a nested roster, and return (roster, was clipped)."""
+    """Increase, decrease or replace every staff count in a roster.
+
+    Return the new roster and whether any count was clipped to its minimum.
+    """
     if not isinstance(roster, dict):
         return _perturb_server_count(roster, perturbation)
     perturbed = {key: _perturb_roster(inner, perturbation) for key, inner in roster.items()}
@@ -272,7 +291,10 @@ def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]
 
 
 def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, bool]:
-    """Apply a perturbation to one server count, and return (count, was clipped to the minimum)."""
+    """Increase, decrease or replace one staff count.
+
+    Return the new count and whether it was clipped to the minimum.
+    """
     wanted = perturbation.apply(count) if count else 0
     if perturbation.mode is PerturbationMode.TIMES:
         wanted = round(wanted)
@@ -298,7 +320,10 @@ def _format_roster(roster: Any) -> str:
 
 
 def _flatten_counts(roster: Any) -> list[int]:
-    """Return all server counts in a roster that can be nested by day and time."""
+    """Return all the staff counts in a roster as a flat list.
+
+    The roster can be nested by day and time.
+    """
     if not isinstance(roster, dict):
         return [roster]
     return [count for inner in roster.values() for count in _flatten_counts(inner)]
@@ -331,19 +356,25 @@ def _parse_minutes(duration: object) -> float:
 
 @dataclass(frozen=True)
 class ScalarParameter(VariableParameter):
-    """A parameter that is a single number or duration. ``default`` applies if the map omits it."""
+    """A simulation parameter that is a single number or duration.
+
+    ``default`` applies if the journey map omits the parameter.
+    """
 
     minimum: float = -math.inf
     maximum: float = math.inf
     default: float | None = None
 
     def format_base_value(self, option: Option) -> str:
-        """Return the parameter's number or duration in an option as short text."""
+        """Format a parameter's unchanged value, a number or a duration, as short text."""
         value = self._get_value(option)
         return _format_minutes(_parse_minutes(value)) if isinstance(value, str) else format_compact(value, 4)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the perturbed value, clipping a number to the parameter's minimum and maximum."""
+        """Return a parameter's new value after an increase, a decrease or a replacement.
+
+        A number is clipped to the parameter's minimum and maximum.
+        """
         value = self._get_value(option)
         if isinstance(value, str):
             if perturbation.mode is PerturbationMode.TIMES:
@@ -378,13 +409,13 @@ class ScalarParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class MarginParameter(ScalarParameter):
-    """A customer segment's annual profit margin, varied by changing the quantity sold.
+    """A parameter for the annual profit from a customer segment, varied through the quantity sold.
 
     Changing the margin itself would count as a price change, to which customers react.
     """
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the map changes that give a customer segment the requested annual margin.
+        """Return the journey map changes that give a customer segment the requested annual profit.
 
         They scale the segment's ``sold`` factor.
         """
@@ -414,11 +445,11 @@ class ShareParameter(VariableParameter):
     ]  # returns the patches that set new shares in an option
 
     def format_base_value(self, option: Option) -> str:
-        """Format a proportion parameter as text, as a range if it varies by customer segment."""
+        """Format a share as text, showing a range if the share differs between customer segments."""
         return _format_value_range([shares[self.key] for shares in self.get_shares(option).values()])
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the perturbed share, with the other shares rescaled so that the total stays 1."""
+        """Change one share and rescale the other shares so that the total stays 1."""
         before = self.get_shares(option)
         after, clipped = dict(before), False
         for customers, shares in before.items():
@@ -448,15 +479,15 @@ class ShareParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class ExplicitValueParameter(VariableParameter):
-    """A parameter without a default range, whose low and high values the user must give explicitly."""
+    """A parameter whose low and high values must be given by the user, because it has no defaults."""
 
     def format_base_value(self, option: Option) -> str:
-        """Return the current value as text, or an empty string for a list or mapping."""
+        """Format a parameter's unchanged value as text, which is empty for a list or mapping."""
         value = self.location.get_value(option, "")
         return "" if isinstance(value, dict | list) else str(value)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:  # noqa: ARG002 -- the same in every option
-        """Return the change that sets a parameter to a value given by the user.
+        """Replace a parameter's value with a value given by the user.
 
         Factors and increments are rejected.
         """

@@ -155,7 +155,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
 
 
 def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
-    """Yield a parameter to vary for each listed journey map setting that has a non-zero value."""
+    """Yield a variable parameter for each of the given journey map settings, skipping zeros."""
     for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
         get_branch_maps(option).items(), specs.items()
     ):
@@ -167,7 +167,10 @@ def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[Variab
 
 
 def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Yield the map parameters that are varied by default, such as arrivals, service times and staff."""
+    """Yield the parameters that a sensitivity analysis varies by default, such as service times.
+
+    These parameters belong to the journey map and also include arrivals and staff.
+    """
     for branch, journey in get_branch_maps(option).items():
         yield ScalarParameter(
             ParameterLocation(("arrivals", "scale"), branch),
@@ -216,14 +219,18 @@ def list_share_parameters(option: Option) -> Iterator[VariableParameter]:
 
 
 def list_money_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Return the parameters for margins, outcome values, and staff and step costs in each branch."""
+    """Return the financial parameters of each branch, such as profit margins and staff costs.
+
+    They also include the values of outcomes and the costs of steps.
+    """
     return _build_parameters(option, _MONEY_SPECS)
 
 
 def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
-    """Yield the parameters that are varied only with ``--all``, such as routing and balking.
+    """Yield the parameters that a sensitivity analysis varies only on request (``--all``).
 
-    The others are queue patience and capacity, callbacks, no-shows, daily variation, sickness and speed.
+    They cover routing, balking, queue patience and capacity, callbacks, no-shows, daily variation, sickness
+    and speed.
     """
     for branch, journey in get_branch_maps(option).items():
         yield from _list_route_shares(branch, journey)
@@ -231,11 +238,11 @@ def list_optional_parameters(option: Option) -> Iterator[VariableParameter]:
 
 
 def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> Iterator[VariableParameter]:
-    """Yield the assumed customer behaviour parameters that the scenario uses.
+    """Yield the assumptions about customer behaviour that a sensitivity analysis can vary.
 
-    With ``include_measured``, parameters that have a published source are included too. Non-numeric
-    parameters
-    and the baseline's calibration targets are always omitted.
+    Only the parameters that the scenario uses are yielded. With ``include_measured``, parameters that have a
+    published source are included too. Non-numeric parameters and the baseline's calibration targets are
+    always omitted.
     """
     in_market, today = scenario.options[0].market is not None, scenario.baseline_option
     closes = any(option.expected_beside(today).missed.any() for option in scenario.options)
@@ -261,7 +268,7 @@ def list_behaviour_parameters(scenario: Scenario, *, include_measured: bool) -> 
 
 
 def describe_fixed_parameters(scenario: Scenario) -> list[str]:
-    """Return texts that list the parameters that are never varied, with the reasons."""
+    """Explain which parameters a sensitivity analysis never varies, and why."""
     if scenario.baseline_option.market is None:
         return []
     return [
@@ -278,7 +285,7 @@ ParameterRange = tuple[VariableParameter, Perturbation, Perturbation]
 
 
 def build_default_range(parameter: VariableParameter) -> ParameterRange:
-    """Return a parameter's default range, which is ±1 server for staff counts and otherwise ±20%."""
+    """Return a parameter's default low and high values: ±1 for staff counts, otherwise ±20%."""
     if isinstance(parameter, RosterParameter):
         return parameter, Perturbation(PerturbationMode.PLUS, -1), Perturbation(PerturbationMode.PLUS, 1)
     return (
@@ -328,7 +335,10 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
 
 
 def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
-    """Build a parameter for an arbitrary path, choosing its class from the value found there."""
+    """Build a variable parameter for any setting, given the setting's dotted path.
+
+    The parameter's class depends on the value found at the path.
+    """
     location = ParameterLocation(tuple(split_path(path)))
     settable = ExplicitValueParameter(location, ParameterKind.OTHER, path)
     value = location.get_value(option, "")
@@ -343,7 +353,10 @@ def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
 
 
 def _parse_perturbation(text: str, where: str) -> Perturbation:
-    """Parse one end of a range, which is a factor, an increment, a percentage or a literal value."""
+    """Parse a parameter's low or high value as typed by the user, such as ``x0.8`` or ``+1``.
+
+    The text is a factor, an increment, a percentage or a literal value.
+    """
     if factor := _FACTOR_PATTERN.fullmatch(text):
         return Perturbation(PerturbationMode.TIMES, float(factor.group(1)))
     if share := _PERCENT_PATTERN.fullmatch(text):
@@ -356,13 +369,19 @@ def _parse_perturbation(text: str, where: str) -> Perturbation:
 
 
 def _is_reversed(low: Perturbation, high: Perturbation) -> bool:
-    """Return whether a range's low end exceeds its high end, if the two are directly comparable."""
+    """Return whether the low end of a range is greater than the high end.
+
+    The result is false if the two ends are not directly comparable.
+    """
     first, second = _to_number(low.amount), _to_number(high.amount)
     return low.mode is high.mode and first is not None and second is not None and first > second
 
 
 def _to_number(amount: object) -> float | None:
-    """Return a number as a float, a duration in minutes, or None for any other value."""
+    """Convert a number or a duration to a float, or return None for any other value.
+
+    Durations are converted to minutes.
+    """
     if isinstance(amount, int | float) and not isinstance(amount, bool):
         return float(amount)
     try:
@@ -390,7 +409,10 @@ class Improvement:
 
     @property
     def where(self) -> str:
-        """The name of the place that is improved, prefixed with its branch if there are several."""
+        """The name of the counter, queue or staff group that an improvement applies to.
+
+        The name is prefixed with its branch if there are several branches.
+        """
         return f"{self.branch}: {self.place}" if self.branch else self.place
 
     @property
@@ -401,7 +423,7 @@ class Improvement:
 
 
 def list_improvements(option: Option) -> list[Improvement]:
-    """Return every standard improvement, such as faster service, that suits an option's branches.
+    """List the standard improvements, such as faster service, that are possible in each branch.
 
     The improvements are sorted by branch, lever and map order.
 
@@ -422,7 +444,7 @@ def list_improvements(option: Option) -> list[Improvement]:
 
 
 def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
-    """Yield the standard improvement for a parameter, such as a shorter service time.
+    """Yield the standard way to improve a parameter, such as shortening a service time.
 
     Nothing is yielded unless the improvement is possible and affects a touchpoint.
     """
@@ -496,7 +518,10 @@ def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
 def _build_share_parameter(
     locations: Mapping[str, ParameterLocation], key: str, kind: ParameterKind, name: str
 ) -> ShareParameter:
-    """Build the parameter for one of several shares that sum to 1 and are stored at separate paths."""
+    """Build a variable parameter for one of several shares that sum to 1.
+
+    The shares are stored at separate paths.
+    """
 
     def get_shares(option: Option) -> Shares:
         return {"": {other: float(location.get_value(option)) for other, location in locations.items()}}
@@ -553,7 +578,10 @@ def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
 
 
 def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParameter]:
-    """Yield the routing parameters: each rule's probability and the shares of its destinations."""
+    """Yield the parameters that control where customers go after each step of their visit.
+
+    These are each routing rule's probability and the shares of its destinations.
+    """
     for point, touchpoint in journey.touchpoints.items():
         rules_location = ParameterLocation(("touchpoints", point, "next"), branch)
         for number, rule in enumerate(touchpoint.next):
@@ -570,7 +598,7 @@ def _list_route_shares(branch: str, journey: Journey) -> Iterator[VariableParame
 def _build_route_parameter(
     rules_location: ParameterLocation, number: int, target: str, onward: str
 ) -> VariableParameter:
-    """Build a parameter that varies how many customers follow a routing rule.
+    """Build a parameter for the share of customers who go on to a given next step of their visit.
 
     The parameter is the rule's share of ``target``, or the rule's probability.
 
@@ -597,7 +625,7 @@ def _build_route_parameter(
 
 
 def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
-    """Drop the proportion parameters that are determined by having to sum to 1.
+    """Drop a share from the parameters to vary if it follows from the shares summing to 1.
 
     These are the second of a pair, or a single share.
     """
@@ -605,7 +633,7 @@ def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[Vari
 
 
 def _get_schema_bounds(loc: Sequence[str]) -> tuple[float, float]:
-    """Return the (minimum, maximum) that the schema allows for a behaviour parameter.
+    """Return the minimum and maximum allowed values of a customer behaviour parameter.
 
     A bound is infinite if the schema does not limit it.
     """
@@ -634,7 +662,7 @@ class CostRule:
 
     @property
     def text(self) -> str:
-        """The value in ``--cost`` notation, such as ``5%`` or ``5000``."""
+        """The cost of an improvement as typed on the command line, such as ``5%`` or ``5000``."""
         return f"{self.value * 100:g}%" if self.is_share else f"{self.value:.12g}"
 
 
@@ -655,7 +683,7 @@ their own.
 
 
 def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable[Improvement] = ()) -> Costs:
-    """Return the default cost rules, overridden by ``--cost`` settings.
+    """Return the rules for pricing improvements, with the user's ``--cost`` settings applied.
 
     Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``, where PLACE must belong to one of
     ``improvements``.
@@ -666,7 +694,10 @@ def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable
 
 
 def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
-    """Parse one ``--cost`` setting into its key (``LEVER`` or ``LEVER.PLACE``) and its cost rule."""
+    """Parse one ``--cost`` setting, such as ``service=5%``, into a key and a pricing rule.
+
+    The key is ``LEVER`` or ``LEVER.PLACE``.
+    """
     where, match = f"--cost {preview_value(setting)}", _COST_PATTERN.fullmatch(setting)
     if match is None or not float(match.group(2)) <= _MAX_COST:
         hint = "service=5% (of the annual cost of the staff who serve there), or conditions=3000 (a year)"
@@ -687,7 +718,7 @@ def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[s
 def compute_improvement_cost(
     improvement: Improvement, costs: Costs, group_costs: Mapping[str, float]
 ) -> float | None:
-    """Return an improvement's annual cost, or None if it depends on staff costs that the map lacks."""
+    """Return an improvement's annual cost, or None if the staff costs needed for it are unknown."""
     rule = costs.get(f"{improvement.lever}.{improvement.place}", costs[improvement.lever])
     if not rule.is_share:
         return rule.value * (len(improvement.patches) if improvement.lever is ParameterKind.CONDITIONS else 1)

@@ -40,9 +40,10 @@ from journeysim.units import FloatArray
 
 
 def usual_metric(scenario: Scenario) -> str:
-    """Return the default metric for comparing a scenario's options, the same one that ``run`` uses.
+    """Return the default metric for comparing a scenario's what-if options.
 
-    This is a financial metric if possible, otherwise customers or successful cases, otherwise service level.
+    The ``run`` command uses the same metric. The default is a financial metric if possible, otherwise
+    customers or successful cases, otherwise service level.
     """
     baseline = scenario.baseline_option
     if baseline.market is not None:
@@ -53,19 +54,25 @@ def usual_metric(scenario: Scenario) -> str:
 
 
 def earns_money(option: Option) -> bool:
-    """Return whether an option has revenue from customer margins or outcomes such as approved loans."""
+    """Return whether a what-if option models any revenue for the bank.
+
+    Revenue comes from customer margins or from outcomes such as approved loans.
+    """
     return (option.market is not None and bool(option.market.margins().any())) or has_outcome_values(
         option.journey
     )
 
 
 def get_scenario_label(scenario: Scenario | str | Path, name: str | None) -> str:
-    """Return the label of a scenario in messages: ``name`` if given, otherwise its own name or path."""
+    """Return the name by which messages refer to a scenario.
+
+    This is ``name`` if given, and otherwise the scenario's own name or path.
+    """
     return name or (scenario.name if isinstance(scenario, Scenario) else str(scenario))
 
 
 def describe_confirmation(scenario: Scenario) -> str:
-    """Return a progress message for the final simulation that confirms a search's result.
+    """Return a progress message for the final simulation that double-checks a search's winner.
 
     The message explains how that run differs from the search runs.
     """
@@ -73,7 +80,7 @@ def describe_confirmation(scenario: Scenario) -> str:
 
 
 def for_a_year(answer: str, scenario: Scenario, language: Language | None = None) -> str:
-    """Add a caveat to an answer with annual figures if the scenario may describe an atypical day.
+    """Add a caveat to a text about annual results if the simulated day may be atypical.
 
     A run repeats its days for the whole horizon, even a pay day that really occurs only once a month.
     """
@@ -102,7 +109,10 @@ def check_replications(replications: int) -> list[Problem]:
 
 
 def claim_unique_name(title: str, taken: set[str]) -> str:
-    """Return a unique option name based on ``title``, shortened if necessary, and add it to ``taken``."""
+    """Reserve and return a unique name for a what-if option.
+
+    The name is based on ``title``, shortened if necessary, and is added to ``taken``.
+    """
     name, number = title[:MAX_NAME_LENGTH].strip(), 2
     while name in taken:
         mark = f" ({number})"
@@ -131,7 +141,7 @@ def build_perturbed_option(
 def build_comparison_scenario(
     scenario: Scenario, label: str, base_options: Sequence[Option], perturbed: Mapping[str, Mapping[str, Any]]
 ) -> Scenario:
-    """Build and validate a scenario that contains the base options and their perturbed versions.
+    """Build and validate a scenario that compares what-if options before and after parameter changes.
 
     Parameters
     ----------
@@ -170,7 +180,10 @@ def reload_scenario(resolved: Mapping[str, Any], files: Mapping[str, bytes]) -> 
 
 
 def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
-    """Return each option's samples of an overall metric, shape (samples,) (see `Run.samples`)."""
+    """Return each what-if option's simulated values of one metric.
+
+    The metric is an overall one, and each array has shape (samples,). See `Run.samples`.
+    """
     rows = run.samples.filter(scope="all", metric=metric, month=0)
     key, missing = MetricKey("all", "", metric), np.full(rows["replication"].n_unique(), math.nan)
     return {
@@ -182,9 +195,9 @@ def get_metric_samples(run: Run, metric: str) -> dict[str, FloatArray]:
 def compare_perturbations(
     run: Run, metric: str, base_options: Sequence[str], perturbed: Sequence[Sequence[str]]
 ) -> list[Comparison]:
-    """Estimate the effect of each parameter change on a metric, with Holm-adjusted p-values.
+    """Estimate how much each parameter change affects a metric.
 
-    The effects are paired differences.
+    The p-values are adjusted for multiple comparisons by Holm's method. The effects are paired differences.
 
     Parameters
     ----------
@@ -203,7 +216,7 @@ def compare_perturbations(
 
 
 def sign_of(change: Difference) -> int:
-    """Return 1 or -1 if a confidence interval lies entirely above or below 0, and otherwise 0.
+    """Return the sign of a difference, or 0 if its confidence interval includes 0.
 
     Searches rank by this sign rather than by Holm's p-value, which has little power with few replications.
     """
@@ -211,7 +224,10 @@ def sign_of(change: Difference) -> int:
 
 
 def serialise_change(change: Comparison) -> dict[str, Any]:
-    """Return a parameter change's effect and statistical significance as JSON-compatible data."""
+    """Return the estimated effect of changing a parameter as JSON-compatible data.
+
+    The data includes the effect's statistical significance.
+    """
     return serialise_difference(change.difference) | {
         "p_adjusted": finite_or_none(change.p_adjusted),
         "real": change.real,
@@ -219,16 +235,17 @@ def serialise_change(change: Comparison) -> dict[str, Any]:
 
 
 def serialise_folder(folder: Path | None) -> str | None:
-    """Return a run's folder as a string for JSON, or None if the run was not saved."""
+    """Return the folder of saved simulation results as a string, or None if nothing was saved."""
     return None if folder is None else str(folder)
 
 
 def _compute_change(
     perturbed: Sequence[FloatArray], base_values: Sequence[FloatArray], metric: str
 ) -> Difference:
-    """Return the paired change in a metric from its base value, with a confidence interval.
+    """Estimate how much a metric changes when a parameter is varied, with a confidence interval.
 
-    For an integer metric, a zero-width interval is discarded, because a few replications can agree by chance.
+    The differences are paired by replication. For an integer metric, a zero-width interval is discarded,
+    because a few replications can agree by chance.
     """
     is_whole = METRICS[metric].unit == "count" or metric == "queue_length_max"
     if len(perturbed) > 1:

@@ -128,7 +128,7 @@ class Selected:
 
     @property
     def estimate(self) -> Estimate:
-        """The selected option's metric, estimated on independent replications."""
+        """The winning what-if option's performance, re-estimated on independent replications."""
         return self._fresh_best.metrics[self.metric]
 
     @property
@@ -163,7 +163,7 @@ class Selected:
             )
 
     def _format_lead(self) -> str:
-        """Format the smallest difference between options that is worth detecting.
+        """Format the smallest difference between what-if options that is worth detecting.
 
         The text is in the metric's display unit.
 
@@ -177,7 +177,10 @@ class Selected:
 
     @property
     def document(self) -> dict[str, Any]:
-        """The result as the JSON-compatible data that ``--json`` prints."""
+        """The result of selecting the best what-if option, as JSON-compatible data.
+
+        The ``--json`` flag prints this data.
+        """
         gap = self.versus_baseline
         return {
             "scenario": self.scenario.name,
@@ -216,7 +219,9 @@ def select(
     execution: Execution = DEFAULT_EXECUTION,
     language: Language | None = None,
 ) -> Selected:
-    """Select a scenario's best option by one metric and re-estimate it on independent replications.
+    """Find the what-if option that performs best on a given metric.
+
+    The winner's metric is then re-estimated on independent replications.
 
     Parameters
     ----------
@@ -302,7 +307,7 @@ def select(
 
 
 def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> dict[str, Exclusion]:
-    """Simulate the remaining options until the procedure that selects the best one finishes.
+    """Keep simulating the remaining what-if options until the selection of the best one finishes.
 
     Return the excluded options.
     """
@@ -336,7 +341,10 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
 
 
 def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
-    """Report a problem if the ticket log is too short for the longest customer journeys to finish."""
+    """Report a problem if the replayed log of arrivals is shorter than the simulation's warm-up.
+
+    The longest customer journeys could not finish within such a log.
+    """
     logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
     if log is None:
@@ -351,7 +359,10 @@ def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
 def _summarise_candidates(
     selection: Selection, cache: ReplicationCache, excluded: Mapping[str, Exclusion]
 ) -> tuple[list[SelectionCandidate], list[str]]:
-    """Return the result for each option and the names of options that may beat the selected one."""
+    """Summarise how each what-if option performed against the option selected as best.
+
+    The names of the options that may beat the selected one are returned too.
+    """
     candidates, close, best = [], [], selection.best
     sign = -1.0 if selection.rule.smallest else 1.0
     values, by_part = cache.get_values(selection.replications), cache.compute_part_deviations()
@@ -456,14 +467,17 @@ class ReplicationCache:
         )
 
     def build_first_stage_run(self) -> Run:
-        """Return the initial replications of all options as a `Run` with only the overall metrics."""
+        """Return the results of the initial replications of all what-if options as a `Run`.
+
+        The result has only the overall metrics.
+        """
         metrics = pl.concat(self._first_stage).unique(
             ["option", "replication", "metric", "month"], maintain_order=True
         )
         return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
     def compute_part_deviations(self) -> dict[str, FloatArray]:
-        """Return how each option's result varies across groups of recorded days.
+        """Return how much each what-if option's result depends on which historical days are replayed.
 
         The values are jackknife pseudovalues minus their mean.
 
@@ -474,7 +488,7 @@ class ReplicationCache:
         return {option: np.array(values) for option, values in spreads.iter_rows()}
 
     def simulate_missing(self, options: Sequence[Option], replications: int) -> None:
-        """Simulate the requested replications of the given options that are not yet cached."""
+        """Simulate the requested replications of what-if options, skipping those already cached."""
 
         def list_missing_options(number: int) -> list[Option]:
             return [option for option in options if (option.name, number) not in self._values]
@@ -514,7 +528,10 @@ class ReplicationCache:
         return build_tasks(self.scenario, ENGINES[0], steps=False, rules=self._rules)
 
     def _store_metrics(self, metrics: pl.DataFrame) -> None:
-        """Extract the selection's metric from a table of all metrics and add it to the cache."""
+        """Cache the simulated values of the metric by which what-if options are compared.
+
+        ``metrics`` is a table of all metrics.
+        """
         is_first = pl.col("replication") < self.scenario.replications
         self._first_stage.append(metrics.filter(is_first, pl.col("scope") == "all", pl.col("month") <= 0))
         cost = pl.col("option").replace_strict(self._costs, default=0.0, return_dtype=pl.Float64)

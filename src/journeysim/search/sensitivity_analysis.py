@@ -88,7 +88,7 @@ _MAX_LISTED = 3
 
 @dataclass(frozen=True)
 class End:
-    """The simulation result at one end of a parameter's range.
+    """The simulation result for a parameter's low or high value in a sensitivity analysis.
 
     Parameters
     ----------
@@ -110,7 +110,7 @@ class End:
 
 @dataclass(frozen=True)
 class Swing:
-    """One parameter's base value and the results at the low and high ends of its range."""
+    """The sensitivity results for one parameter, simulated at a low and a high value."""
 
     title: str
     path: str
@@ -121,12 +121,12 @@ class Swing:
 
     @property
     def ends(self) -> tuple[End, ...]:
-        """The results at the low and high ends of the range, omitting any end that was skipped."""
+        """The simulation results for a parameter's low and high values, omitting any skipped value."""
         return tuple(end for end in (self.low, self.high) if end is not None)
 
     @property
     def sure(self) -> bool:
-        """Whether the parameter's low or high value changes the metric significantly.
+        """Whether setting a parameter to its low or high value significantly changes the analysed metric.
 
         A change is significant if its confidence interval excludes 0.
         """
@@ -134,7 +134,7 @@ class Swing:
 
     @property
     def most(self) -> float:
-        """The largest absolute change in the metric caused by the parameter's low or high value.
+        """The largest absolute change in a metric when one parameter is set to its low or high value.
 
         The result is 0 if no change is known.
         """
@@ -185,12 +185,12 @@ class Sensitivity:
 
     @cached_property
     def table(self) -> pl.DataFrame:
-        """A table with one row for each end of each parameter's range, in the order of ``swings``.
+        """The sensitivity results as a table, with a row for each parameter's low and high value.
 
-        The columns give the parameter, its path and base value, the ``end`` of the range and the parameter's
-        ``value`` there, the metric there, and its ``difference`` from the unperturbed scenario with the
-        unadjusted
-        95% confidence interval, p-value and Holm-adjusted p-value. Missing numbers are null.
+        The rows are in the order of ``swings``. The columns give the parameter, its path and base value, the
+        ``end`` of the range and the parameter's ``value`` there, the metric there, and its ``difference``
+        from the unperturbed scenario with the unadjusted 95% confidence interval, p-value and Holm-adjusted
+        p-value. Missing numbers are null.
         """
         rows = [
             {
@@ -311,7 +311,10 @@ def sensitivity(
 
 @dataclass(frozen=True)
 class PlannedRangeEnd:
-    """A parameter's low or high value, with the what-if options that simulate it (see `End`)."""
+    """A low or high parameter value that a sensitivity analysis will simulate.
+
+    ``options`` holds the what-if options that simulate the value. See also `End`.
+    """
 
     parameter: VariableParameter
     text: str
@@ -321,9 +324,10 @@ class PlannedRangeEnd:
 
 @dataclass(frozen=True)
 class SensitivityPlan:
-    """A scenario with options that simulate the low and high value of each varied parameter.
+    """A plan of the simulations that a sensitivity analysis needs.
 
-    The range ends are keyed by (range index, ``low``/``high``).
+    Its scenario has what-if options for the low and high value of each varied parameter. The range ends are
+    keyed by (range index, ``low``/``high``).
     """
 
     scenario: Scenario
@@ -335,7 +339,7 @@ class SensitivityPlan:
 def plan_sensitivity(
     scenario: Scenario, base_options: Sequence[Option], ranges: Sequence[ParameterRange]
 ) -> SensitivityPlan:
-    """Build the scenario that simulates both ends of each parameter range, skipping invalid ends.
+    """Plan the simulations of each parameter's low and high value, skipping invalid values.
 
     Each end is applied to every option in ``base_options``, where the baseline comes first.
     """
@@ -379,7 +383,10 @@ def plan_sensitivity(
 def _select_base_options(
     scenario: Scenario, metric: str, option: str | None, file: str
 ) -> tuple[Option, ...]:
-    """Validate the arguments and return the baseline, followed by the analysed option if any."""
+    """Return the what-if options that a sensitivity analysis starts from, after checking its inputs.
+
+    The baseline comes first, followed by the analysed option if there is one.
+    """
     baseline = scenario.baseline_option
     problems = check_metric_name(metric, file, "--metric", in_market=baseline.market is not None)
     problems += check_replications(scenario.replications)
@@ -407,7 +414,10 @@ def _select_base_options(
 def select_ranges(
     scenario: Scenario, metric: str, vary: Sequence[str], behaviour: bool = False, everything: bool = False
 ) -> list[ParameterRange]:
-    """Return the parameter ranges to simulate, given the arguments of `sensitivity`."""
+    """Choose the parameters that a sensitivity analysis varies, with their low and high values.
+
+    The arguments are those of `sensitivity`.
+    """
     option = scenario.baseline_option
     map_inputs, money, further = (
         list_map_parameters(option),
@@ -461,7 +471,7 @@ def _plan_range_end(
 def _build_range_scenario(
     scenario: Scenario, base_options: Sequence[Option], ends: Iterable[PlannedRangeEnd]
 ) -> Scenario:
-    """Build a scenario that simulates the given low and high parameter values.
+    """Build a scenario with a what-if option for each low or high parameter value to test.
 
     The scenario also contains the base options.
     """
@@ -476,7 +486,10 @@ def _build_result(
     values = get_metric_samples(compared, metric)
 
     def compute_value(options: Iterable[str]) -> Difference:
-        """Estimate a metric for one option, or the paired difference in the metric between two options."""
+        """Estimate a metric for one what-if option, or its difference between two what-if options.
+
+        The difference is paired by replication.
+        """
         first, *second = (values[name] for name in options)
         if second:
             return paired_difference(second[0], first)
@@ -525,14 +538,14 @@ def _build_result(
 
 
 def metric_column(metric: str) -> MetricColumn:
-    """Return the display format of a metric's table column, with shares as percentages."""
+    """Return the format in which a table displays a metric, such as a percentage for a share."""
     return build_column(metric, heading=metric)
 
 
 def unit_text(column: MetricColumn, *, difference: bool) -> str:
-    """Return the display unit of a share or score, or an empty string for other metrics.
+    """Return the unit to print after a metric that is a share or a score, such as ``%``.
 
-    Other metrics have their unit in their name.
+    The result is an empty string for other metrics, which have their unit in their name.
     """
     if column.metric in METRICS and METRICS[column.metric].unit == "points":
         return gettext_noop("points") if difference else ""
@@ -540,7 +553,10 @@ def unit_text(column: MetricColumn, *, difference: bool) -> str:
 
 
 def value_text(value: Difference, column: MetricColumn) -> str:
-    """Format a value or a signed difference, followed by ± its confidence interval's half-width."""
+    """Format an estimate with its margin of error, such as ``4.20 ±0.30``.
+
+    The margin is the confidence interval's half-width. A difference is shown with its sign.
+    """
     half = (value.high - value.low) / 2 * column.factor
     digits = choose_decimals([half], max_decimals=4) if half > 0 else 2
     sign = "" if math.isnan(value.p) else "+"
@@ -578,7 +594,10 @@ def sensitivity_answer(result: Sensitivity) -> str:
 
 
 def _describe_robustness(result: Sensitivity) -> str:
-    """Describe whether an option's effect keeps its sign and significance across all parameter ranges."""
+    """Describe whether a what-if option's effect still holds when the parameters are varied.
+
+    The effect holds if it keeps its sign and significance across all parameter ranges.
+    """
     middle = sign_of(result.middle)
     texts = {"option": result.option, "what": METRICS[result.metric].phrases[get_language()]}
     if middle == 0:
@@ -648,7 +667,10 @@ def _serialise_range_end(end: End | None) -> dict[str, Any] | None:
 
 
 def _serialise_value(value: Difference) -> dict[str, Any]:
-    """Return a value or difference as JSON-compatible data, in the format of an `Estimate`."""
+    """Return an estimate and its confidence interval as JSON-compatible data.
+
+    The format is that of an `Estimate`, for both values and differences.
+    """
     return serialise_estimate(Estimate(value.difference, value.low, value.high, value.n))
 
 
@@ -657,7 +679,7 @@ def _serialise_value(value: Difference) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class SampleHalf:
-    """The half of the replications in which an uncertain parameter was lowest, or highest.
+    """A summary of the replications in which an uncertain parameter was below (or above) its median.
 
     ``least`` and ``most`` are the parameter's range in that half, and ``mean`` is the mean of the metric.
     """
@@ -669,7 +691,7 @@ class SampleHalf:
 
 @dataclass(frozen=True)
 class Unknown:
-    """An uncertain parameter, with the metric's mean in replications where it was low and high.
+    """An uncertain parameter, with the mean simulation result for its low and for its high values.
 
     Parameters
     ----------
@@ -690,7 +712,7 @@ class Unknown:
 
     @property
     def gap(self) -> float:
-        """How much the metric differs between replications with low and high values of the parameter.
+        """The difference in a metric between replications with low and with high values of a parameter.
 
         This is the absolute difference between the two halves of the replications.
         """
@@ -699,7 +721,7 @@ class Unknown:
 
 @dataclass(frozen=True)
 class Unknowns:
-    """The uncertain parameters of a scenario, ordered by their effect on a metric, largest first.
+    """A ranking of a scenario's uncertain parameters by how strongly they affect a metric.
 
     A gap no larger than ``chance`` can be due to sampling noise.
     """
@@ -710,7 +732,7 @@ class Unknowns:
 
     @property
     def within_chance(self) -> int:
-        """The number of parameters whose apparent effect can be explained by sampling noise."""
+        """The number of uncertain parameters whose effect is too small to distinguish from random noise."""
         return sum(number.gap <= self.chance for number in self.numbers)
 
     def document(self) -> dict[str, Any]:
@@ -719,9 +741,10 @@ class Unknowns:
 
 
 def analyse_uncertain_parameters(run: Run, metric: str, option: str) -> Unknowns | None:
-    """Estimate each sampled parameter's effect by splitting a run's replications at its median.
+    """Estimate how strongly each uncertain parameter affects a metric.
 
-    The result is None if the run sampled no parameters.
+    For each sampled parameter, the replications are split at the parameter's median. The result is None if
+    the run sampled no parameters.
 
     Parameters
     ----------

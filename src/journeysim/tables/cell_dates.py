@@ -143,7 +143,10 @@ def is_weekday_placeholder(day: date) -> bool:
 
 
 def format_day(day: date) -> str:
-    """Format a date from `parse_day_headers` as a weekday name or an ISO date."""
+    """Format a date in ISO format, or as a weekday name if the date only stands for a weekday.
+
+    Such placeholder dates come from `parse_day_headers`.
+    """
     return lazy_format(WEEKDAYS[day.weekday()]) if is_weekday_placeholder(day) else day.isoformat()
 
 
@@ -195,7 +198,7 @@ def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[
 
 
 def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:
-    """Parse a list of texts as distinct dates that are close together.
+    """Parse texts as dates, provided that the dates are all different and close together.
 
     Return an empty list if the dates repeat or are far apart.
     """

@@ -47,7 +47,7 @@ _MIN_EXPLAINED_VARIANCE = 0.15
 
 
 def compute_overlap_share(server: pl.Series, start: pl.Series, end: pl.Series) -> float:
-    """Return the share of services that start before the same server's previous service has ended."""
+    """Return the share of customers whose service starts while their server is still busy."""
     frame = pl.DataFrame({"server": server.cast(pl.String), "start": start, "end": end}).drop_nulls()
     frame = frame.filter(pl.col("end") > pl.col("start")).sort("start", "end")
     late = pl.col("start") + pl.duration(milliseconds=_SLACK_MS) < pl.col("end").shift(1)
@@ -191,7 +191,7 @@ def infer_outcome_column(
 
 
 def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> set[ContentKind]:
-    """Return the kinds of content that a column can hold: timestamp, date, duration or name.
+    """Infer from a column's values whether it could hold timestamps, dates, durations or names.
 
     Parameters
     ----------

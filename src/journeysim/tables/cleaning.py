@@ -20,7 +20,7 @@ UNREADABLE_TIME = "a time or duration that cannot be read"
 
 @dataclass(frozen=True)
 class QualityFinding:
-    """One line of the data quality table."""
+    """A data quality problem found in a log, with the action taken."""
 
     rule: str  # description of the problem
     rows: int  # number of rows affected
@@ -130,7 +130,7 @@ def filter_by_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
 
 
 def fix_week_years(cleaner: LogCleaner, key: str, times: Sequence[str]) -> None:
-    """Correct late-December dates that were wrongly written with the next year's number.
+    """Correct late-December dates in a log that were mistakenly given the following year.
 
     This happens when a system writes the week-based year.
 

@@ -76,7 +76,7 @@ class ColumnMapping:
 
     @property
     def is_supported(self) -> bool:
-        """Whether there is enough evidence for this assignment of log columns to roles.
+        """Whether there is enough evidence to accept this guess at what a log's columns mean.
 
         The evidence is the values or, failing that, all the column names.
         """
@@ -90,7 +90,7 @@ class ColumnMapping:
         )
 
     def agrees_with(self, names: Mapping[str, str]) -> bool:
-        """Return whether this guess at a log's time columns agrees with another identification of them."""
+        """Return whether two guesses at which log columns hold the times agree with each other."""
         others = {"started": "called", "ended": "left"}
         roles = {strip_unit(key): name for key, name in self.columns.items()}
         return all(name in (names.get(key), names.get(others.get(key, ""))) for key, name in roles.items())
@@ -373,7 +373,7 @@ def _score_unused_columns(
     start: FloatArray,
     end: FloatArray,
 ) -> dict[str, float]:
-    """Score a guess at a log's time columns by whether the remaining columns are consistent with it."""
+    """Score a guess at which log columns hold times by checking it against the unused columns."""
     rows, scores = columns.sample, dict[str, float]()
     arrived, start, end = arrived[rows], start[rows], end[rows]
     is_named = _score_name(used.get("started", ""), "started") > 0
@@ -522,7 +522,7 @@ def score_services(
 def _score_server_overlap(
     start: FloatArray, end: FloatArray, categories: Collection[IntArray], step_s: float
 ) -> float:
-    """Score candidate service times by how rarely one server's services would overlap.
+    """Score a guess at service start and end times by how rarely an employee serves two people at once.
 
     The server column is the categorical column with the least overlap, compared with shuffled values.
     """

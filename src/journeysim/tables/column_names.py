@@ -119,7 +119,7 @@ def load_custom_names(file: Path, root: Path) -> Mapping[str, Any]:
 
 
 def merge_name_documents(documents: Iterable[Mapping[str, Any]]) -> dict[str, dict[str, Any]]:
-    """Merge several documents of column names into one."""
+    """Merge the contents of several files that list known column names."""
     merged: dict[str, dict[str, Any]] = {}
     for document in documents:
         for section, roles in document.items():
@@ -141,7 +141,7 @@ def _get_entry_text(entry: Mapping[str, str] | str, kind: str) -> str:
 
 
 def _read_custom_document(path: Path) -> Mapping[str, Any]:
-    """Read and validate a file of the user's own column names."""
+    """Read and validate a YAML file in which the user lists custom column names."""
     try:
         document = yaml.safe_load(path.read_text(encoding="utf-8"))
     except (OSError, ValueError, RecursionError, yaml.YAMLError) as error:

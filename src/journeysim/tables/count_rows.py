@@ -227,7 +227,10 @@ def _fill_time_slots(times: Sequence[int]) -> list[int]:
 
 
 def _find_headings(columns: Sequence[Cells], first_row: int) -> list[str]:
-    """Return the header row: the row just above the values that has the most distinct texts."""
+    """Return the column headings of a table, taken from one of the rows just above its data.
+
+    The row with the most distinct texts is used.
+    """
     above = [
         [cell if isinstance(cell := column[row], str) else "" for column in columns]
         for row in range(max(first_row - 3, 0), first_row)
@@ -288,7 +291,10 @@ def _parse_minutes_by_row(column: Cells, *, is_named: bool) -> dict[int, int]:
 def _combine_days_and_times(
     day_column: Cells, day_by_row: Mapping[int, date], minutes: Mapping[int, int]
 ) -> RowTimes:
-    """Return the date and minute of each row, filling down dates that are written only once."""
+    """Return each table row's date and time of day, copying dates down into blank cells.
+
+    The time is in minutes after midnight.
+    """
     written = {row: (day, minutes[row]) for row, day in day_by_row.items() if row in minutes}
     continued, day = {}, None
     for row, cell in enumerate(day_column):
@@ -328,7 +334,10 @@ def _are_hours(heading: str, row_times: RowTimes, dated_rows: int) -> bool:
 
 
 def _varies_within_days(column: Cells, row_times: RowTimes) -> bool:
-    """Return whether a column varies within a day and is not just the row number."""
+    """Return whether a column's values change during the day, as customer counts do.
+
+    A column that only numbers the rows does not qualify.
+    """
     days = {day for day, _ in row_times.values()}
     values = {(day, column[row]) for row, (day, _) in row_times.items()}
     return not _is_row_number(column, row_times) and len(values) > len(days)

@@ -69,17 +69,23 @@ def unescape_formulas(texts: pl.Expr) -> pl.Expr:
 
 
 def unescape_cell(text: str) -> str:
-    """Return a cell or heading without the apostrophe that `write_csv` puts before a formula."""
+    """Remove the apostrophe that was added to stop a CSV cell from being read as a formula."""
     return _ESCAPED.sub(r"\1", text) if text.startswith("'") else text
 
 
 def unescape_column(column: pl.Series) -> pl.Series:
-    """Apply `unescape_cell` to a text column; return any other column unchanged."""
+    """Remove the apostrophes that stop a column's texts from being read as spreadsheet formulas.
+
+    A column that does not hold text is returned unchanged. See `unescape_cell`.
+    """
     if column.dtype != pl.String or not column.str.starts_with("'").any():
         return column
     return column.str.replace(_ESCAPED.pattern, "$1")
 
 
 def unescape_table(table: pl.DataFrame) -> pl.DataFrame:
-    """Apply `unescape_cell` to all cells and headings of a table."""
+    """Remove the apostrophes that stop a table's texts from being read as spreadsheet formulas.
+
+    `unescape_cell` is applied to all cells and headings.
+    """
     return pl.DataFrame([unescape_column(column).alias(unescape_cell(column.name)) for column in table])

@@ -175,7 +175,10 @@ def resolve_date_formats(column: pl.Series) -> pl.Series:
 def _add_title_dates(
     cells: pl.DataFrame, saved: date, titles: Sequence[SheetTitle], file: str
 ) -> tuple[pl.DataFrame, str]:
-    """Add a date column to a table with only times of day, from its titles, sheet names or file name."""
+    """Add a date column to a table that records only times of day.
+
+    The dates come from the table's titles, sheet names or file name.
+    """
     own = cells.select(pl.exclude("sheet"))
     texts = [column.drop_nulls().head(20) for column in own if column.dtype == pl.String]
     has_dates = len(texts) < own.width or any(text.str.contains(_DATE).any() for text in texts)

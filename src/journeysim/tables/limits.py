@@ -83,7 +83,7 @@ class CellBudget:
         self.check(rows * columns, lazy_format("cells spread over {:,} rows and {:,} columns", rows, columns))
 
     def add_sheet(self, rows: int, columns: int) -> None:
-        """Check a sheet's size and count its cells towards the limit on cells per file."""
+        """Check a sheet's size and add its cells to the total that is checked against the file's limit."""
         self.check_sheet(rows, columns)
         self._used += rows * columns
 
@@ -139,7 +139,10 @@ def choose_likeliest_columns(
 
 @cache
 def _build_known_word_pattern() -> re.Pattern[str]:
-    """Return a pattern that matches any known keyword for ticket log columns; see `find_longest_word`."""
+    """Build a regular expression that matches the keywords found in the headings of ticket logs.
+
+    See `find_longest_word`.
+    """
     words = [word for aliases in get_known_names("tickets", kind="words").values() for word in aliases]
     spaced = "|".join(re.escape(word) for word in words if word < "\u2e80")
     unspaced = "|".join(re.escape(word) for word in words if word >= "\u2e80")

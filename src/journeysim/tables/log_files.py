@@ -58,7 +58,7 @@ _DATE_OR_TIME = re.compile(r"\d:\d\d|\d[-/.]\d{1,2}[-/.]\d")
 
 @dataclass(frozen=True)
 class LogLayout:
-    """A description of the columns expected in one kind of log, with their known headings."""
+    """The columns expected in one type of log file, with the headings that they can have."""
 
     aliases: Mapping[str, Sequence[str]]  # known names by role; see `match_columns_by_name`
     time_roles: tuple[str, ...]  # the roles that hold timestamps
@@ -106,7 +106,7 @@ class MissingDatesError(DataFileError):
 
 @dataclass(frozen=True)
 class LogSources:
-    """The original files and raw tables of a log, with the meaning of each column.
+    """A log's source files and unparsed tables, with the meaning of each column.
 
     They are used to show example rows.
     """
@@ -305,9 +305,9 @@ class LogFileReader:
         return frozenset({"day", *self._times})
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Compute the times that a log lacks; the default implementation does nothing.
+        """Compute the times that are missing from a log, in subclasses that support this.
 
-        Subclasses add the derived times to ``parsed``.
+        The default implementation does nothing. Subclasses add the derived times to ``parsed``.
         """
 
     def _read_table(self) -> RawTable:
@@ -388,7 +388,7 @@ class LogFileReader:
         return frame.with_columns(ragged=ragged, unread=unreadable)
 
     def _check_required_column(self, names: Mapping[str, str]) -> None:
-        """Raise `DataFileError` if a log file lacks its required column."""
+        """Raise `DataFileError` if a log file lacks an essential column, such as the arrival time."""
         first = self._layout.required_role
         if first not in names:
             known = lazy_format("columns {}", ", ".join(self.table.cells.columns[:12]))
@@ -420,7 +420,7 @@ class LogFileReader:
         return unreadable
 
     def _check_missing_times(self, frame: pl.DataFrame) -> None:
-        """Report missing timestamps in a log if there are enough to suggest that the wrong column is used."""
+        """Report an error if so many log rows lack a time that the wrong column was probably chosen."""
         name = self.names.get(self._layout.required_role)
         if name is None:
             return
@@ -434,12 +434,18 @@ class LogFileReader:
             self._report_rows(name, missing, "a date and time is required", "for example 2027-01-04 09:12:30")
 
     def _report_rows(self, name: str, rows: pl.Series, problem: str, hint: str) -> None:
-        """Record a problem for each cell of a column that is selected by the mask ``rows``."""
+        """Record a validation error for each of the given rows in one column of a log.
+
+        ``rows`` is a Boolean mask.
+        """
         bad_cells = [(row, self.table.cells[name][row]) for row in rows.arg_true().to_list()]
         self.problems += build_row_problems(self.file, name, bad_cells, problem, hint)
 
     def _infer_date_order(self, raw: Mapping[str, pl.Series], given: DateOrder | None) -> DateOrder:
-        """Return the order of day, month and year in the file's dates, checking any order given."""
+        """Infer the order of day, month and year in a log's dates.
+
+        An order given by the user is checked against the dates.
+        """
         dates_by_key = {key: dates for key, column in raw.items() if (dates := find_ambiguous_dates(column))}
         if not dates_by_key:
             return given or "dmy"

@@ -42,7 +42,7 @@ _SAMPLE_ROWS = 200
 
 
 class RowReader:
-    """A reader that parses and validates the columns of a data file that a map refers to.
+    """A reader that parses and validates the columns of a data file named in a journey map.
 
     Parameters
     ----------
@@ -228,9 +228,9 @@ def to_minute_of_day(times: pl.Series) -> pl.Series:
 def build_row_problems(
     file: DataFile, column: str, rows: list[tuple[int, object]], problem: str, hint: str = ""
 ) -> list[Problem]:
-    """Build error reports for the first few invalid cells of a column, and count the remaining ones.
+    """Build error messages for the first few invalid cells of a column.
 
-    The cells are given as (row index, value).
+    The remaining invalid cells are only counted. The cells are given as (row index, value).
     """
     problems = []
     for row, cell in rows[:MAX_ROW_PROBLEMS]:
@@ -247,7 +247,7 @@ def build_row_problems(
 
 @dataclass(frozen=True)
 class DataFile:
-    """A data file that a map refers to."""
+    """A data file that a journey map refers to."""
 
     path: Path  # with symlinks resolved
     shown: str  # the file's name in messages
@@ -286,7 +286,10 @@ def load_table(
     keep_ragged: bool = False,
     required: Collection[str] = (),
 ) -> tuple[DataFile, RawTable]:
-    """Load a file's table, check its number of rows, and record the header's position in the file."""
+    """Load the table in a data file and check that it is neither empty nor too long.
+
+    The returned `DataFile` records the position of the header.
+    """
     table = read_table(file.path, is_header, max_rows, keep_ragged=keep_ragged, required=required)
     if table.cells.height > max_rows:
         raise DataFileError(

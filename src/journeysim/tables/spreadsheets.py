@@ -83,7 +83,7 @@ def detect_file_kind(path: Path) -> Literal["text", "workbook", "web page", "par
 
 
 class SheetTitle(NamedTuple):
-    """The sheet name and title above a block of spreadsheet rows, used to find the rows' date."""
+    """The sheet name and title of a block of spreadsheet rows, which may contain the rows' date."""
 
     sheet: str
     above: str
@@ -218,7 +218,7 @@ def read_table(
     """
 
     def choose(names: Sequence[str], rows: int) -> tuple[list[str], list[str]]:
-        """Split the columns into those to read and those to skip."""
+        """Decide which columns of a table to read and which to skip."""
         check_width(len(names))
         chosen = dict.fromkeys(choose_columns_to_read(names, min(rows, row_limit), path.parent, required))
         return [*chosen], [name for name in names if name not in chosen]
@@ -315,7 +315,10 @@ def _open_parquet(path: Path) -> tuple[Path | io.BytesIO, str]:
 
 
 def _apply_utc_offset(cells: pl.DataFrame, offset: str) -> pl.DataFrame:
-    """Convert UTC timestamps to local-time text with an offset suffix, as found in other formats."""
+    """Convert UTC timestamps to text in local time, with a suffix such as ``+01:00``.
+
+    Other file formats hold timestamps in this form.
+    """
     sign, hours, minutes = offset[0], offset[1:3], offset[-2:]
     local = pl.selectors.datetime(time_zone="*").dt.offset_by(f"{sign.strip('+')}{hours}h{minutes}m")
     return cells.with_columns(local.dt.strftime(f"%Y-%m-%d %H:%M:%S%.6f{sign}{hours}:{minutes}"))
@@ -363,7 +366,7 @@ def _read_csv_body(
     line_end: str,
     row_limit: int,
 ) -> tuple[pl.DataFrame, str]:
-    """Return selected columns of a text file below its header, and the encoding used.
+    """Read selected columns from the data rows of a CSV file, and also return the file's encoding.
 
     The last column lies beyond the header, so that rows with extra cells can be detected.
     """
@@ -441,9 +444,10 @@ def _combine_sheets(
     is_header: HeaderPredicate,
     choose: Callable[[Sequence[str], int], Sequence[list[str]]],
 ) -> RawTable:
-    """Concatenate a workbook's longest table with the tables that share most of its columns.
+    """Combine the sheets of a workbook that have similar columns into one table.
 
-    ``choose`` takes the column names and the row count, and returns the columns to read and to skip.
+    The longest table is concatenated with the tables that share most of its columns. ``choose`` takes the
+    column names and the row count, and returns the columns to read and to skip.
     """
     heads = {
         name: _find_header(

@@ -221,7 +221,7 @@ class TicketColumnMatcher:
         return {"arrived": first, "ended": last}, is_stay
 
     def _is_out_of_order(self, key: str) -> bool:
-        """Return whether a log column's timestamps are too early for the event they should record.
+        """Return whether a log column's times are implausibly early, such as service before arrival.
 
         This suggests that the column was given the wrong role.
         """

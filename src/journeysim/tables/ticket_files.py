@@ -83,7 +83,7 @@ class TicketFileReader(LogFileReader):
         return self._extract_units(self._matcher.by_role)
 
     def _extract_units(self, columns: Mapping[str, str]) -> dict[str, str]:
-        """Split field names such as ``wait_min`` into the field and its time unit, and store the units."""
+        """Strip the time unit from field names such as ``wait_min``, and remember each field's unit."""
         named = {}
         for role, name in columns.items():
             key, _, unit = role.rpartition("_")
@@ -100,7 +100,10 @@ class TicketFileReader(LogFileReader):
         return super().parsed_roles | (set(DURATION_ROLES) if "started" in self._times else set())
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Add missing timestamps, durations in seconds, and category columns inferred from the values."""
+        """Derive the timestamps and durations that a ticket log does not record directly.
+
+        Durations are in seconds. Category columns are also inferred from their values.
+        """
         if "started" not in self._times:
             return
         if "site" in self.names:
@@ -262,7 +265,7 @@ class TicketFileReader(LogFileReader):
     def _derive_service_durations(
         self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]
     ) -> None:
-        """Derive the service time or the wait from the total duration of a call."""
+        """Derive a phone call's service time or waiting time from the call's total duration."""
         total = durations.get("total")
         if {"started", "ended"} <= timestamps.keys():
             return
@@ -345,7 +348,10 @@ class TicketFileReader(LogFileReader):
         raise DataFileError("arrived", problem, found, hint, [answer] if answer else [])
 
     def _reject_count_table(self) -> None:
-        """Raise `DataFileError` if the file is a table of counts, which another command reads."""
+        """Raise `DataFileError` if a file holds counts per time slot instead of one row per customer.
+
+        Another command reads such tables of counts.
+        """
         path = self.file.path
         if path.stat().st_size > _MAX_COUNT_TABLE_BYTES:
             return
@@ -412,14 +418,20 @@ def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: di
 
 
 def _rename_timestamp(timestamps: dict[str, pl.Series], old: str, new: str) -> None:
-    """Relabel a log's timestamp column, and its UTC offset column, as a different event."""
+    """Change which event, such as the arrival, a log's timestamp column stands for.
+
+    The column of UTC offsets is renamed too.
+    """
     for suffix in ("", "_ahead_s"):
         if old + suffix in timestamps:
             timestamps[new + suffix] = timestamps.pop(old + suffix)
 
 
 def _add_ring_and_hold_times(durations: dict[str, pl.Series]) -> None:
-    """Add ring time to the wait and hold time to the service, unless they are already included."""
+    """Add a phone call's ringing time to its wait, and its time on hold to its service time.
+
+    A time that is already included is not added again.
+    """
     for part, whole in (("ring", "wait"), ("hold", "service")):
         if part not in durations or whole not in durations:
             continue
@@ -480,7 +492,10 @@ def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Seri
 def _assign_fifo_servers(
     arrivals: Sequence[int], departures: Sequence[int], servers: int
 ) -> tuple[list[int], list[int]]:
-    """Return each service's start and server, giving each customer the server that was free first."""
+    """Assign each customer to the server who became free first.
+
+    Return the start time and the server of each service.
+    """
     free = [(arrivals[0], number) for number in range(1, servers + 1)] if arrivals else []
     starts, server_ids = [], []
     for arrival, end in zip(arrivals, departures, strict=True):

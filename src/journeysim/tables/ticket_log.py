@@ -238,7 +238,10 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
 
 
 def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
-    """Remove the suffix that numbers the parts of a call from ids such as 1-17000-0."""
+    """Shorten phone call ids such as 1-17000-0 by removing the final part number.
+
+    The suffix numbers the parts of one call.
+    """
     if "id" not in rows.columns:
         return rows
     calls = rows["id"].cast(pl.String).str.extract_groups(r"^(?<call>.*\d)-(?<leg>\d)$").struct.unnest()
@@ -286,7 +289,7 @@ def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
 
 
 def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[str]:
-    """Return the event names that mark the end of a ticket's service, such as "Forwarded".
+    """Return the event names in a queue log that mark the end of service, such as "Forwarded".
 
     These events usually follow the ticket's call.
     """

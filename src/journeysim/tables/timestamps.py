@@ -355,7 +355,7 @@ def _parse_utc_offset(zone: str) -> int:
 def _build_zoned_times(
     local: pl.Series, utc: pl.Series, written: str, zone: str | None, form: str
 ) -> ParsedTimes:
-    """Return parsed times with their UTC offsets and a note on the time zone."""
+    """Package parsed timestamps with their UTC offsets and a note that names their time zone."""
     utc_offsets = (local - utc.dt.replace_time_zone(None)).dt.total_seconds()
     if zone is not None:
         origin = lazy_format("in {}, converted to {}", written, zone)
@@ -447,7 +447,7 @@ def _to_datetime(seconds: pl.Series) -> pl.Series:
 
 
 def _clear_placeholder_years(values: pl.Series) -> pl.Series:
-    """Replace timestamps in placeholder years, such as 1900 or 9999, with null."""
+    """Replace timestamps with null if their year is a placeholder, such as 1900 or 9999."""
     year = values.dt.year()
     is_placeholder = ((year < _VALID_YEARS[0]) | (year > _VALID_YEARS[1])).fill_null(value=False)
     return values.set(is_placeholder, None) if is_placeholder.any() else values
@@ -579,7 +579,7 @@ def infer_unit_from_gaps(durations: pl.Series, timestamps: Iterable[pl.Series]) 
 
 
 def infer_unit_from_utilisation(services: pl.Series, at: pl.Series, server: pl.Series) -> float | None:
-    """Infer the unit of service times from how busy it would make the servers.
+    """Infer the time unit of a log's service times from how busy the staff would be with each unit.
 
     Return the unit, in seconds, that implies a plausible utilisation.
 

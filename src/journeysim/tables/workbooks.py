@@ -117,7 +117,10 @@ class _WorkbookArchive:
         self._struck_styles = self._read_struck_styles() if _STYLES in self._names else set()
 
     def inspect_sheet(self, name: str) -> set[str]:
-        """Check the size of an .xlsx or .xlsb sheet and return its struck-through cells, such as ``B2``."""
+        """Check the size of an Excel sheet and return the addresses of its crossed-out cells.
+
+        The workbook is an .xlsx or .xlsb file, and an address has the form ``B2``.
+        """
         part = self._parts.get(name)
         if part is None or part not in self._names:
             return set()

@@ -42,9 +42,9 @@ RosterSimulator = Callable[[Mapping[str, Mapping[str, Any]]], pl.DataFrame]
 
 @dataclass(frozen=True)
 class StaffingCurves:
-    """The number of customers who arrive, and who wait too long, in each half hour of a day.
+    """Estimates of how many customers wait too long in each half hour at each staffing level.
 
-    They are keyed by (touchpoint, day type).
+    The curves also hold the number of customers who arrive. Both are keyed by (touchpoint, day type).
     """
 
     # late customers by number of staff on duty, shape (half hours, staff + 1); convex in the number of staff
@@ -52,7 +52,7 @@ class StaffingCurves:
     arrivals: Mapping[tuple[str, str], FloatArray]  # all arrivals, shape (half hours,)
 
     def build_carry_over_matrix(self, key: tuple[str, str]) -> FloatArray:
-        """Return a matrix of how much staff in one half hour serve customers who arrived in another.
+        """Return a matrix of weights that models how queues carry over between half hours.
 
         The weights convert staff on duty to the effective staff for those arrivals.
 
@@ -67,7 +67,7 @@ class StaffingCurves:
         return weights
 
     def compute_attainable_targets(self, targets: Iterable[Target]) -> dict[tuple[str, str], float]:
-        """Return the target service levels, lowered to the attainable level where no staffing meets them."""
+        """Return the service-level targets, lowering any target that no number of staff could meet."""
         shares = {target.touchpoint: target.share for target in targets}
         return {
             key: min(shares[key[0]], 0.995 - late.min(axis=1).sum() / self.arrivals[key].sum())
@@ -84,7 +84,7 @@ def measure_curves(
     targets: Sequence[Target],
     max_staff: int,
 ) -> StaffingCurves:
-    """Estimate the staffing curves by simulating the map at several staffing levels.
+    """Estimate how many customers wait too long at each staffing level by simulating several levels.
 
     A first simulation with ample staff measures the offered load, around which the levels are chosen.
 
@@ -166,7 +166,7 @@ def correct_curves(
 
 
 def count_on_duty(duty: StaffOnDuty, groups: Iterable[str], kind: str) -> IntArray:
-    """Return the total staff of the given groups on duty in each half hour of a day type."""
+    """Return the number of staff on duty in each half hour, summed over the given staff groups."""
     return np.asarray(np.sum([duty[name, kind] for name in groups], axis=0))
 
 
@@ -178,7 +178,7 @@ def smooth(values: FloatArray) -> FloatArray:
 def flag_steps_within_target(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], targets: Sequence[Target]
 ) -> pl.DataFrame:
-    """Flag the queue visits in which the customer was served within the target wait.
+    """Mark each wait in a queue according to whether the customer was served within the target time.
 
     Only queueing steps that have a target are returned.
 
@@ -223,7 +223,7 @@ def count_by_slot(
 
 
 def _filter_queue_steps(steps: pl.DataFrame, kinds: Sequence[RosterDayKind]) -> pl.DataFrame:
-    """Return the journey steps that involve a queue on the dates being evaluated.
+    """Return the steps of customer journeys that involve queueing, for the dates being planned.
 
     A ``kind`` column is added.
     """
@@ -235,9 +235,10 @@ def _filter_queue_steps(steps: pl.DataFrame, kinds: Sequence[RosterDayKind]) -> 
 def _compute_offered_loads(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], serving: ServingGroups
 ) -> dict[tuple[str, str], FloatArray]:
-    """Return the smoothed mean number of busy staff per half hour, by (staff group, day type).
+    """Estimate the average number of busy employees in each half hour of the day.
 
-    Groups that serve the same touchpoint share its load equally.
+    The values are smoothed, and are keyed by (staff group, day type). Groups that serve the same touchpoint
+    share its load equally.
     """
     served = _filter_queue_steps(steps, kinds).filter(pl.col("started_min").is_not_null())
     loads: dict[tuple[str, str], FloatArray] = {}
@@ -255,7 +256,7 @@ def _compute_offered_loads(
 
 
 def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_staff: int) -> FloatArray:
-    """Fit a convex curve of how many customers wait too long against the number of staff.
+    """Estimate how the number of customers who wait too long falls as staff are added.
 
     The curve covers one half hour, with 0 to ``max_staff`` staff on duty.
 

@@ -85,7 +85,7 @@ class RosterPlan:
 
     @property
     def broken_rules(self) -> float:
-        """The total number of staff by which a roster falls short of the staffing rules.
+        """The total shortage of staff in a roster, measured against the staffing rules.
 
         Unused contracted hours are excluded.
         """
@@ -106,7 +106,7 @@ def merge_plans(plans: Iterable[RosterPlan]) -> RosterPlan:
 
 @dataclass(frozen=True)
 class RosterProblem:
-    """The inputs for planning the roster of a set of days and staff groups together."""
+    """The inputs to one staff scheduling problem, which covers a set of days and staff groups."""
 
     kinds: Sequence[RosterDayKind]
     shifts: Mapping[str, Sequence[PlannedShift]]
@@ -147,7 +147,10 @@ class RosterProblem:
 
     @cached_property
     def slots(self) -> dict[str, tuple[int, ...]]:
-        """The start times of each day type's open half hours, in minutes after midnight."""
+        """The start times of the half-hour slots during opening hours, for each type of day.
+
+        The times are in minutes after midnight.
+        """
         return {kind.name: kind.slots for kind in self.kinds}
 
     def count_on_duty(self, rosters: Mapping[str, Roster]) -> StaffOnDuty:
@@ -182,13 +185,16 @@ class Illness:
 
     @property
     def other_days(self) -> list[date]:
-        """The other 6 dates in the week (Monday to Sunday) of an employee's sick day."""
+        """The other six dates of the week in which an employee is sick for a day.
+
+        Weeks run from Monday to Sunday.
+        """
         return [
             day for day in _list_week_dates(self.day - timedelta(days=self.day.weekday())) if day != self.day
         ]
 
     def as_leave(self, journey: Journey) -> Journey:
-        """Return a copy of the map in which the employee is absent on the sick day."""
+        """Return a copy of the journey map in which a sick employee is marked as absent for the day."""
         group = next(name for name, group in journey.staff.items() if self.name in (group.people or ()))
         day, absent = self.day.isoformat(), journey.staff[group].absent or {}
         others = absent.get(day, ())
@@ -277,7 +283,10 @@ class _WorkerBuilder:
     week_start: date  # the first of the 7 days over which contracted hours are counted
 
     def build_worker(self, name: str, group: str) -> NamedWorker:
-        """Return an employee's allowed shifts, remaining hours and history as a `NamedWorker`."""
+        """Collect the data needed to schedule one employee, such as allowed shifts and remaining hours.
+
+        The returned `NamedWorker` also holds the employee's history.
+        """
         journey, members, rules = self.journey, self.journey.staff[group], self.rules
         worked = {day: day_work[name] for day, day_work in self.existing_work.items() if name in day_work}
         other_days = {day: work for day, work in worked.items() if day not in self.planned}
@@ -357,7 +366,7 @@ def _list_week_dates(first: date) -> list[date]:
 
 
 def read_current_roster(journey: Journey, dates: Iterable[date]) -> RosterPlan:
-    """Return the roster that the map currently specifies for the given dates."""
+    """Return the staff roster that the journey map currently specifies for the given dates."""
     rosters: dict[str, Counter[PlannedShift]] = {}
     assignments: dict[tuple[str, str], PlannedShift] = {}
     for day in dates:
@@ -425,14 +434,14 @@ class Staffing:
 
     @property
     def missed(self) -> tuple[tuple[str, str], ...]:
-        """The (day type, touchpoint) pairs where the proposed shifts miss the target."""
+        """The service targets that the proposed shifts miss, as (day type, touchpoint) pairs."""
         return tuple(
             (kind.name, t.touchpoint) for kind, t, _, proposed in self.results() if t.missed_by(proposed)
         )
 
     @property
     def nearly_met(self) -> tuple[tuple[str, str, float], ...]:
-        """The service targets that the proposed shifts miss only within the tolerance.
+        """The service targets that the proposed shifts miss by an acceptably small margin.
 
         Each is given as (day type, touchpoint, service level).
         """
@@ -444,11 +453,14 @@ class Staffing:
 
     @property
     def missed_today(self) -> tuple[tuple[str, str], ...]:
-        """The (day type, touchpoint) pairs where today's roster misses the target."""
+        """The service targets that the current roster misses, as (day type, touchpoint) pairs."""
         return tuple((kind.name, t.touchpoint) for kind, t, today, _ in self.results() if t.missed_by(today))
 
     def results(self) -> Iterator[tuple[RosterDayKind, Target, Estimate, Estimate]]:
-        """Yield (day type, target, today's service level, proposed service level) for each target."""
+        """Yield each service target with the current and the proposed roster's service levels.
+
+        Each item is (day type, target, current service level, proposed service level).
+        """
         for kind, target in product(self.kinds, self.targets):
             today = self.served_in_time.get((TODAY, kind.name, target.touchpoint))
             proposed = self.served_in_time.get((SHIFTS_FOUND, kind.name, target.touchpoint))
@@ -462,7 +474,7 @@ class Staffing:
 
     @property
     def helper_groups(self) -> list[str]:
-        """The staff groups that are not planned because they only help with long queues or long waits."""
+        """The staff groups that are not scheduled because they only help when queues or waits are long."""
         planned = {name for groups in find_serving_groups(self.journey).values() for name in groups}
         return [
             name
@@ -472,9 +484,10 @@ class Staffing:
 
     @property
     def keeps_today(self) -> bool:
-        """Whether the current staff roster meets every service target at no more than the proposed cost.
+        """Whether the current staff roster should be kept instead of the proposed roster.
 
-        This is always false for a plan by date.
+        The current roster is kept if it meets every service target and costs no more. This is always false
+        for a plan by date.
         """
         today, proposed = self.amounts_per_week
         return not self.by_date and not self.missed_today and today <= proposed
@@ -489,14 +502,20 @@ class Staffing:
         return costs if any(costs) else (self.hours_per_week(TODAY), self.hours_per_week(SHIFTS_FOUND))
 
     def cost_per_week(self, option: str) -> float:
-        """Return an option's staff cost for a full week (see `compute_weekly_paid_hours`)."""
+        """Return the weekly staff cost of the current or the proposed roster.
+
+        The cost covers a full week (see `compute_weekly_paid_hours`).
+        """
         staff = self.journey.staff
         return math.fsum(
             n * staff[name].cost_per_hour for name, n in self._compute_paid_hours(option).items()
         )
 
     def hours_per_week(self, option: str) -> float:
-        """Return an option's paid staff hours for a full week, excluding machines."""
+        """Return the paid staff hours per week of the current or the proposed roster.
+
+        The hours cover a full week and exclude machines.
+        """
         staff = self.journey.staff
         return math.fsum(
             n for name, n in self._compute_paid_hours(option).items() if staff[name].kind == "person"
@@ -504,7 +523,10 @@ class Staffing:
 
     @property
     def unplanned_hours(self) -> tuple[float, float]:
-        """The week's contracted hours that are paid but not scheduled, as (today, proposed)."""
+        """The weekly hours that employees are paid for by contract but not scheduled to work.
+
+        The result is a pair for the current and the proposed roster.
+        """
         dates = [kind.dates[0] for kind in self.kinds if self.by_date]
         before, after = (option.journey for option in self.run.scenario.options[:2])
         return (
@@ -539,7 +561,10 @@ class Staffing:
 
     @property
     def document(self) -> dict[str, Any]:
-        """The result as the JSON-compatible data that ``--json`` prints."""
+        """The result of the search for staff shifts, as JSON-compatible data.
+
+        The ``--json`` flag prints this data.
+        """
         assignments: dict[str, dict[str, Any]] = {on: {} for on in self.rosters if self.plan.works}
         for (on, name), shift in sorted(self.plan.works.items()):
             assignments[on][name] = shift.written([name], on)

@@ -34,7 +34,9 @@ _TARGET_HINT = gettext_noop("80% in 10 min, or counter: 80% in 10 min")
 
 @dataclass(frozen=True)
 class Target:
-    """A service-level target for a touchpoint, which applies on every day type.
+    """A service-level target, such as serving 80% of customers within 10 minutes.
+
+    The target applies to a touchpoint on every day type.
 
     Parameters
     ----------
@@ -75,9 +77,10 @@ def parse_target(text: str) -> Target:
 
 
 def find_serving_groups(journey: Journey) -> ServingGroups:
-    """Return the staff groups that serve each staffed touchpoint, with their weights.
+    """Return the staff groups that serve customers at each service point, such as a counter.
 
-    Machines are omitted. So are groups with appointment slots, because more staff would mean more bookings.
+    Each group is returned with its weight. Machines are omitted. So are groups with appointment slots,
+    because more staff would mean more bookings.
     """
     serving, booked = {}, journey.groups_with_slots()
     for name, touchpoint in journey.touchpoints.items():
@@ -97,11 +100,11 @@ def find_serving_groups(journey: Journey) -> ServingGroups:
 
 
 def find_always_staffed(journey: Journey) -> dict[str, bool]:
-    """Return the touchpoints that must always be staffed, and whether that includes break times.
+    """Return the service points, such as counters, that must be staffed throughout opening hours.
 
-    A lone employee can close a counter for a break, unless a colleague has to wait for that counter.
-    Back-office
-    work can wait and customers can skip a greeting, so such touchpoints only need to meet their target.
+    The value for each touchpoint says whether it must also be staffed during breaks. A lone employee can
+    close a counter for a break, unless a colleague has to wait for that counter. Back-office work can wait
+    and customers can skip a greeting, so such touchpoints only need to meet their target.
     """
     rules = [rule for point in journey.touchpoints.values() for rule in point.next if rule.keep_server]
     waited_for = {name for rule in rules for name, _ in rule.targets}
@@ -115,7 +118,9 @@ def find_always_staffed(journey: Journey) -> dict[str, bool]:
 def resolve_targets(
     journey: Journey, targets: Iterable[Target], default_limit_min: float
 ) -> tuple[Target, ...]:
-    """Return a service target for every staffed touchpoint, in map order.
+    """Return a service-level target for every staffed service point, such as a counter.
+
+    The targets are in the order of the journey map.
 
     Parameters
     ----------
