@@ -61,7 +61,10 @@ class Problem:
 
     @property
     def sentence(self) -> str:
-        """The message with the problem, the value found and the hint, but without the position."""
+        """The text of an input error or warning, without its position in the file.
+
+        The text has the problem, the value found and the hint.
+        """
         sentence = lazy_format(self.problem)
         if self.found:
             sentence = lazy_format("{}, found {}", sentence, self.found)
@@ -88,7 +91,7 @@ class JourneySimError(Exception):
         return render_message(without_labels(language), lazy_format(self.args[0]))
 
     def _render_traceback_(self) -> list[str]:
-        """Return the lines that a notebook shows instead of a traceback, which is only the message."""
+        """Make Jupyter notebooks show only the error message instead of a full traceback."""
         return f"{type(self).__name__}: {self}".splitlines()
 
 
@@ -146,9 +149,9 @@ def raise_if_problems(problems: Iterable[Problem]) -> None:
 def parse_all(
     parse: Callable[[str], T], texts: Iterable[str], earlier_problems: Iterable[Problem] = ()
 ) -> list[T]:
-    """Parse each text and return the results, or raise one `InputError` with all problems.
+    """Parse several texts, reporting all their problems together in one `InputError`.
 
-    The error also includes ``earlier_problems``.
+    If there are no problems, the parsed results are returned. The error also includes ``earlier_problems``.
     """
     results, problems = list[T](), [*earlier_problems]
     for text in texts:
@@ -161,11 +164,17 @@ def parse_all(
 
 
 class InputWarning(UserWarning):
-    """A warning about questionable input, issued by the Python API. The command line prints its own."""
+    """A warning that the Python API issues about questionable input.
+
+    The command line prints its own warnings.
+    """
 
 
 class AmbiguousInputError(InputError):
-    """An error for ambiguous input. ``answers`` lists flags that resolve it, most likely first."""
+    """An error for input that can be interpreted in more than one way.
+
+    ``answers`` lists the command-line flags that resolve the ambiguity, most likely first.
+    """
 
     def __init__(self, problems: Iterable[Problem], answers: Iterable[tuple[str, ...]] = ()) -> None:
         super().__init__(problems)
@@ -254,7 +263,10 @@ def find_closest_name(name: str, known: Iterable[str], cutoff: float = 0.6) -> s
 
 
 def suggest_name(name: str, known: Iterable[str]) -> str:
-    """Return a hint with the closest known name or, failing that, all known names if there are few."""
+    """Return a "did you mean" hint for a misspelt name.
+
+    If no known name is close, the hint lists all known names, provided that there are few.
+    """
     names = list(dict.fromkeys(known))
     close = find_closest_name(name, names)
     if close is not None:

@@ -31,9 +31,9 @@ def resolve_file(path: str | Path, kind: str = EXAMPLE_KINDS[0]) -> Path:
 
 
 def resolve_recorded_map(path: Path) -> Path:
-    """Fall back from a missing example ``NAME-recorded.yaml`` to the example ``NAME.yaml``.
+    """Return the path of ``NAME.yaml`` if the example file ``NAME-recorded.yaml`` does not exist.
 
-    That file also has the recorded days.
+    ``NAME.yaml`` also has the recorded days.
     """
     first = path.with_name(path.name.replace("-recorded.", ".")) if path.name else path
     return _find_first_existing([path, first]) or path
@@ -59,12 +59,18 @@ def is_shipped(path: str | Path) -> bool:
 
 
 def _add_yaml_suffix(path: Path) -> list[Path]:
-    """Return a list with the path ending in ``.yaml``, or an empty list for a path such as ``.``."""
+    """Add the suffix ``.yaml`` to a path if it is missing.
+
+    The result is a list with that one path, or an empty list for a path such as ``.``.
+    """
     return [path if path.suffix == ".yaml" else path.with_name(f"{path.name}.yaml")] if path.name else []
 
 
 def _list_candidate_paths(path: Path, kind: str) -> list[Path]:
-    """Return the possible paths of a named file in the example folders, starting with ``kind``."""
+    """Return the paths at which to look for a bundled example file.
+
+    The folder named by ``kind`` comes first.
+    """
     folders = sorted(EXAMPLE_KINDS, key=lambda folder: folder != kind)
     allowed = [folder for folder in folders if str(path.parent) in (".", folder)]
     return [Path(folder, file.name) for file in _add_yaml_suffix(path) for folder in allowed]
@@ -103,5 +109,5 @@ def collect_referenced_files(file: Path) -> list[Path]:
 
 
 def list_shipped_names(kind: str) -> list[str]:
-    """Return the names of the bundled files of one kind, excluding translations."""
+    """Return the names of the bundled example files of one type, excluding translations."""
     return sorted(file.stem for file in (SHIPPED_DIR / kind).glob("*.yaml") if "." not in file.stem)

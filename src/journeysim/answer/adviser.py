@@ -61,12 +61,18 @@ class Recommendation:
 
     @property
     def subject(self) -> str | None:
-        """The name of the recommended or undecided option, or None if the baseline is kept."""
+        """The name of the what-if option that the recommendation is about.
+
+        The option is either recommended or undecided. The name is None if the baseline is kept.
+        """
         return self.option or self.undecided
 
 
 class Adviser(OptionDescriber):
-    """Describes each option's pros and cons, and picks the best option in a market simulation."""
+    """An adviser that describes the pros and cons of what-if options.
+
+    In a market simulation, the adviser also picks the best option.
+    """
 
     def describe(self, option: OptionResult, reason: MetricEffect | None = None) -> list[str]:
         """Return sentences that describe an option's effects.
@@ -96,7 +102,7 @@ class Adviser(OptionDescriber):
         )
 
     def suggest_event_baseline(self) -> list[str]:
-        """Suggest using an external event as the baseline when an option is a response to that event.
+        """Suggest comparing a response to an external event with a baseline that includes the event.
 
         The hint applies when an option includes an event that the baseline does not include.
         """
@@ -158,7 +164,10 @@ class Adviser(OptionDescriber):
     # Runs with a market
 
     def format_verdict(self, option: OptionResult) -> str:
-        """Return a phrase such as "pays off", or an empty string if no verdict is justified."""
+        """Return a short conclusion about a what-if option, such as "pays off".
+
+        The phrase is empty if no conclusion is justified.
+        """
         summary = self.get_gain_distribution(option)
         if summary.display_verdict is None or (self.has_unpriced_gain(option) and not summary.pays_off):
             return ""
@@ -196,7 +205,10 @@ class Adviser(OptionDescriber):
         return Recommendation(None, (first, lead, *details))
 
     def _explain_passed_over(self, best: OptionResult) -> list[str]:
-        """Explain why the option with the highest NPV was rejected, if poor service was the reason."""
+        """Explain why the most profitable what-if option was rejected, if poor service was the reason.
+
+        Profit is measured by the net present value (NPV).
+        """
         highest_npv = max(self.ranked_options, key=self._get_mean_gain)
         if highest_npv is best or not self.uses_npv or not self.saves_by_serving_fewer(highest_npv):
             return []
@@ -229,7 +241,7 @@ class Adviser(OptionDescriber):
 
     @cached_property
     def leading_option(self) -> OptionResult | None:
-        """The what-if option that is best or closest to paying off.
+        """The most promising what-if option, even if it does not pay off.
 
         None if no option has an effect.
         """
@@ -292,9 +304,10 @@ class Adviser(OptionDescriber):
         )
 
     def describe_verdict(self, option: OptionResult, name: str = "") -> str:
-        """Return whether an option pays off, by how much, and in how many of the simulations.
+        """Describe whether a what-if option pays off.
 
-        ``name`` replaces the option's own name.
+        The text says by how much, and in how many of the simulations. ``name`` replaces the option's own
+        name.
         """
         summary, verdict = self.get_gain_distribution(option), self.format_verdict(option)
         is_worse = summary.loss_count > summary.win_count
@@ -326,7 +339,7 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Return whether an option's effect relies on the assumptions used in staff training lessons.
+        """Return whether a what-if option's effect relies on assumptions meant for training courses.
 
         It does if it changes staff attentiveness under the service-training preset.
         """
@@ -371,7 +384,10 @@ class Adviser(OptionDescriber):
         return _("{effect}, which may be random variation").format(effect=clause)
 
     def describe_market_details(self, option: OptionResult) -> list[str]:
-        """Return the supporting sentences shown after the statement of whether an option pays off."""
+        """Return sentences with details of a what-if option's effects on the bank's customers.
+
+        The sentences follow the statement of whether the option pays off.
+        """
         customers = self.get_effect(option, CUSTOMERS)
         is_event = option not in self.ranked_options
         is_in_lead = not self.uses_npv or (is_event and not self.get_gain_distribution(option).gains.any())
@@ -505,7 +521,10 @@ class Adviser(OptionDescriber):
         return [TechnicalNote(text, finding) if parameter.setting else text]
 
     def _describe_close_alternatives(self, best: OptionResult) -> list[str]:
-        """Return a sentence on options nearly tied with the best, preferring those at no extra cost."""
+        """Return a sentence on the what-if options that are nearly as good as the best option.
+
+        Options at no extra cost are preferred.
+        """
         if not self.uses_npv:
             return []
         alternatives = [

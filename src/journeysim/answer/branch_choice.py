@@ -42,7 +42,10 @@ class BranchChooser(Adviser):
     """Chooses which what-if option to recommend when only a branch is simulated, without a market."""
 
     def choose_for_branch(self) -> Recommendation:
-        """Return the recommended option and its description, or the reason for recommending none."""
+        """Choose which what-if option to recommend for a single branch.
+
+        The result has the option and its description, or the reason for recommending none.
+        """
         visit_criteria = [self._choose_by_service_level, self._choose_by_satisfaction]
         leading = [
             gain
@@ -112,7 +115,10 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _eligible_options(self) -> list[OptionResult]:
-        """The options that neither turn customers away nor save money by serving fewer customers."""
+        """The what-if options that may be recommended because they do not sacrifice customers.
+
+        These options neither turn customers away nor save money by serving fewer customers.
+        """
         return [
             option
             for option in self.ranked_options
@@ -121,7 +127,10 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _harmless_options(self) -> list[OptionResult]:
-        """The eligible options that do not clearly lower the service level or the share of visits served."""
+        """The eligible what-if options that do not serve customers clearly worse than the baseline.
+
+        The metrics are the service level and the share of visits served.
+        """
         return [
             option
             for option in self._eligible_options
@@ -129,7 +138,7 @@ class BranchChooser(Adviser):
         ]
 
     def _shifts_no_burden(self, option: OptionResult) -> bool:
-        """Return whether an option raises the service level without harming other customers.
+        """Return whether a what-if option raises the service level at no harm to other customers.
 
         Harm means a longer mean wait, or a loss in the share served or satisfied that exceeds the gain.
         """
@@ -143,9 +152,10 @@ class BranchChooser(Adviser):
         return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
-        """Return whether an option is shown not to lower the service level or the share of visits served.
+        """Return whether a what-if option is shown to serve customers no worse than the baseline.
 
-        Confidence intervals must rule out a fall in both.
+        The metrics are the service level and the share of visits served. Confidence intervals must rule out a
+        fall in both.
         """
         return (
             min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))
@@ -282,7 +292,10 @@ class BranchChooser(Adviser):
         ]
 
     def _choose_by_day_effect(self) -> Recommendation | None:
-        """Recommend the option that most raises the service level on the days that it affects."""
+        """Recommend the what-if option that most raises the service level on particular days.
+
+        Each option is judged on the days that it affects.
+        """
         better = [
             (option, day)
             for option in self._eligible_options
@@ -299,7 +312,10 @@ class BranchChooser(Adviser):
     # Answers without a recommendation
 
     def _report_trade_off(self) -> Recommendation | None:
-        """Report the option with the largest clear improvement, if that outweighs its drawbacks."""
+        """Report the best what-if option that has drawbacks as well as benefits.
+
+        This is the option with the largest clear improvement that outweighs its drawbacks.
+        """
         mixed = [
             (gains[0], option)
             for option in self._eligible_options
@@ -317,7 +333,7 @@ class BranchChooser(Adviser):
         return Recommendation(None, sentences, option.name, gain.key.metric, (option.name,))
 
     def _report_undecided(self) -> Recommendation | None:
-        """Report an option for which more replications may reveal a worthwhile improvement."""
+        """Report a what-if option that looks promising but needs more replications to confirm."""
         savings = [
             option
             for option in self._eligible_options

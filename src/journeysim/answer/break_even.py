@@ -48,9 +48,10 @@ class BreakEvenStatus(StrEnum):
 
 @dataclass(frozen=True)
 class BreakEven:
-    """An option's net present value (NPV) with and without the effects of its customer programmes.
+    """The data for finding how effective a customer retention programme must be to cover its cost.
 
-    Both arrays have shape (replications,).
+    The data are an option's net present value (NPV) with and without the effects of its programmes. Both
+    arrays have shape (replications,).
     """
 
     option: str
@@ -76,7 +77,7 @@ class BreakEven:
 
     @property
     def _fraction(self) -> float:
-        """The fraction of the retention programmes' assumed effects needed to cover their cost.
+        """The break-even point of retention programmes, as a fraction of their assumed effects.
 
         All effects are scaled together.
         """
@@ -84,7 +85,7 @@ class BreakEven:
 
     @property
     def _max_fraction(self) -> float:
-        """The largest feasible multiplier of the retention programmes' assumed effects.
+        """The largest factor by which the assumed effects of retention programmes can be scaled up.
 
         At this factor, one of the effects reaches its limit.
 
@@ -159,7 +160,10 @@ class BreakEven:
         return [sentence.format(option=self.option, size=size, range=range_text), assumed]
 
     def to_document(self) -> dict[str, Any]:
-        """Return the entry ``break_even`` of an option in the JSON document."""
+        """Return a retention programme's break-even point as JSON-compatible data.
+
+        This is an option's ``break_even`` entry in the JSON document.
+        """
         fraction = self._fraction if self.is_found else None
         ends = (self._fraction_range if self.is_found else None) or (None, None)
         return {
@@ -185,7 +189,7 @@ class BreakEven:
 
 
 def _compute_effect_size(programme: Programme) -> float:
-    """Return how far a retention programme's effect is from the value that means no effect."""
+    """Return the strength of a retention programme's effect, where 0 means no effect."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
 

@@ -114,7 +114,10 @@ def describe_basis(
 
 
 def summarise_basis(run: ComparedRun) -> tuple[str, ...]:
-    """Return a short version of `describe_basis`: the sample size and the main limitation or assumption."""
+    """Summarise the sample size and the main limitation or assumption of a simulation run.
+
+    This is a short version of `describe_basis`.
+    """
     caveats = _CaveatWriter(run)
     limits = [
         *caveats.note_different_demand(),
@@ -145,7 +148,7 @@ def list_map_warnings(scenario: Scenario) -> tuple[str, ...]:
 
 
 def describe_simulated_days(run: ComparedRun) -> str:
-    """Return a line on whether a run simulates recorded days or typical days.
+    """State whether a simulation replays days from a bank's records or generates typical days.
 
     The line is empty if the journey map has no log.
     """
@@ -156,7 +159,7 @@ class _CaveatWriter(Adviser):
     """Writes the caveats shown below a recommendation, without repeating the recommendation."""
 
     def describe_late_touchpoints(self) -> list[str]:
-        """Return lines on the touchpoints where the most customers miss the target wait."""
+        """Describe the touchpoints at which the most customers wait longer than the target."""
         late_places = []
         for name, metrics in self.baseline.by("touchpoint").items():
             visits, service_level = metrics.get("visits_per_day"), metrics.get(SERVICE_LEVEL)
@@ -224,7 +227,10 @@ class _CaveatWriter(Adviser):
         return [line.format(n=f"{more:,}", a_day=self.period_label)] if more > 0 else []
 
     def describe_adverse_effects(self, option: OptionResult) -> tuple[str, ...]:
-        """Return lines on higher prices, unserved customers, longer waits and worse staff terms."""
+        """Describe how a what-if option makes customers or staff worse off.
+
+        The lines cover higher prices, unserved customers, longer waits and worse staff terms.
+        """
         lines: list[str] = []
         expected, unserved = self.get_expected_visits(option), self.count_extra_unserved(option)
         if unserved:
@@ -335,7 +341,7 @@ class _CaveatWriter(Adviser):
         return texts[:_MAX_LISTED]
 
     def _find_longer_waits(self, scope: str, option: OptionResult) -> list[tuple[str, float, float]]:
-        """Return the customer groups or places whose mean wait gets longer with an option.
+        """Return the customer groups or places whose mean wait increases under a what-if option.
 
         Each entry is (name, wait before, wait after), in minutes, for one part of the scope.
         """
@@ -390,7 +396,10 @@ class _CaveatWriter(Adviser):
         return [TechnicalNote(line, _("so few simulations can be misleading"))]
 
     def describe_sample_size(self) -> list[str]:
-        """Describe a run's sample size and how many replications would reveal the key assumptions."""
+        """Describe the sample size of a simulation run.
+
+        The text also says how many replications would reveal the key assumptions.
+        """
         summary, runs = self.summarise_sample_size(), self.baseline.replications
         if not self.others or (runs == 1 and not self.run.recorded_days):
             return [summary]
@@ -407,7 +416,7 @@ class _CaveatWriter(Adviser):
         return lines
 
     def note_waits_cover_all_visits(self) -> str:
-        """Return a note if waiting metrics include customers who do not need to queue."""
+        """Return a note if the waiting-time statistics include customers who never need to queue."""
         if not (self.others and waits_cover_all_visits(self.run.scenario)):
             return ""
         return _("customers who do not need to queue count as served immediately")
@@ -430,7 +439,7 @@ class _CaveatWriter(Adviser):
         return line.format(numbers=join_names(assumed, _("and")))
 
     def compare_with_branch_rating(self) -> str:
-        """Return a line that contrasts simulated satisfaction with the branch's own rating, if given."""
+        """Compare simulated customer satisfaction with the branch's real rating, if the user gave one."""
         rating = self.run.scenario.baseline_option.journey.rating
         if rating is None or self.has_market or SATISFIED_VISITS not in self.baseline.metrics:
             return ""
@@ -444,7 +453,7 @@ class _CaveatWriter(Adviser):
         )
 
     def warn_missing_days(self) -> list[str]:
-        """Return a warning about types of day that are in the journey map but were not simulated."""
+        """Warn if a type of day that the journey map defines never occurs in the simulated period."""
         baseline = self.run.scenario.baseline_option
         holds, days = baseline.journey.calendar.holds, baseline.days
         missing = [name for name in baseline.journey.days if not any(holds(name, day.date) for day in days)]
@@ -458,7 +467,10 @@ class _CaveatWriter(Adviser):
         return [TechnicalNote(line.format(days=names, first=days[0].date, last=days[-1].date), finding)]
 
     def describe_assumed_behaviour(self) -> list[str]:
-        """Return lines on the assumed churn rate and margin, and on how to enter the actual churn."""
+        """Describe the churn rate and profit margin that the simulation assumes.
+
+        The lines also say how to enter the actual churn rate.
+        """
         behaviour = self.run.scenario.behaviour.behaviour
         churn, margin = self._format_assumed_churn(), self._format_assumed_margin()
         texts = {"rules": self.format_preset_name(behaviour.behaviour), "leaving": churn, "margin": margin}
@@ -487,7 +499,10 @@ class _CaveatWriter(Adviser):
         return lines
 
     def _format_assumed_churn(self) -> str:
-        """Format the assumed annual churn rate or its sampled range; empty if the user entered it."""
+        """Format the annual churn rate that the simulation assumes, or its sampled range.
+
+        The text is empty if the user entered the churn rate.
+        """
         if "leaving" in self.run.worlds.columns:
             shares = self.run.worlds["leaving"].to_numpy()
             return _("{low} to {high}").format(low=f"{min(shares):.0%}", high=f"{max(shares):.0%}")
@@ -498,7 +513,10 @@ class _CaveatWriter(Adviser):
         return "" if known or churn is None or math.isnan(churn.mean) else f"{churn.mean:.0%}"
 
     def _format_assumed_margin(self) -> str:
-        """Format the sampled range of annual margin per customer; empty if the user entered it."""
+        """Format the range of annual profit margins per customer that the simulation assumes.
+
+        The text is empty if the user entered the margin.
+        """
         if "margin" not in self.run.worlds.columns or not self.uses_npv:
             return ""
         factors = self.run.worlds["margin"].to_numpy()
@@ -510,7 +528,7 @@ class _CaveatWriter(Adviser):
         return self.format_money_range(low, high)
 
     def describe_simulated_days(self) -> str:
-        """Return a line on whether the run simulates the map's recorded days or typical days."""
+        """State whether the simulation replays days from a bank's records or generates typical days."""
         log = self.run.scenario.baseline_option.journey.arrivals.recorded
         if log is not None:
             line = (
@@ -541,7 +559,7 @@ class _CaveatWriter(Adviser):
         return _("each day starts with an empty branch, so waits after midnight are understated")
 
     def note_unplanned_paid_hours(self) -> str:
-        """Return a note if options differ in the staff hours that are paid but not scheduled."""
+        """Return a note if the what-if options differ in their paid but unscheduled staff hours."""
         hours = {
             option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
@@ -643,7 +661,10 @@ def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
 
 
 def _describe_shorter_breaks(before: Journey, after: Journey) -> Iterator[str]:
-    """Yield a line for each staff group whose break is cut below the norm for the length of the shift."""
+    """Yield a line of text for each staff group whose rest break becomes too short.
+
+    A break is too short if it is cut below the norm for the length of the shift.
+    """
     for name in _list_human_groups(after):
         shifts_before = (before.staff[name].shifts if name in before.staff else None) or {}
         for key, shift in (after.staff[name].shifts or {}).items():

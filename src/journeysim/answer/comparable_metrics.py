@@ -46,7 +46,7 @@ _SHARE_TOLERANCE = 1e-6
 
 
 def waits_cover_all_visits(scenario: Scenario) -> bool:
-    """Return whether waiting metrics should include customers who need no queue.
+    """Return whether waiting-time statistics should include customers who never need to queue.
 
     This is the case if the options differ in the share who queue, or if no customer queues in the baseline.
     """
@@ -60,14 +60,17 @@ def waits_cover_all_visits(scenario: Scenario) -> bool:
 
 
 def _compute_queueing_shares(option: Option) -> list[float]:
-    """Return, for each of our branches, the share of visits that reach a queue."""
+    """Return the share of visits that reach a queue, for each branch of the user's bank."""
     if option.market is None:
         return [compute_queueing_share(option.journey)]
     return [compute_queueing_share(branch.journey) for branch in option.market.banks[OURS].branches]
 
 
 def get_comparable_metric(metric: str, scenario: Scenario) -> str:
-    """Return the name of the metric to use instead of a given one for a fair comparison of options."""
+    """Return the version of a metric that allows a fair comparison of what-if options.
+
+    The result is a metric name.
+    """
     return _ALL_VISIT_METRICS.get(metric, metric) if waits_cover_all_visits(scenario) else metric
 
 

@@ -57,7 +57,7 @@ class ComparedRun(RunData):
 
     @cached_property
     def on_equal_terms(self) -> Self:
-        """A copy of the run with metrics adjusted for a fair comparison between options.
+        """A copy of the results, adjusted so that the what-if options can be compared fairly.
 
         Customers who want to visit but never get in count as unserved, and daily metrics are expressed per
         open day of the baseline. Answers are based on these metrics.
@@ -103,9 +103,9 @@ class ComparedRun(RunData):
 
     @cached_property
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
-        """The ticket log's metrics, recomputed with each group of days left out in turn.
+        """Jackknife samples of the metrics measured from a branch's log of queue tickets.
 
-        See `assign_jackknife_parts`.
+        Each sample leaves out one group of days. See `assign_jackknife_parts`.
         """
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
@@ -123,7 +123,7 @@ class ComparedRun(RunData):
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
-        """Return the run with the default option name "Today" translated into the given language."""
+        """Return the simulation results with the baseline's default name, "Today", translated."""
         name = get_translations(language).gettext(DEFAULT_OPTION_NAME)
         if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
             DEFAULT_OPTION_NAME
@@ -149,9 +149,10 @@ class ComparedRun(RunData):
 
     @cached_property
     def half_hours(self) -> dict[int, str]:
-        """The names of the baseline's half-hour periods, keyed by start minute in ascending order.
+        """Labels for the half-hour periods of the simulated day, keyed by start time in minutes.
 
-        Periods that end before opening time belong to the next morning.
+        The periods are those of the baseline, in ascending order. Periods that end before opening time belong
+        to the next morning.
         """
         journey = self.scenario.baseline_option.journey
         opens_min = min(hours.open_min for hours in map(journey.hours_on, journey.open_dates) if hours)
@@ -256,7 +257,10 @@ class ObservedMetrics:
         return (self.by_segment.get(segment, {}) if segment else self.metrics).get(metric, math.nan)
 
     def document(self) -> dict[str, Any]:
-        """Return the ``observed`` entry of the JSON document."""
+        """The metrics measured from a bank's real records, as JSON-compatible data.
+
+        This is the ``observed`` entry of the JSON document.
+        """
         return {
             "metrics": _replace_nan_with_none(self.metrics),
             "by_segment": {

@@ -130,7 +130,7 @@ class OptionComparer:
         )
 
     def _compute_step_costs(self, option: OptionResult) -> FloatArray:
-        """Return the total cost of the customers' journey steps in each replication.
+        """Return the total cost of the steps in all customer journeys, for each replication.
 
         Costs are per `cost_period`, and are zeros if steps are free.
         """
@@ -143,7 +143,7 @@ class OptionComparer:
         )
 
     def _compute_extra_step_cost(self, option: OptionResult) -> float:
-        """Return how much an option changes the cost of the customers' journey steps.
+        """Return how much a what-if option changes the total cost of the steps in customer journeys.
 
         The change is per `cost_period`, and is 0 if it is not significant.
         """
@@ -159,7 +159,10 @@ class OptionComparer:
     def get_comparison(
         self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
     ) -> Comparison:
-        """Return an option's difference from the baseline, or a zero difference if the metric is absent."""
+        """Return the difference in one metric between a what-if option and the baseline.
+
+        The difference is zero if the metric is absent.
+        """
         comparison = option.comparisons.get(MetricKey(scope, name, metric))
         return comparison or Comparison(paired_difference(np.zeros(1), np.zeros(1)), math.nan, real=False)
 
@@ -193,7 +196,10 @@ class OptionComparer:
         return {}
 
     def _drop_money_parameters(self, parameter_samples: pl.DataFrame) -> pl.DataFrame:
-        """Drop the sampled parameters that affect only money and so cannot explain customer numbers."""
+        """Drop the purely financial parameters from a table of sampled parameter values.
+
+        Parameters that affect only money cannot explain customer numbers.
+        """
         ranges = self.run.scenario.behaviour.behaviour.worlds
         return parameter_samples.drop(
             [name for name, paths in ranges.items() if affects_only_money(paths)], strict=False
@@ -201,7 +207,7 @@ class OptionComparer:
 
     @property
     def market_metric(self) -> str:
-        """The metric that ranks options in a market simulation.
+        """The metric by which what-if options are ranked when a customer market is simulated.
 
         It is the NPV, or the number of customers if there are no margins.
         """
@@ -217,7 +223,10 @@ class OptionComparer:
         )
 
     def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
-        """Return an option's sample values of a metric, from which confidence intervals are computed."""
+        """Return the sample of a metric's values for one what-if option.
+
+        Confidence intervals are computed from this sample.
+        """
         rows = self.comparable_run.samples.filter(pl.col("metric") == metric)
         return group_values_by_metric(rows, option.name)[MetricKey("all", "", metric)]
 
@@ -253,11 +262,14 @@ class OptionComparer:
 
     @property
     def period_label(self) -> str:
-        """The phrase "a week" or "a day", according to `cost_period`."""
+        """The phrase "a week" or "a day", whichever period is used for reporting costs."""
         return _("a week") if self.cost_period == "week" else _("a day")
 
     def compute_extra_cost(self, option: OptionResult) -> float:
-        """Return an option's extra running cost over the baseline per `cost_period`."""
+        """Return how much more a what-if option costs to run than the baseline.
+
+        The amount is per `cost_period`.
+        """
         before, after = self.get_definition_pair(option)
         metric = "staff_cost_per_year" if self.has_market else "staff_cost_per_day"
         staff = self.get_comparison(option, metric)
@@ -292,7 +304,10 @@ class OptionComparer:
         return cost > 0 or (cost == 0 and self.compute_one_off_cost(option) > 0)
 
     def changes_roster(self, option: OptionResult) -> bool:
-        """Return whether an option changes the hours or queues of staff that have an hourly cost."""
+        """Return whether a what-if option changes the working hours or queue assignments of paid staff.
+
+        Only staff with an hourly cost count.
+        """
         before, after = (
             [
                 (group.count, group.shifts, group.people, group.more, group.serves)
@@ -304,7 +319,7 @@ class OptionComparer:
         return before != after
 
     def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
-        """Return the expected numbers of weekly customer visits that an option keeps, moves or loses."""
+        """Return how many weekly visits a what-if option is expected to keep, shift in time or lose."""
         before, after = self.get_definition_pair(option)
         return after.expected_beside(before)
 
@@ -329,9 +344,10 @@ class OptionComparer:
         return max([0.0, *self.compute_price_changes(option).values()])
 
     def includes_event(self, option: OptionResult, event: OptionResult) -> bool:
-        """Return whether a what-if option includes all the changes made by an external event.
+        """Return whether a what-if option incorporates an external event, such as a rival's new branch.
 
-        The changes must apply over the same period.
+        The option must make all the changes that the event makes. The changes must apply over the same
+        period.
         """
         written = self.run.scenario.resolved["options"]
         ours, others = (written.get(each.name, {}) for each in (option, event))
@@ -343,7 +359,7 @@ class OptionComparer:
         )
 
     def displaces_customers(self, option: OptionResult) -> bool:
-        """Return whether an option makes customers find the branch closed or get no appointment."""
+        """Return whether a what-if option leaves customers facing a closed branch or no appointment."""
         expected = self.get_expected_visits(option)
         return float((expected.missed + expected.unbooked).sum()) >= MIN_CUSTOMER_CHANGE
 
@@ -352,9 +368,10 @@ class OptionComparer:
         return self.get_expected_visits(option).turned_away >= MIN_CUSTOMER_CHANGE
 
     def count_customers(self, option: OptionResult) -> float:
-        """Return the number of customers in the reporting period (`cost_period`).
+        """Return the number of customers who visit per reporting period, such as a day or a week.
 
-        The result is NaN in a market simulation, or if cases take several visits.
+        The period is `cost_period`. The result is NaN in a market simulation, or if cases take several
+        visits.
         """
         contacts = option.metrics.get("contacts_per_case")
         if self.has_market or (contacts is not None and contacts.mean > 1):
@@ -362,20 +379,27 @@ class OptionComparer:
         return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
 
     def get_demand_reference(self, option: OptionResult) -> OptionResult:
-        """Return the option whose number of arriving customers should be used in a comparison.
+        """Choose whether to take customer arrivals from a what-if option or from the baseline.
 
-        This is the given option if its arrivals clearly differ from the baseline, and otherwise the baseline.
+        The result is the given option if its arrivals clearly differ from the baseline, and otherwise the
+        baseline.
         """
         visits = "visits_per_day"
         differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
         return option if differs else self.baseline
 
     def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
-        """Return an option's results based on raw metrics, which cover only customers who arrived."""
+        """Return a what-if option's results before adjustment for customers who stayed away.
+
+        These raw metrics cover only customers who arrived.
+        """
         return next(result for result in self.run.options if result.name == option.name)
 
     def count_unserved(self, option: OptionResult) -> float:
-        """Return the number of customers per `cost_period` who arrive and leave unserved."""
+        """Return how many customers leave unserved per reporting period, such as a day or a week.
+
+        The period is `cost_period`. Only customers who arrive are counted.
+        """
         served = self.get_unadjusted_result(option).metrics[SERVED].mean
         return option.metrics["visits_per_day"].mean * self.days_per_period * (1 - served)
 
@@ -420,7 +444,10 @@ class OptionComparer:
         return True
 
     def compute_total_cost(self, option: OptionResult) -> float:
-        """Return an option's total running cost per `cost_period`, or 0 if the map has no costs."""
+        """Return the total running cost of a what-if option, or 0 if no costs are defined.
+
+        The amount is per `cost_period`.
+        """
         staff_cost = option.metrics.get("staff_cost_per_year" if self.has_market else "staff_cost_per_day")
         staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
         option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
@@ -428,31 +455,35 @@ class OptionComparer:
         return staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).mean())
 
     def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
-        """Return the scenario's definitions of the baseline and of an option."""
+        """Return the input definitions of the baseline and of one what-if option."""
         return self.definitions[self.baseline.name], self.definitions[option.name]
 
     # Formatting
 
     def format_share(self, option: OptionResult, metric: str) -> str:
-        """Format an option's mean of a share metric as a whole percentage."""
+        """Format a what-if option's mean for a metric as a whole percentage, such as ``86%``."""
         return f"{option.metrics[metric].mean:.0%}"
 
     def choose_money_scale(self, largest: float) -> tuple[float, int, str]:
-        """Return the scale factor, decimals and unit for amounts of money up to ``largest``."""
+        """Choose how to display amounts of money, given the largest amount.
+
+        The result is the scale factor, the number of decimals and the unit.
+        """
         factor, unit = choose_money_unit(largest, self.currency)
         return factor, MONEY_DECIMALS.get(factor, 0), unit
 
     def choose_column_scale(self, largest: float) -> tuple[float, int, str]:
-        """Return the factor, decimals and unit for a column of amounts, with 2 decimals for millions.
+        """Choose how to display a column of money amounts, given the largest amount.
 
-        The extra decimal keeps the smaller amounts in the column readable.
+        The result is the scale factor, the number of decimals and the unit. Millions get 2 decimals. The
+        extra decimal keeps the smaller amounts in the column readable.
         """
         factor, decimals, unit = self.choose_money_scale(largest)
         return factor, decimals + (factor == 1e-6), unit
 
     @cached_property
     def npv_scale(self) -> tuple[float, int, str]:
-        """The scale factor, decimals and unit of the NPV column."""
+        """The scale factor, decimals and unit for displaying net present values in a table."""
         return self.choose_column_scale(
             max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
         )
@@ -466,7 +497,10 @@ class OptionComparer:
         return _(_PRESET_LABELS[behaviour]) if behaviour in _PRESET_LABELS else behaviour
 
     def format_key(self, key: str) -> str:
-        """Format a key of the map for display: its label, or the key with spaces for underscores."""
+        """Format a name from the journey map for display.
+
+        The result is the name's label, or else the name with spaces for underscores.
+        """
         return translate_name(key.replace("_", " "))
 
 

@@ -56,7 +56,10 @@ class OptionDescriber(SideEffectDescriber):
     """Writer of the sentences that describe an option's effects on a branch."""
 
     def list_key_effects(self, option: OptionResult) -> list[MetricEffect]:
-        """Return an option's effects on the metrics that matter in this run, the most important first."""
+        """Return a what-if option's effects on the key metrics, the most important first.
+
+        Which metrics are key depends on the run.
+        """
         metrics = [SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS]
         if self.is_judged_by_contacts(option):
             metrics.append(CONTACTS)
@@ -85,7 +88,7 @@ class OptionDescriber(SideEffectDescriber):
         return [*losses, wait] if wait.is_loss and self.get_effect(option, SERVICE_LEVEL).is_gain else losses
 
     def describe_branch_option(self, option: OptionResult, reason: MetricEffect | None = None) -> list[str]:
-        """Return sentences that describe an option in a run without a market.
+        """Describe a what-if option's effects when only a branch is simulated, with no customer market.
 
         Parameters
         ----------
@@ -175,7 +178,7 @@ class OptionDescriber(SideEffectDescriber):
         return _join_contrasting_clauses(clauses[:1], clauses[1:])
 
     def _describe_unclear_effect(self, option: OptionResult) -> str:
-        """Return a clause that describes an option without a clear effect."""
+        """Return part of a sentence about a what-if option whose effect is small or uncertain."""
         if small := self._describe_small_effects(option):
             return small
         if effect := next(
@@ -209,7 +212,10 @@ class OptionDescriber(SideEffectDescriber):
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
     def _format_day_clause(self, option: OptionResult, day: MetricEffect) -> str:
-        """Describe the service level and abandonment on the days affected by an option, in one clause."""
+        """Describe a what-if option's effect on queueing, on only the days that the option affects.
+
+        The result is one clause on the service level and abandonment.
+        """
         abandonment = self.get_effect(option, ABANDONMENT_RATE, day.key.scope, day.key.name)
         effects = (
             [day, abandonment]

@@ -170,7 +170,7 @@ class MetricEffect:
 
     @property
     def display(self) -> MetricDisplay:
-        """The display settings of the effect's metric."""
+        """The settings for displaying a metric, such as its heading and rounding."""
         return METRIC_DISPLAYS[self.key.metric]
 
     @property
@@ -180,7 +180,10 @@ class MetricEffect:
 
     @property
     def gain(self) -> float:
-        """The improvement in the unit of the metric; negative for a loss, 0 if either mean is missing."""
+        """The amount by which a what-if option improves a metric; negative if the metric gets worse.
+
+        The amount is in the unit of the metric, and is 0 if either mean is missing.
+        """
         gain = self.display.direction * (self.after - self.before)
         return 0.0 if math.isnan(gain) else gain
 
@@ -196,25 +199,28 @@ class MetricEffect:
 
     @property
     def is_gain(self) -> bool:
-        """Whether the option is clearly better, by an amount that matters."""
+        """Whether a what-if option makes a metric clearly better, by an amount that matters."""
         return self.size is EffectSize.CLEAR and self.gain > 0
 
     @property
     def is_loss(self) -> bool:
-        """Whether the option is clearly worse, by an amount that matters."""
+        """Whether a what-if option makes a metric clearly worse, by an amount that matters."""
         return self.size is EffectSize.CLEAR and self.gain < 0
 
     @property
     def is_significant(self) -> bool:
-        """Whether the difference is statistically significant and large enough to be shown."""
+        """Whether a change from the baseline is statistically significant and large enough to display."""
         return self.size >= EffectSize.SMALL
 
     def format(self, value: float) -> str:
-        """Format a value of the metric as a number without its unit; empty for NaN."""
+        """Format a metric's value as a number without a unit, or as an empty string for NaN."""
         return "" if math.isnan(value) else f"{value * self.display.factor:,.{self.decimals}f}"
 
     def format_with_unit(self, value: float) -> str:
-        """Format a value of the metric as in the table, with a percent sign for a share; empty for NaN."""
+        """Format a metric's value for display, adding a percent sign if the metric is a proportion.
+
+        The value is rounded as in the results table. NaN gives an empty string.
+        """
         return "" if math.isnan(value) else self.format(value) + "%" * self.display.is_share
 
     @property
@@ -239,7 +245,7 @@ class MetricEffect:
         return text + UNCERTAIN_MARK * (self.size is EffectSize.UNCERTAIN)
 
     def format_clause(self, target: str, currency: str) -> str:
-        """Return the effect as a clause, such as "abandonment falls from 9.9% to 6.3%".
+        """Describe a change in a metric in words, such as "abandonment falls from 9.9% to 6.3%".
 
         Raises
         ------

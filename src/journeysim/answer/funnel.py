@@ -60,7 +60,7 @@ class Funnel:
 
 
 def build_funnels(run: ComparedRun, options: Sequence[OptionResult]) -> list[Funnel]:
-    """Return conversion funnels that show how many customer cases reach each step.
+    """Return conversion funnels that show how many customers reach each step of their journey.
 
     Each table holds a few options. The list is empty if the map has no outcomes.
     """

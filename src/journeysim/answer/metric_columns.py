@@ -182,9 +182,10 @@ def format_comparison_cells(column: MetricColumn, options: Sequence[OptionResult
 
 
 def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResult]) -> list[str]:
-    """Format estimates of how an effect differs between two situations as table cells.
+    """Format difference-in-differences estimates as table cells.
 
-    The cells form one column, with an asterisk where p < 0.05.
+    Each estimate says how an effect differs between two situations. The cells form one column, with an
+    asterisk where p < 0.05.
     """
     differences = [result.metrics.get(column.metric) for result in contrasts]
     return [
@@ -196,7 +197,10 @@ def format_contrast_cells(column: MetricColumn, contrasts: Sequence[ContrastResu
 
 
 def build_option_rows(options: Sequence[OptionResult], baseline: str) -> dict[str, Estimates]:
-    """Return the estimates by option name, with "(baseline)" appended to the baseline's name."""
+    """Return a table row of metric estimates for each what-if option, keyed by display name.
+
+    The baseline's name has "(baseline)" appended.
+    """
     return {
         _("{option} (baseline)").format(option=option.name)
         if option.name == baseline
@@ -228,7 +232,7 @@ def _append_half_width(mean: str, half_width: float, digits: int) -> str:
 def select_headline_columns(
     options: Sequence[OptionResult], currency: str, *, has_market: bool
 ) -> tuple[MetricColumn, ...]:
-    """Return the columns by which options are judged, in order of importance.
+    """Return the table columns for the main metrics, most important first.
 
     Parameters
     ----------
@@ -264,9 +268,10 @@ def prioritise_difference_columns(columns: Sequence[MetricColumn]) -> list[Metri
 
 
 def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[OptionResult]) -> float:
-    """Return the largest financial effect of any option, for choosing the display unit of money.
+    """Return the largest financial effect of any what-if option.
 
-    If nothing changes, return the largest amount itself, or 0 if there is none.
+    The result determines the unit in which money is displayed. If nothing changes, return the largest amount
+    itself, or 0 if there is none.
     """
     metrics = [column.metric for column in columns]
     changes = [
@@ -288,9 +293,9 @@ def find_largest_amount(columns: Sequence[MetricColumn], options: Sequence[Optio
 def build_money_columns(
     options: Sequence[OptionResult], currency: str
 ) -> tuple[tuple[MetricColumn, ...], str]:
-    """Return the table columns for amounts of money, all in the same unit, and their title.
+    """Return the money columns of a results table, together with a title for them.
 
-    There are no columns if all amounts are zero.
+    All the columns use the same unit. There are no columns if all amounts are zero.
 
     Parameters
     ----------
@@ -382,7 +387,10 @@ PART_NAMES = (
 
 
 def format_part_name(name: str) -> str:
-    """Return the display name of a loyalty tier, churn reason or bank."""
+    """Return the display name of a category in a results table, such as a reason for churn.
+
+    The category can also be a loyalty tier or a bank.
+    """
     words = "dormant" if name == "freezing" else name.replace("_", " ")
     # A channel called "branch" must not lend its label to the churn reason of the same name.
     if (label := translate_name(name)) != name and (name in DEFAULT_RIVALS or words not in PART_NAMES):
@@ -457,7 +465,7 @@ def format_with_interval(estimate: Estimate, factor: float = 1.0) -> str:
 
 
 def format_name_preview(names: Sequence[str]) -> str:
-    """Join the first three names, and add a count of any remaining names."""
+    """Format a list of names in short form, such as "A, B, C and 2 more"."""
     if (more := len(names) - 3) > 0:
         return _("{names} and {n} more").format(names=_(", ").join(map(translate_name, names[:3])), n=more)
     return join_names(names, _("and"))

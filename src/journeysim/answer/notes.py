@@ -25,7 +25,7 @@ class TechnicalNote(str):
     finding: str
 
     def __new__(cls, text: str, finding: str = "") -> Self:
-        """Mark a sentence as technical."""
+        """Create a string that is flagged as a technical note for analysts."""
         note = super().__new__(cls, text)
         note.finding = finding
         return note

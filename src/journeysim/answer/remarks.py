@@ -172,9 +172,9 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
 
 
 def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
-    """Return a sentence on the variance reduction that common random numbers gave for the mean wait.
+    """Describe how much common random numbers reduced the variance of waiting-time comparisons.
 
-    The result is empty if there are too few replications.
+    The sentence is about the mean wait. The result is empty if there are too few replications.
 
     Parameters
     ----------
@@ -198,13 +198,16 @@ def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
 
 
 def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
-    """Return the non-baseline options whose changes are permanent and so have a long-run effect."""
+    """Return the what-if options whose changes are permanent, excluding the baseline.
+
+    Only permanent changes have a long-run effect.
+    """
     names = {option.name for option in run.scenario.options if not option.passes}
     return [option for option in run.options if option.name in names and option.name != run.scenario.baseline]
 
 
 def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
-    """Return the fraction of an option's long-term effect on satisfaction that the run captures.
+    """Estimate how much of the long-term change in satisfaction occurs within the simulated period.
 
     The result is None if the fraction is unknown or practically 1.
     """
@@ -218,7 +221,9 @@ def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
 
 
 def describe_horizon(options: Sequence[OptionResult], months: int) -> str:
-    """Describe how much of each option's long-term effect on satisfaction the run captures.
+    """Describe how much of the long-term change in satisfaction occurs within the simulated period.
+
+    The share is given for each what-if option.
 
     Parameters
     ----------
@@ -279,7 +284,10 @@ def format_days_phrase(name: str) -> str:
 
 
 def describe_option_costs(scenario: Scenario) -> list[str]:
-    """Return a sentence, without its full stop, for each non-staff cost or saving of an option."""
+    """Return a sentence for each cost or saving of a what-if option, apart from staff costs.
+
+    The sentences have no full stops.
+    """
     unit = format_currency(scenario.baseline_option.journey.currency)
     texts = []
     for option in scenario.options:
@@ -345,7 +353,7 @@ def classify_source(source: str) -> SourceKind:
 
 @dataclass(frozen=True)
 class ParameterChange:
-    """A behaviour parameter that an option changes."""
+    """A change that a what-if option makes to one parameter of customer behaviour."""
 
     option: str  # the option's name
     # before, after: the parameter in the scenario and in this option
@@ -355,7 +363,10 @@ class ParameterChange:
 
 @dataclass(frozen=True)
 class BehaviourAssumptions:
-    """The behaviour parameters that a scenario assumes, with their sources and changes by option."""
+    """A scenario's assumptions about customer behaviour, with the source of each value.
+
+    The changes that each what-if option makes to the assumptions are included.
+    """
 
     # name, description: taken from the behaviour file
     name: str
@@ -364,7 +375,7 @@ class BehaviourAssumptions:
     changes: tuple[ParameterChange, ...] = ()  # parameters that options change, grouped by option
 
     def to_document(self) -> dict[str, Any]:
-        """Return the assumptions as plain data, as printed by ``--json``."""
+        """Return the assumptions about customer behaviour as JSON-compatible data for ``--json``."""
         options: dict[str, list[dict[str, Any]]] = {}
         for change in self.changes:
             entry = {"path": change.after.path, "value": change.after.value, "before": change.before.value}
@@ -378,9 +389,10 @@ class BehaviourAssumptions:
 
 
 def collect_assumptions(subject: Scenario | LoadedBehaviour) -> BehaviourAssumptions:
-    """Return the behaviour parameters of a scenario or behaviour file, with their sources.
+    """Return the assumptions about customer behaviour, with the source of each value.
 
-    If the scenario sets a parameter for all options, the source names the scenario and the previous value.
+    The assumptions come from a scenario or a behaviour file. If the scenario sets a parameter for all
+    options, the source names the scenario and the previous value.
     """
     loaded = subject.behaviour if isinstance(subject, Scenario) else subject
     rows = tuple(
@@ -424,7 +436,10 @@ def describe_measured_gaps(journey: Journey) -> tuple[str, ...]:
 
 
 def _describe_measured_gap(comparison: MeasurementComparison) -> str:
-    """Describe the gap between a user's measurement and the simulated value, and its possible cause."""
+    """Describe the gap between a value measured at a real branch and the simulated value.
+
+    The text includes a possible cause.
+    """
     measurement = comparison.measurement
     texts = {
         "place": measurement.touchpoint.replace("_", " "),
@@ -489,7 +504,7 @@ def _format_mean_duration(minutes: float) -> str:
 
 
 def has_assumed_rivals(scenario: Scenario) -> bool:
-    """Return whether a scenario's market has the default rivals because the user entered none."""
+    """Return whether a scenario uses the default rival banks because the user entered none."""
     market, resolved = scenario.baseline_option.market, scenario.resolved
     if market is None or "rivals" in resolved["market"]:
         return False

@@ -90,9 +90,9 @@ class OptionResult:
 
     @cached_property
     def versus_baseline(self) -> dict[str, Comparison]:
-        """The option's difference from the baseline in each overall metric, by metric name.
+        """The differences between a what-if option and the baseline, keyed by metric name.
 
-        The mapping is empty for the baseline itself.
+        Only overall metrics are included. The mapping is empty for the baseline itself.
         """
         return MetricDict(
             {key.metric: comparison for key, comparison in self.comparisons.items() if key.of_all}
@@ -110,7 +110,10 @@ class OptionResult:
         return last_unpaid + 1 if last_unpaid + 1 in npv else None
 
     def by(self, scope: str) -> dict[str, dict[str, Estimate]]:
-        """Return the estimates broken down by a category, such as touchpoint, keyed by name and metric."""
+        """Return the metric estimates for each subgroup of one type, such as each touchpoint.
+
+        The result is keyed by the subgroup's name and then by metric.
+        """
         by_name: dict[str, dict[str, Estimate]] = {}
         for key, estimate in self.estimates.items():
             if key.scope == scope and key.month == 0:
@@ -118,10 +121,10 @@ class OptionResult:
         return by_name
 
     def by_month(self) -> dict[str, list[Estimate]]:
-        """Return the monthly estimates of a market by metric, or an empty dict without a market.
+        """Return the month-by-month estimates of each metric for a simulated customer market.
 
-        Metrics over all customers are keyed by name. Others are keyed by scope, name and metric, such as
-        ``rung/active/customers``.
+        The dict is empty if no market was simulated. Metrics over all customers are keyed by name. Others are
+        keyed by scope, name and metric, such as ``rung/active/customers``.
         """
         by_metric: dict[str, list[Estimate]] = {}
         for key, estimate in self.estimates.items():
@@ -189,7 +192,10 @@ def build_differences_frame(options: Sequence[OptionResult]) -> pl.DataFrame:
 
 
 def serialise_option(option: OptionResult) -> dict[str, Any]:
-    """Return one option's entry in the ``options`` list of the JSON document."""
+    """Return the results of one what-if option as JSON-compatible data.
+
+    This is the option's entry in the ``options`` list of the JSON document.
+    """
     document: dict[str, Any] = {
         "name": option.name,
         "replications": option.replications,

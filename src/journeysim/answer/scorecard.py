@@ -65,7 +65,7 @@ class FormattedRange:
 
     @property
     def is_point(self) -> bool:
-        """Whether all simulations give the same number after rounding."""
+        """Whether a range has collapsed to a single number after rounding."""
         return self.low == self.high == self.mean
 
 
@@ -93,18 +93,19 @@ class Scorecard(OptionComparer):
         return {}
 
     def format_effect(self, effect: MetricEffect) -> str:
-        """Return an effect as a clause of a sentence."""
+        """Describe a change in a metric in words, for use inside a sentence."""
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Return whether staff contacts per customer request are a fair measure of an option.
+        """Return whether a what-if option can fairly be judged by how often customers contact staff.
 
-        It is not if the success rate changes, because a lost case needs fewer contacts than a successful one.
+        The measure is the number of contacts per customer request. The measure is unfair if the success rate
+        changes, because a lost case needs fewer contacts than a successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
-        """Return an option's effect on the service level on only the days when the option applies.
+        """Return a what-if option's effect on the service level, counting only the affected days.
 
         This applies only to an option that changes some days but not all.
 
@@ -162,7 +163,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def exclusions(self) -> dict[str, Exclusion]:
-        """The reason why each unranked option is excluded, by option name."""
+        """The reasons for leaving what-if options out of the ranking, keyed by option name."""
         reasons = {option.name: self._find_exclusion(option) for option in self.others}
         return {name: reason for name, reason in reasons.items() if reason is not None}
 
@@ -178,7 +179,7 @@ class Scorecard(OptionComparer):
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return why an option's effect on outcomes, such as loan approvals, disqualifies it.
+        """Return why a what-if option cannot be ranked, judging by outcomes such as loan approvals.
 
         Return None if the option is not disqualified.
 
@@ -194,9 +195,10 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def short_log(self) -> ShortLog | None:
-        """The lengths of the ticket log and the warm-up period, if the log is too short to simulate.
+        """Details of a queue ticket log that covers too few days, or None if there is no such log.
 
-        A log is too short if outcomes cannot be counted from it.
+        The details are the lengths of the log and of the warm-up period. A log is too short if outcomes
+        cannot be counted from it.
         """
         if self.has_market or not self.has_outcomes:
             return None
@@ -204,7 +206,10 @@ class Scorecard(OptionComparer):
         return max(filter(None, logs), key=lambda log: log.warm_up_days, default=None)
 
     def find_changed_exits(self, option: OptionResult) -> tuple[str, ...]:
-        """Return the touchpoints where an option changes how many customers leave with no outcome."""
+        """Return the touchpoints where a what-if option changes how many customers drop out.
+
+        Only customers who leave with no named outcome count.
+        """
         before, after = self.get_definition_pair(option)
         maps = [
             (baseline_branch.journey, branch.journey)
@@ -230,7 +235,7 @@ class Scorecard(OptionComparer):
         return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
-        """Return whether an option earns less money from an unchanged number of successful outcomes.
+        """Return whether a what-if option makes as many sales as before but earns less from them.
 
         A discount is an example.
         """
@@ -238,7 +243,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def _has_priced_successes(self) -> bool:
-        """Whether every successful outcome in the map has a monetary value."""
+        """Whether every successful journey outcome, such as an approved loan, has a monetary value."""
         outcomes = self.definitions[self.baseline.name].journey.outcomes.values()
         return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
@@ -251,7 +256,7 @@ class Scorecard(OptionComparer):
         return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
     def _earns_more(self, option: OptionResult) -> bool:
-        """Return whether an option pays off even though fewer customer cases succeed.
+        """Return whether a what-if option pays off despite fewer successes, such as approved loans.
 
         The values of the outcomes decide this.
         """
@@ -264,19 +269,28 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def cost_scale(self) -> tuple[float, int, str]:
-        """The scale factor, decimals and unit of running costs, chosen to suit the cost changes."""
+        """The scale factor, decimals and unit for displaying running costs in a table.
+
+        They are chosen to suit the cost changes.
+        """
         changes = [abs(self.compute_extra_cost(option)) for option in self.others]
         totals = [abs(self.compute_total_cost(option)) for option in self.options]
         return self.choose_column_scale(max(changes, default=0.0) or max(totals))
 
     def format_extra_cost(self, option: OptionResult) -> str:
-        """Return an option's signed extra running cost in the unit of `cost_scale`; empty if it has none."""
+        """Format a what-if option's extra running cost, with a plus or minus sign.
+
+        The unit is that of `cost_scale`. The text is empty if there is no such cost.
+        """
         factor, decimals, _unit = self.cost_scale
         cost = self.compute_extra_cost(option) * factor
         return format_signed(cost, _choose_visible_decimals(cost, decimals)) if cost else ""
 
     def format_one_off_cost(self, option: OptionResult) -> str:
-        """Return an option's signed extra one-off cost, in full as it was entered; empty if it has none."""
+        """Format a what-if option's extra one-off cost, with a plus or minus sign.
+
+        The amount is shown in full, as it was entered. The text is empty if there is no such cost.
+        """
         cost = self.compute_one_off_cost(option)
         return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
 
@@ -296,7 +310,7 @@ class Scorecard(OptionComparer):
         return cost if is_notable or after.new_customers > before.new_customers else 0.0
 
     def has_npv(self, option: OptionResult) -> bool:
-        """Return whether an NPV should be shown for an option.
+        """Return whether a what-if option's net present value (NPV) should be displayed.
 
         The NPV of most options that are excluded from the ranking is not meaningful.
         """
@@ -304,7 +318,7 @@ class Scorecard(OptionComparer):
         return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)
 
     def format_npv(self, option: OptionResult) -> FormattedRange:
-        """Return an option's 3-year NPV in the unit of the table."""
+        """Format a what-if option's 3-year net present value for the results table."""
         return self._format_scaled_npv(option, self.npv_scale)
 
     def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
@@ -315,7 +329,10 @@ class Scorecard(OptionComparer):
         return self._format_scaled_npv(option, self.choose_money_scale(largest))
 
     def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:
-        """Return the mean and range of an option's change in a customer count, in whole customers."""
+        """Format a what-if option's effect on a number of customers, as a mean and a range.
+
+        The numbers are rounded to whole customers.
+        """
         summary = self.get_gain_distribution(option, metric)
         return FormattedRange(*(format_signed(value) for value in (summary.mean, *summary.range)))
 
@@ -335,7 +352,10 @@ class Scorecard(OptionComparer):
 
 
 def _choose_visible_decimals(value: float, decimals: int) -> int:
-    """Return ``decimals``, increased if necessary so that the value does not round to 0."""
+    """Return enough decimal places to keep a small value from being displayed as 0.
+
+    The result is at least ``decimals``.
+    """
     if not value or format_signed(value, decimals) != "0":
         return decimals
     return math.ceil(-math.log10(abs(value)))

@@ -108,7 +108,10 @@ class SideEffectDescriber(Scorecard):
         return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
 
     def _describe_fewer_arrivals(self, option: OptionResult) -> list[str]:
-        """Explain how a market simulation interprets an option's lower customer arrival rates, if any."""
+        """Explain what a lower customer arrival rate means when a customer market is simulated.
+
+        The result is empty unless the option lowers the arrival rates.
+        """
         expected = self.get_expected_visits(option)
         baseline_visits = float(expected.usual.sum())
         share = 1 - float(expected.walk_ins.sum()) / baseline_visits if baseline_visits else 0.0
@@ -122,7 +125,7 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(share=f"{share:.0%}", factor=f"{1 - share:.2g}")]
 
     def describe_price_change(self, option: OptionResult) -> list[str]:
-        """Return sentences on an option's price change, as the mean over all customers, if it has one."""
+        """Describe the average price change that customers face under a what-if option, if any."""
         changes, mean = self.compute_price_changes(option), self.compute_mean_price_change(option)
         if not changes:
             return []
@@ -217,7 +220,10 @@ class SideEffectDescriber(Scorecard):
         return self.compute_extra_cost(option) < 0 and self.count_extra_unserved(option) > 0
 
     def note_missing_cost(self, option: OptionResult) -> list[str]:
-        """Return a note if an option has neither a cost nor a saving and does not change the roster."""
+        """Return a note if the user seems to have entered no cost for a what-if option.
+
+        This is so if the option has neither a cost nor a saving and does not change the roster.
+        """
         if (
             self.compute_extra_cost(option)
             or self.compute_one_off_cost(option)
@@ -227,9 +233,9 @@ class SideEffectDescriber(Scorecard):
         return [_("No cost has been entered for it.")]
 
     def describe_word_of_mouth(self, option: OptionResult) -> list[str]:
-        """Return a sentence on how much of the change in customers is due to word of mouth, if clear.
+        """Describe how much of a change in customer numbers is due to word of mouth.
 
-        Runs saved by earlier versions did not measure this.
+        Nothing is said unless the contribution is clear. Runs saved by earlier versions did not measure this.
         """
         customers, word_of_mouth = (
             self.get_effect(option, CUSTOMERS),
@@ -252,7 +258,10 @@ class SideEffectDescriber(Scorecard):
         return [sentence.format(n=spread.mean, range=self.format_range(spread))]
 
     def format_range(self, spread: FormattedRange) -> str:
-        """Format a range across simulations in parentheses; empty if all simulations agree."""
+        """Format the spread of a result across simulations as text in parentheses.
+
+        The text is empty if all simulations agree.
+        """
         if spread.is_point:
             return ""
         count = self.baseline.replications
@@ -278,7 +287,7 @@ _UNPAID_TOLERANCE = 0.1
 
 
 def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
-    """Yield a note if an option shortens opening hours and assumes that the closed hours are unpaid.
+    """Yield a note if a what-if option assumes that shorter opening hours also cut wages.
 
     Only ranked options are considered.
     """
@@ -293,9 +302,10 @@ def note_unpaid_closures(card: Scorecard) -> Iterator[str]:
 
 
 def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
-    """Return a note that closed hours are unpaid, with the YAML to add if staff are still paid.
+    """Return a note that staff are assumed to be unpaid while the branch is closed.
 
-    ``lines`` maps each suggested line of YAML to the names of the options that need it.
+    The note includes the YAML to add if staff are still paid. ``lines`` maps each suggested line of YAML to
+    the names of the options that need it.
     """
     (line, options), *others = lines.items()
     if not others and len(options) == 1:
@@ -314,7 +324,7 @@ def _describe_unpaid_hours(lines: Mapping[str, Sequence[str]]) -> str:
 
 
 def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
-    """Return a YAML line that keeps paying staff for the hours that an option closes.
+    """Suggest a line of YAML that keeps staff on full pay when opening hours are shortened.
 
     The line is empty if no wages are missing.
     """
@@ -362,7 +372,10 @@ def _compute_unpaid_wages(
 
 
 def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
-    """Return our branches in the market, or the single branch of a run without a market."""
+    """Return the simulated branches of the user's own bank.
+
+    A run without a customer market has a single branch.
+    """
     return (
         (MarketBranch("", 0, option.journey),)
         if option.market is None

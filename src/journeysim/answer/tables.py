@@ -147,7 +147,7 @@ def build_options_table(
 def _adapt_to_cost_period(
     comparer: OptionComparer, columns: Sequence[MetricColumn]
 ) -> tuple[Sequence[MetricColumn], Sequence[MetricColumn]]:
-    """Convert the staff cost column to the reporting period used in the answer.
+    """Convert a table's staff cost column from daily to weekly if costs are reported by week.
 
     The columns are returned both by importance and by position.
     """
@@ -252,7 +252,10 @@ def build_observed_table(run: ComparedRun) -> DataTable:
 
 
 def get_touchpoint_scores(option: OptionResult) -> dict[str, float]:
-    """Return the mean experience score at each scored touchpoint, which forms the emotion curve."""
+    """Return the customers' mean experience score at each touchpoint that has a score.
+
+    These scores form the emotion curve.
+    """
     return {
         name: metrics[SCORE.metric].mean
         for name, metrics in option.by("touchpoint").items()
@@ -261,7 +264,10 @@ def get_touchpoint_scores(option: OptionResult) -> dict[str, float]:
 
 
 def build_detail_tables(run: ComparedRun) -> list[DataTable]:
-    """Build the breakdown tables of a run: market results, then branch, segment, day and staff."""
+    """Build the tables that break down simulation results, for example by customer segment.
+
+    The market results come first, then the breakdowns by branch, segment, day and staff.
+    """
     baseline, market = run.baseline, run.scenario.baseline_option.market
     segment_columns = SEGMENT_COLUMNS if market is None else MARKET_SEGMENT_COLUMNS
     tables = [] if market is None else _build_market_tables(run, market.months)
@@ -423,7 +429,10 @@ def _build_loyalty_tier_table(options: Sequence[OptionResult]) -> DataTable:
 
 
 def _build_churn_reason_table(options: Sequence[OptionResult], caption: str) -> DataTable:
-    """Build the table of customers lost by reason, as counts and shares, omitting unused reasons."""
+    """Build a table of how many customers leave the bank for each reason.
+
+    The table has counts and shares, and omits unused reasons.
+    """
     names = [
         name
         for name in options[0].by("reason")
@@ -459,7 +468,10 @@ def _build_word_of_mouth_table(options: Sequence[OptionResult], caption: str) ->
 
 
 def _build_bank_table(run: ComparedRun, horizon: str) -> DataTable:
-    """Build the table of market shares. Rivals that the user did not enter appear only in a note."""
+    """Build the table of each bank's market share.
+
+    Rivals that the user did not enter appear only in a note.
+    """
     people = sum(metrics["customers_end"].mean for metrics in run.baseline.by("bank").values())
     columns = (
         MetricColumn("customers_end", gettext_noop("share at\nthe end %"), 100 / people if people else 1.0),
@@ -504,7 +516,7 @@ def _get_month_estimates(option: OptionResult, month: int) -> dict[str, Estimate
 
 
 def _format_part_heading(name: str) -> str:
-    """Format the name of a loyalty tier, reason or complaint as a heading of at most two lines."""
+    """Format a category name, such as a reason for churn, as a column heading of up to two lines."""
     if get_language() != "en":
         return format_part_name(name)
     return format_part_name(name).replace("_", " ").replace(" ", "\n", 1)

@@ -53,7 +53,10 @@ class ParameterGuide:
 
     @property
     def setting(self) -> str:
-        """The ``--set`` argument that enters the parameter, or the command that measures it."""
+        """The command-line text with which a user can set or measure an uncertain parameter.
+
+        This is a ``--set`` argument, or the command that measures the parameter.
+        """
         return format_shell_command(("--set", f"{self.key}={self.example}")) if self.key else self.command
 
 
@@ -116,7 +119,10 @@ def affects_only_money(paths: Iterable[str]) -> bool:
 
 @dataclass(frozen=True)
 class GainDistribution:
-    """An option's gain over the baseline in each replication of a market."""
+    """The distribution of a what-if option's gain over the baseline across replications.
+
+    The replications are those of a market simulation.
+    """
 
     gains: FloatArray  # shape (replications,), option minus baseline
     is_significant: bool = False  # whether the mean gain differs significantly from 0
@@ -154,7 +160,7 @@ class GainDistribution:
 
     @property
     def range(self) -> tuple[float, float]:
-        """The range of an option's gain over the baseline that is reported to the user.
+        """The uncertainty range to report for a what-if option's gain over the baseline.
 
         This is the 80% range, or minimum to maximum for small samples.
         """
@@ -164,7 +170,9 @@ class GainDistribution:
 
     @property
     def pays_off(self) -> bool | None:
-        """True if the option can be recommended, False if it can be ruled out, otherwise None.
+        """Whether a what-if option pays off, or None if the simulations are inconclusive.
+
+        True means that the option can be recommended, and False that it can be ruled out.
 
         An option pays off if its mean gain is positive and either significant or positive in nearly all
         replications. Ruling it out requires a loss by both criteria and a full Latin hypercube of parameter
@@ -179,7 +187,7 @@ class GainDistribution:
 
     @property
     def verdict(self) -> PayoffVerdict | None:
-        """A rating of how surely the option pays off, for the JSON output.
+        """A rating for the JSON output of how likely a what-if option is to pay off.
 
         It is None with less than a full Latin hypercube of replications.
         """
@@ -187,7 +195,7 @@ class GainDistribution:
 
     @property
     def display_verdict(self) -> PayoffVerdict | None:
-        """A rating of how surely the option pays off, or None if there are too few replications.
+        """A rating of how likely a what-if option is to pay off, or None with too few replications.
 
         The sample is too small if it is tiny, or if it is less than a full Latin hypercube and nearly all its
         replications show a loss.

@@ -123,7 +123,10 @@ class VariantComparison:
 
     @property
     def verdict(self) -> VariantVerdict:
-        """Whether variants agree on the best option: ``same``, ``differs``, ``unclear`` or ``no_choice``."""
+        """A keyword that says whether all model variants agree on the best what-if option.
+
+        The keyword is ``same``, ``differs``, ``unclear`` or ``no_choice``.
+        """
         return judge_choices(self._choices, has_market=self._has_market)[0]
 
     @property
@@ -142,7 +145,7 @@ class VariantComparison:
 
     @cached_property
     def table(self) -> pl.DataFrame:
-        """The main results, with a row for each variant, option and metric.
+        """A table of the main results, with a row for each model variant, what-if option and metric.
 
         ``mean`` is the option's own value. ``difference`` from the variant's baseline has the 95% confidence
         interval ``low`` to ``high`` and is significant if ``real``; these are null for the baseline.
@@ -164,22 +167,31 @@ class VariantComparison:
 
     @property
     def metrics(self) -> pl.DataFrame:
-        """`Run.metrics` of all variants, with a first column ``variant``."""
+        """A table of the metric values in each replication, for all model variants.
+
+        This is `Run.metrics` with an extra first column, ``variant``.
+        """
         return self._stack_tables(lambda run: run.metrics)
 
     @property
     def summary(self) -> pl.DataFrame:
-        """`Run.summary` of all variants, with a first column ``variant``."""
+        """A table of each metric's mean and confidence interval, for all model variants.
+
+        This is `Run.summary` with an extra first column, ``variant``.
+        """
         return self._stack_tables(lambda run: run.summary)
 
     @property
     def differences(self) -> pl.DataFrame:
-        """`Run.differences` of all variants, with a first column ``variant``."""
+        """A table of each what-if option's differences from the baseline, for all model variants.
+
+        This is `Run.differences` with an extra first column, ``variant``.
+        """
         return self._stack_tables(lambda run: run.differences)
 
     @property
     def document(self) -> dict[str, Any]:
-        """The document that ``--json`` prints, as plain data."""
+        """The comparison of model variants as JSON-compatible data, as printed by ``--json``."""
         return {
             "scenario": self.name,
             "seed": self.scenario.seed,
@@ -197,15 +209,21 @@ class VariantComparison:
         }
 
     def to_json(self) -> str:
-        """Return the text of the document that ``--json`` prints."""
+        """Return the comparison of model variants as JSON text, as printed by ``--json``."""
         return format_json(self.document)
 
     def write_answer(self) -> str:
-        """Return the sentence on whether the best option differs, in the current language."""
+        """Return a sentence on whether the best what-if option differs between model variants.
+
+        The sentence is in the current language.
+        """
         return judge_choices(self._choices, has_market=self._has_market)[1]
 
     def write_notes(self) -> list[str]:
-        """Return the notes on the results of all model variants, translated and without duplicates."""
+        """Return the explanatory notes from the runs of all model variants, without duplicates.
+
+        The notes are translated.
+        """
         return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
@@ -254,7 +272,10 @@ class VariantComparison:
         return {name: choice for name, choice in choices.items() if choice is not None}
 
     def _find_columns(self) -> list[MetricColumn]:
-        """Return the columns of the table, with money in one unit for all variants."""
+        """Return the columns of the table that compares model variants.
+
+        Money is in the same unit for all variants.
+        """
         options = [option for run in self.runs.values() for option in run.options]
         rows = {str(number): option.metrics for number, option in enumerate(options)}
         outcomes = [*map(build_column, _OUTCOME_METRICS)]

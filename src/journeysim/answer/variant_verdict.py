@@ -36,7 +36,10 @@ class VariantChoice:
 
 
 def find_choice(run: ComparedRun) -> VariantChoice | None:
-    """Return the option that a run recommends, or None if there are fewer than two candidates."""
+    """Return the what-if option that a simulation run recommends.
+
+    The result is None if there are fewer than two candidates.
+    """
     scenario = run.scenario
     candidates = [
         each.name for each in scenario.options if not each.compare_only or each.name == scenario.baseline

@@ -122,7 +122,9 @@ def generate_lessons(
 
 
 def build_change_scenario(journey: Journey, settings: Sequence[str]) -> Scenario:
-    """Build a scenario that compares a journey map with a changed copy, in a market if the map allows one.
+    """Build a scenario that compares a journey map with a modified copy.
+
+    The scenario includes a customer market if the journey map allows one.
 
     Parameters
     ----------
@@ -206,7 +208,7 @@ def _count_peak_staff(option: Option, group: str) -> int:
 def _build_option_lesson(
     scenario: Scenario, today: Option, option: Option, start_progress: ProgressFactory
 ) -> Lesson:
-    """Build a lesson on how an option changes the number of customers who abandon the queue.
+    """Build a training lesson on how a what-if option affects queue abandonment.
 
     The lesson is about unhappy customers instead if only their number changes.
     """
@@ -222,7 +224,7 @@ def _build_option_lesson(
 def _build_pile_lesson(
     pile: str, scenario: Scenario, today: Option, option: Option, progress: Progress | None = None
 ) -> Lesson:
-    """Build a training lesson about how many visits end in a given way on a typical day."""
+    """Build a training lesson that asks how many customers give up or leave unhappy on a typical day."""
     question, typical = _TEXTS["hung_up" if pile == "gave_up" and today.journey.is_phone_line else pile]
     file = LessonFile.model_validate(
         {
@@ -267,7 +269,7 @@ def _build_pile_lesson(
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:
-    """Return title text that describes a change that is not visible in a lesson's animation.
+    """Return a caption for a change to a branch that a training lesson's animation cannot show.
 
     Such a change is a failure rate or a service time.
     """

@@ -80,7 +80,10 @@ class Lesson:
 
     @property
     def year_sides(self) -> tuple[str, str] | None:
-        """The names of the two options of `year` that a lesson compares, or None if it compares none."""
+        """The names of the two what-if options that a training lesson compares over a simulated year.
+
+        Both are options of `year`. The value is None if the lesson compares none.
+        """
         if self.year is None or self.file.page == GAME_PAGE:
             return None
         is_about_stories = self.file.show is not None and self.file.show.pile == TOLD_BAD
@@ -88,7 +91,10 @@ class Lesson:
 
     @property
     def spoken(self) -> Language:
-        """The language of a lesson's page, with the display labels and own words of its journey map."""
+        """The language in which a training lesson is displayed.
+
+        The language carries the display labels and custom terms of the lesson's journey map.
+        """
         return choose_page_language(self.day, self.file.language)
 
     @property
@@ -98,9 +104,10 @@ class Lesson:
 
 
 def choose_page_language(scenario: Scenario, language: Language | None) -> Language:
-    """Return the language for the trainer's page, with a scenario's display labels and own words.
+    """Return the language in which to display a scenario's training lessons.
 
-    The planners' terms for tickets and calls are left out, because the page uses everyday words.
+    The language carries the scenario's display labels and custom terms. The planners' terms for tickets and
+    calls are left out, because the page uses everyday words.
     """
     spoken = cast(MapLanguage, scenario.spoken(language))
     return cast(Language, MapLanguage(spoken).with_wording(spoken.wording))
@@ -206,7 +213,10 @@ def _build_scenario(
 
 
 def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
-    """Convert a lesson to a scenario document, preserving each value's position in the lesson file."""
+    """Convert a training lesson to a scenario that can be simulated.
+
+    Each value keeps its position in the lesson file.
+    """
     data: dict[str, Any] = {"scenario": "A year later" if in_market else "A day"}
     data |= {key: lesson.data[key] for key in (_YEAR_KEYS if in_market else _DAY_KEYS) if key in lesson.data}
     wanted = ("set", "remove", "period") if in_market else ("set", "remove")
@@ -222,7 +232,7 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
         data |= {"days": 1, "replications": 1}
 
     def remap_marks(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
-        """Translate the source positions of a lesson's keys to the generated scenario's keys.
+        """Carry line numbers over from a training lesson's file to the scenario generated from it.
 
         The changed branch maps to two options.
         """
@@ -252,7 +262,10 @@ def build_scenario_with_options(lesson: Lesson, options: Mapping[str, Mapping[st
 
 
 def _add_changes(option: Mapping[str, Any], changes: Mapping[str, Any]) -> dict[str, Any]:
-    """Add changes to a what-if option, dropping the option's own changes inside a replaced section."""
+    """Merge further changes into the definition of a what-if option.
+
+    The option's own changes inside a replaced section are dropped.
+    """
     replaced = tuple(f"{path}." for path in changes)
     kept = {path: value for path, value in option.get("set", {}).items() if not path.startswith(replaced)}
     removed = [path for path in option.get("remove", ()) if not path.startswith(replaced)]
@@ -358,7 +371,7 @@ def _check_next_lesson(document: Document) -> Iterator[Problem]:
 
 
 def has_same_structure(today: Journey, changed: Journey) -> bool:
-    """Return whether two maps have the same segments, staff groups, queues and touchpoints."""
+    """Return whether two journey maps have the same segments, staff groups, queues and touchpoints."""
     sections = ("segments", "staff", "queues", "touchpoints")
     return all(list(getattr(today, section)) == list(getattr(changed, section)) for section in sections)
 

@@ -99,7 +99,10 @@ def _generate_from_file(
 
 
 def _set_language(lesson: Lesson, language: Language | None) -> Lesson:
-    """Return the lesson with the page language set, leaving the lesson's own texts unchanged."""
+    """Return a copy of a training lesson with a different user interface language.
+
+    The lesson's own texts are unchanged.
+    """
     if language is None:
         return lesson
     return replace(lesson, file=lesson.file.model_copy(update={"language": language}))

@@ -51,7 +51,9 @@ class UnplayableGameError(InputError):
 
 
 class LunchGame:
-    """All possible lunch plans of a branch, with their simulated days and years.
+    """A training game in which players schedule the lunch breaks of a branch's staff.
+
+    The game holds all possible lunch plans, with their simulated days and years.
 
     Parameters
     ----------
@@ -95,13 +97,19 @@ class LunchGame:
 
     @cached_property
     def played_days(self) -> tuple[LunchPlanResults, ...]:
-        """The results of the game's days: an early and a late peak if possible, otherwise typical days."""
+        """The simulation results for the days shown in the lunch break scheduling game.
+
+        The days have an early and a late peak if possible, and are otherwise typical days.
+        """
         two = find_contrasting_days(self.journeys, self._lesson.today.days[0], self._staff.group)
         return two or (self._typical_days,)
 
     @cached_property
     def best_plan(self) -> LunchPlan:
-        """The lunch plan under which the fewest customers give up on days like the game's first day."""
+        """The staff lunch break schedule under which the fewest customers abandon the queue.
+
+        Schedules are judged on days like the game's first day.
+        """
         first, *others = self.played_days
         return self.plans[first.best_plan if others else self._best_typical_plan]
 
@@ -112,7 +120,7 @@ class LunchGame:
         return int((means + [max(map(int, plan)) for plan in self.plans]).argmin())
 
     def build_year_scenario(self, plans: Iterable[LunchPlan]) -> Scenario:
-        """Return the scenario that compares lunch plans with the best plan over the lesson's year.
+        """Return a one-year scenario that compares staff lunch break schedules with the best schedule.
 
         Every day of the year has the arrival rates of the game's first day, which the audience has seen.
         """
@@ -124,9 +132,10 @@ class LunchGame:
 
     @cached_property
     def lost(self) -> dict[LunchPlan, float]:
-        """The customers that each simulated lunch plan loses in a year, compared with `best_plan`.
+        """The extra customers lost in a year under each lunch break schedule, relative to the best one.
 
-        A loss is 0 if it is not significant, and negative if the lunch plan keeps more customers.
+        Only schedules that have been simulated are included. The reference is `best_plan`. A loss is 0 if it
+        is not significant, and negative if the lunch plan keeps more customers.
         """
         return dict(load_saved_year(self._lesson, self._year_id).get("lost", {}))
 
@@ -170,7 +179,7 @@ class LunchGame:
     def _build_day_data(
         self, kind: LunchPlanResults, places: Sequence[int], pack: Callable[[Sequence[PlaybackDay]], int]
     ) -> dict[str, Any]:
-        """Return the lunch game's page data for one pattern of customer arrivals.
+        """Return the web page data for one customer arrival pattern in the lunch break scheduling game.
 
         Each round of the game has one simulated day.
         """
@@ -201,7 +210,7 @@ class LunchGame:
         }
 
     def request_year(self, plan: LunchPlan) -> dict[str, float]:
-        """Return the customers lost in a year under a lunch plan, if already simulated.
+        """Return the customers lost in a year under a lunch break schedule, if already simulated.
 
         Otherwise start the simulation and return its progress.
         """
@@ -216,9 +225,9 @@ class LunchGame:
     def simulate_years(
         self, plans: Iterable[LunchPlan], progress: Progress | None = None, jobs: int | None = None
     ) -> None:
-        """Simulate and save how many customers each lunch plan loses in a year.
+        """Simulate how many customers the bank loses in a year under each staff lunch break schedule.
 
-        Losses are relative to the best plan. Plans with known results are skipped.
+        The results are saved. Losses are relative to the best plan. Plans with known results are skipped.
         """
         with self._simulation_lock:
             asked = [plan for plan in plans if plan not in self.lost]

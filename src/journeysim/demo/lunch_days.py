@@ -54,13 +54,19 @@ class LunchCrowd:
 
     @cached_property
     def scores(self) -> IntArray:
-        """The number of participants who give up, shape (plans, audience sizes)."""
+        """The number of players who abandon the queue, by lunch break schedule and audience size.
+
+        The shape is (plans, audience sizes).
+        """
         lost = np.pad(self.abandoned, ((0, 0), (1, 0))).cumsum(axis=1)
         return lost[:, np.minimum(_AUDIENCE_SIZES, self.visits.size)]
 
     @cached_property
     def winners(self) -> BoolArray:
-        """Whether a lunch plan has the lowest score of all plans, shape (plans, audience sizes)."""
+        """A mask of the lunch break schedules under which the fewest players abandon the queue.
+
+        The shape is (plans, audience sizes).
+        """
         return np.asarray(self.scores == self.scores.min(axis=0))
 
 
@@ -93,7 +99,10 @@ class LunchPlanResults:
         return paired_difference(tested[plan], tested[other]).low > least
 
     def count_reversals(self, plan: int) -> list[int]:
-        """Count, for each day, the audience sizes for which a lunch plan scores as well as the best plan."""
+        """Count how often a lunch break schedule does at least as well as the best schedule overall.
+
+        For each day, the count is the number of audience sizes for which this happens.
+        """
         return [int((crowd.scores[plan] <= crowd.scores[self.best_plan]).sum()) for crowd in self.crowds]
 
     def rank_days(self) -> IntArray:
@@ -150,7 +159,7 @@ def select_rounds(kinds: Sequence[LunchPlanResults], count: int) -> list[tuple[i
 
 
 def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) -> LunchPlanResults:
-    """Simulate every lunch plan on the same days, with common random numbers.
+    """Simulate every staff lunch break schedule on the same days, with common random numbers.
 
     Parameters
     ----------
@@ -195,7 +204,10 @@ def find_contrasting_days(
 
 
 def _simulate_peak(journeys: Sequence[Journey], day: OpenDay, group: str, shift: float) -> LunchPlanResults:
-    """Simulate every lunch plan with shifted arrivals; see `_shift_arrivals`."""
+    """Simulate every staff lunch break schedule with the lunchtime rush moved earlier or later.
+
+    See `_shift_arrivals`.
+    """
     changes = {"arrivals": _shift_arrivals(journeys[0], day, shift)}
     arrivals = journeys[0].patched(changes).arrivals
     # Rebuild each map, to discard values that were cached for the old arrivals.

@@ -116,7 +116,10 @@ UNSERVED_OUTCOMES = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECT
 
 
 class Pile(IntEnum):
-    """The outcome under which a finished visit is counted on the page; each visit has exactly one."""
+    """The way in which a visit ended: the customer gave up, left unhappy or left satisfied.
+
+    The trainer's page counts each finished visit under exactly one of these.
+    """
 
     GAVE_UP = 0
     UNHAPPY = 1
@@ -152,9 +155,10 @@ class PlaybackDay:
 
     @cached_property
     def pile(self) -> IntArray:
-        """The category (`Pile`) that describes how each visit ended, shape (visits,).
+        """An array that says whether each visitor gave up, left unhappy or left satisfied.
 
-        The visit's outcome determines the category first, and then its score.
+        The values are members of `Pile`, and the shape is (visits,). The visit's outcome determines the
+        category first, and then its score.
         """
         steps = self.simulated.steps
         deciding = find_deciding_steps(steps.step, steps.queue != NONE, steps.outcome == StepOutcome.SERVED)
@@ -163,9 +167,9 @@ class PlaybackDay:
         return np.where(abandoned, Pile.GAVE_UP, served)
 
     def select_visits(self, name: str) -> BoolArray:
-        """Return a boolean mask of the visits in a given result category.
+        """Return a boolean mask of the visits that ended in a given way, such as with an unhappy customer.
 
-        The category is one of `PILES`, or `TOLD_BAD` for visits that cause a bad story.
+        ``name`` is one of `PILES`, or `TOLD_BAD` for visits that cause a bad story.
         """
         return self.aftermath.bad_story_recipients > 0 if name == TOLD_BAD else self.pile == PILES.index(name)
 
@@ -205,7 +209,7 @@ class PlaybackDay:
 
 
 def simulate_playback_day(journey: Journey, behaviour: Behaviour, day: OpenDay, seed: int) -> PlaybackDay:
-    """Simulate one day of a map and score its visits for playback.
+    """Simulate one day at a branch for animation, with a satisfaction score for each visit.
 
     Parameters
     ----------
@@ -413,7 +417,10 @@ class FollowedCustomer:
 def choose_followed_customer(
     name: str, today: PlaybackDay, changed: PlaybackDay, metric: str, playback_span: Span
 ) -> FollowedCustomer | None:
-    """Choose a customer with a good visit in one branch and a bad visit in the other, or return None.
+    """Choose a customer to highlight in a side-by-side animation of two branches.
+
+    The customer has a good visit in one branch and a bad visit in the other. The result is None if there is
+    no such customer.
 
     Candidates are ranked by these criteria, in order: staff were attentive (unless attentiveness is what
     differs), no machine served the customer, the route was short, the good visit had a short wait, and the
@@ -463,7 +470,10 @@ def _count_steps(day: PlaybackDay) -> IntArray:
 
 
 def _find_ignored_visits(day: PlaybackDay, groups: BoolArray) -> BoolArray:
-    """Return whether each visitor met indifferent staff from the given groups, shape (visits,)."""
+    """Return a mask of the visits in which a customer was treated with indifference by staff.
+
+    Only staff from the given groups count. The shape is (visits,).
+    """
     steps = day.simulated.steps
     by_them = (steps.group >= 0) & groups[steps.group]
     return np.bincount(steps.visit, by_them & day.scores.indifferent, minlength=day.pile.size) > 0

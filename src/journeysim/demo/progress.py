@@ -11,4 +11,7 @@ ProgressFactory = Callable[[str, str], Progress | None]
 
 
 def no_progress(_what: str, _unit: str) -> None:
-    """Return no progress callback; the default `ProgressFactory`."""
+    """Return None in place of a progress callback, so that no progress is shown.
+
+    This is the default `ProgressFactory`.
+    """

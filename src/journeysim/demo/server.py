@@ -78,7 +78,7 @@ class PageServer(ThreadingHTTPServer):
 
     @property
     def address(self) -> str:
-        """The URL of the page."""
+        """The URL of the local web server."""
         return f"http://{LOOPBACK}:{self.server_port}/"
 
     def server_close(self) -> None:
@@ -101,7 +101,10 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
     server_version, sys_version = "journeysim", ""
 
     def do_GET(self) -> None:
-        """Serve a page, the results of a what-if, or the one-year result of a lunch break schedule."""
+        """Respond to an HTTP GET request for a web page or for simulation results.
+
+        The results are those of a what-if, or the one-year result of a lunch break schedule.
+        """
         page, what_if = self.server.page, self.server.what_if
         path, _, query = self.path.partition("?")
         if not self._is_same_origin():
@@ -128,7 +131,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
             self._respond(HTTPStatus.UNPROCESSABLE_ENTITY, explanation.encode(), _TEXT)
 
     def _stream_what_if_results(self, what_if: LivePage, query: str) -> None:
-        """Send each refinement of a what-if's results as soon as it has been simulated."""
+        """Stream simulation results to the browser, sending each more precise estimate when it is ready."""
         try:
             lines = what_if.stream_results(query)
         except InvalidQueryError:
@@ -139,7 +142,10 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
             self.wfile.write(line)
 
     def _explain_refusal(self) -> str:
-        """Return instructions for opening the page, in every language because the reader's is unknown."""
+        """Return the text for an HTTP 403 response, explaining how to open the web page correctly.
+
+        The text is in every language, because the reader's language is unknown.
+        """
         sentence = lazy_format(
             "This page can only be opened on the computer that runs it. Type {} into the browser's address "
             "bar.",

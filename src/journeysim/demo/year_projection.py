@@ -35,10 +35,11 @@ Interval = tuple[float, float, float]
 
 @dataclass(frozen=True)
 class YearProjection:
-    """The average results of the current and the changed branch over a lesson's simulated year.
+    """The mean one-year results of the two branches that a training lesson compares.
 
-    In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
-    on the left. The difference is then the effect of the stories alone.
+    These are the current branch and the changed branch. In a lesson about bad stories, both sides are the
+    changed branch, with negative word of mouth switched off on the left. The difference is then the effect of
+    the stories alone.
     """
 
     run: str  # see `compute_year_id`
@@ -54,7 +55,7 @@ class YearProjection:
     percentiles: Sequence[float] = ()
 
     def get_clear_difference(self, metric: str = "customers_end") -> float | None:
-        """Return a metric's mean difference between the branches, or None if it is not significant."""
+        """Return how much a change to a branch shifts a metric on average, or None if not significant."""
         mean, low, high = self.differences[metric]
         return mean if low > 0 or high < 0 else None
 
@@ -62,9 +63,10 @@ class YearProjection:
 def project_years(
     lessons: Sequence[Lesson], start_progress: ProgressFactory = no_progress
 ) -> list[YearProjection | None]:
-    """Return the simulated year of each lesson, simulating and saving any that are not yet saved.
+    """Return the one-year simulation results of each training lesson.
 
-    Lessons with the same baseline are simulated in one run, so that they share its warm-up.
+    Results that are not yet saved are simulated and saved. Lessons with the same baseline are simulated in
+    one run, so that they share its warm-up.
 
     Returns
     -------
@@ -103,13 +105,16 @@ def project_years(
 
 
 def run_year(scenario: Scenario, progress: Progress | None, jobs: int | None = None) -> Run:
-    """Simulate a lesson's scenario without warnings, because a lesson may overload a branch on purpose."""
+    """Simulate the one-year scenario of a training lesson, with warnings suppressed.
+
+    A lesson may overload a branch on purpose.
+    """
     result: Run = run(replace(scenario, warnings=(), variants=()), jobs=jobs, steps=False, progress=progress)
     return result
 
 
 def compute_year_id(scenario: Scenario, *details: object) -> str:
-    """Return a hash of everything that determines a lesson's simulated year.
+    """Return a hash of all the inputs to a training lesson's one-year simulation.
 
     ``details`` are any further inputs, such as the names of the compared options.
     """
@@ -117,7 +122,7 @@ def compute_year_id(scenario: Scenario, *details: object) -> str:
 
 
 def _compute_batch_id(lesson: Lesson) -> str:
-    """Return a hash that is the same for all lessons whose years can be simulated in one run."""
+    """Return a hash for grouping training lessons that can share a single one-year simulation run."""
     year = lesson.year
     assert year is not None
     options = year.resolved["options"]
@@ -130,7 +135,7 @@ def _compute_batch_id(lesson: Lesson) -> str:
 
 
 def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
-    """Combine the years of lessons that have the same baseline into one scenario.
+    """Merge the one-year scenarios of training lessons that share a baseline into a single scenario.
 
     Returns
     -------
@@ -154,7 +159,10 @@ def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, s
 
 
 def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearProjection:
-    """Compare two options of a finished run, with the estimators that `run` uses."""
+    """Summarise the one-year results of the two what-if options that a training lesson compares.
+
+    The estimators are the same as those that `run` uses.
+    """
     before, after = summarise_options(result.samples, [left, right], left, {})
     sides = [
         {"customers": [round(month.mean, 1) for month in option.by_month()["customers"]]}
@@ -193,7 +201,10 @@ def count_initial_customers(lesson: Lesson) -> int:
 
 
 def load_saved_year(lesson: Lesson, year_id: str) -> dict[str, Any]:
-    """Return the saved year with a given id from a lesson's folder, or an empty dict if there is none."""
+    """Load a training lesson's saved one-year results, or return an empty dict if there are none.
+
+    The results are looked up by id in the lesson's folder.
+    """
     saved = _read_saved_years(lesson).values()
     return next((year for year in saved if isinstance(year, dict) and year.get("run") == year_id), {})
 
@@ -209,7 +220,10 @@ def save_year(lesson: Lesson, year: Mapping[str, Any]) -> None:
 
 
 def write_saved_years(file: Path, years: Mapping[str, Any]) -> None:
-    """Write simulated years by lesson name, unless the folder is read-only."""
+    """Write the one-year results of training lessons to a file, unless its folder is read-only.
+
+    The results are keyed by lesson name.
+    """
     # Write one line per lesson, to keep diffs small.
     lines = [f"{json.dumps(name)}: {json.dumps(year)}" for name, year in sorted(years.items())]
     with contextlib.suppress(StoppedEarly):

@@ -54,7 +54,10 @@ def build_year_data(lesson: Lesson, year: YearProjection) -> dict[str, Any]:
 
 
 def _write_default_texts(months: int, gain: float | None) -> tuple[str, str, str]:
-    """Return a default question and answer, and the answer to use if a difference is not significant."""
+    """Return the default texts for a quiz on how a change to a branch affects customer numbers.
+
+    The texts are a question, its answer, and the answer to use if the difference is not significant.
+    """
     period = translate_plural("{n} month like this", "{n} months like this", months).format(n=months)
     if months == MONTHS_PER_YEAR:
         period = _("A year like this")
@@ -70,7 +73,10 @@ def _write_default_texts(months: int, gain: float | None) -> tuple[str, str, str
 
 
 def _evaluate_placeholder(placeholder: str, year: YearProjection) -> float | None:
-    """Return the simulated figure for a placeholder, or None if the difference is not significant."""
+    """Return the simulated number that replaces a placeholder in a training lesson's text.
+
+    The result is None if the number is a difference that is not significant.
+    """
     kind, name = placeholder.split(":")
     if kind == "of_100":
         return year.reasons[name]
@@ -83,7 +89,9 @@ def _evaluate_placeholder(placeholder: str, year: YearProjection) -> float | Non
 
 
 def fill_year_placeholders(text: str, year: YearProjection) -> str | None:
-    """Insert the simulated one-year figures into a lesson's text, marked with asterisks for emphasis.
+    """Fill the placeholders in a training lesson's text with one-year simulation results.
+
+    The figures are marked with asterisks for emphasis.
 
     Returns
     -------
@@ -109,7 +117,9 @@ def round_count(value: float) -> int:
 
 
 def generate_guesses(answer: float | None, right: int | None, maximum: int) -> tuple[int, ...]:
-    """Return multiple-choice answers around a simulated result, each four times the one before.
+    """Generate multiple-choice answers for a quiz about a simulated result.
+
+    The answers lie around the result, each four times the one before.
 
     Parameters
     ----------
@@ -126,7 +136,10 @@ def generate_guesses(answer: float | None, right: int | None, maximum: int) -> t
 
 
 def find_nearest_guess(guesses: Sequence[int], answer: float | None) -> int:
-    """Return the position, from 1, of the guess closest to a simulated result, or 0 if there is none."""
+    """Return the number of the multiple-choice answer that is closest to a simulated result.
+
+    Answers are numbered from 1. The number is 0 if there is no result or no answer.
+    """
     if answer is None or not guesses:
         return 0
     # Avoid log(0): a result of zero matches the lowest guess.
@@ -135,7 +148,10 @@ def find_nearest_guess(guesses: Sequence[int], answer: float | None) -> int:
 
 
 def _list_changed_months(lesson: Lesson) -> tuple[int, ...]:
-    """Return the months (from 1) in which a lesson's changes apply; empty means all year."""
+    """Return the months in which a training lesson's changes to a branch are in force.
+
+    Months are counted from 1. An empty result means all year.
+    """
     assert lesson.year is not None
     assert lesson.year_sides is not None
     market = next(option.market for option in lesson.year.options if option.name == lesson.year_sides[1])

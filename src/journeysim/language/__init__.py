@@ -48,9 +48,10 @@ LANGUAGES: tuple[Language, ...] = get_args(Language)
 
 
 class Catalogue(NullTranslations):
-    """The messages of one language, worded to suit a journey map if the language is a `MapLanguage`.
+    """The translated messages of one language.
 
-    Only languages without plural forms, such as Chinese, can have translations.
+    If the language is a `MapLanguage`, the messages are worded to suit its journey map. Only languages
+    without plural forms, such as Chinese, can have translations.
     """
 
     def __init__(self, by_sentence: dict[str, str], language: str = "") -> None:
@@ -120,7 +121,9 @@ def _read_translations(language: str) -> dict[str, str]:
 
 
 class MapLanguage(str):  # noqa: SLOT000 -- slots cannot have defaults
-    """A language code that also carries the vocabulary of a journey map or scenario.
+    """A language code, such as ``en``, bundled with the custom terminology of a journey map.
+
+    The terminology can also come from a scenario.
 
     Attributes
     ----------
@@ -132,14 +135,20 @@ class MapLanguage(str):  # noqa: SLOT000 -- slots cannot have defaults
     wording = Wording()
 
     def with_wording(self, wording: Wording) -> MapLanguage:
-        """Return the same language and style of waiting with other labels and words."""
+        """Return a copy of the language settings with different display labels and custom terms.
+
+        The language and the style of waiting stay the same.
+        """
         language = copy.copy(self)
         language.wording = wording
         return language
 
 
 def without_labels(language: str) -> str:
-    """Return a language that shows names as they are written, for messages about the user's files."""
+    """Return language settings that show names as typed in input files, instead of display labels.
+
+    These settings are for messages about the user's files.
+    """
     if not isinstance(language, MapLanguage):
         return language
     return language.with_wording(Wording(words=language.wording.words))
@@ -162,7 +171,10 @@ _WAITING_VOCABULARY = {
 
 
 def _adapt_message(language: str, message: str) -> str:
-    """Adapt a translated message to the vocabulary of a `MapLanguage`; other languages change nothing."""
+    """Replace the standard terms in a translated message with a journey map's custom terms.
+
+    The message is unchanged unless the language is a `MapLanguage`.
+    """
     if not isinstance(language, MapLanguage):
         return message
     for default_term, replacement in _WAITING_VOCABULARY.get(language.waiting_style, {}).items():
@@ -176,7 +188,7 @@ def _adapt_message(language: str, message: str) -> str:
 
 
 class LocalisedText(dict[str, str]):
-    """A text with a translation for each language, worded to suit the journey map."""
+    """A text with a translation for each language, adapted to a journey map's custom terminology."""
 
     def __getitem__(self, language: str) -> str:
         return _adapt_message(language, super().__getitem__(language))

@@ -77,7 +77,7 @@ _CHINESE_TERMS = re.compile(
 
 @dataclass(frozen=True)
 class Wording:
-    """The display labels and the words of a journey map or scenario, in one language."""
+    """The display labels and custom terms that a journey map or scenario defines for one language."""
 
     # the label of each name, description and action, by the text that it replaces
     labels: Mapping[str, str] = field(default_factory=dict)
@@ -85,16 +85,19 @@ class Wording:
     words: Mapping[str, Noun] = field(default_factory=dict)
 
     def with_labels(self, labels: Mapping[str, str]) -> Wording:
-        """Return a copy with more labels, which take precedence over the existing ones."""
+        """Return a copy of the custom terminology with extra display labels.
+
+        The new labels take precedence over the existing ones.
+        """
         added = {_normalise_name(name): label for name, label in labels.items() if name}
         return Wording({**self.labels, **added}, self.words)
 
     def get_label(self, name: str) -> str:
-        """Return the display label of a name, or the name itself if it has no label."""
+        """Return the display label for an identifier, or the identifier itself if it has no label."""
         return self.labels.get(_normalise_name(name), name) if self.labels else name
 
     def reword(self, message: str, language: str) -> str:
-        """Replace the banking terms in a message template with the journey map's own words."""
+        """Replace the banking terms in a message template with the user's custom terms."""
         if not self.words:
             return message
         if language == "zh":
@@ -131,7 +134,7 @@ _AFTER_CODE = re.compile(r"\.[a-z_{]|=")
 
 
 class LabelledTemplate(str):
-    """A message template whose `format` method shows display labels in place of names.
+    """A message template that replaces identifiers with their display labels when it is formatted.
 
     A name stays unchanged where users must type it, as in ``--option {name}`` or ``staff.{group}.count``.
     """

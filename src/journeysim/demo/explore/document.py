@@ -59,7 +59,7 @@ def translate_error(error: JourneySimError) -> dict[str, str]:
 
 
 def _translate_header(header: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the what-if page's names and other texts from the journey map, in the current language."""
+    """Translate the texts that the what-if web page takes from the journey map."""
     groups = [slider["group"] for slider in header["sliders"] if slider["group"] is not None]
     currency = format_currency(header["currency"])
     return {

@@ -20,7 +20,10 @@ _SLIDER_VALUE = re.compile(r"0|-?[1-9][0-9]{0,8}")
 
 
 class InvalidQueryError(ValueError):
-    """An error for a request that contains anything other than slider stops and a word-of-mouth model."""
+    """An error for an invalid request from the what-if web page.
+
+    A valid request contains only slider stops and a word-of-mouth model.
+    """
 
 
 class LivePage:
@@ -52,10 +55,10 @@ class LivePage:
             return render_explore_page(explorer.scenario, explorer.describe(), self._language)
 
     def stream_results(self, query: str) -> Iterator[bytes]:
-        """Cancel the previous request, and return the results of a new request as lines of JSON.
+        """Start simulating the requested slider values, and stream the results as lines of JSON.
 
-        Each line is a `Snapshot` that supersedes the one before. If the simulation fails, the last line has
-        the message in every language under the key ``error``.
+        The previous request is cancelled. Each line is a `Snapshot` that supersedes the one before. If the
+        simulation fails, the last line has the message in every language under the key ``error``.
 
         Parameters
         ----------
@@ -89,7 +92,7 @@ class LivePage:
 
 
 def _parse_query(query: str) -> tuple[str | None, dict[str, int]]:
-    """Return the word-of-mouth model and the slider values in the query string of a URL."""
+    """Parse a URL's query string into slider values and a choice of word-of-mouth model."""
     try:
         pairs = parse_qsl(query, keep_blank_values=True, strict_parsing=True, errors="strict")
     except ValueError as error:

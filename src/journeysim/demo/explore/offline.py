@@ -66,7 +66,10 @@ def build_offline_page(explorer: Explorer, language: str | None, progress: Progr
 
 
 def select_offline_sliders(sliders: Sequence[_Slider]) -> list[_Slider]:
-    """Return the sliders of an offline what-if page, with fewer stops than on the served page."""
+    """Choose the sliders for the offline version of the what-if web page.
+
+    The sliders have fewer stops than on the served page.
+    """
     selected = [*sliders[:1], *map(_thin_stops, sliders[1:])]
     for slider in reversed(selected[2:]):
         if slider["kind"] == "staff" and len(list_settings(selected)) > _MAX_SETTINGS:
@@ -75,7 +78,11 @@ def select_offline_sliders(sliders: Sequence[_Slider]) -> list[_Slider]:
 
 
 def list_settings(sliders: Sequence[_Slider]) -> list[dict[str, int]]:
-    """List each stop of the first slider with each stop of one other slider, starting with today."""
+    """List the combinations of slider positions to simulate in advance for the offline web page.
+
+    Each position of the first slider is combined with each position of one other slider. Today's setting
+    comes first.
+    """
 
     def list_moves(slider: _Slider) -> list[dict[str, int]]:
         return [{slider["name"]: value} for value in slider["values"] if value != slider["today"]]
@@ -86,7 +93,10 @@ def list_settings(sliders: Sequence[_Slider]) -> list[dict[str, int]]:
 
 
 def _thin_stops(slider: _Slider) -> _Slider:
-    """Drop every second stop of a slider until few enough remain, always keeping today's value."""
+    """Reduce the number of positions on a slider by repeatedly dropping every second one.
+
+    Today's value is always kept.
+    """
     values = slider["values"]
     while len(values) > _MAX_STOPS:
         values = values[values.index(slider["today"]) % 2 :: 2]
@@ -94,12 +104,18 @@ def _thin_stops(slider: _Slider) -> _Slider:
 
 
 def _remove_town(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Return one row of results without its town. Towns compress better when they are stored together."""
+    """Return a row of results without the data for drawing the simulated neighbourhood.
+
+    Neighbourhoods compress better when they are stored together.
+    """
     return {**row, "market": row["market"] and {**row["market"], "town": None}}
 
 
 def _halve_town(town: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the first half of a neighbourhood. Senders from the other half count as outsiders."""
+    """Shrink a simulated neighbourhood to the first half of its residents.
+
+    Senders of word of mouth from the other half count as outsiders.
+    """
     people = town["people"] // 2
     stories = [
         [
