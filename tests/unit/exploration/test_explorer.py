@@ -310,6 +310,23 @@ def test_a_map_with_outcomes_reports_its_successes(tmp_path):
 
 
 @pytest.mark.slow
+def test_recorded_arrivals_are_previewed_on_the_dates_of_the_market(tmp_path):
+    rows = [
+        f"2025-03-0{day} {9 + minute // 60:02}:{minute % 60:02}"
+        for day in range(3, 8)
+        for minute in range(0, 120, 3)
+    ]
+    (tmp_path / "log.csv").write_text("\n".join(["arrived", *rows]), encoding="utf-8")
+    recorded = "recorded: {arrivals: {from_log: {file: log.csv, time: arrived}}}\n"
+    (tmp_path / "map.yaml").write_text(BRANCH + recorded, encoding="utf-8")
+    with Explorer(tmp_path / "map.yaml", replications=2, jobs=1) as explorer:
+        first, *_, final = explorer.stream(WORSE)
+    assert first.today.branch.visits_per_day == 40
+    assert first.what_if.branch.visits_per_day == pytest.approx(32, rel=0.1)
+    assert_agrees_with_run(final, run_copy(final, tmp_path))
+
+
+@pytest.mark.slow
 def test_fewer_visits_do_not_drive_customers_away(explorer):
     result = explorer.evaluate({"visits": -40})
     visits = result.what_if.branch.visits_per_day / result.today.branch.visits_per_day

@@ -5,6 +5,7 @@ An option's results equal those of `project_options`, which simulates all option
 
 from __future__ import annotations
 
+import pickle
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
@@ -40,7 +41,7 @@ class StoredBaseline:
             records.append(warm.advance(option_state, month, memo))
             snapshots.append(_convert_switches(share_snapshot(memo, month, take_snapshot), np.int16))
         # No metric needs the opinions of individual people at the end, which would take 20% more memory.
-        option_state.state = warm.option_state.state
+        option_state.state, option_state.memory = warm.option_state.state, warm.option_state.memory
         return cls(warm, warm.build_projection(option_state, records), tuple(snapshots))
 
     def project(self, option: MarketOption, checkpoint: Checkpoint, trace: str = "") -> Projection:
@@ -70,7 +71,8 @@ class StoredBaseline:
         start = self.warm.option_state
         holders = (start, start.state, start.layout, start.network, *self.snapshots)
         values = (value for holder in holders for value in vars(holder).values())
-        return sum(value.nbytes for value in values if isinstance(value, np.ndarray))
+        arrays = sum(value.nbytes for value in values if isinstance(value, np.ndarray))
+        return arrays + len(pickle.dumps(start.memory))  # each word-of-mouth model has its own structure
 
 
 def _convert_switches(snapshot: ReputationSnapshot, dtype: type[np.integer]) -> ReputationSnapshot:
