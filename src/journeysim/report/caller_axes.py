@@ -44,7 +44,7 @@ class TargetAxes:
     def allocate_panels(
         self, count: int, divide: Callable[[SubplotSpec], Sequence[SubplotSpec]]
     ) -> list[Axes]:
-        """Return ``count`` panels, either the caller's axes or subdivisions of a single subplot.
+        """Return ``count`` matplotlib axes to draw on, subdividing the caller's subplot if necessary.
 
         A single subplot is shrunk to the first of the cells that ``divide`` returns.
 

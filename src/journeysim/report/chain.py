@@ -49,14 +49,18 @@ _RETAINED = "retained_fraction"
 
 
 def build_chain(adviser: Adviser, advice: Recommendation) -> tuple[ChainPart, ...]:
-    """Build the parts of a report that follow the journey, in order from cause to effect."""
+    """Build the report sections that trace cause and effect, from waiting times to profit."""
     context = ChainContext(adviser, advice)
     builders = (_build_waits, _build_feelings, _build_word_of_mouth, _build_retention, build_money_part)
     return tuple(filter(None, (build(context) for build in builders)))
 
 
 def _build_waits(context: ChainContext) -> ChainPart | None:
-    """Describe how long cases take or, for single visits, who misses the target wait."""
+    """Build the report section on how long customers wait.
+
+    For multi-visit cases, the section shows how long the cases take. For single visits, it shows who misses
+    the target wait.
+    """
     metric = DAYS_TO_SUCCESS if context.adviser.has_outcomes else DAYS_TO_RESOLUTION
     if get_mean(context.baseline, metric) >= _MIN_CASE_DAYS:
         return _build_case_durations(context, metric)
@@ -93,7 +97,10 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
 
 
 def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
-    """Plot the share who miss the target wait by arrival time, or return None if hardly anybody does."""
+    """Plot the share of customers who wait longer than the target, by time of arrival.
+
+    The result is None if hardly anybody misses the target.
+    """
     adviser, half_hours = context.adviser, context.adviser.run.half_hours
     late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in adviser.options}
     today = late[context.baseline.name]
@@ -142,7 +149,9 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
 
 
 def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str, late: float | None) -> str:
-    """Return a clause on an option's waits in the baseline's worst half hour and over the whole day.
+    """Return a phrase on how a what-if option changes waiting in the worst half hour of the day.
+
+    The worst half hour is that of the baseline. The phrase also covers the whole day.
 
     ``late`` is the percentage who miss the target in that half hour, or None if hardly anybody arrives then.
     """
@@ -160,7 +169,10 @@ def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str
 
 
 def _describe_day_change(adviser: Adviser, option: OptionResult) -> str:
-    """Return a clause on the waits on the days that an option is meant for, which an average would hide."""
+    """Return a phrase on how a what-if option changes waiting on the specific days that it targets.
+
+    An average over all days would hide this effect.
+    """
     day = adviser.find_day_effect(option)
     if day is None or not day.is_significant:
         return ""
@@ -173,7 +185,10 @@ def _describe_day_change(adviser: Adviser, option: OptionResult) -> str:
 
 
 def _compute_late_by_half_hour(option: OptionResult, names: Mapping[int, str]) -> dict[int, float]:
-    """Return the percentage of customers who miss the target wait, keyed by each half hour's middle."""
+    """Return the percentage of customers who wait longer than the target, for each half hour.
+
+    The keys are the midpoints of the half hours.
+    """
     half_hours = option.by("half_hour")
     visits = [metrics["visits_per_day"].mean for metrics in half_hours.values()]
     return {
@@ -217,13 +232,16 @@ def _build_waits_by_option(context: ChainContext) -> ChainPart:
 
 
 def _format_shortfall(adviser: Adviser, option: OptionResult, metric: str) -> str:
-    """Format 100% minus an option's share metric, rounded like the metric in the answer."""
+    """Format the complement of a percentage metric, such as 14% for a service level of 86%.
+
+    The result is rounded like the metric in the recommendation.
+    """
     effect = adviser.get_effect(option, metric)
     return effect.format_with_unit(1 - effect.after)
 
 
 def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, metric: str) -> str:
-    """Return a clause on how an option changes the share who are served late or are dissatisfied."""
+    """Return a phrase on how a what-if option changes the share of late or dissatisfying visits."""
     if option is None:
         return ""
     effect = adviser.get_effect(option, metric)
@@ -240,7 +258,7 @@ def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, me
 
 
 def _build_feelings(context: ChainContext) -> ChainPart | None:
-    """Split the visits into those that dissatisfy, satisfy and delight the customer."""
+    """Build the report section on the shares of dissatisfying, satisfying and delightful visits."""
     adviser = context.adviser
     if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
         return None
@@ -311,7 +329,10 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
 
 
 def _describe_stories(adviser: Adviser, option: OptionResult, more_bad: int, more_good: int) -> str:
-    """Return a clause on an option's clearest effect on word of mouth, given the changes per month."""
+    """Return a phrase that describes a what-if option's clearest effect on word of mouth.
+
+    ``more_bad`` and ``more_good`` are the changes per month in the number of people told.
+    """
     bad = (
         _("with “{option}”, {n} more hear of a bad visit")
         if more_bad > 0
@@ -334,7 +355,10 @@ def _describe_stories(adviser: Adviser, option: OptionResult, more_bad: int, mor
 
 
 def _build_retention(context: ChainContext) -> ChainPart | None:
-    """Plot the share of the initial customers who remain, and magnify small gaps between the options."""
+    """Plot the share of the bank's initial customers who remain after each month.
+
+    Small gaps between the what-if options are magnified.
+    """
     by_month = {option.name: option.by_month().get("retained") for option in context.adviser.options}
     last, fraction = by_month[context.baseline.name], get_mean(context.baseline, _RETAINED)
     if not last or not fraction > 0:
@@ -386,7 +410,10 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
 def _describe_retention(
     adviser: Adviser, selection: Selection, gaps: Mapping[str, Mapping[int, float]], months: int
 ) -> str:
-    """Return a clause on the initial customers that an option keeps, and on its total gain in customers."""
+    """Return a phrase on how many more or fewer customers a what-if option retains.
+
+    The phrase covers both the initial customers and the total gain in customers.
+    """
     if (option := selection.named) is None:
         return ""
     kept, total = round(gaps[option.name][months]), adviser.get_effect(option, CUSTOMERS)

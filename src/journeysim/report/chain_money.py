@@ -29,9 +29,11 @@ _ANNUAL_NET_VALUE = "net_value_per_year"
 
 
 def build_money_part(context: ChainContext) -> ChainPart | None:
-    """Describe the options' NPV, net result or cost, whichever is the fullest account that a run supports.
+    """Build the report section on the financial results of the what-if options.
 
-    Without a financial difference between options, the part describes the baseline's income and costs.
+    The section shows the NPV, net result or cost, whichever is the fullest account that the run supports.
+
+    Without a financial difference between options, the section describes the baseline's income and costs.
     """
     return (
         _build_payback(context)
@@ -42,7 +44,10 @@ def build_money_part(context: ChainContext) -> ChainPart | None:
 
 
 def _build_payback(context: ChainContext) -> ChainPart | None:
-    """Plot each option's cumulative discounted gain over the baseline, which ends at the option's NPV."""
+    """Plot each what-if option's cumulative discounted profit over time, relative to the baseline.
+
+    Each curve ends at the option's NPV.
+    """
     adviser = context.adviser
     today = _get_cumulative_npv(context.baseline)
     if not today or not adviser.uses_npv:
@@ -76,7 +81,7 @@ def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
 
 
 def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int, float]) -> str:
-    """Return a sentence on when an option recovers its costs, and on how far ahead or behind it ends."""
+    """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
     npv, summary = adviser.format_npv_for_sentence(option), adviser.get_gain_distribution(option)
     if npv.mean == "0":
         return compose_sentence(describe_no_difference(option))
@@ -102,7 +107,10 @@ def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int
 
 
 def _build_net_results(context: ChainContext) -> ChainPart | None:
-    """Compare the options' income minus costs, for runs that have an income but no NPV."""
+    """Build the report section that compares the income minus costs of the what-if options.
+
+    The section is for runs that have an income but no NPV.
+    """
     adviser = context.adviser
     metric, period = _get_net_metric(adviser), _get_net_period(adviser)
     if not _get_income(adviser):
@@ -136,7 +144,7 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
 
 
 def _build_extra_costs(context: ChainContext) -> ChainPart | None:
-    """Compare the options' running costs, for runs without an income."""
+    """Compare the running costs of the what-if options, for simulations that have no income data."""
     adviser = context.adviser
     selection = context.select(adviser.compute_extra_cost)
     amounts = [(option.name, adviser.compute_extra_cost(option)) for option in selection.options]
@@ -169,7 +177,10 @@ def _add_one_off_cost(adviser: Adviser, option: OptionResult, clause: str) -> st
 
 
 def _build_baseline_account(adviser: Adviser) -> ChainPart | None:
-    """Show the baseline's income and costs or, without an income, its staff costs by group."""
+    """Build the report section on the baseline scenario's income and costs.
+
+    Without an income, the section shows the staff costs by group.
+    """
     baseline, income, period = adviser.baseline, _get_income(adviser), _get_net_period(adviser)
     net = get_mean(baseline, _get_net_metric(adviser))
     if income and not math.isnan(net):
@@ -211,7 +222,10 @@ def _get_net_period(adviser: Adviser) -> str:
 
 
 def _get_income(adviser: Adviser) -> float:
-    """Return the baseline's annual margin in a market and otherwise its daily value of outcomes, or 0."""
+    """Return the bank's income in the baseline scenario, or 0 if there is none.
+
+    With a customer market, the income is the annual margin. Otherwise it is the daily value of case outcomes.
+    """
     income = get_mean(adviser.baseline, "margin_per_year" if adviser.has_market else "value_per_day")
     return income if income > 0 else 0.0
 
@@ -219,7 +233,9 @@ def _get_income(adviser: Adviser) -> float:
 def _plot_changes(
     adviser: Adviser, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
 ) -> BarChart:
-    """Return bars of the baseline's and each option's total, labelling each option with its difference.
+    """Return a bar chart of a total amount of money for the baseline and for each what-if option.
+
+    Each option's bar is labelled with its difference from the baseline.
 
     ``direction`` is 1 if a larger amount is better, and -1 if it is worse.
     """
@@ -236,7 +252,10 @@ def _plot_changes(
 def _plot_amounts(
     adviser: Adviser, title: str, amounts: Sequence[tuple[str, float]], tone: Tone = "good"
 ) -> BarChart:
-    """Return one bar for each named amount of money, with positive amounts in the given tone."""
+    """Return a bar chart with one bar for each named amount of money.
+
+    ``tone`` sets the colour of positive amounts.
+    """
     factor, decimals, unit = adviser.choose_column_scale(max(abs(amount) for _name, amount in amounts))
     bars = tuple(
         Bar(

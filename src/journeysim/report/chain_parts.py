@@ -21,7 +21,10 @@ _MAX_MONTH_TICKS = 6
 
 @dataclass(frozen=True)
 class ChainPart:
-    """One link of the chain from waiting to money: a heading, one sentence and one picture."""
+    """A report section with a heading, one sentence and one chart.
+
+    Each section is one link in the chain of cause and effect from waiting to money.
+    """
 
     key: str  # the id of the heading in the page
     heading: str
@@ -42,7 +45,7 @@ class Selection:
 
 
 class ChainContext:
-    """Chooses the options for each picture of a report, and gives each option a consistent line style.
+    """A helper that chooses which what-if options each report chart shows, and their line styles.
 
     Parameters
     ----------
@@ -64,7 +67,9 @@ class ChainContext:
             self._styles[self.subject.name] = "change"
 
     def select(self, measure: Callable[[OptionResult], float]) -> Selection:
-        """Select the options that differ most from the baseline, and the option that the answer discusses.
+        """Select the what-if options to plot, preferring those that differ most from the baseline.
+
+        The option that the recommendation discusses is also selected.
 
         ``measure`` returns an option's difference in the picture's subject, or NaN if it has no value.
         """
@@ -90,7 +95,7 @@ class ChainContext:
         )
 
     def select_by_metric(self, metric: str) -> Selection:
-        """Select the options that differ most from the baseline in the mean of one metric."""
+        """Select the what-if options that differ most from the baseline in the mean of one metric."""
         return self.select(lambda option: get_mean(option, metric) - get_mean(self.baseline, metric))
 
     def build_series(
@@ -99,7 +104,7 @@ class ChainContext:
         get_values: Callable[[OptionResult], Mapping[int, float]],
         get_label: Callable[[OptionResult], str],
     ) -> tuple[Series, ...]:
-        """Return one line for the baseline and one for each selected option."""
+        """Return the data series of a line chart: the baseline and each selected what-if option."""
         options = (self.baseline, *selection.options)
         styles = self._assign_styles([option.name for option in options])
         return tuple(
@@ -108,7 +113,7 @@ class ChainContext:
         )
 
     def _assign_styles(self, names: Sequence[str]) -> dict[str, str]:
-        """Return a distinct style for each option, keeping the style from earlier charts where possible."""
+        """Assign a distinct line style to each what-if option, reusing its style from earlier charts."""
         styles: dict[str, str] = {}
         for name in sorted(names, key=lambda name: name not in self._styles):
             by_use = sorted(_LINE_STYLES, key=[*self._styles.values()].count)
@@ -119,22 +124,22 @@ class ChainContext:
 
 
 def get_mean(option: OptionResult, metric: str) -> float:
-    """Return an option's mean of a metric, or NaN if the run does not have the metric."""
+    """Return the mean of a metric for a what-if option, or NaN if the metric is missing."""
     return option.metrics[metric].mean if metric in option.metrics else math.nan
 
 
 def compose_sentence(finding: str, effect: str = "") -> str:
-    """Join a finding about the baseline and an option's effect into one sentence."""
+    """Join two clauses into one sentence: a baseline result and the effect of a what-if option."""
     return add_full_stop(_("; ").join(filter(None, (finding, effect))))
 
 
 def qualify(clause: str, *, is_significant: bool) -> str:
-    """Add a warning to a clause about an option's effect, unless the effect is statistically significant."""
+    """Append "which may be random variation" to a finding that is not statistically significant."""
     return clause if is_significant else _("{effect}, which may be random variation").format(effect=clause)
 
 
 def describe_no_difference(option: OptionResult) -> str:
-    """Return the clause for an option that has no clear effect on a picture's subject."""
+    """Return a phrase saying that a what-if option makes no clear difference."""
     return _("“{option}” makes no clear difference").format(option=option.name)
 
 

@@ -47,7 +47,7 @@ def reputation_by_month(
     title: str = gettext_noop("Reputation of our bank"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot our bank's reputation at the end of each month, with one line per option.
+    """Plot our bank's reputation at the end of each month, with one line per what-if option.
 
     Reputation runs from -1 to 1. It is the mean of what everybody in the market has heard about the bank.
 
@@ -89,7 +89,7 @@ def retention_curve(
     title: str = gettext_noop("Retention of the initial customers"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot the share of initial customers retained after each month, by option and segment.
+    """Plot the share of initial customers retained after each month, by what-if option and segment.
 
     Parameters
     ----------
@@ -139,7 +139,10 @@ def retention_curve(
 
 
 def select_curves(table: pl.DataFrame, metric: str) -> Curves:
-    """Return each option's curve of a monthly metric, from `Run.summary` or `Run.differences`."""
+    """Return the month-by-month values of a metric for each what-if option.
+
+    ``table`` is `Run.summary` or `Run.differences`.
+    """
     table = table.rename({"difference": "mean"}, strict=False)
     rows = select_estimates(table, "all", [metric], monthly=True, missing_reason=_NO_MARKET)
     by_option = {option: rows.filter(option=option).sort("month") for option in list_unique_names(rows)}
@@ -162,7 +165,10 @@ def format_percent(share: float, _position: float) -> str:
 
 
 def _estimate_retention(metrics: Run | pl.DataFrame) -> Mapping[str, Curves]:
-    """Return the retention curves from month 0 by segment ("" for all customers) and option."""
+    """Return customer retention curves for each customer segment and what-if option.
+
+    The curves start at month 0. The segment "" stands for all customers.
+    """
     keys = ["name", "option", "replication"]
     metrics = require_table(metrics, "metrics", [*keys, "scope", "metric", "month", "value"])
     metrics = metrics.filter(pl.col("scope").is_in(["all", "segment"]))

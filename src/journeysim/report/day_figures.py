@@ -51,7 +51,9 @@ def wait_by_time(
     ax: AxesLike | None = None,
     title: str = "",
 ) -> Figure:
-    """Plot the mean wait by the time of day at which customers join the queue, with one line per option.
+    """Plot the mean wait by the time of day at which customers join the queue.
+
+    Each what-if option has one line.
 
     Parameters
     ----------
@@ -98,7 +100,7 @@ def waits_by_hour(
     title: str = "",
     language: Language | None = None,
 ) -> Figure:
-    """Plot the mean and 90th-percentile wait for each hour of the day, with options side by side.
+    """Plot the mean and 90th-percentile wait for each hour of the day, by what-if option.
 
     Parameters
     ----------
@@ -221,7 +223,10 @@ def queue_lengths_by_time(
 
 
 def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: FloatArray) -> FloatArray:
-    """Return one option's queue length at each sample time, shape (days of all replications, moments)."""
+    """Return the length of a queue at given times of day, for every simulated day.
+
+    The result covers one what-if option and has shape (days of all replications, moments).
+    """
     days = steps.select("replication", "day").unique().sort("replication", "day").with_row_index()
     queued = _repeat_overnight_steps(waiting).join(days, on=["replication", "day"])
     change = np.zeros((days.height, moments.size + 1))
@@ -259,7 +264,9 @@ def _select_queued_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
-    """Return the steps in which a customer joined a queue, with added ``wait`` and ``slot`` columns.
+    """Return a table of queue waits, with one row for each time that a customer joined a queue.
+
+    The rows come from the steps table, with added ``wait`` and ``slot`` columns.
 
     ``slot`` is the first minute of the time slot. A ``touchpoint`` of None selects all touchpoints.
 
@@ -283,7 +290,10 @@ def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_
 
 
 def _estimate_waits_by_slot(waits: pl.DataFrame, slot_min: int) -> tuple[FloatArray, ...]:
-    """Return the midpoint, mean wait, and lower and upper confidence bounds of each time slot."""
+    """Estimate the mean wait and its confidence interval for each time slot of the day.
+
+    The arrays hold the slots' midpoints, the means, the lower bounds and the upper bounds.
+    """
     slots = []
     for (slot,), slot_rows in waits.sort("slot").group_by("slot", maintain_order=True):
         wait = estimate_mean(slot_rows["wait"].to_numpy())
@@ -315,7 +325,7 @@ def utilisation_by_hour(
     ax: AxesLike | None = None,
     title: str = "Rostered time spent with customers",
 ) -> Figure:
-    """Plot a heat map of each staff group's utilisation by hour, with one panel per option.
+    """Plot a heat map of each staff group's hourly utilisation, with one panel per what-if option.
 
     Parameters
     ----------

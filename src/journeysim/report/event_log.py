@@ -122,7 +122,7 @@ class ExportedLog:
 
     @property
     def name(self) -> str:
-        """The log's title, which names the scenario, option and replication."""
+        """The log's title, which names the scenario, what-if option and replication."""
         return f"{self.run.scenario.name}: {self.option.name}, replication {self.replication + 1}"
 
     def iter_steps(self) -> Iterator[ExportedStep]:
@@ -180,7 +180,10 @@ class ExportedLog:
 
 
 def find_option(run: Run, name: str | None) -> Option:
-    """Return the run's option with this name, or the baseline for None; raise `InputError` if unknown."""
+    """Return the what-if option with the given name, or the baseline if the name is None.
+
+    An unknown name raises `InputError`.
+    """
     if name is None:
         return run.scenario.baseline_option
     for option in run.scenario.options:
@@ -201,7 +204,9 @@ def check_replication(run: Run, replication: int) -> int:
 
 
 def build_event_log(run: Run, option: str | None, replication: int) -> ExportedLog:
-    """Build the event log of one replication of one option, reading only the steps that it needs.
+    """Build the event log of one replication of one what-if option.
+
+    Only the necessary steps are read.
 
     Parameters
     ----------
@@ -225,7 +230,7 @@ def build_event_log(run: Run, option: str | None, replication: int) -> ExportedL
 
 
 def scan_steps(run: Run) -> pl.LazyFrame:
-    """Return all steps of a run as a lazy table, in the order in which they were saved.
+    """Return all steps of a simulation run as a lazy table, in the order in which they were saved.
 
     Raises
     ------

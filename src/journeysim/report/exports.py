@@ -89,7 +89,7 @@ def export(
     replication: int | None = None,
     excel: bool = False,
 ) -> Path:
-    """Export a run to a file that another program can read.
+    """Export a simulation run to a file that another program can read.
 
     Parameters
     ----------
@@ -231,7 +231,7 @@ def _get_excel_csv_options() -> dict[str, Any]:
 def _stack_variants(
     comparison: VariantComparison, name: str, option: str | None, replication: int | None
 ) -> pl.LazyFrame:
-    """Return a table to export that covers all model variants of a run.
+    """Return one table for export that combines the results of several versions of the model.
 
     This is the variant comparison table, or one table of all variants with a ``variant`` column.
     """
@@ -302,7 +302,7 @@ _XML_TYPES = {str: "string", int: "int", float: "float", datetime: "date"}
 
 
 def write_xes(log: ExportedLog, path: Path) -> None:
-    """Write an event log as XES (IEEE 1849-2016), with one trace per case."""
+    """Write an event log as XES (IEEE 1849-2016), with one trace per customer case."""
     with path.open("w", encoding="utf-8", newline="\n") as out:
         out.write(
             _XES_HEADER
@@ -413,7 +413,7 @@ def format_event_type(touchpoint: str, moment: StepEventKind) -> str:
 
 
 def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
-    """List the OCEL event types that occur in the log, in the order of the map's touchpoints."""
+    """List the OCEL event types that occur in the log, in the order of the journey map's touchpoints."""
     branches = log.steps["branch"].unique().to_list() if "branch" in log.steps.columns else [""]
     names = dict.fromkeys(name for branch in branches for name in log.get_journey(branch).touchpoints)
     logged = {(step.touchpoint, event.kind) for step in log.iter_steps() for event in step.iter_events()}

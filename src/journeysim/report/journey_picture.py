@@ -17,7 +17,7 @@ from journeysim.report.sheet import quiet_style
 
 @dataclass(frozen=True)
 class JourneyPicture:
-    """A persona map as an image, and as text for screens that are too narrow for the image."""
+    """A picture of one customer type's journey, with a text version for narrow screens."""
 
     sentence: str
     source: str  # the image as a data URI
@@ -27,7 +27,10 @@ class JourneyPicture:
 
 
 def render_journey_picture(run: Run) -> JourneyPicture | None:
-    """Render the baseline's persona map, or return None if the run has no single path to follow."""
+    """Render the report's picture of the most common customer type's journey in the baseline.
+
+    The result is None if the run has no single path to follow.
+    """
     if not can_draw_persona(run):
         return None
     try:

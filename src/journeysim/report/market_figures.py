@@ -46,7 +46,9 @@ def told_by_month(
     title: str = gettext_noop("What people are told about the bank"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot how many people hear good and bad stories about our bank each month, for each option.
+    """Plot how many people hear good and bad word of mouth about our bank each month.
+
+    Every what-if option is shown.
 
     Parameters
     ----------
@@ -85,7 +87,9 @@ def customers_by_rung(
     title: str = gettext_noop("Customers by loyalty tier"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot the number of customers in each loyalty tier at the end of each month, for each option.
+    """Plot the number of customers in each loyalty tier by month, for each what-if option.
+
+    The numbers are those at the end of each month.
 
     Parameters
     ----------
@@ -124,7 +128,7 @@ def _plot_monthly_panels(
     ax: AxesLike | None,
     lowest: float | None = None,
 ) -> Figure:
-    """Plot several panels of monthly results, with a line and confidence band for each option.
+    """Plot panels of monthly results, with a line and confidence band for each what-if option.
 
     There is one panel per entry of ``parts``.
     """
@@ -156,7 +160,9 @@ def churn_by_reason(
     title: str = gettext_noop("Customers lost, by reason"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot the number of customers lost over the horizon for each reason, with one dot per option.
+    """Plot how many customers leave the bank for each reason, with one dot per what-if option.
+
+    The numbers cover the whole simulated period.
 
     Parameters
     ----------
@@ -213,7 +219,9 @@ def bank_flows(
     ax: AxesLike | None = None,
     title: str = "Switching between banks over the horizon",
 ) -> Figure:
-    """Plot a matrix of the people who switched between banks over the horizon, for each option.
+    """Plot a matrix of how many people switched between banks, for each what-if option.
+
+    The numbers cover the whole simulated period.
 
     Parameters
     ----------

@@ -45,7 +45,9 @@ _RIGHT_STYLE = "text-align:right;vertical-align:top"
 
 
 def register_notebook_formatters() -> None:
-    """Register IPython formatters for maps, scenarios, runs and figures, if running in a notebook.
+    """Register IPython formatters for journeysim's objects, if running in a notebook.
+
+    The formatters display journey maps, scenarios, runs and figures.
 
     Notebooks display figures automatically only after pyplot is imported, which journeysim never does.
     """
@@ -69,7 +71,7 @@ def _render_png(figure: Figure) -> bytes:
 
 @singledispatch
 def notebook_html(shown: Any) -> str:
-    """Return the HTML that a notebook displays for a map, a scenario or a run.
+    """Return the HTML that a notebook displays for a journey map, a scenario or a simulation run.
 
     Parameters
     ----------
@@ -85,7 +87,10 @@ def notebook_html(shown: Any) -> str:
 
 @notebook_html.register
 def _render_run(run: Run) -> str:
-    """Render a run as HTML: the answer, a sentence per option, and tables with confidence intervals."""
+    """Render the results of a simulation run as HTML for a notebook.
+
+    The HTML shows the recommendation, a sentence per option, and tables with confidence intervals.
+    """
     option = run.scenario.baseline_option
     columns = select_headline_columns(
         run.options, option.journey.currency, has_market=option.market is not None
@@ -122,7 +127,7 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 
 def _render_answer(run: Run) -> list[str]:
-    """Render the recommendation and its table as HTML, followed by the remarks on each option."""
+    """Render the recommendation and its table as HTML, followed by the remarks on each what-if option."""
     with use_language(run.scenario.spoken()):
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
@@ -148,7 +153,7 @@ def _render_data_table(table: DataTable) -> str:
 
 @notebook_html.register
 def _render_scenario(scenario: Scenario) -> str:
-    """Render a scenario as HTML: its description, each option's changes, and any warnings."""
+    """Render a scenario as HTML: its description, each what-if option's changes, and any warnings."""
     options = tabulate_compared_options(scenario, [option.name for option in scenario.options])
     rows = [[_truncate(cell.replace("\n", "; "), 160) for cell in row] for row in options.rows]
     return _render_block(

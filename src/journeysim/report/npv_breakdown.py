@@ -17,7 +17,7 @@ from journeysim.report.page_sections import add_unit
 
 
 def explain_npv(adviser: Adviser, option: OptionResult) -> str:
-    """Return an option's change in customers, and the changes in income and costs that make up its NPV.
+    """Explain a what-if option's net present value (NPV) by changes in customers, income and costs.
 
     A reason follows if the income and the number of customers move in opposite directions.
     """
@@ -61,7 +61,7 @@ def describe_discounting(adviser: Adviser) -> str:
 
 
 def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | None:
-    """Return the discounted sum of an option's extra costs over 3 years.
+    """Return the discounted sum of a what-if option's extra costs over 3 years.
 
     The result is None for a temporary change, because a run does not store when its costs arise.
     """
@@ -73,7 +73,7 @@ def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | Non
 
 
 def _explain_conflict(adviser: Adviser, option: OptionResult, income: float) -> list[str]:
-    """Return a sentence on why income falls although customers increase, or the reverse, if that happens."""
+    """Return an explanation if income and the number of customers move in opposite directions."""
     customers = adviser.get_effect(option, CUSTOMERS)
     if customers.size is EffectSize.SAME or customers.gain * income >= 0:
         return []

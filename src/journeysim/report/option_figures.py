@@ -71,7 +71,9 @@ def option_differences(
     title: str = gettext_noop("Difference from the baseline"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot each option's difference from the baseline and its 95% confidence interval, by metric.
+    """Plot each what-if option's difference from the baseline, with 95% confidence intervals.
+
+    The differences are shown by metric.
 
     Parameters
     ----------
@@ -161,7 +163,7 @@ def retention_against_staffing(
     ax: AxesLike | None = None,
     title: str = "",
 ) -> Figure:
-    """Plot customer retention against staff cost, with one dot per option.
+    """Plot customer retention against staff cost, with one dot per what-if option.
 
     Parameters
     ----------
@@ -381,7 +383,10 @@ def build_metric_label(metric: str, currency: str = "", largest: float = 0.0) ->
 
 
 def is_yearly_money(metric: str) -> bool:
-    """Return whether a metric is an annual amount or the 3-year NPV, which share one display unit."""
+    """Return whether a metric is an annual amount of money or a 3-year net present value (NPV).
+
+    These metrics share one display unit.
+    """
     return metric in METRICS and METRICS[metric].unit == "money"
 
 
@@ -407,7 +412,7 @@ def gains_by_world(
     ax: AxesLike | None = None,
     title: str = DOT_NOTE,
 ) -> Figure:
-    """Plot each option's gain over the baseline in every replication of a market.
+    """Plot each what-if option's gain over the baseline, with one dot per simulation replication.
 
     Parameters
     ----------
@@ -465,7 +470,7 @@ def gains_by_world(
 
 
 def plot_option_gains(adviser: Adviser) -> Figure:
-    """Plot the gains of a run's options in each replication, with the best option at the top."""
+    """Plot each what-if option's gain over the baseline in each replication, best option first."""
     options = sorted(
         adviser.ranked_options or adviser.others,
         key=lambda option: -adviser.get_gain_distribution(option).gains.mean(),
@@ -484,7 +489,10 @@ def plot_option_gains(adviser: Adviser) -> Figure:
 
 
 def format_gain_verdict(adviser: Adviser, option: OptionResult) -> str:
-    """Return the number of replications in which an option beats the baseline, and any verdict."""
+    """Return a label that says in how many replications a what-if option beats the baseline.
+
+    If the option can be recommended, a second line gives any verdict, such as "pays off".
+    """
     summary = adviser.get_gain_distribution(option)
     count = _("{n} of {worlds}").format(n=summary.win_count, worlds=summary.sample_count)
     # Only options that are candidates for the recommendation get a verdict.
@@ -501,7 +509,9 @@ def draw_gain_dots(
     factor: float,
     ax: AxesLike | None = None,
 ) -> Figure:
-    """Draw a swarm plot with one row of gains per option, using labels supplied by the caller.
+    """Draw a swarm plot of each what-if option's gains over the baseline.
+
+    Each option has one row. The caller supplies the labels.
 
     Parameters
     ----------

@@ -70,7 +70,7 @@ _MAX_SCENARIO_BYTES = 300_000
 
 
 def report_html(run: Run | VariantComparison, language: Language | None = None) -> str:
-    """Return the report on a run as a self-contained HTML document.
+    """Return the report on a simulation run as a self-contained HTML document.
 
     The same run always produces the same document.
 
@@ -149,12 +149,12 @@ def _render_run_report(run: Run) -> str:
 
 
 def _split_at_name(sentence: str, name: str) -> tuple[str, str, str]:
-    """Split a sentence around an option's name, so that the name can be set in bold."""
+    """Split a sentence around a what-if option's name, so that the name can be set in bold."""
     return sentence.partition(name) if name in sentence else ("", name, f" {sentence}")
 
 
 def write_report(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
-    """Write the HTML report on a run to a file, atomically.
+    """Write the HTML report on a simulation run to a file, atomically.
 
     Parameters
     ----------
@@ -208,7 +208,10 @@ def _summarise_option_effects(run: Run, *, in_market: bool) -> list[str]:
 
 
 def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> str:
-    """Describe how many options significantly lower a metric, raise it, or make no clear difference."""
+    """Describe how many what-if options lower a metric, raise it, or make no clear difference.
+
+    Only statistically significant changes count as lower or higher.
+    """
     changes = {
         name: comparison.difference.difference for name, comparison in comparisons.items() if comparison.real
     }
@@ -228,7 +231,10 @@ def _format_effect_counts(comparisons: dict[str, Comparison], baseline: str) -> 
 
 
 def _collect_run_metadata(run: Run) -> dict[str, str]:
-    """Return the labelled details that identify a run, such as its id, seed and software versions."""
+    """Return the details that identify a simulation run, such as its id, seed and software versions.
+
+    Each detail has a label.
+    """
     header = get_run_header(run)
     facts = {
         _("run"): header.id[:16],
@@ -265,7 +271,7 @@ def write_month_page(bank: Path, path: Path) -> Path:
 
 
 def _build_effects_table(effects: Sequence[EffectSummary]) -> ChangesTable:
-    """Build the table that compares the observed effect of each change with its predicted effect."""
+    """Build a table that compares the observed and predicted effects of changes made at a branch."""
     width, height = INTERVAL_CHART_SIZE
     x = make_x_scale((end for effect in effects for end in (effect.low, effect.high)), width)
     rows = [

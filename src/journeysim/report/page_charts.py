@@ -140,7 +140,10 @@ def _make_scale(start: float, end: float) -> Callable[[float], float]:
 
 
 def _spread(heights: Iterable[float]) -> list[float]:
-    """Move labels, given from top to bottom, apart until they neither overlap nor reach below the plot."""
+    """Move chart labels apart vertically so that none overlaps another or falls below the plot.
+
+    ``heights`` lists the labels from top to bottom.
+    """
     spread: list[float] = []
     for height in heights:
         spread.append(max(height, spread[-1] + _MIN_LABEL_GAP) if spread else height)
@@ -174,7 +177,7 @@ class BarChart:
         return self._scale(0.0)
 
     def place(self, bar: Bar) -> list[tuple[Tone, float, float]]:
-        """Return the tone, left edge and width of each part of a bar."""
+        """Return the colour category, left edge and width of each segment of a stacked bar."""
         placed, left, right = [], 0.0, 0.0
         for tone, amount in bar.parts:
             start = left + amount if amount < 0 else right

@@ -70,14 +70,17 @@ def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
 
 
 def _get_wait_change_min(option: OptionResult) -> float:
-    """Return the absolute change in an option's mean wait from the baseline, or 0 if it is unknown."""
+    """Return the absolute difference in mean wait between a what-if option and the baseline.
+
+    The result is 0 if the difference is unknown.
+    """
     comparison = option.versus_baseline.get("wait_mean_min")
     change_min = 0.0 if comparison is None else abs(comparison.difference.difference)
     return 0.0 if math.isnan(change_min) else change_min
 
 
 def describe_omitted_options(run: Run, shown: Sequence[OptionResult]) -> str:
-    """Return a note on which options the tables list, or an empty string if none is omitted."""
+    """Return a note if the report's tables omit some what-if options, or else an empty string."""
     if len(shown) == len(run.options):
         return ""
     return _(
@@ -129,7 +132,7 @@ class AssumptionsSection:
 
 
 def build_assumptions_section(run: Run) -> AssumptionsSection:
-    """Build the report's section on the behaviour parameters that a run uses.
+    """Build the report section that lists the assumptions about customer behaviour.
 
     Without a market, only the parameters for scoring a visit are included.
     """
@@ -189,7 +192,7 @@ def _tabulate_sampled_parameters(scenario: Scenario) -> DataTable:
 
 
 def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> DataTable:
-    """Tabulate the named options with their descriptions and changes."""
+    """Build a table that describes the given what-if options and lists the settings that they change."""
     chosen = [option for option in scenario.options if option.name in names]
     option_documents = scenario.resolved.get("options", {})
     labels = [
@@ -212,7 +215,10 @@ def tabulate_compared_options(scenario: Scenario, names: Collection[str]) -> Dat
 
 
 def _describe_option_changes(option: Option, document: Mapping[str, Any]) -> list[str]:
-    """List an option's changes, one per line; ``document`` is its entry in the resolved scenario."""
+    """List the changes that a what-if option makes to the baseline, one per line.
+
+    ``document`` is the option's entry in the resolved scenario.
+    """
     period, months = document.get("period"), document.get("half_life_months")
     amount = f"{{:,.0f}} {format_currency(option.journey.currency)}".rstrip().format
     newcomers = _("{n} new customers").format(n=f"{option.new_customers:,}")
@@ -248,7 +254,7 @@ _MAX_WARNINGS = 12
 def collect_report_caveats(
     run: Run, columns: Sequence[MetricColumn], assumed_fraction: float
 ) -> dict[str, list[str]]:
-    """Collect the caveats about a run's results, grouped by subject with the most important first.
+    """Collect the caveats about simulation results, grouped by subject with the most important first.
 
     Parameters
     ----------
@@ -406,7 +412,10 @@ def _describe_log_agreement(run: Run) -> Iterator[str]:
 
 
 def _describe_input_warnings(warnings: Sequence[Problem]) -> Iterator[str]:
-    """Yield the warnings about the input, merging duplicates from options that share a map."""
+    """Yield the warnings about the input files, merging duplicates.
+
+    Duplicates come from what-if options that share a journey map.
+    """
     by_problem: dict[tuple[str, str], list[Problem]] = {}
     for warning in warnings:
         by_problem.setdefault((warning.path, warning.problem), []).append(warning)

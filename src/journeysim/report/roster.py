@@ -110,7 +110,9 @@ class WallRoster:
 
 
 def build_wall_roster(run: Run, recommended: str | None) -> WallRoster | None:
-    """Build the roster table of the recommended option, or of the only alternative to the baseline.
+    """Build the staff roster table of the recommended what-if option.
+
+    Without a recommended option, the table shows the only alternative to the baseline.
 
     The result is None if there is no such option, if it has several branches, or if its roster is the same as
     the baseline's.
@@ -171,7 +173,7 @@ def _find_typical_duties(option: Option) -> dict[str, dict[str, Duties]]:
 
 
 def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
-    """Format a duty as text, such as ``2 × 09:00-17:00, break 12:00 and 12:30``."""
+    """Format a work shift as text, such as ``2 × 09:00-17:00, break 12:00 and 12:30``."""
     line = f"{format_time(duty.start)}\N{EN DASH}{format_end_time(duty.end)}"
     if not is_one:
         line = f"{duty.people} × {line}"
@@ -182,7 +184,7 @@ def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
 
 
 def build_roster_table(option: Option) -> pl.DataFrame:
-    """Return an option's staffing levels over time, as a table that a journey map can import.
+    """Return a what-if option's staffing levels over time, as a table that a journey map can import.
 
     The map's ``count`` key reads the table.
 
@@ -441,7 +443,10 @@ def _describe_absence(week: RosterWeek, employee: RosteredPerson, day: date) -> 
 
 
 def _find_key_holders(week: RosterWeek, day: date) -> set[str]:
-    """Return the key holders who open and close the safe on a day: up to two at each time."""
+    """Return the employees who open or close the branch's safe on a given day.
+
+    Up to two key holders open the safe, and up to two close it.
+    """
     hours, people = week.journey.hours_on(day), week.journey.people
     there = [
         (employee.name, employee.work[day].spans)

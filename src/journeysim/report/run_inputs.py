@@ -12,7 +12,7 @@ from journeysim.metric_table import METRICS, suggest_metric
 
 
 def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
-    """Return a results table, given either the table itself or the run that contains it.
+    """Return a results table, given either the table itself or the simulation run that contains it.
 
     Raises
     ------
@@ -33,12 +33,15 @@ def select_table(source: Run | pl.DataFrame, name: str) -> pl.DataFrame:
 
 
 def choose_language(source: Run | pl.DataFrame, language: Language | None) -> Language | None:
-    """Return the requested language, with the run's labels. The default is the language of its map."""
+    """Return the language for a figure's text, defaulting to the language of the journey map.
+
+    The returned language includes the run's display labels.
+    """
     return source.scenario.spoken(language) if isinstance(source, Run) else language
 
 
 def choose_currency(source: Run | pl.DataFrame, currency: str) -> str:
-    """Return the requested currency, defaulting to the currency of the run's map."""
+    """Return the requested currency, defaulting to the currency of the simulated journey map."""
     return currency or (source.scenario.baseline_option.journey.currency if isinstance(source, Run) else "")
 
 

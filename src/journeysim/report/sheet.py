@@ -111,7 +111,10 @@ def make_dot_styles(count: int) -> list[dict[str, Any]]:
 
 
 def _pair_with_colours(others: Sequence[Any], count: int) -> Iterator[tuple[str, Any]]:
-    """Yield colours paired with dashes or markers, shifting the pairing each time the colours repeat."""
+    """Yield ``count`` pairs of a colour and a dash pattern or marker, to tell plotted series apart.
+
+    The pairing shifts each time the colours repeat.
+    """
     for number in range(count):
         turn, colour = divmod(number, len(COLOURS))
         yield COLOURS[colour], others[(colour + turn) % len(others)]
@@ -302,7 +305,7 @@ def list_cells(place: SubplotSpec, count: int, columns: int) -> list[SubplotSpec
 def create_option_panels(
     figure: Figure, options: Sequence[str], columns: int, *, share: bool = True
 ) -> list[Axes]:
-    """Create one subplot per option, titled with the option's name if there are several options."""
+    """Create one subplot per what-if option, titled with the option's name if there are several."""
     grid = create_panels(figure, len(options), columns, share_y=share, share_x=share)
     if len(options) > 1:
         for axes, option in zip(grid, options, strict=True):
@@ -342,7 +345,7 @@ def compute_dodge_offsets(count: int, room: float) -> list[float]:
 def add_option_legend(
     figure: Figure, options: Sequence[str], styles: Sequence[dict[str, Any]], **shared: Any
 ) -> None:
-    """Add a legend of the options below a figure, unless there is only one option."""
+    """Add a legend of the what-if options below a figure, unless there is only one option."""
     if len(options) > 1:
         add_legend_below(figure, [Line2D([], [], **shared, **style) for style in styles], options)
 
@@ -401,7 +404,9 @@ def draw_heat_map(
 
 
 def require_table(source: Run | pl.DataFrame, table_name: str, columns: Sequence[str]) -> pl.DataFrame:
-    """Return a polars table from a run or a pandas or polars table, checking the required columns.
+    """Return the input data as a polars table, after checking that the required columns exist.
+
+    ``source`` is a run, a pandas table or a polars table.
 
     For a run, the table named ``table_name`` is used. Missing columns raise a ValueError.
     """
@@ -437,7 +442,9 @@ def select_estimates(
     monthly: bool = False,
     missing_reason: str,
 ) -> pl.DataFrame:
-    """Select the rows of a results summary for the given metrics and one type of breakdown.
+    """Select the rows for the given metrics from a table of summary statistics.
+
+    ``scope`` selects one type of breakdown, such as by segment.
 
     The rows are either monthly or overall.
 
@@ -500,7 +507,10 @@ def _count_decimals(value: float) -> int:
 
 
 def wrap_label(text: str, width: int, lines: int = 2) -> str:
-    """Wrap a text, or the display label of a name, to at most ``lines`` lines of ``width`` columns."""
+    """Wrap a chart label to a maximum width and number of lines.
+
+    A name is first replaced by its display label. ``width`` is in columns.
+    """
     return "\n".join(wrap_lines(translate_name(text), width, lines))
 
 

@@ -49,7 +49,7 @@ def story_spread(
     title: str | None = None,
     language: Language | None = None,
 ) -> Figure:
-    """Draw monthly maps of the town that show who has heard a story and who told them.
+    """Draw monthly maps of the town that show how word of mouth spreads from person to person.
 
     Parameters
     ----------
@@ -153,7 +153,10 @@ def _choose_story(run: Run, option: str | None, story: str | int | None) -> tupl
 def _find_first_exposures(
     stories: pl.DataFrame, option: Option, story: str | int, ids: pl.Series
 ) -> pl.DataFrame:
-    """Return the first time that each person heard a story, with person ids replaced by indices."""
+    """Return the first time that each person heard a given piece of word of mouth.
+
+    Person ids are replaced by indices.
+    """
     if isinstance(story, int):
         rows = stories.filter(option=option.name, story=story)
     elif option.market is not None and story in option.market.events:
@@ -173,7 +176,10 @@ def _replace_ids_with_indices(table: pl.DataFrame, ids: pl.Series, *columns: str
 def _place_people(
     market: Market, ties: pl.DataFrame, ids: pl.Series, positions: Mapping[Any, Sequence[float]] | None
 ) -> FloatArray:
-    """Return each person's position, shape (people, 2), with NaN for people who are not drawn."""
+    """Return each person's (x, y) position in a picture of the town's social network.
+
+    The shape is (people, 2), with NaN for people who are not drawn.
+    """
     if positions is not None:
         by_text = {str(node): position for node, position in positions.items()}
         points = np.array([by_text.get(str(node), (np.nan, np.nan)) for node in ids], dtype=np.float64)

@@ -18,7 +18,10 @@ _MAX_VALUE_LENGTH = 120
 
 
 def render_variant_page(comparison: VariantComparison) -> str:
-    """Render a comparison of variants as HTML: the conclusion, the table, and each variant's answer."""
+    """Render an HTML page that compares the results of several versions of the model.
+
+    The page shows the conclusion, the table, and each variant's recommendation.
+    """
     table = fit_table_to_page(comparison.format_table())
     rows, variants = iter(table.rows), []
     for name, run in comparison.runs.items():

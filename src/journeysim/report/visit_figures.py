@@ -56,7 +56,7 @@ def emotion_curve(
     title: str = gettext_noop("Customer experience by touchpoint"),
     language: Language | None = None,
 ) -> Figure:
-    """Plot the emotion curve: the mean score at each touchpoint, with one line per option.
+    """Plot the emotion curve: the mean score at each touchpoint, with one line per what-if option.
 
     Consecutive touchpoints are joined only if customers move directly from one to the next.
 

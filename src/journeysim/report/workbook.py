@@ -82,7 +82,7 @@ _LINE_HEIGHT = 15
 
 
 def write_workbook(run: Run | VariantComparison, path: str | Path, language: Language | None = None) -> Path:
-    """Write a run to an Excel workbook, atomically.
+    """Write a simulation run to an Excel workbook, atomically.
 
     The same run always produces the same file.
 
@@ -133,14 +133,17 @@ _MONTHLY_HEADINGS = {
 
 
 class _SheetWriter:
-    """Writer of a run's Excel workbook, with one method per sheet."""
+    """Writer of an Excel workbook of simulation results, with one method per sheet."""
 
     def __init__(self, book: Workbook, run: Run) -> None:
         self.book, self.run = book, run
         self.formats = {name: book.add_format(properties) for name, properties in _CELL_STYLES.items()}
 
     def write_answer(self) -> None:
-        """Write the Answer sheet: the text and table that `journeysim run` prints, and a chart."""
+        """Write the Answer sheet, which shows the recommendation with a table and a chart.
+
+        The text and the table are those that `journeysim run` prints.
+        """
         run, sheet = self.run, self.book.add_worksheet(_("Answer"))
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sheet.hide_gridlines(2)
@@ -192,7 +195,10 @@ class _SheetWriter:
                 )
 
     def _insert_gains_image(self, sheet: Worksheet, adviser: Adviser, row: int, answer: str) -> None:
-        """Insert the plot of each option's gain per replication, with ``answer`` as alternative text."""
+        """Insert a plot of the what-if options' gains over the baseline into a worksheet.
+
+        The plot shows the gain in each replication. ``answer`` is the alternative text.
+        """
         picture = io.BytesIO()
         with quiet_style():
             plot_option_gains(adviser).savefig(picture, format="png", dpi=150, metadata={"Software": None})
@@ -222,7 +228,7 @@ class _SheetWriter:
         sheet.insert_chart(last + 2, 0, chart)
 
     def write_roster(self) -> None:
-        """Write a printable Roster sheet, if an option changes the staff roster."""
+        """Write a printable Roster sheet, if a what-if option changes the staff roster."""
         roster = build_wall_roster(self.run, recommend_option(self.run).option)
         if roster is None:
             return
@@ -242,7 +248,7 @@ class _SheetWriter:
             sheet.set_row(row, _LINE_HEIGHT * max(map(len, cells)))
 
     def write_options(self) -> None:
-        """Write the Options sheet: every metric of every option and its difference from the baseline."""
+        """Write the Options sheet, which compares every what-if option with the baseline on every metric."""
         rows: list[list[Any]] = []
         formats = []
         for option in self.run.on_equal_terms.options:
@@ -272,7 +278,7 @@ class _SheetWriter:
         return (difference.difference, difference.low, difference.high, f"  {significance}")
 
     def write_breakdown(self, title: str, scope: str, columns: Sequence[MetricColumn]) -> None:
-        """Write a worksheet of each option's mean results by touchpoint, segment or staff group."""
+        """Write a worksheet of each what-if option's mean results by touchpoint, segment or staff group."""
         metrics_by_names = {
             (option.name, part): metrics
             for option in self.run.options
@@ -292,7 +298,10 @@ class _SheetWriter:
         self._write_table(title, [_("Option"), title, *headings], rows, formats, by_column=True)
 
     def write_months(self) -> None:
-        """Write the Months sheet, with one row per option and month, if the run has a market."""
+        """Write the Months sheet, which lists each what-if option's results month by month.
+
+        The sheet is written only if the run has a customer market.
+        """
         keys = [key for key in self.run.baseline.estimates if key.scope == "all" and key.month > 0]
         metrics = [
             metric
@@ -319,7 +328,10 @@ class _SheetWriter:
         self._write_table(_("Months"), [_("Option"), _("Month"), *headings], rows, formats, by_column=True)
 
     def write_inputs(self) -> None:
-        """Write the Inputs sheet: the resolved scenario as YAML, including the map and all defaults."""
+        """Write the Inputs sheet, which lists all simulation inputs as YAML.
+
+        The inputs are the resolved scenario, including the journey map and all defaults.
+        """
         sheet = self.book.add_worksheet(_("Inputs"))
         sheet.set_column(0, 0, 110)
         sheet.fit_to_pages(1, 0)

@@ -35,7 +35,7 @@ _RESULT_TEXTS = (
 def choose_options(
     scenario: Scenario, option: str | None, compare: str | None, file: str = ""
 ) -> tuple[Option, Option | None]:
-    """Return the what-if option to draw, and the as-is option that it is compared with, if any.
+    """Return the what-if option to draw and, for a comparison, the option that serves as reference.
 
     ``option`` is as-is and ``compare`` is to-be, except that the baseline is always as-is. ``file`` is
     the location for error messages.
@@ -73,7 +73,10 @@ class OptionFacts:
 
 
 def list_changes(touchpoint: str, now: OptionFacts, before: OptionFacts) -> tuple[str, ...]:
-    """Describe what differs at a touchpoint: first the changes to the map, then any clear effects."""
+    """Describe how a touchpoint differs between two what-if options.
+
+    Changes to the journey map come first, followed by any clear effects.
+    """
     if touchpoint not in before.journey.touchpoints:
         return (_("new touchpoint"),)
     effects = []
@@ -121,7 +124,10 @@ def _iter_map_changes(name: str, now: OptionFacts, before: OptionFacts) -> Itera
 
 
 def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Iterator[str]:
-    """Yield a text for each next touchpoint whose share of the customers or whose delay differs."""
+    """Yield a description of each change in the routes that lead out of a touchpoint.
+
+    A route changes if its share of the customers or its delay differs.
+    """
     routes = [
         {route.target: route for route in each.routes if route.source == name} for each in (now, before)
     ]
@@ -136,6 +142,6 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
 
 
 def _describe(template: str, texts: Sequence[str], **names: str) -> Iterator[str]:
-    """Yield a text such as ``fail 8% → 4%`` if the to-be and as-is values are displayed differently."""
+    """Yield a text such as ``fail 8% → 4%`` if a value looks different after a proposed change."""
     if texts[0] != texts[1]:
         yield template.format(change=ShownValue(0.0, texts[0], before_text=texts[1]), **names)

@@ -24,7 +24,7 @@ _TYPICAL_SCORE = 0.5
 
 @dataclass(frozen=True)
 class Consequences:
-    """The word of mouth and the churn that the last column of a persona map shows."""
+    """The word-of-mouth and churn numbers in the last column of a customer journey slide."""
 
     told_good: ShownValue  # people who hear a good story, per 100 of the persona's customers
     told_bad: ShownValue
@@ -35,7 +35,10 @@ class Consequences:
 
 
 def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequences:
-    """Estimate the stories told and the customers lost under the to-be option and any as-is option."""
+    """Estimate the word of mouth and the customer churn to show on a customer journey slide.
+
+    ``options`` holds the to-be option, followed by any as-is option.
+    """
 
     def show(values: Sequence[Measurement]) -> ShownValue:
         return show_measurement(values, _format_people)
@@ -58,7 +61,7 @@ def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequen
 
 
 def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measurement:
-    """Return how many people hear a ``good`` or ``bad`` story per 100 of the persona's customers.
+    """Return how many people hear good or bad word of mouth, per 100 customers of one type.
 
     The expected number follows from the scores of the visits. In a market, the number is scaled so that all
     personas together account for the people whom the market's customers told.
@@ -97,7 +100,10 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measureme
 
 
 def _build_audience_expression(option: Option, word: str) -> pl.Expr:
-    """Return the expected number of people who are told a ``good`` or ``bad`` story about a visit."""
+    """Return a polars expression for the expected number of people who are told about a visit.
+
+    ``word`` selects ``good`` or ``bad`` word of mouth.
+    """
     rules, score = option.behaviour.telling, pl.col("visit_score")
     chance = (rules.probability * (score.abs() / _TYPICAL_SCORE) ** rules.intensity).clip(0, 1)
     if word == "good":
@@ -106,7 +112,10 @@ def _build_audience_expression(option: Option, word: str) -> pl.Expr:
 
 
 def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -> Measurement:
-    """Return the sum of some counts of lost customers, per year of a market's horizon."""
+    """Return the number of customers who leave the bank per simulated year.
+
+    The counts that ``keys`` selects are added up.
+    """
     assert option.market is not None
     values = group_values_by_metric(run.samples.filter(metric="lost", month=0), option.name)
     # Runs saved by early versions lack some of the reasons.

@@ -142,12 +142,12 @@ class DrawingContent:
 
     @property
     def has_results(self) -> bool:
-        """Whether the diagram shows simulated values as well as planned ones."""
+        """Whether the journey diagram includes simulation results."""
         return any(card.simulated is not None for card in self.cards)
 
     @property
     def all_text(self) -> str:
-        """All text from the map and the notes, used to choose fonts that cover it."""
+        """All text in the journey diagram, used to choose fonts that have the necessary characters."""
         parts = [self.title, self.description, self.caption, *self.stages, *self.notes]
         for card in self.cards:
             parts += [card.title, card.channel, card.queue, card.queue_description, *card.changes]
@@ -242,7 +242,10 @@ def _collect_facts(journey: Journey, run: Run | None, option: str) -> OptionFact
 
 
 def _build_cards(facts: OptionFacts) -> list[TouchpointCard]:
-    """Build the cards of a what-if option's touchpoints, in the order of the journey map."""
+    """Build the content of each touchpoint's box in the journey diagram.
+
+    The boxes describe one what-if option, in the order of the journey map.
+    """
     journey = facts.journey
     stages = list(dict.fromkeys(format_display_name(point.stage) for point in journey.touchpoints.values()))
     simulated = {name: _summarise_results(results) for name, results in facts.results.items()}
@@ -263,7 +266,7 @@ def _build_cards(facts: OptionFacts) -> list[TouchpointCard]:
 def _find_run_mismatches(
     run: Run, name: str, result: OptionResult | None, journey: Journey
 ) -> Iterator[Problem]:
-    """Yield a problem if a run's results do not match the journey map being drawn.
+    """Yield a problem if the simulation results do not match the journey map being drawn.
 
     The run may lack the option, or its touchpoints may differ from the map's.
     """
@@ -285,7 +288,7 @@ def _find_run_mismatches(
 
 
 def _describe_basis(run: Run, result: OptionResult) -> str:
-    """Return the footnote that gives the size of a run and its random seed."""
+    """Return the footnote that gives the size of a simulation run and its random seed."""
     chosen = next(option for option in run.scenario.options if option.name == result.name)
     if chosen.market is None:
         length = translate_plural("{n} day", "{n} days", len(chosen.days)).format(n=len(chosen.days))

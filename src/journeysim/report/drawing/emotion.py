@@ -192,7 +192,7 @@ def _build_curve(scores: dict[float, Estimate], scale: _ScoreScale) -> list[Shap
 def _build_flags(
     signs: Sequence[IconKind], x: float, bottom: float, face: tuple[float, float]
 ) -> Iterator[Shape]:
-    """Yield the labels that mark the worst touchpoint and the best one to improve.
+    """Yield the diagram labels for the worst touchpoint and for the touchpoint most worth improving.
 
     The labels are stacked, with a leader line to the face icon below.
     """

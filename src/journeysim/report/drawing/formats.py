@@ -89,7 +89,7 @@ With common random numbers, even a difference of a second can be statistically s
 
 @dataclass(frozen=True)
 class ShownValue:
-    """A number in a drawing, with its as-is value if two what-if options are compared."""
+    """A number shown in a diagram, optionally with the value before a proposed change."""
 
     value: float
     text: str
@@ -101,7 +101,10 @@ class ShownValue:
 
     @property
     def prefix(self) -> str:
-        """The as-is value and an arrow, without a unit that the to-be value repeats."""
+        """The text that shows a number's previous value, such as ``8 →`` in ``8 → 4 min``.
+
+        The unit is omitted if the to-be value repeats it.
+        """
         number, _space, unit = self.before_text.partition(" ")
         is_repeated = unit == self.text.partition(" ")[2]
         return f"{number if is_repeated else self.before_text} → " if self.before_text else ""
@@ -111,7 +114,10 @@ class ShownValue:
 
 
 def show_count(counts: Sequence[int], shares: Sequence[Measurement]) -> ShownValue:
-    """Format a to-be and any as-is number of customers, with ``<1`` for a share that was rounded to 0."""
+    """Format a customer count, together with the count before a proposed change if there is one.
+
+    A share that was rounded to 0 is shown as ``<1``.
+    """
     texts = [
         "<1" if not count and share.value > 0 else str(count)
         for count, share in zip(counts, shares, strict=True)
@@ -126,7 +132,10 @@ def show_count(counts: Sequence[int], shares: Sequence[Measurement]) -> ShownVal
 
 
 def show_measurement(values: Sequence[Measurement], format_value: Callable[[float], str]) -> ShownValue:
-    """Format the to-be value of a simulated quantity, and the as-is value if one follows it in ``values``."""
+    """Format a simulated value, together with the value before a proposed change if there is one.
+
+    ``values`` holds the to-be value, followed by any as-is value.
+    """
     now, before = values[0], values[1] if values[1:] else None
     text = format_value(now.value) or MISSING_VALUE_TEXT
     if before is None:

@@ -193,7 +193,7 @@ def _format_link_label(link: RowLink) -> str:
 
 
 def build_changes_lane(row: CardRow) -> Lane:
-    """Build the strip of the journey diagram that lists what differs between two options."""
+    """Build the strip of the journey diagram that lists what differs between two what-if options."""
     font = Font(8, bold=True)
     texts = [
         [

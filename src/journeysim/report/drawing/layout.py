@@ -328,7 +328,10 @@ def _build_bar(
     font: Font,
     ink: TextRole,
 ) -> Iterator[Shape]:
-    """Yield overlaid bars with one value label on the right, skipping bars whose length is NaN."""
+    """Yield overlapping horizontal bars, followed by a single numeric label.
+
+    Bars whose length is NaN are skipped.
+    """
     for surface, length in lengths.items():
         if not math.isnan(length):
             yield Panel(

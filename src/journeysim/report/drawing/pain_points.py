@@ -44,7 +44,7 @@ _LOSS_TEXTS = {
 
 @dataclass(frozen=True)
 class PainPoint:
-    """A touchpoint at which a persona suffers, with a sentence that says how."""
+    """A touchpoint that causes trouble for customers, with a sentence that describes the trouble."""
 
     touchpoint: str
     sentence: str
@@ -53,7 +53,7 @@ class PainPoint:
 
 @dataclass(frozen=True)
 class _Finding:
-    """One way in which customers suffer at a touchpoint."""
+    """One problem that customers have at a touchpoint, such as a long wait."""
 
     severity: float  # weighted share of all the persona's customers
     text: str
@@ -87,7 +87,7 @@ def find_pain_points(
 def _iter_losses(
     options: Sequence[PersonaCases], losses: Sequence[Mapping[tuple[str, str], int]], touchpoint: str
 ) -> Iterator[_Finding]:
-    """Yield a finding for each way in which customers are lost at a touchpoint."""
+    """Yield a description of each way in which customers drop out at a touchpoint."""
     here = pl.col("touchpoint") == touchpoint
     lost = pl.concat(each.endings.filter(here) for each in options).drop_nulls("cause")
     for cause in sorted(lost["cause"].unique()):
@@ -138,7 +138,10 @@ def _iter_annoyances(
 
 
 def _find_peak(late: pl.DataFrame) -> tuple[str, str] | None:
-    """Return the start and end of the hours in which most long waits begin, or None if they are spread."""
+    """Return the time of day, as a start and an end, when most long waits begin.
+
+    The result is None if the long waits are spread over the day.
+    """
     if late.height < _MIN_PEAK_CASES:
         return None
     hours = (late["joined_min"] // 60).cast(pl.Int64)

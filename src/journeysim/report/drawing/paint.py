@@ -220,7 +220,10 @@ def _lighten_colour(colour: str) -> str:
 
 
 def _paint_face(icon: Icon) -> list[Artist]:
-    """Paint a face whose mouth shows the mood, and whose rim is red for the share who are unhappy."""
+    """Paint a face icon that shows how customers feel.
+
+    The mouth shows the mood, and the red part of the rim shows the share of unhappy customers.
+    """
     box, mood = icon.box, max(-1.0, min(1.0, icon.mood * 1.6))
     colour = _LOST_COLOUR if icon.sign is IconKind.LOST_FACE else _EMOTION_COLOUR
     x, y, radius = box.middle, box.y + box.height / 2, box.width / 2

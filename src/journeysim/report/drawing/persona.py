@@ -55,7 +55,7 @@ _FEW_CASES = 100
 
 @dataclass(frozen=True)
 class PersonaStep:
-    """The content of one column of a persona map.
+    """The content of one column (one journey step) on a customer journey slide.
 
     The customers who arrive from the previous column are those who finish, are lost or continue here. If
     several touchpoints share the column, the counts cover them all, and the rest describes the main one.
@@ -80,7 +80,10 @@ class PersonaStep:
 
 @dataclass(frozen=True)
 class PersonaMap:
-    """Everything that a persona map shows. The texts are in the language in which the map was built."""
+    """The content of a slide that shows one customer type's journey.
+
+    The texts are in the language that was current when the content was built.
+    """
 
     segment: str
     need: str
@@ -97,19 +100,22 @@ class PersonaMap:
 
     @property
     def summary(self) -> str:
-        """One sentence that names the persona and gives the main result."""
+        """One sentence that summarises the simulated journey of one customer type."""
         return _("{headline} ({persona}).").format(persona=self.persona, headline=self.headline)
 
     @property
     def all_text(self) -> str:
-        """All text from the journey map, used to choose fonts that cover it."""
+        """All text from the journey map, used to choose fonts that have the necessary characters."""
         parts = [self.persona, self.context, self.headline, *(each.sentence for each in self.pain_points)]
         parts += [text for step in self.steps for text in (step.title, step.stage, step.channel, step.action)]
         return " ".join(parts)
 
 
 def can_draw_persona(run: Run) -> bool:
-    """Return whether a run has visits at a single branch, and steps that a persona map can follow."""
+    """Return whether a simulation run has the data needed to draw one customer type's journey.
+
+    The run must have visits at a single branch, and steps that are saved or can be simulated again.
+    """
     has_visits = run.baseline.metrics["visits_per_day"].mean > 0
     return run.scenario.baseline_option.branches == 1 and has_step_sample(run) and has_visits
 
@@ -117,7 +123,10 @@ def can_draw_persona(run: Run) -> bool:
 def build_persona_map(
     run: Run, persona: str | None = None, *, option: str | None = None, compare: str | None = None
 ) -> PersonaMap:
-    """Collect the content of a persona map; see `draw_persona` for parameters and errors."""
+    """Collect the content of a slide that shows one customer type's journey.
+
+    See `draw_persona` for parameters and errors.
+    """
     to_be, as_is = choose_options(run.scenario, option, compare)
     segment, need = parse_persona(persona, (as_is or to_be).journey)
     where = run.scenario.name if run.folder is None else str(run.folder)
@@ -170,7 +179,9 @@ def build_persona_map(
 
 
 def parse_persona(text: str | None, journey: Journey) -> tuple[str | None, str | None]:
-    """Split ``SEGMENT[:NEED]`` into the names that a journey map uses, with None for a missing part.
+    """Parse a customer type, written ``SEGMENT[:NEED]``, into a segment and a type of request.
+
+    The names are those that the journey map uses, with None for a missing part.
 
     A name can also be given as it is displayed, in any case.
 
@@ -206,7 +217,10 @@ def parse_persona(text: str | None, journey: Journey) -> tuple[str | None, str |
 def _complete_persona(
     segment: str | None, need: str | None, common: Mapping[tuple[str, str], int], text: str
 ) -> tuple[str, str]:
-    """Return the most common simulated persona with the given segment and need, where None means any."""
+    """Return the most common simulated customer type that matches a segment and a type of request.
+
+    A ``segment`` or ``need`` of None matches any.
+    """
     for persona in common:
         if segment in (None, persona[0]) and need in (None, persona[1]):
             return persona
@@ -218,7 +232,10 @@ def _complete_persona(
 def _build_step(
     column: PathColumn, options: Sequence[PersonaCases], counts: Sequence[ColumnCounts]
 ) -> PersonaStep:
-    """Build one column of a persona map from the to-be option and any as-is option, in that order."""
+    """Build the content of one column of the slide that shows a customer type's journey.
+
+    ``options`` holds the to-be option, followed by any as-is option.
+    """
     maps = [each.sample.option.journey for each in options]
     point: Touchpoint = next(
         each.touchpoints[column.main] for each in maps if column.main in each.touchpoints
@@ -257,7 +274,7 @@ def _build_step(
 
 
 def _describe_result(lost: ShownValue, pain_points: Sequence[PainPoint]) -> str:
-    """Return the headline for one option: how many customers finish, and the worst touchpoint."""
+    """Return a slide headline that says how many customers finish and which touchpoint is worst."""
     finished = 100 - round(lost.value)
     result = _("Nearly all finish") if lost.text == "<1" else _("{n} of 100 finish").format(n=finished)
     if not pain_points:
@@ -270,7 +287,10 @@ def _describe_result(lost: ShownValue, pain_points: Sequence[PainPoint]) -> str:
 
 
 def _describe_change(name: str, steps: Sequence[PersonaStep], lost: ShownValue) -> str:
-    """Return the headline for two options: the most important clear difference between them."""
+    """Return a slide headline that states the main difference between two what-if options.
+
+    Only clear differences are considered.
+    """
     finished, finished_before = 100 - round(lost.value), 100 - round(lost.before)
     gain = abs(finished - finished_before) if lost.is_changed else 0
     completion = _("{option}: {n} of 100 finish instead of {before}")
@@ -299,7 +319,10 @@ def _describe_change(name: str, steps: Sequence[PersonaStep], lost: ShownValue) 
 
 
 def _describe_basis(run: Run, cases: PersonaCases) -> Iterator[str]:
-    """Yield the sentences that say how many customers were simulated, and whether that is too few."""
+    """Yield footnote sentences that state how many customers were simulated.
+
+    The sentences also say if that number is too small.
+    """
     sample = cases.sample
     yield _("Based on {n} such customers in {replications} of {length} (seed {seed}).").format(
         n=f"{cases.endings.height:,}",

@@ -34,7 +34,10 @@ IS_LOST = pl.col("cause").is_not_null()
 
 @dataclass(frozen=True)
 class PersonaCases:
-    """The simulated steps of one persona under one what-if option, and how each case ended."""
+    """The simulated journeys of one customer type under one what-if option.
+
+    The journeys consist of their steps and of how each case ended.
+    """
 
     sample: StepSample
     # The persona's steps, with ``queue_min``, ``wait_min`` (which includes back-office work), and for the
@@ -45,21 +48,24 @@ class PersonaCases:
     endings: pl.DataFrame
 
     def measure(self, table: pl.DataFrame, value: pl.Expr, weight: pl.Expr | None = None) -> Measurement:
-        """Return the mean of an expression over some of the persona's steps or endings."""
+        """Return the mean of a polars expression over a table of data on one customer type."""
         return measure_mean(table, value, self.sample.replications, weight)
 
     def measure_delay(self, steps: pl.DataFrame) -> Measurement:
-        """Return the mean time since the previous contact, in minutes, for steps that begin a contact."""
+        """Return the mean time between a customer's successive contacts with the bank, in minutes.
+
+        Only steps that begin a contact are counted.
+        """
         return self.measure(steps, pl.col("delay_min"), pl.col("delay_weight"))
 
     def compute_reach(self, touchpoint: str) -> float:
-        """Return the approximate share of the persona's customers who come to a touchpoint."""
+        """Return the approximate share of customers of one type who visit a given touchpoint."""
         cases = self.steps.filter(touchpoint=touchpoint).select(_CASE).n_unique()
         return min(1.0, cases / self.endings.height)
 
 
 def follow_cases(sample: StepSample, segment: str, need: str) -> PersonaCases:
-    """Select a persona's steps and find where and how each of its cases ended."""
+    """Collect the simulated journeys of one customer type, with where and how each journey ended."""
     journey = sample.option.journey
     behind = [name for name, point in journey.touchpoints.items() if point.lane != "front"]
     queue_min = pl.col("started_min").fill_null(pl.col("ended_min")) - pl.col("joined_min")
@@ -89,7 +95,10 @@ def follow_cases(sample: StepSample, segment: str, need: str) -> PersonaCases:
 
 
 def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
-    """Return the step that decided each ended case, with the cause if the customer was lost."""
+    """Return the journey step at which each customer request was completed or lost.
+
+    There is one row per ended case, with the cause if the customer was lost.
+    """
     is_last = pl.col("step").shift(-1).fill_null(1) == 1
     deciding = steps[
         find_deciding_steps(
@@ -122,14 +131,16 @@ def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
 
 @dataclass(frozen=True)
 class PathColumn:
-    """Consecutive touchpoints that share one column of a persona map, usually just one."""
+    """One or more consecutive touchpoints that share a column on a customer journey slide."""
 
     touchpoints: tuple[str, ...]
     main: str  # the touchpoint that matters most, which gives the column its name
 
 
 def choose_columns(options: Sequence[PersonaCases]) -> tuple[PathColumn, ...]:
-    """Arrange the touchpoints that a persona uses in any of the options in at most `MAX_COLUMNS` columns.
+    """Group the touchpoints that one customer type visits into the columns of a slide.
+
+    There are at most `MAX_COLUMNS` columns. They cover the touchpoints used in any of the what-if options.
 
     The least important column repeatedly joins a neighbour, preferably one in the same stage.
     """
@@ -176,7 +187,7 @@ def choose_columns(options: Sequence[PersonaCases]) -> tuple[PathColumn, ...]:
 
 
 def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -> list[str]:
-    """Sort the touchpoints that a persona uses into the order in which customers first come to them."""
+    """Sort touchpoints into the order in which customers of one type first reach them."""
     moves: Counter[tuple[str, str]] = Counter()
     for each in options:
         # A case that began in the warm-up can first be seen in the middle of a loop.
@@ -201,7 +212,7 @@ def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -
 
 @dataclass(frozen=True)
 class ColumnCounts:
-    """How many of 100 customers use one column of a persona map, and what becomes of them.
+    """The numbers of customers, out of 100, who reach, finish at or drop out at one journey step.
 
     The customers who continue include those who skip the column.
     """
@@ -219,7 +230,7 @@ class ColumnCounts:
 
 
 def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[ColumnCounts]:
-    """Count how many of 100 customers continue, finish or are lost in each column of a persona map.
+    """Count how many of 100 customers continue, finish or drop out at each step of a journey.
 
     A customer is lost in the column where that happens. A customer who finishes after returning to an
     earlier touchpoint is counted in the furthest column reached, so that no path runs backwards.
@@ -286,7 +297,9 @@ def apportion(weights: FloatArray, total: int) -> list[int]:
 
 
 def _round_in_order(shares: FloatArray, total: int) -> list[int]:
-    """Convert shares to counts out of 100 that add up to ``total``, by rounding their running sums.
+    """Round shares to whole percentages that add up to ``total``.
+
+    The running sums are rounded, rather than the individual shares.
 
     An early count then stays the same under a what-if option that only changes later steps.
     """
@@ -296,7 +309,10 @@ def _round_in_order(shares: FloatArray, total: int) -> list[int]:
 
 
 def count_personas(sample: StepSample) -> Mapping[tuple[str, str], int]:
-    """Return the number of simulated cases of each segment and need, with the most common first."""
+    """Count the simulated customer requests by customer segment and type of request.
+
+    Each case counts once. The most common combination comes first.
+    """
     cases = sample.steps.group_by("segment", "need").agg(cases=pl.struct(_CASE).n_unique())
     ordered = cases.sort("cases", "segment", "need", descending=[True, False, False])
     return {(segment, need): count for segment, need, count in ordered.iter_rows()}

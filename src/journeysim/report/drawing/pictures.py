@@ -38,7 +38,7 @@ def draw_journey(
     ax: Axes | None = None,
     language: Language | None = None,
 ) -> Figure:
-    """Draw a journey map, adding the emotion curve and simulated values if a run is given.
+    """Draw a journey map, adding the emotion curve and simulated values if a simulation run is given.
 
     Parameters
     ----------
@@ -157,7 +157,7 @@ def render_sheets(content: DrawingContent) -> list[Figure]:
 
 
 def render_persona_map(content: PersonaMap, *, with_heading: bool = True) -> Figure:
-    """Lay out and paint a persona map, optionally without its heading and footnote."""
+    """Draw the slide of one customer type's journey, optionally without its heading and footnote."""
     return paint_drawing(lay_out_slide(content, with_heading=with_heading))
 
 

@@ -61,7 +61,7 @@ class DrawnRoute:
 
 @dataclass(frozen=True)
 class PlannedTouchpoint:
-    """A touchpoint's service time, acceptable wait and customer flow, as expected from the map.
+    """A touchpoint's expected times and customer numbers, calculated without simulation.
 
     Times are means over the customers who reach the touchpoint. The acceptable wait is NaN if there is no
     queue
@@ -79,7 +79,9 @@ class PlannedTouchpoint:
 
 
 def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint], tuple[DrawnRoute, ...]]:
-    """Compute the expected values at each touchpoint and on each route from the map alone.
+    """Calculate the expected times and customer flows of a journey map, without simulation.
+
+    The result covers each touchpoint and each route.
 
     Notes
     -----
@@ -204,7 +206,7 @@ def _build_planned_touchpoint(
 def _compute_exit_shares(
     journey: Journey, name: str, weights: FloatArray, kinds: Sequence[tuple[str, str]]
 ) -> tuple[float, float]:
-    """Return the shares of a touchpoint's steps at which a case is finished, and at which it is lost.
+    """Return the probabilities that a customer's journey ends at a touchpoint in success and in loss.
 
     ``weights`` has shape (2, kinds) and holds the mix of customers without and with an earlier failure.
     """
@@ -270,7 +272,9 @@ def count_unserved_by_touchpoint(
 
 
 def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ...]) -> Mapping[str, float]:
-    """Return, for each touchpoint, the probability of leaving from there without joining a queue.
+    """Return the probability that an unserved customer goes home without queueing again.
+
+    The result has one probability for each touchpoint.
 
     This applies to customers who are sent to the touchpoint unserved.
     Assumption: they follow the same routes as the average customer at that touchpoint.

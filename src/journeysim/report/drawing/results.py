@@ -66,7 +66,10 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, Measurement]
 
 @dataclass(frozen=True)
 class BarScales:
-    """The values at which the bars of a journey diagram have their full length, unless a bar is longer."""
+    """The values that correspond to full-length bars in a journey diagram.
+
+    A larger value in the diagram extends the scale.
+    """
 
     wait_min: float = 0.0
     service_min: float = 0.0
@@ -74,7 +77,10 @@ class BarScales:
 
 
 def compute_bar_scales(run: Run) -> BarScales:
-    """Return the largest planned or simulated values in any option, so that all drawings of a run agree."""
+    """Return common scales for the bars in all journey diagrams of a simulation run.
+
+    Each scale is the largest planned or simulated value in any what-if option.
+    """
     rows = [
         (point.acceptable_min, point.service_min, point.per_hundred)
         for option in run.scenario.options
@@ -85,7 +91,10 @@ def compute_bar_scales(run: Run) -> BarScales:
 
 
 def _list_simulated_bars(result: OptionResult) -> list[tuple[float, float, float]]:
-    """Return the longest wait bar, the service bar and the customers bar of each touchpoint."""
+    """Return the simulated wait, service time and customer count to plot for each touchpoint.
+
+    The wait is the larger of the mean and the 90th percentile.
+    """
     visits, missing = result.metrics["visits_per_day"].mean, Estimate(0.0, 0.0, 0.0, 0)
     keys = ("wait_mean_min", "wait_p90_min", "service_mean_min", "visits_per_day")
     means = ([its.get(key, missing).mean for key in keys] for its in result.by("touchpoint").values())

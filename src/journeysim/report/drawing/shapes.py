@@ -112,7 +112,10 @@ class PanelKind(StrEnum):
 
 @dataclass(frozen=True)
 class Panel:
-    """A filled area coloured by its stage, with a thick border if it is highlighted."""
+    """A filled area of a journey diagram, coloured by journey stage.
+
+    A highlighted area has a thick border.
+    """
 
     box: Box
     surface: PanelKind
@@ -186,7 +189,7 @@ _CURVE_POINTS = 24
 
 
 def build_face(centre: tuple[float, float], size: float, score: float, unhappy_share: float) -> Icon:
-    """Build the face for a group of customers, whose expression shows how many of them are unhappy.
+    """Build a face icon whose expression shows the share of unhappy customers.
 
     The expression follows the mean score only if the share is NaN.
     """

@@ -68,7 +68,7 @@ _RIGHT = SLIDE_WIDTH - _MARGIN - _LAST_WIDTH - _GAP
 
 @dataclass(frozen=True)
 class _Column:
-    """A step of the persona map and its horizontal position."""
+    """One column of the slide: a journey step and its horizontal position."""
 
     step: PersonaStep
     box: Box
@@ -76,7 +76,9 @@ class _Column:
 
 
 def lay_out_slide(content: PersonaMap, *, with_heading: bool = True) -> Drawing:
-    """Lay out a persona map and return its shapes in painting order.
+    """Lay out the slide that shows one customer type's journey.
+
+    The shapes of the returned drawing are in painting order.
 
     Without the heading, the footnote is also left out and the drawing is correspondingly lower.
     """
@@ -135,14 +137,17 @@ def _centre(parts: Sequence[StyledLines], x: float, y: float, align: Align = Ali
 
 
 def _place_title(title: str, y: float, ink: TextRole = TextRole.STRONG, lines: int = 1) -> list[Shape]:
-    """Place the title of a lane in the left margin, vertically centred at ``y``."""
+    """Place the title of a diagram row in the slide's left margin, vertically centred at ``y``."""
     return _centre([_fit(title, 14, _GUTTER - _PAD, lines, ink, bold=True)], _MARGIN, y, Align.LEFT)
 
 
 def _place_value(
     shown: ShownValue, size: int, box: Box, ink: TextRole = TextRole.STRONG, sign: str = ""
 ) -> Iterator[Shape]:
-    """Centre a number in a box after its as-is value, highlighting both if they clearly differ."""
+    """Yield the shapes that show a number centred in a box, preceded by any earlier value.
+
+    The earlier value is the as-is value. Both are highlighted if they clearly differ.
+    """
     for points in range(size, MIN_FONT_SIZE - 1, -1):
         small = Font(max(MIN_FONT_SIZE, round(0.72 * points)))
         pieces = [
@@ -175,7 +180,7 @@ def _place_columns(steps: Sequence[PersonaStep]) -> list[_Column]:
 
 
 def _lay_out_heading(content: PersonaMap) -> Iterator[Shape]:
-    """Yield the line that names the persona and the options, and the headline below it."""
+    """Yield the slide's headline and, above it, the names of the customer type and what-if options."""
     width = SLIDE_WIDTH - 2 * _MARGIN
     (persona,) = stack_texts(
         [_fit(content.persona, 15, 0.6 * width, ink=TextRole.ACCENT, bold=True)], _MARGIN, 0.17
@@ -190,7 +195,10 @@ def _lay_out_heading(content: PersonaMap) -> Iterator[Shape]:
 
 
 def _lay_out_stages(columns: Sequence[_Column], bottom: float) -> Iterator[Shape]:
-    """Yield an arrow-shaped heading and a tinted band for each run of columns in the same stage."""
+    """Yield an arrow-shaped heading and a tinted background for each journey stage on the slide.
+
+    Consecutive columns in the same stage share a heading.
+    """
     top = _HEADING_HEIGHT
     for stage, of_stage in itertools.groupby(columns, key=lambda column: column.stage):
         first, *others = of_stage
@@ -203,7 +211,10 @@ def _lay_out_stages(columns: Sequence[_Column], bottom: float) -> Iterator[Shape
 
 
 def _lay_out_cards(columns: Sequence[_Column], row: Box) -> Iterator[Shape]:
-    """Yield a card with each step's name, channel and action, in the largest fonts that fit the row."""
+    """Yield a text box for each journey step, showing the step's name, channel and customer action.
+
+    The boxes use the largest fonts that fit the row.
+    """
     width, room = columns[0].box.width - 2 * _PAD, row.height - 0.05
     steps = [column.step for column in columns]
 
@@ -240,7 +251,10 @@ def _lay_out_cards(columns: Sequence[_Column], row: Box) -> Iterator[Shape]:
 
 
 def _fit_channel(step: PersonaStep, width: float) -> StyledLines:
-    """Return a card's line for the channel, which also counts any further touchpoints in the column."""
+    """Return the label of a journey step's service channel, shortened to fit the given width.
+
+    The label also counts any further touchpoints in the column.
+    """
     font, more = Font(MIN_FONT_SIZE), f" +{len(step.touchpoints) - 1}" if step.touchpoints[1:] else ""
     text = (
         "".join(wrap_to_width(step.channel, font, width - measure_text(more, font) - 0.06, 1)) + more
@@ -249,7 +263,10 @@ def _fit_channel(step: PersonaStep, width: float) -> StyledLines:
 
 
 def _lay_out_legend(bottom: float) -> Iterator[Shape]:
-    """Yield the keys to the highlight and to the two emotion curves, in the left margin."""
+    """Yield the shapes of the legend in the slide's left margin.
+
+    The legend explains the highlight and the two emotion curves.
+    """
     box = Box(_MARGIN, _HEADING_HEIGHT + 0.04, _GUTTER - 0.1, _STAGE_HEIGHT - 0.08)
     yield Panel(box, PanelKind.CHANGE)
     yield from _centre(
@@ -283,7 +300,10 @@ def _lay_out_waits(columns: Sequence[_Column], y: float) -> Iterator[Shape]:
 def _lay_out_emotion(
     content: PersonaMap, columns: Sequence[_Column], top: float, bottom: float
 ) -> Iterator[Shape]:
-    """Yield the curve of the mean scores with its faces, and the share of unhappy customers below."""
+    """Yield the shapes of the curve that shows customers' mean satisfaction at each journey step.
+
+    The curve has face icons, and the share of unhappy customers is printed below it.
+    """
     shares_y = bottom - _ROW_HEIGHT - 0.03
     zero = (top + shares_y) / 2
     # Faces at the ends of the scale stay inside the lane.
@@ -323,7 +343,10 @@ def _lay_out_emotion(
 
 
 def _lay_out_counts(columns: Sequence[_Column], y: float) -> Iterator[Shape]:
-    """Yield how many of 100 customers use each step, finish or are lost, and a band for those who go on."""
+    """Yield the slide rows that count how many of 100 customers use, finish at or quit each step.
+
+    A band below the rows shows the customers who continue.
+    """
     y += 0.03
     has_skips = any(column.step.is_skipped for column in columns)
     rows = [
@@ -370,7 +393,7 @@ def _lay_out_counts(columns: Sequence[_Column], y: float) -> Iterator[Shape]:
 
 
 def _lay_out_consequences(content: PersonaMap, bottom: float) -> Iterator[Shape]:
-    """Yield the last column, which shows the stories told and the customers lost."""
+    """Yield the shapes of the slide's last column, which shows word of mouth and customer churn."""
     head = Box(_RIGHT + _GAP, _HEADING_HEIGHT, _LAST_WIDTH, _STAGE_HEIGHT)
     yield Panel(Box(head.x, head.bottom, head.width, bottom - head.bottom), PanelKind.AFTERWARDS)
     yield Panel(head, PanelKind.AFTERWARDS_TITLE)

@@ -33,7 +33,7 @@ _COLUMNS = (
 
 @dataclass(frozen=True)
 class StepSample:
-    """The visit steps of one what-if option in the first replications of a run."""
+    """The visit steps of one what-if option in the first replications of a simulation run."""
 
     option: Option
     steps: pl.DataFrame  # the columns of `Run.steps` that the drawings need
@@ -42,7 +42,7 @@ class StepSample:
 
 
 def has_step_sample(run: Run) -> bool:
-    """Return whether a run's visit steps were saved or can be simulated again.
+    """Return whether a simulation run's visit steps were saved or can be simulated again.
 
     A saved run does not contain its custom rules in a form that can be executed.
     """
@@ -50,7 +50,9 @@ def has_step_sample(run: Run) -> bool:
 
 
 def sample_steps(run: Run, option: Option) -> StepSample:
-    """Return the visit steps of a what-if option, simulating them if the run did not save them.
+    """Return the steps of the customer visits simulated for a what-if option.
+
+    The steps are simulated again if the run did not save them.
 
     Without a market, the simulated steps are those of the run. With a market, only the first weeks at the
     branch are simulated, using the assumptions that the run sampled for each replication.
@@ -85,7 +87,10 @@ def _collect_steps(run: Run, option: Option) -> StepSample:
 
 
 def _count_market_days(scenario: Scenario) -> int:
-    """Return how many open days of a market to simulate again: 4 weeks, or enough to see whole cases."""
+    """Return how many business days to simulate again to collect visits for a journey diagram.
+
+    A run with a customer market needs 4 weeks, or enough days to see whole multi-visit cases.
+    """
     baseline = scenario.baseline_option
     first = baseline.days[0]
     weeks = sum((day.date - first.date).days < _MARKET_DAYS for day in baseline.days)
@@ -95,7 +100,10 @@ def _count_market_days(scenario: Scenario) -> int:
 def _remove_market(
     scenario: Scenario, option: Option, replication: int, days: int
 ) -> tuple[Scenario, Option]:
-    """Return a scenario and its option without the market, using one replication's sampled assumptions."""
+    """Return copies of a scenario and a what-if option that simulate only the branch.
+
+    The customer market is removed. The copies use one replication's sampled assumptions.
+    """
     if option.market is None:
         return scenario, option
     options = list({each.name: each for each in (scenario.baseline_option, option)}.values())
@@ -117,18 +125,21 @@ def _remove_market(
 
 @dataclass(frozen=True)
 class Measurement:
-    """A simulated quantity, with its value in each replication for comparing what-if options."""
+    """A simulated quantity, with its overall value and its value in each replication."""
 
     value: float  # over all replications; NaN if nothing was observed
     by_replication: FloatArray
 
     def differs_from(self, other: Measurement) -> bool:
-        """Return whether the 95% confidence interval of the paired difference excludes 0."""
+        """Return whether this measurement differs significantly from another.
+
+        The difference is significant if the 95% confidence interval of the paired difference excludes 0.
+        """
         difference = paired_difference(self.by_replication, other.by_replication)
         return difference.low > 0 or difference.high < 0
 
     def scale(self, factor: float) -> Measurement:
-        """Return the quantity multiplied by a constant."""
+        """Return this measurement multiplied by a constant factor."""
         return Measurement(self.value * factor, self.by_replication * factor)
 
 
