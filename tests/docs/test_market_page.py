@@ -13,18 +13,18 @@ PAGE = (ROOT / "docs" / "explanation" / "market.md").read_text(encoding="utf-8")
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"η = (\S+) on a first visit with the bank,\s+(\S+) after", "satisfaction",
+    (r"η = (\S+), and later visits at the rate (\S+)\. ", "satisfaction",
      ("first_visit", "later_visit")),
-    ((r"\(E < (−\S+)\), a customer grumbles privately with probability (\S+), "
+    ((r"\(a score below (−\S+)\), a customer grumbles privately with probability (\S+), "
      r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
-    ((r"visit with probability (\S+)\. On average, a bad story reaches (\d+) people "
-     r"and a good story reaches (\S+)"), "telling",
+    ((r"visit with probability (\S+)\. On average, a customer who talks about a visit "
+     r"tells (\d+) people if it was bad and (\S+)"), "telling",
      ("probability", "told_bad", "told_good")),
     (r"exp\(−(\S+) \(R − (\S+)\)\)", "leaving", ("heard", "usual_heard")),
     (r"exp\(−(\S+) \(A − (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
     (r"exp\((\S+) · max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
-    (r"and (\S+) times as much downwards", "satisfaction", ("downwards",)),
-    (r"\(utility (\d+) R", "choosing", ("reputation",)),
+    (r"falls (\S+) times as fast as it rises", "satisfaction", ("downwards",)),
+    (r"utility is (\d+) times the reputation", "choosing", ("reputation",)),
 ]  # fmt: skip
 
 
