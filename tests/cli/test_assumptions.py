@@ -95,7 +95,8 @@ def test_check_validates_behaviour_files(cli):
     wrong = text.replace("told_bad: 9.0", "told_bad: -9").replace("grumble: 0.87", "grumble: 0.8")
     cli.write("own.yaml", text)
     cli.write("bad.yaml", wrong)
-    cli.write("bare.yaml", text.replace("# TARP: 9 or 10 people", ""))
+    source = "# TARP (a research firm) found that a dissatisfied customer tells 9 or 10 people"
+    cli.write("bare.yaml", text.replace(source, ""))
     good = cli("check", "own.yaml", "map.yaml", "scenario.yaml", "bare.yaml").stdout
     count = len(list_parameters(load_preset("evidence").behaviour))
     assert f"own.yaml: ok, Evidence: {count} assumptions\n" in good
@@ -122,7 +123,7 @@ def test_saved_run_stores_the_complete_behaviour(cli, printed):
     kept = json.loads(printed(str(folder / "scenario.yaml"), "--json"))
     by_path = {constant["path"]: constant for constant in kept["constants"]}
     assert by_path["telling.told_bad"]["value"] == 12
-    assert by_path["leaving.contagion"]["source"].startswith("Nitzan & Libai 2011")
+    assert by_path["leaving.contagion"]["source"].endswith("(Nitzan & Libai 2011)")
     wrong = cli("run", "s.yaml", "--set", "behaviour.telling.told_bat=12")
     assert wrong.returncode == 2
     assert "behaviour.telling.told_bat: unknown path, found told_bat, hint: did you mean" in wrong.stderr

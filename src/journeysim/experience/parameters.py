@@ -1,8 +1,7 @@
 """Behavioural parameters by which customers judge a visit, as frozen pydantic models.
 
 Their values and sources are in presets/. Scores range from -1 to 1. A key with a default has no effect unless
-it
-is given a value. The structs in compiled/scoring.c have the same fields in the same order.
+it is given a value. The structs in compiled/scoring.c have the same fields in the same order.
 """
 
 from __future__ import annotations
@@ -21,78 +20,118 @@ Score = Annotated[Number, Field(ge=-1, le=1)]
 class Conditions(StrictModel):
     """Multipliers for how long a wait feels under each waiting condition that a queue can have."""
 
-    occupied: Positive = Field(description="Customers have something to do, read or watch while they wait.")
-    seated: Positive = Field(description="Customers can sit down.")
-    informed: Positive = Field(
-        description="Customers get a ticket number, a display or an announced waiting time."
+    occupied: Positive = Field(
+        description="Multiplier on how long a wait feels when customers have something to do, read or watch."
     )
-    explained: Positive = Field(description="Customers know the reason for the wait.")
-    fair: Positive = Field(description="Customers are served strictly in turn.")
-    comfortable: Positive = Field(description="The waiting area is comfortable (temperature, light, water).")
-    alone: Positive = Field(description="Customers wait without company.")
-    anxious: Positive = Field(description="Customers are anxious because something is at stake.")
+    seated: Positive = Field(description="Multiplier on how long a wait feels when customers can sit down.")
+    informed: Positive = Field(
+        description="Multiplier on how long a wait feels when customers get a ticket number, a queue "
+        "display or an announced waiting time."
+    )
+    explained: Positive = Field(
+        description="Multiplier on how long a wait feels when customers know why they are waiting."
+    )
+    fair: Positive = Field(
+        description="Multiplier on how long a wait feels when customers are served strictly in turn."
+    )
+    comfortable: Positive = Field(
+        description="Multiplier on how long a wait feels in a comfortable waiting area (pleasant "
+        "temperature, good light, drinking water)."
+    )
+    alone: Positive = Field(description="Multiplier on how long a wait feels when customers wait alone.")
+    anxious: Positive = Field(
+        description="Multiplier on how long a wait feels when customers are anxious because something is at "
+        "stake."
+    )
 
 
 class AcceptableWait(StrictModel):
-    """Lognormal distribution of the acceptable wait, used if the map gives none for a segment."""
+    """Default lognormal distribution of the waiting time that customers find acceptable."""
 
     median: PositiveDuration = Field(
-        description="Median wait that customers find acceptable, used if the map gives none."
+        description="Median waiting time that customers find acceptable, unless the journey map specifies "
+        "its own."
     )
-    sigma: NonNegative = Field(description="Standard deviation of the logarithm of the acceptable wait.")
+    sigma: NonNegative = Field(
+        description="How much customers differ in the waiting time that they find acceptable (the sigma of "
+        "a lognormal distribution)."
+    )
 
 
 class WaitingRules(StrictModel):
-    """Parameters of how customers perceive and score a wait."""
+    """Parameters for how long a wait feels to customers, and how they rate it."""
 
     overestimation: Positive = Field(
-        description="Perceived wait divided by actual wait, before any waiting conditions are applied."
+        description="How many times longer a wait feels to customers than it really is, before allowing for "
+        "conditions such as seating."
     )
     conditions: Conditions = Field(
         description="Factors on the perceived wait, one for each waiting condition of a queue."
     )
     acceptable: AcceptableWait = Field(
-        description="Distribution of the acceptable wait, used if the map gives none."
+        description="Distribution of the waiting time that customers find acceptable, unless the journey "
+        "map specifies its own."
     )
     unnoticed: Duration = Field(
-        description="Longest wait for a greeting or a machine that customers do not notice."
+        description="Customers do not notice a wait up to this long when they are waiting to be greeted or "
+        "to use a machine."
     )
-    power: Positive = Field(description="Exponent of the value function.")
+    power: Positive = Field(
+        description="Exponent of the curve that converts a waiting time into the customer's rating of the "
+        "wait (the value function of prospect theory)."
+    )
     loss_aversion: Positive = Field(
-        description="Loss aversion: how many times more a loss weighs than an equal gain."
+        description="How many times more customers mind an extra minute beyond their acceptable wait than "
+        "they value a minute saved (loss aversion)."
     )
     given_up: Score = Field(
-        description="Maximum score if a customer balks, abandons, finds the queue full or is sent home."
+        description="Highest rating (-1 to 1) that a customer can give to a wait that ends without service, "
+        "for example by giving up or being turned away."
     )
 
 
 class Quality(StrictModel):
-    """Range of the uniform distribution of an encounter's quality."""
+    """Range from which the quality of each service by an employee is drawn uniformly at random."""
 
-    low: Share = Field(description="Lowest quality, from 0 to 1.")
-    high: Share = Field(description="Highest quality, from 0 to 1.")
+    low: Share = Field(
+        description="Lowest quality of service (0 to 1) that an employee gives when in this frame of mind "
+        "(attentive or indifferent)."
+    )
+    high: Share = Field(
+        description="Highest quality of service (0 to 1) that an employee gives when in this frame of mind "
+        "(attentive or indifferent)."
+    )
 
 
 class KanoScores(StrictModel):
     """Scores for the best and worst service quality in one category of the Kano satisfaction model."""
 
-    best: Score = Field(description="Score of an encounter with the best quality (1).")
-    worst: Score = Field(description="Score of an encounter with the worst quality (0).")
+    best: Score = Field(description="Rating (-1 to 1) that a customer gives for the best possible service.")
+    worst: Score = Field(description="Rating (-1 to 1) that a customer gives for the worst possible service.")
 
 
 class EncounterRules(StrictModel):
-    """Parameters of how customers score an encounter with staff or with a machine."""
+    """Parameters for how customers rate the service that they get from an employee or a machine.
+
+    The Kano model of customer satisfaction divides services into three categories. Customers like a `linear`
+    service in proportion to its quality. An `attractive` service delights customers but is not missed when
+    absent. Customers take a `must_be` service for granted but are upset when it is poor.
+    """
 
     attentive: Quality = Field(description="Quality range of an encounter with attentive staff.")
     indifferent: Quality = Field(description="Quality range of an encounter with indifferent staff.")
     attentive_share: Share = Field(
-        description="Share of encounters in which staff are attentive, used if the map gives none."
+        description="Probability that an employee serves a customer attentively, unless the journey map "
+        "specifies its own value."
     )
-    machine: Share = Field(description="Quality of an encounter with a working machine.")
-    failed: Score = Field(description="Score of a failed service.")
+    machine: Share = Field(
+        description="Quality of the service that a working self-service machine gives, on a scale of 0 to 1."
+    )
+    failed: Score = Field(description="Rating (-1 to 1) that a customer gives when a service fails.")
     nobody: Share = Field(
         0.0,
-        description="Dissatisfaction, blamed on the staff, from having nobody to talk to at a machine.",
+        description="Dissatisfaction (0 to 1) that a customer feels at a self-service machine because there "
+        "is nobody to talk to. Customers blame the staff for the lack of personal contact at a machine.",
     )
     linear: KanoScores = Field(
         description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."
@@ -106,31 +145,54 @@ class EncounterRules(StrictModel):
 
 
 class EffortRules(StrictModel):
-    """Deductions from a visit's score for the effort required of the customer."""
+    """Penalties that lower a customer's rating of a visit when getting served takes extra effort."""
 
-    contact: NonNegative = Field(description="Deduction for each contact of a case after the first.")
-    handover: NonNegative = Field(
-        description="Deduction for each handover to another server after the second."
+    contact: NonNegative = Field(
+        description="Amount subtracted from a customer's rating of a visit for each repeat contact with the "
+        "bank about the same request."
     )
-    failure: NonNegative = Field(description="Deduction for each failed service.")
-    most: NonNegative = Field(description="Maximum total deduction for effort.")
+    handover: NonNegative = Field(
+        description="Amount subtracted from a customer's rating of a visit each time they are passed on to "
+        "other staff, from the third time onwards."
+    )
+    failure: NonNegative = Field(
+        description="Amount subtracted from a customer's rating of a visit for each service that fails."
+    )
+    most: NonNegative = Field(
+        description="Largest total amount subtracted from a customer's rating of a visit for repeat "
+        "contacts, handovers and failed services."
+    )
 
 
 class VisitRules(StrictModel):
-    """Parameters for combining a visit's waits and encounters (moments) into one score."""
+    """Parameters for combining a customer's ratings of each wait and service into one score for the visit."""
 
-    peak: Share = Field(description="Weight of the visit's most intense moment (the peak).")
-    end: Share = Field(description="Weight of the visit's last moment.")
-    mean: Share = Field(description="Weight of the mean of all the visit's moments.")
-    bad_weight: Positive = Field(
-        description="Factor on the intensity of bad moments when the peak is selected."
+    peak: Share = Field(
+        description="Weight of the most strongly felt wait or service (the peak) in a customer's overall "
+        "rating of a visit."
     )
-    moment_of_truth: Positive = Field(description="Weight of a moment of truth in the mean and the peak.")
+    end: Share = Field(
+        description="Weight of the last wait or service in a customer's overall rating of a visit."
+    )
+    mean: Share = Field(
+        description="Weight of the average over all waits and services in a customer's overall rating of a "
+        "visit."
+    )
+    bad_weight: Positive = Field(
+        description="How many times more a bad experience counts than a good one when finding the most "
+        "strongly felt part of a visit."
+    )
+    moment_of_truth: Positive = Field(
+        description='How many times more a critical step (a "moment of truth") counts than other steps in a '
+        "customer's rating of a visit."
+    )
     disposition_sd: NonNegative = Field(
-        description="Standard deviation of a customer's disposition, which shifts all of their scores."
+        description="How much customers differ in how generously they rate all their visits (a standard "
+        "deviation)."
     )
     mood_sd: NonNegative = Field(
-        description="Standard deviation of a customer's mood, which shifts the score of a single visit."
+        description="How much a customer's mood on the day changes their rating of a visit (a standard "
+        "deviation)."
     )
 
 

@@ -115,46 +115,65 @@ class SatisfactionRules(StrictModel):
     """Parameters for how the score of a visit changes the customer's satisfaction."""
 
     first_visit: Share = Field(
-        description="Share of the gap between satisfaction and the visit's score that is closed by the "
-        "first visit to a bank."
+        description="How far a customer's long-term satisfaction moves towards their rating of the first "
+        "visit to a bank (0 is not at all, 1 is all the way)."
     )
     later_visit: Share = Field(
-        description="Share of the gap between satisfaction and the visit's score that is closed by each "
-        "later visit."
+        description="How far a customer's long-term satisfaction moves towards their rating of each repeat "
+        "visit (0 is not at all, 1 is all the way)."
     )
     downwards: Positive = Field(
-        description="How many times larger a fall in satisfaction is than a rise. A step never exceeds the "
-        "whole gap."
+        description="How many times faster a customer's satisfaction falls after a disappointing visit than "
+        "it rises after a pleasing one. A visit never lowers satisfaction below the customer's rating of "
+        "that visit."
     )
 
 
 class LoyaltyTierRules(StrictModel):
-    """The satisfaction thresholds of the loyalty tiers, and the time until a customer is dormant."""
+    """Parameters that sort customers into loyalty tiers, by satisfaction and time since the last visit."""
 
-    enthusiast: Score = Field(description="Minimum satisfaction for the enthusiast tier.")
-    active: Score = Field(description="Minimum satisfaction for the active tier.")
-    stable: Score = Field(description="Minimum satisfaction for the stable tier.")
+    enthusiast: Score = Field(
+        description="Minimum satisfaction (-1 to 1) for a customer to be in the highest loyalty tier, "
+        'called "enthusiast".'
+    )
+    active: Score = Field(
+        description="Minimum satisfaction (-1 to 1) for a customer to be in the second-highest loyalty "
+        'tier, called "active".'
+    )
+    stable: Score = Field(
+        description="Minimum satisfaction (-1 to 1) for a customer to be in the third-highest loyalty tier, "
+        'called "stable".'
+    )
     indifferent: Score = Field(
-        description="Minimum satisfaction for the indifferent tier. Customers below it are at risk."
+        description="Minimum satisfaction (-1 to 1) for a customer to be in the loyalty tier called "
+        '"indifferent". Customers whose satisfaction is below `ladder.indifferent` are classed as at risk '
+        "of leaving."
     )
     freezing_gaps: Positive = Field(
-        description="Time without a visit after which a customer is dormant, as a multiple of the usual time "
-        "between visits."
+        description="How long a customer must stay away to count as dormant, as a multiple of the usual "
+        "time between visits."
     )
 
 
 class StoryRules(StrictModel):
     """Parameters for which visits customers talk about, and how many people they tell."""
 
-    good_above: Score = Field(description="Score above which a visit counts as good.")
-    bad_below: Score = Field(description="Score below which a visit counts as bad.")
+    good_above: Score = Field(
+        description="A visit counts as good for word of mouth if the customer rates it above this value, on "
+        "a scale of -1 to 1."
+    )
+    bad_below: Score = Field(
+        description="A visit counts as bad for word of mouth if the customer rates it below this value, on "
+        "a scale of -1 to 1."
+    )
     probability: Share = Field(
         description="Probability that a customer tells other people about a good or bad visit."
     )
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
-        description="How much more often customers talk about stronger experiences: `probability` is "
-        "multiplied by (absolute score ÷ 0.5) to this power. 0 switches the effect off.",
+        description="How much more often customers talk about very good or very bad visits than about mild "
+        "ones (0 means equally often). The probability of talking about a visit is multiplied by "
+        "`(abs(visit score) / 0.5) ^ intensity`.",
     )
     told_bad: NonNegative = Field(
         description="Mean number of people told by a customer who talks about a bad visit."
@@ -163,143 +182,192 @@ class StoryRules(StrictModel):
         description="Mean number of people told by a customer who talks about a good visit."
     )
     dispersion: Positive = Field(
-        description="Dispersion k of the negative binomial number of people told. With a smaller k, a few "
-        "customers account for more of the word of mouth."
+        description="How evenly word of mouth is spread over customers: with a smaller value, a few "
+        "customers do most of the talking. The number of people that a customer tells has a negative "
+        "binomial distribution with `telling.dispersion` as its parameter k."
     )
     relay: NonNegative = Field(
-        description="Mean number of people to whom the recipient of a story passes it on."
+        description="Mean number of further people told by someone who has heard about another customer's "
+        "visit."
     )
 
 
 class ReputationRules(StrictModel):
-    """Parameters for how a story changes a bank's reputation with the people who hear it."""
+    """Parameters for how word of mouth changes a person's opinion of a bank."""
 
-    strong: Share = Field(description="Weight on the bank's reputation of one story from a strong tie.")
-    weak: Share = Field(
-        description="Weight on the bank's reputation of one story from an acquaintance or the media."
+    strong: Share = Field(
+        description="How strongly a person's opinion of a bank changes on hearing about it once from a "
+        "close friend or relative (0 to 1)."
     )
-    fading: Share = Field(description="Share of a bank's word-of-mouth reputation that fades each month.")
+    weak: Share = Field(
+        description="How strongly a person's opinion of a bank changes on hearing about it once from an "
+        "acquaintance or the media (0 to 1)."
+    )
+    fading: Share = Field(
+        description="Share of a bank's word-of-mouth reputation that people forget each month."
+    )
 
 
 class ResidualHarm(StrictModel):
     """The share of a customer's dissatisfaction that remains after each way of handling a complaint."""
 
-    none: Share = Field(description="Share of the harm that remains if the complaint gets no response.")
-    unresolved: Share = Field(
-        description="Share of the harm that remains if the response does not resolve the complaint."
+    none: Share = Field(
+        description="Share of a customer's dissatisfaction that remains if the bank ignores their complaint."
     )
-    slow: Share = Field(description="Share of the harm that remains if the complaint is resolved slowly.")
+    unresolved: Share = Field(
+        description="Share of a customer's dissatisfaction that remains if the bank answers their complaint "
+        "but does not resolve it."
+    )
+    slow: Share = Field(
+        description="Share of a customer's dissatisfaction that remains if the bank resolves their "
+        "complaint slowly."
+    )
     fast: Share = Field(
-        description="Share of the harm that remains if the complaint is resolved immediately."
+        description="Share of a customer's dissatisfaction that remains if the bank resolves their "
+        "complaint immediately."
     )
 
 
 class ComplaintRules(StrictModel):
-    """Parameters for complaints after a bad visit, and for the bank's service recovery."""
+    """Parameters for how customers complain after a bad visit, and how the bank responds."""
 
     grumble: Share = Field(
         description="Share of dissatisfied visitors who only grumble to friends and family."
     )
     complain: Share = Field(description="Share of dissatisfied visitors who complain to the bank.")
-    media: Share = Field(description="Share of dissatisfied visitors who go to the media or the regulator.")
+    media: Share = Field(
+        description="Share of dissatisfied visitors who complain to the media or the regulator."
+    )
     media_reach: Count = Field(
-        description="Number of people that one public complaint reaches, regardless of the market's size."
+        description="Number of people who learn of each complaint made to the media or the regulator, "
+        "however many people are simulated."
     )
     recovery: Recovery = Field(
-        description="How the bank responds to complaints: none, unresolved, slow or fast."
+        description="How the bank handles complaints: none (no reply), unresolved (a reply but no "
+        "solution), slow (a slow solution) or fast (an immediate solution)."
     )
     harm_left: ResidualHarm = Field(
-        description="Share of a visit's harm that remains after each kind of recovery."
+        description="Share of a customer's dissatisfaction that remains after each way of handling a "
+        "complaint."
     )
     lessons: Share = Field(
-        description="Service improvement from complaints: the amount added to all later scores for each "
-        "resolved complaint per 100 customers."
+        description="How much the bank improves its service by learning from complaints. Resolving one "
+        "complaint per 100 customers raises the score of every later visit by `complaints.lessons`."
     )
     lessons_most: Share = Field(
-        description="Maximum total improvement in scores from learning from complaints."
+        description="Largest total increase in visit scores that the bank can achieve by learning from "
+        "complaints."
     )
 
 
 class ChurnRules(StrictModel):
-    """Churn parameters: the annual hazard of each reason for leaving, and the effects that modify it."""
+    """Parameters for how often customers leave the bank (churn), and for what reasons.
+
+    The churn rates of the individual reasons for leaving are annual hazard rates.
+    """
 
     per_year: ShareIfKnown = Field(
-        description="Annual churn rate in the baseline. If given, all hazards except death and moving away "
-        "are scaled to match it."
+        description="Share of customers who leave the bank each year if nothing is changed. If you enter "
+        "`leaving.per_year`, the simulated churn is scaled to match, without changing how many customers "
+        "die or move away."
     )
     for_service: ShareIfKnown = Field(
         UNKNOWN,
-        description="Share of churn that is due to service (waiting or indifferent staff). If given, the "
-        "reasons are rescaled to match it, and total churn is unchanged.",
+        description="Share of lost customers who leave because of poor service (waiting or indifferent "
+        "staff). Entering `leaving.for_service` changes the mix of reasons for leaving, but not the total "
+        "churn.",
     )
-    died: NonNegative = Field(description="Annual hazard of death.")
-    moved: NonNegative = Field(description="Annual hazard of moving away.")
+    died: NonNegative = Field(description="Annual rate at which customers die.")
+    moved: NonNegative = Field(description="Annual rate at which customers move out of the area.")
     other_relationships: NonNegative = Field(
-        description="Annual hazard of leaving because of family, an employer or another contract."
+        description="Annual rate at which customers switch banks because of their family, their employer or "
+        "a contract elsewhere."
     )
     rival: NonNegative = Field(
-        description="Annual hazard of being won over by a rival, when rivals are as attractive as usual."
+        description="Annual rate at which competing banks win over a bank's customers, when those "
+        "competitors have their usual reputation."
     )
     product: NonNegative = Field(
-        description="Annual churn hazard per unit of remembered harm caused by the product."
+        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
+        "the bank's products. Churn caused by products is proportional to the customer's dissatisfaction "
+        "with them (0 to 1)."
     )
     indifferent_staff: NonNegative = Field(
-        description="Annual churn hazard per unit of remembered harm caused by indifferent staff."
+        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
+        "indifferent staff. Churn caused by staff is proportional to the customer's dissatisfaction with "
+        "them (0 to 1)."
     )
     waiting: NonNegative = Field(
-        description="Annual churn hazard per unit of remembered harm caused by waiting."
+        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
+        "waiting times. Churn caused by waiting is proportional to the customer's dissatisfaction with the "
+        "waits (0 to 1)."
     )
     heard: NonNegative = Field(
-        description="Decrease in the log churn hazard per unit of the bank's reputation."
+        description="How strongly a good reputation keeps customers from leaving. When a bank's reputation "
+        "rises by 1, the logarithm of its churn rate falls by `leaving.heard`."
     )
     usual_heard: Score = Field(
-        description="The bank's typical reputation, at which reputation has no effect on the hazards."
+        description="The level of a bank's reputation (-1 to 1) that neither raises nor lowers customer "
+        "churn."
     )
     satisfied: NonNegative = Field(
-        0.0, description="Decrease in the log churn hazard per unit of satisfaction."
+        0.0,
+        description="How strongly satisfaction keeps customers from leaving. When a customer's satisfaction "
+        "rises by 1, the logarithm of their churn rate falls by `leaving.satisfied`.",
     )
     usual_satisfied: Score = Field(
-        0.0, description="Typical satisfaction, at which satisfaction has no effect on the hazards."
+        0.0, description="The level of customer satisfaction (-1 to 1) that neither raises nor lowers churn."
     )
     price: NonNegative = Field(
-        0.0, description="Increase in the log churn hazard per unit increase in the log price."
+        0.0,
+        description="Price elasticity of churn: the percentage by which churn rises when the bank's prices "
+        "rise by 1%.",
     )
     branch: NonNegative = Field(
         0.0,
-        description="Increase in the log churn hazard for customers whose branch or opening hours are no "
-        "longer convenient.",
+        description="How strongly an inconvenient branch or inconvenient opening hours drive customers "
+        "away. When a customer's branch is no longer convenient, the logarithm of their churn rate rises by "
+        "`leaving.branch`.",
     )
     contagion: NonNegative = Field(
-        description="Relative increase in the churn hazard for each friend or relative who recently left "
-        "the bank."
+        description="Relative increase in a customer's risk of leaving the bank for each friend or relative "
+        "who recently left (0.8 means 80%)."
     )
     contagion_strong: Positive = Field(
         1.0,
-        description="Weight of a strong tie relative to a weak one in churn contagion; `contagion` applies "
-        "to the average tie. 1 switches the effect off.",
+        description="How many times more a customer is influenced when a close friend leaves the bank than "
+        "when an acquaintance does (1 means equally). The average influence of a friend or acquaintance who "
+        "leaves is set by `leaving.contagion`.",
     )
     contagion_months: Positive = Field(
-        description="Time constant with which churn contagion decays, in months."
+        description="How long a friend's departure from the bank keeps influencing a customer, in months "
+        "(the time constant of an exponential decay)."
     )
     newcomer_months: Count = Field(
-        description="Number of months for which a customer is a newcomer, whose loyalty tier is at most "
-        "stable."
+        description="Number of months for which a customer counts as new after joining a bank. New "
+        "customers cannot reach the two highest loyalty tiers."
     )
-    newcomer: Positive = Field(description="Factor on a newcomer's churn hazard.")
+    newcomer: Positive = Field(
+        description="How many times more likely a new customer is to switch banks than an established "
+        "customer."
+    )
     spread: SpreadIfKnown = Field(
         UNKNOWN,
-        description="Variation in customers' long-term propensity to churn, as the coefficient of variation "
-        "among new customers. If given, the baseline's churn by tenure follows `per_year`, `newcomer` and "
-        "this spread. `fit --customers` estimates all three.",
+        description="How much new customers differ in their tendency to leave the bank (standard deviation "
+        "÷ mean). If you enter `leaving.spread`, a customer's churn rate depends on how long they have been "
+        "with the bank. `fit --customers` estimates `leaving.spread`, `leaving.per_year` and "
+        "`leaving.newcomer` from your customer records.",
     )
     pull: NonNegative = Field(
         description=(
-            "Increase in the log hazard of being won over by a rival, per unit increase in the rivals' "
-            "attractiveness."
+            "How strongly competitors with a better reputation draw customers away. When the competitors' "
+            "reputation rises by 1, the logarithm of the rate of switching to them rises by `leaving.pull`."
         )
     )
     pull_if_satisfied: NonNegative = Field(
-        description="Relative increase in `pull` per unit of satisfaction."
+        description="How much more strongly a better competitor attracts satisfied customers than other "
+        "customers. A better competitor's effect on a customer is multiplied by `1 + pull_if_satisfied × "
+        "satisfaction`."
     )
 
 
@@ -309,27 +377,34 @@ class BankChoiceRules(StrictModel):
     by_reputation: Share = Field(description="Share of people who choose the bank with the best reputation.")
     by_strength: Share = Field(description="Share of people who choose a bank for its size.")
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
-    reputation: NonNegative = Field(description="Increase in a bank's utility per unit of reputation.")
+    reputation: NonNegative = Field(
+        description="How strongly a good reputation attracts people who are choosing a bank (the "
+        "coefficient of reputation in a logit choice model)."
+    )
     price: NonNegative = Field(
-        0.0, description="Decrease in a bank's utility per unit increase in the log price."
+        0.0,
+        description="How strongly high prices deter people who are choosing a bank (the coefficient of log "
+        "price in a logit choice model).",
     )
     another_time: Share = Field(
         0.8,
-        description="Share of customers who come at another time if an option closes the branch or a "
-        "counter at their usual time. The rest stay away. This also applies without a market.",
+        description="Share of customers who come at another time if a what-if option closes the branch or a "
+        "counter at their usual time. Customers who do not switch to another time stay away. "
+        "`choosing.another_time` also applies to scenarios that do not simulate a customer market.",
     )
 
 
 class SurveyRules(StrictModel):
-    """The results of the bank's own customer survey, to which the baseline's satisfaction is scaled."""
+    """Results of the bank's own customer survey, used to calibrate the simulated satisfaction."""
 
     satisfied: ShareIfKnown = Field(
-        UNKNOWN, description="Share of customers who are satisfied in the baseline."
+        UNKNOWN,
+        description="Share of the bank's customers who are satisfied today, according to its own survey.",
     )
     promoter_score: ScoreIfKnown = Field(
         UNKNOWN,
-        description="Net Promoter Score (NPS) on a scale of -1 to 1: the share of promoters minus the share "
-        "of detractors.",
+        description="The bank's surveyed Net Promoter Score (NPS), on a scale of -1 to 1 instead of -100 to "
+        "100. The NPS is the share of customers who are promoters minus the share who are detractors.",
     )
 
 
@@ -337,16 +412,20 @@ class MoneyRules(StrictModel):
     """Financial parameters: customer acquisition and retention costs, margins and the discount rate."""
 
     acquisition: NonNegative = Field(
-        description="Cost of acquiring a customer ÷ annual cost of retaining one."
+        description="Cost of acquiring a new customer, as a multiple of the annual cost of retaining an "
+        "existing one."
     )
     retention_share: Share = Field(
-        description="Annual cost of retaining a customer ÷ the customer's annual margin."
+        description="Annual cost of retaining a customer, as a share of the annual profit margin earned "
+        "from that customer."
     )
     served_share: Share = Field(
-        description="Share of the margin that depends on cases being served. The rest is earned from every "
-        "customer."
+        description="Share of the profit margin from customers that the bank earns only if it serves their "
+        "requests. The bank earns the rest of its margin whether or not customers are served."
     )
-    discount: NonNegative = Field(description="Annual discount rate.")
+    discount: NonNegative = Field(
+        description="Annual discount rate used to calculate the net present value (NPV)."
+    )
 
 
 class Behaviour(ExperienceRules):
@@ -360,9 +439,9 @@ class Behaviour(ExperienceRules):
     telling: StoryRules = Field(
         description="Which visits customers talk about, and how many people they tell."
     )
-    hearing: ReputationRules = Field(description="How stories change a bank's reputation.")
+    hearing: ReputationRules = Field(description="How word of mouth changes a bank's reputation.")
     complaints: ComplaintRules = Field(description="Complaints after a bad visit, and service recovery.")
-    leaving: ChurnRules = Field(description="Churn hazards by reason, and the effects that modify them.")
+    leaving: ChurnRules = Field(description="How often customers leave the bank, and for what reasons.")
     choosing: BankChoiceRules = Field(description="How people choose a new bank.")
     money: MoneyRules = Field(
         description="Customer acquisition and retention costs, margins and the discount rate."

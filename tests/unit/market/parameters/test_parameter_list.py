@@ -130,7 +130,7 @@ def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     assert any(name[:20] in line for line in lines)
     column = next(line for line in lines if line.startswith("path ")).index("meaning")
     joined = " ".join(line[column:].strip() for line in lines)
-    assert "service training: 8 to 10 people" in joined
+    assert "service training teaches that a dissatisfied customer tells 8 to 10 people" in joined
     for path in leaves(default_behaviour().model_dump()):
         if path not in ("behaviour", "description", "preset", "known"):
             assert any(line.startswith(f"{path} ") for line in lines), path
