@@ -94,7 +94,7 @@ def test_chinese_messages_use_the_words_of_the_map():
         assert _("Reputation of our bank") == "本诊所口碑"
         assert _("Other rows") == "其他行"
         assert "staff.柜员.count" in _(
-            "Override a value in every option, such as staff.tellers.count=5; repeatable."
+            "Change a value in every what-if option, for example staff.tellers.count=5; repeatable."
         )
 
 
@@ -143,7 +143,7 @@ def test_capitalise_changes_only_the_first_letter():
 
 
 def test_cited_sources_keep_their_words():
-    cited = "survey of Chinese bank customers, 2007: waits above 10 min cause irritation"
+    cited = "in a 2007 survey, Chinese bank customers were irritated by waits above 10 min"
     with speak("en", **CLINIC):
         assert format_source(cited) == cited
         assert format_source("assumption; the bank's own figure") == "assumption; the clinic's own figure"

@@ -32,7 +32,7 @@ def demo(
         Path | None,
         typer.Argument(
             metavar="SCENARIO|LESSON",
-            help="A lesson, a scenario or a journey map; default: who-eats-at-noon.",
+            help="The training lesson, scenario or journey map to present; default: who-eats-at-noon.",
         ),
     ] = None,
     file: Annotated[
@@ -46,7 +46,8 @@ def demo(
     lang: Annotated[
         Language | None,
         typer.Option(
-            "--lang", help="Language of the page; default: the file's language, otherwise the system's."
+            "--lang",
+            help="Language of the web page; default: the input file's language, or else the system language.",
         ),
     ] = None,
     settings: Annotated[
@@ -54,8 +55,8 @@ def demo(
         typer.Option(
             "--set",
             metavar="PATH=VALUE",
-            help="Show a change to a journey map (default: city-branch) as a lesson, or change every option "
-            "of a scenario; repeatable.",
+            help="A change to present as a lesson, applied to a journey map (default: city-branch) or to "
+            "every what-if option of a scenario; repeatable.",
         ),
     ] = None,
 ) -> None:

@@ -28,12 +28,15 @@ def explore(
         typer.Option(
             metavar="N",
             min=1,
-            help="Number of customers; default: as in the scenario, otherwise estimated from the visits.",
+            help="Number of customers that the bank has; default: the scenario's number of customers, or "
+            "else an estimate from the number of visits.",
         ),
     ] = None,
     model: Annotated[
         Literal["cascade", "threshold", "well_mixed", "none"] | None,
-        typer.Option(help="Word-of-mouth model; default: the scenario's model, otherwise cascade."),
+        typer.Option(
+            help="How word of mouth spreads; default: the scenario's word-of-mouth model, or else cascade."
+        ),
     ] = None,
     file: Annotated[
         Path | None,
@@ -45,7 +48,13 @@ def explore(
     ] = None,
     replications: Annotated[
         int | None,
-        typer.Option(metavar="N", min=2, max=1000, help="Simulations of each what-if; default: as in run."),
+        typer.Option(
+            metavar="N",
+            min=2,
+            max=1000,
+            help="Number of simulations for each setting of the sliders; default: the same number as in "
+            "`journeysim run`.",
+        ),
     ] = None,
     jobs: Annotated[
         int | None,
@@ -54,7 +63,8 @@ def explore(
     lang: Annotated[
         Language | None,
         typer.Option(
-            "--lang", help="Language of the page; default: the file's language, otherwise the system's."
+            "--lang",
+            help="Language of the web page; default: the input file's language, or else the system language.",
         ),
     ] = None,
 ) -> None:

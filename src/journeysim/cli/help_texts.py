@@ -14,10 +14,11 @@ EXIT_CODES_HELP = "Exit codes: 0 success, 2 invalid input, 3 stopped early, 1 in
 COMMAND_HELP = {
     "new": (
         "Create a map of your own branch and a first what-if.",
-        """Create a commented map of your own branch and a first what-if that is ready to run.
+        """Create a commented journey map of your own branch, and a first what-if scenario that is ready to
+run.
 
-The command asks for the opening hours, the customers per day and the number of counter staff. Press Enter to
-accept the default in brackets.
+`journeysim new` asks for the opening hours, the customers per day and the number of counter staff. At each
+question, press Enter to accept the default answer shown in brackets.
 
 \b
 Examples:
@@ -28,17 +29,19 @@ Examples:
     ),
     "fit": (
         "Fit a map of your branch to its records.",
-        """Fit a map of your branch to the log of its ticket machine or phone system.
+        """Build a journey map of your branch from the log of its ticket machine or phone system.
 
-The log has one row per ticket, call or step (XES is also accepted). The command uses whichever of these it
-finds: when the customer arrived, was served and left, what they needed, and who served them. Readings of a
-take-a-number display every few minutes also work.
+The log must have one row per ticket, call or service step, or be an XES event log. `journeysim fit` uses any
+columns that show when a customer arrived, was served or left, what they came for, and who served them.
+Instead of a log, you can supply readings of a take-a-number display, taken every few minutes.
 
-The map contains the recorded days and a typical day derived from them, with comments that give the source of
-each value. A second file, my-branch-recorded.yaml, contains only the recorded days.
+The fitted journey map contains the days in the log and a typical day derived from them. Comments in the
+journey map give the source of each value. A second journey map, my-branch-recorded.yaml, contains only the
+days in the log.
 
-Given a bank's folder, the command fits a map for every branch in the logs in its records sub-folder, and
-summarises the latest month. Run it again each month; your manual edits to the maps are kept.
+To fit all of a bank's branches at once, give a folder that has their logs in a sub-folder named records.
+`journeysim fit` then writes one journey map per branch and summarises the latest month. You can repeat
+`journeysim fit` every month without losing your manual edits to the journey maps.
 
 \b
 Examples, with your own records:
@@ -50,10 +53,10 @@ Examples, with your own records:
     ),
     "run": (
         "Simulate a scenario and recommend an option.",
-        """Simulate every option of a scenario, compare each with the baseline and recommend one.
+        """Simulate every what-if option in a scenario, compare each with the baseline and recommend the best.
 
-The results are saved in a folder under runs/. To extend a finished run, repeat the command with a higher
---replications.
+The simulation results are saved in a folder under runs/. To add replications to a finished simulation, repeat
+`journeysim run` with a higher --replications.
 
 \b
 Examples:
@@ -65,10 +68,10 @@ Examples:
     ),
     "report": (
         "Write a run's report as a shareable HTML file or an Excel workbook.",
-        """Write a run's report as a printable HTML page that works offline, or as an Excel workbook.
+        """Write a report on saved simulation results, as a printable offline HTML page or an Excel workbook.
 
-The report gives the recommendation with supporting tables and charts, its assumptions and uncertainty, and
-how to reproduce the results.
+The report recommends a what-if option and supports the recommendation with tables and charts. The report also
+states the assumptions, the uncertainty of the results and how to reproduce them.
 
 \b
 Examples:
@@ -78,11 +81,13 @@ Examples:
     ),
     "golden": (
         "Find the improvement with the best return on its cost.",
-        """Find the small improvement with the highest 3-year NPV for its cost (the golden point).
+        """Find the small service improvement that gives the best financial return for its cost (the "golden
+point").
 
-The command tries shorter service at each touchpoint, more attentive staff in each group, better waiting
-conditions in each queue and fewer failures, with the same customers in every option. The best two
-improvements are then retested on independent replications.
+`journeysim golden` tries four types of improvement: faster service, more attentive staff, better waiting
+conditions and fewer service failures. Each improvement is tried separately at every touchpoint, staff group
+or queue, with the same simulated customers. Improvements are ranked by their 3-year net present value (NPV)
+relative to their cost. The two best improvements are then tested again in new, independent simulations.
 
 \b
 Examples:
@@ -93,11 +98,13 @@ Examples:
     ),
     "select": (
         "Select the best of many options, with a statistical guarantee.",
-        """Select the best option by one metric, with a guaranteed probability of being right.
+        """Select the what-if option that is best on one metric, with a guaranteed probability of choosing
+correctly.
 
-All options are simulated with the same customers, and options that fall too far behind are eliminated (Kim
-and Nelson's KN procedure). If the best option beats all others by at least --lead, it is selected with a
-probability of at least 1 - alpha. The selected option is then retested on independent replications.
+`journeysim select` simulates all what-if options with the same customers and drops those that fall clearly
+behind (Kim and Nelson's KN procedure). If one what-if option beats all others by at least --lead, the risk of
+selecting a different one is at most --alpha. The selected what-if option is then tested again in new,
+independent simulations.
 
 \b
 Examples:
@@ -107,12 +114,14 @@ Examples:
     ),
     "staff": (
         "Find the cheapest shifts that meet a service target.",
-        """Find the cheapest shifts that meet the service-level target of every touchpoint.
+        """Find the cheapest staff shifts that meet the waiting-time target at every service point.
 
-The command plans all staff groups together for each type of day. It then compares the proposed shifts with
-today's roster in new simulations with different customers.
+`journeysim staff` plans the shifts of all staff groups together, for each type of day (such as Mondays or pay
+days). The proposed shifts are then compared with the current roster in new simulations with different
+customers.
 
-If the map names its employees, or with --week, it plans a specific week by date.
+`journeysim staff` plans one specific calendar week if you give --week or if the journey map lists employees
+by name.
 
 \b
 Examples:
@@ -125,8 +134,9 @@ Examples:
         "Show which assumptions a result depends on.",
         """Vary each assumption in turn and rank the assumptions by their effect on a metric.
 
-The map's values are varied by 20% in each direction, and staff counts by 1, with the same customers in every
-option. A tornado chart is saved in the run's folder.
+`journeysim sensitivity` raises and lowers each value in the journey map by 20%, and each staff count by 1.
+Every changed value is simulated with the same customers. A tornado chart of the most influential assumptions
+is saved with the simulation results.
 
 \b
 Examples:
@@ -137,11 +147,13 @@ Examples:
     ),
     "validate": (
         "Test a map against recorded days.",
-        """Simulate the days in a log and report how far the map can be trusted.
+        """Test how accurate a journey map is by simulating the days in a ticket log and comparing the results
+with the log.
 
-Arrivals and staff on duty come from the log, and everything else comes from the map, so use days that the map
-was not fitted to. The result says whether what-ifs about waits and abandonment can be trusted, and where the
-map is inaccurate.
+The test simulation takes only the arrivals and the staff on duty from the ticket log, and everything else
+from the journey map. For a fair test, use days that were not used to fit the journey map. `journeysim
+validate` reports whether the journey map predicts waits and queue abandonment reliably, and where it is
+inaccurate.
 
 \b
 Examples, with your own map and records:
@@ -151,7 +163,7 @@ Examples, with your own map and records:
     ),
     "export": (
         "Export a saved run for other programs.",
-        """Export a saved run as an event log, a table or a diagram for other programs.
+        """Export saved simulation results as an event log, a table or a diagram for other programs.
 
 \b
 Formats:
@@ -159,8 +171,8 @@ Formats:
   csv      a table as text                                parquet  a table as Parquet
   mermaid  the journey with its scores as a diagram       vidigi   event log for animations with vidigi
 
-An event log covers one option and one replication. Event logs and tables of steps or visits require a run
-with --steps.
+An exported event log covers one replication of one what-if option. To export an event log, or a table of
+individual visits or their steps, first simulate with `journeysim run --steps`.
 
 \b
 Examples:
@@ -171,10 +183,11 @@ Examples:
     ),
     "check": (
         "Check maps, scenarios, behaviour files and lessons for errors.",
-        """Report all problems in maps, scenarios, behaviour files and lessons.
+        """Report all errors in journey maps, scenarios, customer behaviour files and training lessons.
 
-Each problem is printed on one line, with its file:line:column, its path, what is wrong, the value found and a
-hint. Nothing is simulated, except that a lesson is run for 20 days to test its claim.
+Each error is printed on one line that gives its position in the file, the key, what is wrong, the value found
+and a hint. `journeysim check` normally simulates nothing. For a training lesson, `journeysim check` simulates
+20 days to confirm that the results support what the lesson teaches.
 
 \b
 Examples:
@@ -184,10 +197,13 @@ Examples:
     ),
     "counts": (
         "Estimate a map's arrivals from a table of customer counts.",
-        """Estimate arrivals by weekday, factors for named days and day_cv from customer counts by date.
+        """Estimate a branch's arrival rates from a table of customer counts by date and time of day.
 
-A few weeks of counts are enough. Paste the output into the map to replace its arrivals. Days that the map
-names, and the business days after them, get their own factors. All other days count as typical weekdays.
+A few weeks of customer counts are enough to estimate arrival rates. `journeysim counts` prints the arrival
+rates for each weekday and their random day-to-day variation (`day_cv`). Special days named in the journey
+map, such as pay days, get their own multipliers on the arrival rate. The business day after a special day
+also gets its own multiplier on the arrival rate. All remaining days are treated as ordinary days of the week.
+Paste the output of `journeysim counts` into the journey map to replace its arrivals.
 
 \b
 Example, with your own table:
@@ -196,10 +212,11 @@ Example, with your own table:
     ),
     "draw": (
         "Draw a journey map, with or without simulation results.",
-        """Draw a journey map with its stages, front-stage and back-stage touchpoints, queues and staff.
+        """Draw a journey map as a diagram of its stages, customer-facing and back-office steps, queues and
+staff.
 
-Given the folder of a run, the drawing also shows how customers feel, how long they wait and where the worst
-problems are.
+If you give a folder of saved simulation results, the drawing also shows how customers feel, how long they
+wait and where the worst problems are.
 
 \b
 Examples:
@@ -211,11 +228,13 @@ Examples:
     ),
     "explore": (
         "Move sliders and see who waits, who tells others and who leaves.",
-        """Open a page with sliders for staff, visits, service time, attentiveness and an extra wait.
+        """Open a web page with sliders that change a branch's staffing, visits, service times, staff
+attentiveness and waits.
 
-The page compares each what-if with today, and can copy the what-if as a scenario. Given a scenario, the page
-starts from the scenario's baseline. With --file, every setting is simulated in advance, which can take
-half an hour.
+The web page compares the slider settings with the branch as it is today. You can copy the current slider
+settings from the web page as a scenario file. If you give a scenario, the sliders start at that scenario's
+baseline. With --file, all slider settings are simulated in advance, so writing the file can take half an
+hour.
 
 \b
 Examples:
@@ -226,9 +245,11 @@ Examples:
     ),
     "demo": (
         "Present an interactive lesson that compares two branches.",
-        """Let an audience plan the tellers' lunch breaks and then predict how a change affects a branch.
+        """Present an interactive lesson in which trainees plan the tellers' lunch breaks and predict how a
+change affects a branch.
 
-The page opens in the browser and works offline. Given a scenario, it shows one lesson for each option.
+The lesson opens in a web browser and works offline. If you give a scenario, `journeysim demo` shows one
+lesson for each of its what-if options.
 
 \b
 Examples:
@@ -241,10 +262,12 @@ Examples:
         "List the assumptions about customer behaviour, with their sources.",
         """List every assumption about satisfaction, word of mouth, churn and choice of bank, with its source.
 
-Given a scenario, the list marks the values that the scenario sets and shows what its options change.
+If you give a scenario, `journeysim assumptions` also shows which assumptions the scenario and its what-if
+options change.
 
-A second table lists the assumptions that are sampled in each replication of a market, with their ranges and
-sources, and whether the scenario has fixed their values.
+`journeysim assumptions` also lists the uncertain assumptions that are drawn at random for each simulation of
+a customer market. Each uncertain assumption is shown with its range, its source and whether the scenario
+fixes its value.
 
 \b
 Examples:

@@ -43,22 +43,24 @@ def new(
         str | None,
         typer.Option(
             metavar="NAME",
-            help="Copy a built-in scenario, map or lesson with all its files. Omit NAME to list them.",
+            help="Copy a built-in example (a scenario, journey map or training lesson) with all its files. "
+            "Omit NAME to list the examples.",
         ),
     ] = None,
     market: Annotated[
         bool,
         typer.Option(
             "--market",
-            help="Also ask for the number of customers, the annual margin per customer and the churn rate, "
-            "so that the what-if shows retention and NPV.",
+            help="Also ask for the figures needed to simulate customer retention and profit: the number of "
+            "customers, the annual margin per customer and the churn rate.",
         ),
     ] = False,
     lang: Annotated[
         Language | None,
         typer.Option(
             "--lang",
-            help="Language of the prompts and files; default: that of the table or of the system.",
+            help="Language of the questions and of the new files; default: the language of the table given "
+            "with --from, or else the system language.",
         ),
     ] = None,
 ) -> None:

@@ -65,7 +65,8 @@ ColumnOption = Annotated[
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help=f"Assign a column to a role; repeatable. Roles: {', '.join(COLUMN_ROLES)}, case_outcome.",
+        help="Say what a column of the log contains; repeatable. In --column MEANING=NAME, NAME is the "
+        f"column's heading and MEANING is one of these words: {', '.join(COLUMN_ROLES)}, case_outcome.",
     ),
 ]
 ZoneOption = Annotated[
@@ -77,11 +78,14 @@ DateOrderOption = Annotated[
 RosterOption = Annotated[
     Path | None,
     typer.Option(
-        metavar="FILE", help="Staff roster for the recorded days; default: inferred from who served when."
+        metavar="FILE",
+        help="Staff roster for the days in the log; default: a roster inferred from the times at which each "
+        "employee served customers.",
     ),
 ]
 PlaceOption = Annotated[
-    str | None, typer.Option(metavar="NAME", help="The branch to use, if the records cover several.")
+    str | None,
+    typer.Option(metavar="NAME", help="Name of the branch to use, if the log covers several branches."),
 ]
 
 
@@ -90,34 +94,44 @@ def fit(
         list[Path] | None,
         typer.Argument(
             metavar="LOG",
-            help="Ticket machine logs in CSV, Excel or Parquet format, or a bank's folder with a records "
-            "sub-folder.",
+            help="Ticket machine logs (CSV, Excel or Parquet), or a folder that has all of a bank's logs in "
+            "a sub-folder named records.",
         ),
     ] = None,
-    out: Annotated[Path, typer.Option("-o", "--out", metavar="MAP", help="The map file to write.")] = Path(
-        "my-branch.yaml"
-    ),
+    out: Annotated[
+        Path, typer.Option("-o", "--out", metavar="MAP", help="The journey map file to write.")
+    ] = Path("my-branch.yaml"),
     column: ColumnOption = None,
     zone: ZoneOption = None,
     date_order: DateOrderOption = None,
     until: Annotated[
         str | None,
-        typer.Option(metavar="DATE", help="Last date to fit to, so that later days remain for validation."),
+        typer.Option(
+            metavar="DATE",
+            help="Use the log only up to this date, so that later days remain for testing the fitted "
+            "journey map.",
+        ),
     ] = None,
     roster: RosterOption = None,
     place: PlaceOption = None,
     by_speed: Annotated[
         bool,
-        typer.Option("--by-speed", help="Put employees who are clearly slower into separate staff groups."),
+        typer.Option(
+            "--by-speed",
+            help="Put employees who serve clearly more slowly than their colleagues into separate staff "
+            "groups.",
+        ),
     ] = False,
     lang: LanguageOption = None,
     customers: Annotated[
         list[Path] | None,
         typer.Option(
             metavar="FILE",
-            help="Estimate churn and write it to behaviour.yaml; repeatable. The file can be a monthly table "
-            "(any of: customers at the start and end, accounts closed and opened, share satisfied), a "
-            "cohort table, or one row per customer (tenure_months, churned).",
+            help="Estimate customer churn from this file and write the estimates to behaviour.yaml; "
+            "repeatable. The customer file can have one row per month, per cohort or per customer. A "
+            "monthly customer file can list customers at the start and end, accounts closed and opened, or "
+            "the share of satisfied customers. A file with one row per customer needs the columns "
+            "tenure_months and churned.",
         ),
     ] = None,
 ) -> None:
@@ -224,7 +238,8 @@ def validate(
         typer.Option(
             "--from",
             metavar="DATE",
-            help="First day to predict; default: the log's last month, or the last 20% of its cases.",
+            help="First day of the log to use for the test; default: the start of the log's last month, or "
+            "of the last 20% of its customer requests.",
         ),
     ] = None,
     column: ColumnOption = None,
@@ -233,19 +248,31 @@ def validate(
     roster: RosterOption = None,
     place: PlaceOption = None,
     all_days: Annotated[
-        bool, typer.Option("--all-days", help="Also predict atypical days and days with a surge in arrivals.")
+        bool,
+        typer.Option(
+            "--all-days",
+            help="Also test the journey map on unusual days, including days with a surge in arrivals.",
+        ),
     ] = False,
     replications: Annotated[
-        int, make_replications_option(1, "Number of replications of the recorded days.")
+        int, make_replications_option(1, "Number of times to simulate the days in the log.")
     ] = 20,
     seed: SeedOption = None,
     write: Annotated[
         bool,
-        typer.Option("--write", help="Write the trust level into the map, so that later answers mention it."),
+        typer.Option(
+            "--write",
+            help="Record in the journey map how reliable it proved to be, so that later simulation results "
+            "mention its reliability.",
+        ),
     ] = False,
     out: Annotated[
         Path | None,
-        typer.Option(metavar="DIR", help="Folder for the chart and the verdicts; default: the map's folder."),
+        typer.Option(
+            metavar="DIR",
+            help="Folder for the validation chart and the validation results; default: the folder that "
+            "contains the journey map.",
+        ),
     ] = None,
     lang: LanguageOption = None,
     json_: JsonOption = False,

@@ -41,7 +41,11 @@ if TYPE_CHECKING:
 
 MonthsOption = Annotated[
     int | None,
-    typer.Option(metavar="N", min=1, help="Number of months to simulate; default: as in the scenario."),
+    typer.Option(
+        metavar="N",
+        min=1,
+        help="Number of months to simulate; default: the number of months in the scenario file.",
+    ),
 ]
 
 
@@ -49,7 +53,9 @@ def golden(
     scenario: Annotated[
         Path,
         typer.Argument(
-            metavar="SCENARIO", help="A scenario file with a market. The search improves its baseline."
+            metavar="SCENARIO",
+            help="A scenario file that simulates a customer market. Improvements are applied to the "
+            "scenario's baseline.",
         ),
     ],
     set_: SetOption = None,
@@ -58,31 +64,35 @@ def golden(
         list[str] | None,
         typer.Option(
             metavar="LEVER=VALUE",
-            help="Annual cost of a lever (service, attentive, conditions, fails) or of LEVER.PLACE, as an "
-            "amount or as a percentage of the cost of the staff who serve there; repeatable. --details "
-            "prints the default costs.",
+            help="Annual cost of one type of improvement (service, attentive, conditions or fails); "
+            "repeatable. To set an improvement's cost at one place only, add the place's name, as in "
+            "service.counter=20000. An improvement's cost can be an amount, or a percentage of the cost of "
+            "the staff who work at that place. --details prints the default costs.",
         ),
     ] = None,
     budget: Annotated[
         float | None,
         typer.Option(
             metavar="SUM",
-            help="Instead, find the best combination of changes for this annual budget, including the "
-            "scenario's own options and extra shifts. No market is needed.",
+            help="Find the best combination of changes that fits this annual budget, instead of the best "
+            "single improvement. The budget search also considers extra shifts and the scenario's own "
+            "what-if options. The budget search works without a simulated customer market.",
         ),
     ] = None,
     replications: Annotated[
         int | None,
         make_replications_option(
-            2, "Replications of each improvement; default: 4, or 10 with --budget and no market."
+            2,
+            "Number of simulations of each candidate improvement; default: 4, or 10 for a --budget search "
+            "without a simulated customer market.",
         ),
     ] = None,
     fresh: Annotated[
         int | None,
         make_replications_option(
             2,
-            "Independent replications to confirm the best result; default: 10, or the scenario's number "
-            "with --budget.",
+            "Number of new, independent simulations that confirm the best improvement; default: 10, or the "
+            "scenario's number of replications for a --budget search.",
         ),
     ] = None,
     seed: SeedOption = None,
@@ -146,31 +156,44 @@ def golden(
 
 def select(
     scenario: Annotated[
-        Path, typer.Argument(metavar="SCENARIO", help="A scenario file with at least 2 options.")
+        Path, typer.Argument(metavar="SCENARIO", help="A scenario file with at least 2 what-if options.")
     ],
     metric: Annotated[
         str | None,
         typer.Option(
             metavar="METRIC",
-            help="Metric to select by; default: the one that `journeysim run` uses for its recommendation.",
+            help="Metric by which the what-if options are compared; default: the metric on which "
+            "`journeysim run` bases its recommendation.",
         ),
     ] = None,
     lead: Annotated[
         float | None,
         typer.Option(
             metavar="X",
-            help="Smallest difference worth detecting (indifference zone), in the metric's units; default: "
-            "0.01 for shares, 0.5 min for times, or 1% of the customers or of the annual staff cost.",
+            help="Smallest difference between two what-if options that is worth detecting, in the metric's "
+            "units (the indifference zone); default: 0.01 for shares, 0.5 min for times, 1% of all "
+            "customers for customer counts, and 1% of the annual staff cost for money.",
         ),
     ] = None,
     alpha: Annotated[
-        float, typer.Option(metavar="P", help="Maximum probability of selecting the wrong option.")
+        float, typer.Option(metavar="P", help="Maximum probability of selecting the wrong what-if option.")
     ] = 0.05,
     smallest: Annotated[
-        bool, typer.Option("--smallest", help="Select the smallest mean instead of the largest.")
+        bool,
+        typer.Option(
+            "--smallest",
+            help="Select the what-if option with the lowest value of the metric instead of the highest.",
+        ),
     ] = False,
-    first: Annotated[int, make_replications_option(20, "Initial replications of each option.")] = 20,
-    at_most: Annotated[int, make_replications_option(20, "Maximum replications of each option.")] = 500,
+    first: Annotated[
+        int,
+        make_replications_option(
+            20, "Number of replications of each what-if option before any option is dropped."
+        ),
+    ] = 20,
+    at_most: Annotated[
+        int, make_replications_option(20, "Maximum number of replications of each what-if option.")
+    ] = 500,
     set_: SetOption = None,
     seed: SeedOption = None,
     jobs: JobsOption = None,
@@ -202,41 +225,53 @@ def sensitivity(
         Path,
         typer.Argument(
             metavar="SCENARIO",
-            help="A scenario file, a journey map, or the folder of a saved run.",
+            help="A scenario file, a journey map, or a folder of saved simulation results.",
         ),
     ],
     metric: Annotated[
         str | None,
         typer.Option(
             metavar="METRIC",
-            help="Metric to analyse; default: the one that `journeysim run` uses for its recommendation.",
+            help="Metric to analyse; default: the metric on which `journeysim run` bases its recommendation.",
         ),
     ] = None,
     vary: Annotated[
         list[str] | None,
         typer.Option(
             metavar="PATH[=LOW..HIGH]",
-            help="Vary only this parameter, between two values, factors (x0.7..x1.3) or increments (-1..+1); "
-            "repeatable.",
+            help="Vary only this parameter; repeatable. The range for --vary can be two values (3..6), two "
+            "multipliers (x0.7..x1.3) or two increments (-1..+1).",
         ),
     ] = None,
     option: Annotated[
         str | None,
-        typer.Option(metavar="NAME", help="Analyse this option's difference from the baseline."),
+        typer.Option(
+            metavar="NAME", help="Analyse the difference between this what-if option and the baseline."
+        ),
     ] = None,
     behaviour: Annotated[
         bool,
-        typer.Option("--behaviour", help="Also vary the behaviour parameters that have not been measured."),
+        typer.Option(
+            "--behaviour",
+            help="Also vary the customer behaviour parameters that are assumed rather than measured.",
+        ),
     ] = False,
     all_: Annotated[
         bool,
         typer.Option(
-            "--all", help="Vary all parameters, including routing, money and measured behaviour parameters."
+            "--all",
+            help="Vary all parameters, including customer routing, financial values and measured customer "
+            "behaviour.",
         ),
     ] = False,
     set_: SetOption = None,
     months: MonthsOption = None,
-    replications: Annotated[int, make_replications_option(2, "Replications at each end of a range.")] = 4,
+    replications: Annotated[
+        int,
+        make_replications_option(
+            2, "Number of simulations at the lowest and at the highest value of each varied parameter."
+        ),
+    ] = 4,
     seed: SeedOption = None,
     jobs: JobsOption = None,
     cluster: ClusterOption = None,
@@ -244,7 +279,10 @@ def sensitivity(
     picture: Annotated[
         Path | None,
         typer.Option(
-            "-o", metavar="FILE", help="Also save the tornado chart to this .svg, .png or .pdf file."
+            "-o",
+            metavar="FILE",
+            help="Also save the chart of the most influential assumptions (a tornado chart) to this .svg, "
+            ".png or .pdf file.",
         ),
     ] = None,
     resume: ResumeOption = False,
@@ -340,8 +378,8 @@ def staff(
         list[str] | None,
         typer.Option(
             metavar="'[TOUCHPOINT:] 80% in 10 min'",
-            help="Service-level target for all touchpoints or for one; repeatable. Default: 80% served "
-            "within the scenario's target wait.",
+            help="Waiting-time target for all service points, or for the one that you name; repeatable. The "
+            "default target is to serve 80% of customers within the scenario's `target_wait`.",
         ),
     ] = None,
     shifts: Annotated[
@@ -357,14 +395,14 @@ def staff(
         list[str] | None,
         typer.Option(
             metavar="[GROUP=]N",
-            help="Minimum staff on duty at any time, in total or in one group; repeatable.",
+            help="Minimum number of staff on duty at any time, in total or in one staff group; repeatable.",
         ),
     ] = None,
     most: Annotated[
         list[str] | None,
         typer.Option(
             metavar="[GROUP=]N",
-            help="Maximum number of employees per day, in total or in one group; repeatable.",
+            help="Maximum number of employees per day, in total or in one staff group; repeatable.",
         ),
     ] = None,
     hours_a_week: Annotated[
@@ -372,7 +410,8 @@ def staff(
         typer.Option(
             metavar="HOURS",
             min=1,
-            help="Weekly hours per employee, used to report the headcount that the shifts need.",
+            help="Weekly working hours per employee, used to calculate how many employees the proposed "
+            "shifts require.",
         ),
     ] = None,
     week: Annotated[
@@ -380,7 +419,7 @@ def staff(
         typer.Option(
             formats=["%Y-%m-%d"],
             metavar="DATE",
-            help="Plan each of the 7 days from this date individually, allowing for leave, pay days and "
+            help="Plan shifts for each of the 7 days from this date, allowing for staff leave, pay days and "
             "holidays.",
         ),
     ] = None,
@@ -388,22 +427,33 @@ def staff(
         str | None,
         typer.Option(
             metavar="NAME=DATE",
-            help="Cover for an employee who is off sick, changing that day's roster as little as possible.",
+            help="Find cover for an employee who is off sick, changing that day's roster as little as "
+            "possible.",
         ),
     ] = None,
     anew: Annotated[
         bool,
         typer.Option(
             "--anew",
-            help="Rebuild an existing week's roster from scratch. By default, as few shifts as possible are "
-            "changed.",
+            help="Plan a week's roster from scratch, even if the week already has one. Without --anew, an "
+            "existing roster is changed as little as possible.",
         ),
     ] = False,
-    write: Annotated[bool, typer.Option("--write", help="Write the shifts into the map.")] = False,
+    write: Annotated[
+        bool, typer.Option("--write", help="Write the proposed shifts into the journey map.")
+    ] = False,
     set_: SetOption = None,
-    replications: Annotated[int, make_replications_option(2, "Replications during the search.")] = 10,
+    replications: Annotated[
+        int,
+        make_replications_option(
+            2, "Number of simulations of each candidate roster during the search for the cheapest shifts."
+        ),
+    ] = 10,
     fresh: Annotated[
-        int, make_replications_option(2, "Independent replications to confirm the proposed shifts.")
+        int,
+        make_replications_option(
+            2, "Number of new, independent simulations that confirm that the proposed shifts meet the target."
+        ),
     ] = 30,
     seed: SeedOption = None,
     jobs: JobsOption = None,
