@@ -33,23 +33,12 @@ RANGE_REWRITES = {
     r" +\[(?:0<=x<=9223372036854775807|x>=0)\]": "",
     r" +\[(?:x>=1|1<=x<=1000000)\]": "",
     r" +\[(?:x>=(\d+)|(\d+)<=x<=1000000)\]": r" At least \1\2.",
-    r" +\[(\d+)<=x<=(\d+)\]": r" The allowed range is \1 to \2.",
+    r" +\[(\d+)<=x<=(\d+)\]": r" `{name}` can range from \1 to \2.",
     r"; default: \S+ +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r". Default: \1.",
     r" +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r" Default: \1.",
-    r"; default: ": ". The default is ",
+    r"; default: ": ". The default for `{name}` is ",
 }
-"""Regular expressions that rewrite Typer's bracketed ranges and defaults as sentences."""
-METRIC_REWRITES = {
-    r"^(?:the )?(?!our )": "the ",
-    r": (?=share)": " is the ",
-    r": (?=our )": " is ",
-    r"; stored as (.*), shown": r". It is stored as \1 and shown",
-    r"; only with": ". It is reported only with",
-    r"; also reported": ". It is also reported",
-    # The manual's tests identify the threshold for good visits by the list item that follows it.
-    r"(?<!or more)$": ".",
-}
-"""Regular expressions that rewrite a metric's short definition as sentences."""
+"""Regular expressions that rewrite Typer's ranges and defaults as sentences about the argument ``name``."""
 SELF_EXPLANATORY_KEYS = {
     "column", "file", "high", "low", "mean", "median", "mode", "of", "sd", "share", "values",
 }  # fmt: skip
@@ -66,7 +55,8 @@ def render_schema_reference(schema: Schema) -> str:
     lines = [
         f"# {schema['title'].removeprefix('journeysim ').capitalize()} keys",
         "",
-        "Each key is shown with an example. **Bold** keys are required, and links lead to nested keys.",
+        "Each YAML key on this page is shown with an example value. Keys in **bold** are required.",
+        "Click a linked YAML key to see the keys that can be nested under it.",
         "",
     ]
     for name, part in parts.items():
@@ -79,7 +69,11 @@ def render_schema_reference(schema: Schema) -> str:
             inner: dict[str, str] = {}
             for form in _list_variants(part):
                 inner |= _format_keys(kinds[form] | {"required": []}, kinds, titles)
-            lines += ["", "These forms use the following keys.", ""]
+            lines += [
+                "",
+                f"Each type of {title.lower()} takes some of the following keys as its parameters.",
+                "",
+            ]
             lines += [line for key, line in inner.items() if key.split(":")[0] not in SELF_EXPLANATORY_KEYS]
     return "\n".join(lines).replace("``", "`") + "\n"
 
@@ -104,19 +98,21 @@ def _build_titles(schema: Schema, parts: Container[str]) -> dict[str, str]:
 _BEHAVIOUR_INTRO = """\
 # Behaviour keys
 
-A behaviour holds the parameters for satisfaction, word of mouth, churn and choice of bank. A scenario can use
-a preset (`behaviour: evidence`), a file in its own folder (`behaviour: our-customers.yaml`), or either of
-these with changes (`behaviour: {preset: evidence, set: {telling.told_bad: 12}}`).
+The customer behaviour parameters control satisfaction, word of mouth, churn and choice of bank. A scenario
+can take its behaviour parameters from a built-in preset (`behaviour: evidence`) or from a file in the
+scenario's folder (`behaviour: our-customers.yaml`). A scenario can also change individual behaviour
+parameters: `behaviour: {preset: evidence, set: {telling.told_bad: 12}}`.
 
-A behaviour file contains a name (under `behaviour`), the `preset` that it is based on, and the parameters
-that differ from that preset. Give each value's source in a comment at the end of its line.
-`journeysim assumptions our-customers.yaml` prints these sources, and `journeysim check` counts the values
-that have none.
+A file of behaviour parameters contains its own name (under `behaviour`), the `preset` that it is based on,
+and the parameters that differ from that preset. In a file of behaviour parameters, give the source of each
+value in a comment at the end of its line. `journeysim assumptions our-customers.yaml` prints the source of
+every parameter in that file. `journeysim check` counts the behaviour parameters that have no stated source.
 
-You can also set any parameter below as `behaviour.PATH`: under `set` in a scenario or an option, under
-`grid`, or with `--set`. A parameter is shown in **bold** if its value [differs between the
-presets](../explanation/training-and-evidence.md) `rules-of-thumb` and `evidence`. Values without a source are
-assumptions. In `evidence`, values whose only source is service training also count as assumptions. Scores and
+To change a behaviour parameter with `--set`, or under `set` or `grid` in a scenario, put `behaviour.` in
+front of its name. A parameter is shown in **bold** if its value [differs between the two built-in
+presets](../explanation/training-and-evidence.md), `rules-of-thumb` and `evidence`. A parameter that is listed
+on this page without a source is an assumption. The `evidence` preset treats a figure as an assumption if its
+only source is the customer-service training given to bank staff. Customers' ratings (scores) and their
 satisfaction range from −1 to 1.
 """
 
@@ -148,40 +144,43 @@ def _format_parameter(by_preset: Mapping[str, Any]) -> str:
     if len({parameter.text for parameter in by_preset.values()}) > 1:
         shown = f"**{shown}**"
         values = (f"`{parameter.text}` in the `{preset}` preset" for preset, parameter in by_preset.items())
-        sentences.append(f"The value is {' and '.join(values)}.")
+        sentences.append(f"The parameter `{first.path}` is {' and '.join(values)}.")
     else:
         assumed = {"assumption", *(f"assumption; {source}" for source in sources.values())}
         sources = {preset: source for preset, source in sources.items() if source not in assumed}
     if len(set(sources.values())) == 1:
-        sentences.append(_format_source(next(iter(sources.values()))))
+        sentences.append(_format_source(first.path, next(iter(sources.values()))))
     else:
-        sentences += [_format_source(source, preset) for preset, source in sources.items()]
+        sentences += [_format_source(first.path, source, preset) for preset, source in sources.items()]
     return f"- {shown}: {' '.join(sentences)}"
 
 
-def _format_source(source: str, preset: str = "") -> str:
-    """Return a sentence that gives the source of a value, naming the preset if one is given."""
+def _format_source(path: str, source: str, preset: str = "") -> str:
+    """Return a sentence that gives the source of a parameter's value, naming the preset if one is given."""
+    subject = f"`{path}` in the `{preset}` preset" if preset else f"`{path}`"
     if assumed := re.fullmatch(r"assumption(?:[;:,] (.*))?", source):
-        subject = f"The `{preset}` value" if preset else "The value"
-        return f"{subject} is an assumption{f': {assumed[1]}' if assumed[1] else ''}".rstrip(".") + "."
-    return f"Source{f' of the `{preset}` value' if preset else ''}: {source.rstrip('.')}."
+        reason = f": {assumed[1].rstrip('.')}" if assumed[1] else ""
+        return f"The value of {subject} is an assumption{reason}."
+    return f"Source for {subject}: {source.rstrip('.')}."
 
 
 _METRICS_INTRO = """\
 # Metrics
 
-These metric names are used by `--metric`, by `replications: {until: …}`, in `--json` output and in Python
-tables. `journeysim run --details` prints most of the metrics, including breakdowns by segment, touchpoint and
-staff group. Each metric is computed over all days of a replication and then averaged across replications.
-Names that end in `_fraction` are shares, and names that end in `_min` are in minutes.
+Use the metric names on this page with `--metric` and in a scenario's stopping rule
+(`replications: {until: …}`). The `--json` output and the result tables in Python use the same metric names.
+`journeysim run --details` prints most metrics, with breakdowns by customer segment, touchpoint and staff
+group. Each metric is computed over all days of a replication and then averaged across replications. Metrics
+whose names end in `_fraction` are shares, and those whose names end in `_min` are in minutes.
 """
 _METRIC_GROUP_INTROS = {
-    "visits": "A visit's wait is the total over all its queues. When a metric is reported for one "
-    "touchpoint, it describes the steps at that touchpoint instead of whole visits.",
-    "customers": "These metrics require a `market` in the scenario. `lost` and `acquired` exclude the "
-    "customers that an option loses or gains "
-    "[on its first day](../explanation/market.md#who-comes-in-an-option).",
-    "money": "These metrics require a `market` and are in the map's currency.",
+    "visits": "The wait of a visit is the total time that the customer spends in all queues. A metric that "
+    "is reported for one touchpoint, such as the counter, covers only the part of each visit spent there.",
+    "customers": "The customer metrics are reported only if the scenario simulates a customer `market`. The "
+    "metrics `lost` and `acquired` exclude customers who leave or join all at once [on the first day of a "
+    "what-if option](../explanation/market.md#who-comes-in-an-option).",
+    "money": "The financial metrics are reported only if the scenario simulates a customer `market`. "
+    "Amounts of money are in the currency of the journey map.",
 }
 """Introductory text for each group of metrics."""
 
@@ -193,17 +192,8 @@ def render_metric_reference() -> str:
     lines = [_METRICS_INTRO.rstrip()]
     for about, introduction in _METRIC_GROUP_INTROS.items():
         lines += ["", f"## {about.capitalize()}", "", introduction, ""]
-        lines += [
-            _format_metric(name, entry.meaning) for name, entry in METRICS.items() if entry.about == about
-        ]
+        lines += [f"- `{name}`: {entry.meaning}" for name, entry in METRICS.items() if entry.about == about]
     return "\n".join(lines) + "\n"
-
-
-def _format_metric(name: str, meaning: str) -> str:
-    """Return the Markdown list item that defines a metric."""
-    for pattern, words in METRIC_REWRITES.items():
-        meaning = re.sub(pattern, words, meaning)
-    return f"- `{name}`: {meaning[0].upper()}{meaning[1:]}"
 
 
 def _iter_models(schema: Schema) -> Iterator[tuple[str, Schema]]:
@@ -261,8 +251,8 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
             examples = []
         first, *others = [_format_flow_yaml(example) for example in examples] or [""]
         shown = " or ".join(f"`{text}`" for text in [f"{key}: {first}".removesuffix(": "), *others])
-        notes = [] if examples or f"`{words[0]}`" in description else [_format_choices(words)]
-        notes += dict.fromkeys(filter(None, map(_format_limits, leaves)))
+        notes = [] if examples or f"`{words[0]}`" in description else [_format_choices(key, words)]
+        notes += dict.fromkeys(filter(None, (_format_limits(key, leaf) for leaf in leaves)))
         for name in _iter_references(value):
             if name in titles or name in SEPARATE_PAGES:
                 anchor = titles.get(name, "").lower().replace(" ", "-")
@@ -273,20 +263,22 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
     return lines
 
 
-def _format_choices(words: list[str]) -> str:
+def _format_choices(key: str, words: list[str]) -> str:
     """Return a sentence that lists the words allowed as a key's value."""
     *others, last = (f"`{word}`" for word in words)
-    return f"The allowed values are {', '.join(others)} and {last}." if others else f"The value is {last}."
+    if not others:
+        return f"The only allowed value of `{key}` is {last}."
+    return f"The allowed values of `{key}` are {', '.join(others)} and {last}."
 
 
-def _format_limits(leaf: Schema) -> str:
+def _format_limits(key: str, leaf: Schema) -> str:
     """Format a number's allowed range, or return an empty string if the range is unremarkable."""
     low, high = leaf.get("minimum", leaf.get("exclusiveMinimum")), leaf.get("maximum")
     if high is None or high > 10_000 or (low, high) == (0, 1):
         return ""
     if "exclusiveMinimum" in leaf:
-        return f"The value must be above {low:g} and at most {high:g}."
-    return f"The allowed range is {low:g} to {high:g}."
+        return f"The value of `{key}` must be above {low:g} and at most {high:g}."
+    return f"The value of `{key}` can range from {low:g} to {high:g}."
 
 
 def _format_flow_yaml(example: Any) -> str:
@@ -303,8 +295,9 @@ _COMMANDS_INTRO = """\
 # Commands
 
 `journeysim --help` lists the commands, and `journeysim COMMAND --help` prints the same information as this
-page. **Bold** arguments are required. Options that several commands accept are described under [Shared
-options](#shared-options). Tables are written to stdout, and progress and messages to stderr.
+page. **Bold** arguments are required. Command-line options that several commands accept are described under
+[Shared options](#shared-options). All commands print their results to stdout, and their progress and other
+messages to stderr.
 """
 
 
@@ -324,7 +317,10 @@ def render_command_reference() -> str:
         also = [f"`{option}`" for option, line in usages[name].items() if line in shared]
         lines += ["", f"## {name}", "", *_format_help(command), ""]
         lines += [line for line in usages[name].values() if line not in shared]
-        lines += [f"- also see [Shared options](#shared-options) for {', '.join(also)}."] if also else []
+        if also:
+            lines.append(
+                f"- `{name}` also accepts {', '.join(also)} (see [Shared options](#shared-options))."
+            )
     return "\n".join([*lines, "", "## Shared options", "", *shared]) + "\n"
 
 
@@ -357,9 +353,10 @@ def _format_usage(name: str, command: Any) -> dict[str, str]:
             continue
         shown, description = parameter.get_help_record(context)
         is_argument = parameter.param_type_name == "argument"
-        shown = f"`{shown.split()[0] if is_argument else shown}`"
+        subject = shown.split()[0] if is_argument else max(parameter.opts, key=len)
+        shown = f"`{subject if is_argument else shown}`"
         for pattern, words in RANGE_REWRITES.items():
-            description = re.sub(pattern, words, description)
+            description = re.sub(pattern, words.format(name=subject), description)
         mark = "**" if parameter.required else ""
         usage[parameter.opts[-1]] = f"- {mark}{shown}{mark}: {_escape_markdown(description)}"
     return usage

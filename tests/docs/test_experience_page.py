@@ -53,8 +53,8 @@ def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
         (found.visits.peak, "`{} × peak"),
         (found.visits.bad_weight, "bad ones count {} times"),
         (found.visits.moment_of_truth, "weigh {} times in the mean"),
-        (SATISFIED_THRESHOLD, "visits with a score of {} or more -"),
-        (PROMOTER_THRESHOLD, "share that score {} or more minus share that score below 0"),
+        (SATISFIED_THRESHOLD, "visits that the customer rates at {} or more, on"),
+        (PROMOTER_THRESHOLD, "visits rated {} or more minus the share rated below 0"),
     ):
         assert phrase.format(f"{value:g}") in combined_text, phrase
     assert DETRACTOR_THRESHOLD == 0

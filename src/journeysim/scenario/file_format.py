@@ -75,62 +75,71 @@ class OptionFile(StrictModel):
 
     description: Text = Field(
         "",
-        description="What the option means for the branch, in your own words.",
+        description="What the what-if option changes at the branch, in your own words.",
         examples=["One more window at noon."],
     )
     set: Patches = Field(
         {},
-        description="Changes to the journey map. Each one replaces the whole value at its path.",
+        description="The changes that this what-if option makes to the journey map. Each entry under `set` "
+        "replaces the whole value of the key that it names.",
         examples=[{"staff.tellers.count": 5}],
     )
     remove: tuple[PatchPath, ...] = Field(
-        (), description="Paths to delete from the journey map.", examples=[["touchpoints.kiosk.if_failed"]]
+        (),
+        description="Keys that this what-if option deletes from the journey map.",
+        examples=[["touchpoints.kiosk.if_failed"]],
     )
     period: PeriodFile | None = Field(
         None,
-        description="First and last day on which the changes to the map apply. Requires a market.",
+        description="First and last day on which a what-if option's changes to the journey map apply. "
+        "`period` works only in a scenario that simulates a customer market.",
         examples=[{"from": "2027-02-01", "until": "2027-02-28"}],
     )
     cost_per_year: Number = Field(
         0.0,
-        description="Annual cost of the option in addition to staff costs, in the map's currency.",
+        description="Annual cost of a what-if option, excluding staff costs, in the journey map's currency.",
         examples=[12000],
     )
     cost_once: Number = Field(
         0.0,
-        description="One-off cost, such as a machine, a course or a campaign. It is incurred on the first "
-        "day, or at the start of `period`.",
+        description="One-off cost of a what-if option, such as a machine, a training course or a campaign. "
+        "The one-off cost is paid on the first simulated day, or at the start of the what-if option's "
+        "`period`.",
         examples=[40000],
     )
     new_customers: Count = Field(
         0,
-        description="Number of rivals' customers who join our bank on the first day, for example because a "
-        "nearby branch closes. They visit as often as our other customers. Requires a market.",
+        description="Number of customers who switch from rival banks to ours on the first day, for example "
+        "because a rival's nearby branch closes. Customers added by `new_customers` visit as often as our "
+        "existing customers. `new_customers` works only in a scenario that simulates a customer market.",
         examples=[2600],
     )
     new_customers_come: PeriodFile | None = Field(
         None,
-        description="Period over which the new customers join at an even rate, such as a campaign. Each day "
-        "is rounded to the nearest start of a simulated month.",
+        description="Period over which the `new_customers` join our bank at an even rate, for example "
+        "during a campaign. Both dates of `new_customers_come` are rounded to the nearest start of a "
+        "simulated month.",
         examples=[{"from": "2027-03-01", "until": "2027-05-31"}],
     )
     half_life_months: Positive | None = Field(
         None,
-        description="Half-life of a training effect: the option's changes to `attentive` and `time_factor` "
-        "halve every this many months. Requires a market.",
+        description="Number of months after which the effect of staff training has faded by half. "
+        "`half_life_months` applies to a what-if option's changes to staff attentiveness (`attentive`) and "
+        "speed (`time_factor`). Fading training effects work only in a scenario that simulates a customer "
+        "market.",
         examples=[12],
     )
     since: DateText | None = Field(
         None,
-        description="Date on which the option was implemented. `journeysim fit BANK` then reports its "
-        "actual effect every month.",
+        description="Date on which a what-if option was put into practice at the real branch. For a what-if "
+        "option with a `since` date, `journeysim fit BANK` reports the real effect every month.",
         examples=["2027-01-04"],
     )
     compare_only: Boolean = Field(
         False,
-        description="Compare the option but never recommend it. Use this for external events, or for "
-        "limiting cases that nobody would choose. Anything that will happen regardless belongs in the "
-        "`baseline`.",
+        description="Include this what-if option in the comparison, but never recommend it. Use "
+        "`compare_only` for events outside the bank's control, or for extreme examples that nobody would "
+        "choose. A change that will happen whatever you decide belongs in the scenario's `baseline`.",
         examples=[True],
     )
 
@@ -140,16 +149,20 @@ class VariantFile(StrictModel):
 
     description: Text = Field(
         "",
-        description="What the variant assumes, in your own words.",
+        description="A description of this set of alternative assumptions, in your own words.",
         examples=["Everybody knows everybody."],
     )
     set: Patches = Field(
         {},
-        description="Changes for every option, which can include the network and the word-of-mouth model.",
+        description="The alternative assumptions, written as changes that apply to every what-if option. "
+        "Alternative assumptions can change the social network and the word-of-mouth model, among other "
+        "settings.",
         examples=[{"market.word_of_mouth.model": "threshold"}],
     )
     remove: tuple[PatchPath, ...] = Field(
-        (), description="Paths to delete for every option.", examples=[["market.word_of_mouth.reviews"]]
+        (),
+        description="Keys to delete in every what-if option when these alternative assumptions are used.",
+        examples=[["market.word_of_mouth.reviews"]],
     )
 
 
@@ -243,23 +256,24 @@ class ScenarioFile(StrictModel):
     )
     extends: Text | None = Field(
         None,
-        description="Another scenario file from which this one inherits its settings.",
+        description="Another scenario file whose settings this scenario inherits.",
         examples=["lunch-hour.yaml"],
     )
     journey: MapOrFile | None = Field(
         None,
-        description="The journey map, as a file name or written inline.",
+        description="The journey map to simulate, given as a file name or written out in the scenario file.",
         examples=["../journeys/city-branch.yaml"],
     )
     behaviour: SkipValidation[BehaviourForm | None] = Field(
         None,
-        description="The customer behaviour parameters: a preset or a file, optionally with changes.",
+        description="The parameters of customer behaviour, taken from a built-in preset or a file, "
+        "optionally with changes.",
         examples=["rules-of-thumb", {"preset": "evidence", "set": {"telling.told_bad": 12}}],
     )
     market: SkipValidation[MarketFile | None] = Field(
         None,
-        description="Our customers, their social network and the rival banks. Without a market, there is no "
-        "churn or word of mouth.",
+        description="The customer market to simulate: our bank's customers, their social network and the "
+        "rival banks. A scenario without a `market` simulates neither customer churn nor word of mouth.",
         examples=[{"customers": 12000, "months": 12}],
     )
     first_day: DateText = Field(
@@ -267,9 +281,10 @@ class ScenarioFile(StrictModel):
     )
     days: Days | None = Field(
         None,
-        description="Number of days on which the baseline is open in each replication. All options cover "
-        "the same dates. The default is 4 whole weeks (more if fewer than 20 days are open), or all "
-        "recorded days.",
+        description="Number of business days to simulate in each replication, counted by the baseline's "
+        "opening days. All what-if options are simulated over the same dates. By default, a simulation "
+        "covers 4 whole weeks, or more if the branch opens on fewer than 20 days in that time. A journey "
+        "map that replays recorded days is simulated over all of those days by default.",
         examples=[20],
     )
     closed: tuple[DateText, ...] = Field(
@@ -277,15 +292,17 @@ class ScenarioFile(StrictModel):
     )
     replications: Replications | None = Field(
         None,
-        description=f"Number of independent replications of each option (by default {DEFAULT_REPLICATIONS}, "
-        f"or {DEFAULT_MARKET_REPLICATIONS} with a market), or a stopping rule based on precision.",
+        description="Number of independent replications of each what-if option, or a rule that stops once "
+        f"the results are precise enough. The default is {DEFAULT_REPLICATIONS} replications, or "
+        f"{DEFAULT_MARKET_REPLICATIONS} if the scenario simulates a customer market.",
         examples=[30, {"until": {"wait_mean_min": 0.2}, "at_most": 200}],
     )
     worlds: SamplingMethod = Field(
         "spread",
-        description="How the replications of a market sample the uncertain parameters: `spread` (evenly "
-        "over their ranges, as a Latin hypercube; the default), `random` (independently) or `none` (use the "
-        "preset's values).",
+        description="How values of the uncertain parameters are chosen for each simulation of a customer "
+        "market. With `spread` (the default), the values of each uncertain parameter cover its range evenly "
+        "(Latin hypercube sampling). With `random`, the uncertain parameters are drawn independently for "
+        "each simulation. With `none`, every simulation uses the fixed values of the behaviour preset.",
         examples=["none"],
     )
     seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
@@ -293,47 +310,54 @@ class ScenarioFile(StrictModel):
     )
     target_wait: PositiveDuration = Field(
         parse_duration(DEFAULT_TARGET_WAIT),
-        description="Service-level threshold: a customer who waits at most this long counts as served "
-        "within the target.",
+        description="Target waiting time: the service level is the share of customers who are served within "
+        "this time.",
         examples=["10 min"],
     )
     set: Patches = Field(
-        {}, description="Changes to the journey map for every option.", examples=[{"arrivals.scale": 1.1}]
+        {},
+        description="Changes to the journey map that apply to every what-if option.",
+        examples=[{"arrivals.scale": 1.1}],
     )
     remove: tuple[PatchPath, ...] = Field(
         (),
-        description="Paths to delete from the journey map for every option.",
+        description="Keys to delete from the journey map in every what-if option.",
         examples=[["segments.vip.patience"]],
     )
     baseline: Text | None = Field(
         None,
-        description="The option that the others are compared with. The default is the first option.",
+        description="The what-if option with which all other options are compared. By default, the baseline "
+        "is the first option in the scenario.",
         examples=["Today"],
     )
     options: dict[OptionName, OptionFile] = Field(
         {},
-        description="The options to compare, by name.",
+        description="The what-if options to compare, each under its own name.",
         examples=[{"Today": {}, "Fifth teller": {"set": {"staff.tellers.count": 5}}}],
     )
     grid: dict[PatchPath, Annotated[tuple[Any, ...], Field(min_length=1)]] = Field(
         {},
-        description="A parameter sweep, which adds one option for every combination of these values.",
+        description="A parameter sweep, which adds one what-if option for every combination of the listed "
+        "values.",
         examples=[{"staff.tellers.count": [3, 4, 5]}],
     )
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
-        description="Differences in differences, (A − B) − (C − D), by name. List A and B under `of`, and C "
-        "and D under `less`.",
+        description="Named comparisons between the effects of two changes, computed from four what-if "
+        "options as (A − B) − (C − D). To compute (A − B) − (C − D), list options A and B under `of`, and "
+        "options C and D under `less`.",
         examples=[{"Echo": {"of": ["Bad month", "Today"], "less": ["Bad month, silent", "Silent"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(
         {},
-        description="Alternative models, networks or other assumptions, by name. `run` simulates all "
-        "options under each variant and reports whether the best option changes.",
+        description="Named sets of alternative assumptions, such as another word-of-mouth model or social "
+        "network. `journeysim run` repeats the comparison under each set of alternative assumptions and "
+        "reports whether the best what-if option changes.",
         examples=[{"Cascade": {}, "Threshold": {"set": {"market.word_of_mouth.model": "threshold"}}}],
     )
     labels: dict[Language, Labels] = Field(
         {},
-        description="Display labels by language, in addition to those of the journey map.",
+        description="Text to display in place of the names used in the scenario, for each language. A "
+        "scenario's display labels are added to those of its journey map.",
         examples=[{"zh": {"names": {"Today": "现状"}}}],
     )

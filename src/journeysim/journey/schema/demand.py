@@ -132,48 +132,57 @@ class ArrivalLogFile(StrictModel):
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/day.csv"])
     time: Text = Field(
-        description="Column with the date and time of arrival, or only the time if `day` gives the date.",
+        description="Column with each customer's date and time of arrival, or only the time if a separate "
+        "`day` column has the date.",
         examples=["arrived_at"],
     )
     day: Text | None = Field(
-        None, description="Column with the date, if `time` has only the time of day.", examples=["date"]
+        None,
+        description="Column with the date, needed if the `time` column has only the time of day.",
+        examples=["date"],
     )
     date_order: DateOrder | None = Field(
         None,
-        description="Order of day, month and year (`dmy`, `mdy` or `ymd`). Needed only if the dates are "
-        "ambiguous.",
+        description="Order of day, month and year in the file's dates (`dmy`, `mdy` or `ymd`). `date_order` "
+        "is needed only if the dates in the file are ambiguous.",
         examples=["dmy"],
     )
     segment: Text | None = Field(
         None,
-        description="Column with the customer's segment. By default, segments are sampled from their shares.",
+        description="Column with each customer's segment. Without a `segment` column, customers are "
+        "assigned to segments at random, using the shares in the journey map.",
         examples=["segment"],
     )
     need: Text | None = Field(
         None,
-        description="Column with the customer's need. By default, needs are sampled from their shares.",
+        description="Column with each customer's type of request. Without a `need` column, each customer "
+        "gets a random type of request, using the shares in the journey map.",
         examples=["need"],
     )
     service: dict[Name, Text] | None = Field(
         None,
-        description="For each touchpoint, the column with the duration of the customer's first service "
-        "there, as a quantile of the service-time distribution (0.5 is the median). Durations in empty "
-        "cells are sampled.",
+        description="For each touchpoint, the column that says how long each customer's first service there "
+        "took. Recorded service times are given as quantiles of the touchpoint's service-time distribution, "
+        "so 0.5 means the median. A service time that is left blank in the file of arrivals is drawn at "
+        "random.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
-        description="For each recorded need, the shares of its customers who are reassigned to other needs. "
-        "This is set automatically when an option changes the shares of the needs.",
+        description="Shares of the recorded customers whose type of request is replaced by another type. "
+        "journeysim sets `instead` automatically when a what-if option changes the mix of request types.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
-        None, description="The branch to use, if the file covers several.", examples=["High Street"]
+        None,
+        description="Name of the branch whose rows to use, if the file covers several branches.",
+        examples=["High Street"],
     )
     observed: ObservedColumns | None = Field(
         None,
-        description="Columns with the observed wait in minutes and the observed outcome (`served`, "
-        "`reneged`, …), for comparison with the simulation. Cells can be empty if the value is unknown.",
+        description="Columns with each customer's real wait in minutes and how that wait ended (`served`, "
+        "`reneged`, …), for comparison with the simulation. Leave a cell in the `observed` columns empty if "
+        "its value is unknown.",
         examples=[{"wait": "wait_min", "outcome": "outcome"}],
     )
 
@@ -188,37 +197,43 @@ class Appointments(StrictModel):
     )
     time: Text | None = Field(
         None,
-        description="Column with the date and time of the appointment. Times without a date repeat every "
-        "day.",
+        description="Column with the date and time of each appointment. An appointment with a time but no "
+        "date is repeated every day.",
         examples=["slot"],
     )
     day: Text | None = Field(
-        None, description="Column with the date, if `time` has only the time of day.", examples=["date"]
+        None,
+        description="Column with the date, needed if the `time` column has only the time of day.",
+        examples=["date"],
     )
     segment: Text | None = Field(
         None,
-        description="Column with the customer's segment. By default, segments are sampled from their shares.",
+        description="Column with each customer's segment. Without a `segment` column, customers are "
+        "assigned to segments at random, using the shares in the journey map.",
         examples=["segment"],
     )
     need: Text | None = Field(
         None,
-        description="Column with the customer's need or, with `every`, the name of the need. By default, "
-        "needs are sampled from their shares.",
+        description="Column with each customer's type of request. If appointments come from regular slots "
+        "(`every`) instead of a file, `need` names the type of request directly. Without `need`, each "
+        "appointment gets a random type of request, using the shares in the journey map.",
         examples=["need"],
     )
     every_min: Annotated[PositiveDuration, Field(ge=1)] | None = Field(
         None,
         alias="every",
-        description="Interval between appointment slots, as an alternative to a file. Starting at opening "
-        "time, each server on duty at the booked customers' first queue (after any greeting) has one slot "
-        "per interval.",
+        description="Interval between regular appointment slots, as an alternative to a file of "
+        "appointments. Regular appointment slots start at opening time. Each interval has one appointment "
+        "slot per employee on duty at the first queue that booked customers join after any greeting.",
         examples=["1 h"],
     )
-    taken: Share = Field(1.0, description="Share of the slots that are booked.", examples=[0.85])
+    taken: Share = Field(
+        1.0, description="Share of the regular appointment slots that are booked.", examples=[0.85]
+    )
     lateness: LatenessDistribution | None = Field(
         None,
-        description="How late customers arrive for their appointment; negative values are early. This is a "
-        "normal distribution without truncation. By default, customers are on time.",
+        description="How late customers arrive for their appointments, as a normal distribution in which "
+        "negative values mean early. By default, customers arrive exactly on time for their appointments.",
         examples=[{"normal": {"mean": "-2 min", "sd": "5 min"}}],
     )
     no_show: Share = Field(
@@ -298,8 +313,8 @@ class CountsFile(StrictModel):
     )
     sheet: Text | None = Field(
         None,
-        description="Workbook sheet to read. By default, the first sheet with a table, plus any sheets with "
-        "further dates.",
+        description="Sheet of the Excel workbook that contains the staff roster. By default, the roster is "
+        "read from the first sheet that contains a table.",
         examples=["February"],
     )
     _grid: CountGrid | None = PrivateAttr(None)
@@ -315,33 +330,36 @@ class Arrivals(StrictModel):
 
     per_hour: PerHour | None = Field(
         None,
-        description="Arrival rate in customers per hour, for all segments together. It can vary by time of "
-        "day and by day. Rates outside the opening hours describe the demand if the branch were open.",
+        description="Number of customers who arrive per hour, over all customer segments. The arrival rate "
+        "can vary by time of day and by day. An arrival rate for a time when the branch is closed says how "
+        "many customers would come if it were open.",
         examples=[40, {"09:00": 24, "12:00": 55, "14:00": 30}, {"mon-fri": {"09:00": 24}, "sat": 12}],
     )
     counts: CountsFile | None = Field(
         None,
-        description="A table of arrival counts, as an alternative to `per_hour`. Dates in the table use "
-        "their own counts, and other dates use the mean for their weekday.",
+        description="A spreadsheet of counted customer arrivals, as an alternative to `per_hour`. A "
+        "simulated date that is missing from the spreadsheet of arrival counts uses the mean counts for its "
+        "weekday.",
         examples=[{"file": "tickets.xlsx"}],
     )
     scale: NonNegative = Field(
         1.0,
-        description="Multiplier on all arrivals. With recorded arrivals, 1.1 adds an extra customer a few "
-        "minutes from every 10th recorded one.",
+        description="Multiplier on the number of arriving customers. When recorded arrivals are replayed, "
+        "`scale: 1.1` adds one extra customer within a few minutes of every 10th recorded customer.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
-        description="Multiplier on how often the same customers visit without an appointment. In a market "
-        "simulation, a `scale` below 1 means that some customers lose their branch, whereas this key "
-        "only makes their visits less frequent.",
+        description="Multiplier on how often each customer visits without an appointment. In a simulated "
+        "customer market, lowering `visit_frequency` makes all customers visit less often, whereas lowering "
+        "`scale` makes some customers stop visiting.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(
         None,
-        description="Multipliers on the arrival rate, by day. All factors that match a date are multiplied "
-        "together, and 0 closes the branch.",
+        description="Multipliers on the arrival rate for particular days. If several entries of "
+        "`day_factor` match a date, they are multiplied together. A `day_factor` of 0 closes the branch on "
+        "that day.",
         examples=[{"mon": 1.2, "sat, sun": 0.6, "10th or before": 2}],
     )
     day_of_week: DayFactors | None = Field(
@@ -350,34 +368,35 @@ class Arrivals(StrictModel):
     day_cv: NonNegative = Field(
         0.0,
         le=2,
-        description="Day-to-day variation in the arrival rate, in addition to Poisson variation, as a "
-        "coefficient of variation (standard deviation ÷ mean).",
+        description="How much the arrival rate varies at random from day to day (standard deviation ÷ "
+        "mean). The variation set by `day_cv` comes on top of the usual randomness of Poisson arrivals.",
         examples=[0.15],
     )
     steadiness: Annotated[PositiveCount, Field(le=100)] = Field(
         1,
-        description="Regularity of arrivals, for example when a door admits customers one at a time. With 4, "
-        "interarrival times have a coefficient of variation of 1 ÷ √4, half that of Poisson arrivals. "
-        "Not supported in a market simulation.",
+        description="How evenly spaced the arrivals are, for example when a door admits customers one at a "
+        "time. With `steadiness: 4`, the times between arrivals vary half as much (1 ÷ √4) as with purely "
+        "random (Poisson) arrivals. `steadiness` cannot be used in a scenario that simulates a customer "
+        "market.",
         examples=[4],
     )
     from_log: ArrivalLogFile | None = Field(
         None,
-        description="Recorded arrivals to replay instead of using rates, from a file with one row per "
-        "arrival.",
+        description="A file of real customer arrivals, one per row, to replay instead of generating random "
+        "arrivals.",
         examples=[{"file": "data/day.csv", "time": "arrived_at", "need": "need"}],
     )
     appointments: Appointments | None = Field(
         None,
-        description="Customers with appointments, in addition to other arrivals, from a file with one row "
-        "per appointment or from regular slots.",
+        description="Customers who come by appointment, in addition to walk-in customers. Appointments can "
+        "come from a file with one row per appointment, or from regular time slots.",
         examples=[{"file": "data/booked.csv", "time": "slot"}],
     )
     population: Population | None = Field(
         None,
-        description="A fixed population of customers who keep returning, in addition to other arrivals, "
-        "such as machines that need repair. `back_after` is the time until they return, counting opening "
-        "hours only.",
+        description="A fixed group of customers who keep returning, such as machines that need repair, in "
+        "addition to other arrivals. `back_after` is the time until a member of the `population` returns, "
+        "counting only opening hours.",
         examples=[{"count": 10, "back_after": {"exponential": {"mean": "5 h"}}}],
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)

@@ -172,7 +172,11 @@ class Lognormal(_TwoParameterFamily):
     cv: Positive | None = _CV_FIELD
     median: PositiveDuration | None = Field(None, description="Median duration.", examples=["15 min"])
     sigma: Positive | None = Field(
-        None, ge=0.001, le=5, description="Standard deviation of the logarithm.", examples=[0.4]
+        None,
+        ge=0.001,
+        le=5,
+        description="Standard deviation of the logarithm of the duration, in a lognormal distribution.",
+        examples=[0.4],
     )
 
     @property
@@ -233,7 +237,8 @@ class Erlang(StrictModel):
 
     mean_min: PositiveDuration = Field(alias="mean", description="Mean duration.", examples=["20 min"])
     k: Annotated[PositiveCount, Field(le=10_000)] = Field(
-        description="Number of exponential phases.", examples=[3]
+        description="Number of exponential durations that are added up in an Erlang distribution.",
+        examples=[3],
     )
 
     @property
@@ -257,13 +262,14 @@ class Weibull(_TwoParameterFamily):
         None,
         ge=0.1,
         le=2000,
-        description="Shape parameter of the Weibull distribution. The hazard rate rises over time above 1 "
-        "and falls below 1.",
+        description="Shape parameter of the Weibull distribution. The hazard rate of a Weibull distribution "
+        "rises over time if `shape` is above 1, and falls if `shape` is below 1.",
         examples=[1.2],
     )
     scale: PositiveDuration | None = Field(
         None,
-        description="Scale parameter of the Weibull distribution. 63% of durations are shorter than this.",
+        description="Scale parameter of the Weibull distribution. In a Weibull distribution, 63% of "
+        "durations are shorter than `scale`.",
         examples=["8 min"],
     )
 
@@ -313,7 +319,9 @@ class Empirical(StrictModel):
     column: Text | None = Field(
         None, description="Column of the file that contains the values.", examples=["secs"]
     )
-    unit: Literal["s", "min", "h"] = Field(description="Unit of the values.", examples=["min"])
+    unit: Literal["s", "min", "h"] = Field(
+        description="Time unit of the observed durations in an empirical distribution.", examples=["min"]
+    )
     _from_file: tuple[float, ...] | None = PrivateAttr(None)
 
     def _list_constraints(self) -> Iterable[FieldConstraint]:
@@ -413,7 +421,7 @@ class MixtureComponent(StrictModel):
 
 
 class Distribution(DistributionBase):
-    """A distribution of durations: exactly one family, or a separate distribution per need or segment."""
+    """A probability distribution of durations, which can differ by type of request or customer segment."""
 
     constant: Duration | None = Field(None, description="A fixed duration.", examples=["5 min"])
     exponential: Exponential | None = Field(
@@ -424,8 +432,8 @@ class Distribution(DistributionBase):
     )
     uniform: Uniform | None = Field(
         None,
-        description="Uniform distribution, in which all durations between two bounds are equally likely: "
-        "{low, high} or {mean, cv}.",
+        description="Uniform distribution, in which all durations between two bounds are equally likely. "
+        "Specify a uniform distribution as {low, high} or {mean, cv}.",
         examples=[{"low": "1 min", "high": "3 min"}],
     )
     triangular: Triangular | None = Field(
@@ -436,56 +444,58 @@ class Distribution(DistributionBase):
     )
     normal: Normal | None = Field(
         None,
-        description="Normal distribution truncated at 0, so the actual mean is slightly above `mean`: "
-        "{mean, sd} or {mean, cv}.",
+        description="Normal distribution, given as {mean, sd} or {mean, cv}. The normal distribution is "
+        "truncated at 0, so its actual mean is slightly above the stated `mean`.",
         examples=[{"mean": "6 min", "sd": "2 min"}],
     )
     lognormal: Lognormal | None = Field(
         None,
-        description="Lognormal distribution, the usual choice for service times: {mean, cv}, {mean, sigma} "
-        "or {median, sigma}.",
+        description="Lognormal distribution (the usual choice for service times), given as {mean, cv}, "
+        "{mean, sigma} or {median, sigma}.",
         examples=[{"mean": "3 min", "cv": 0.6}],
     )
     gamma: Gamma | None = Field(
         None,
-        description="Gamma distribution: {mean, cv}, {mean, shape} or {shape, scale}.",
+        description="Gamma distribution, given as {mean, cv}, {mean, shape} or {shape, scale}.",
         examples=[{"mean": "7 min", "cv": 0.6}],
     )
     erlang: Erlang | None = Field(
         None,
-        description="Erlang distribution, the sum of k exponential phases, with cv = 1 ÷ √k: {mean, k}.",
+        description="Erlang distribution (the sum of k exponential durations), given as {mean, k}. An "
+        "Erlang distribution has a coefficient of variation of 1 ÷ √k.",
         examples=[{"mean": "20 min", "k": 3}],
     )
     weibull: Weibull | None = Field(
         None,
-        description="Weibull distribution, often used for patience. The hazard rate rises over time if the "
-        "shape is above 1 and falls if it is below 1: {mean, shape}, {scale, shape} or {mean, cv}.",
+        description="Weibull distribution (often used for customers' patience), given as {mean, shape}, "
+        "{scale, shape} or {mean, cv}. If patience has a Weibull `shape` above 1, customers become more "
+        "likely to give up the longer they wait (below 1, less likely).",
         examples=[{"mean": "8 min", "shape": 1.2}],
     )
     empirical: Empirical | None = Field(
         None,
-        description="Empirical distribution of equally likely observed values: {values, unit} or {file, "
-        "column, unit}.",
+        description="Distribution that picks one of your observed durations at random, given as {values, "
+        "unit} or {file, column, unit}.",
         examples=[{"values": [2, 3, 7.5], "unit": "min"}],
     )
     mixture: Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=20)] | None = Field(
         None,
-        description="Mixture of several distributions, each with its probability (`share`). The shares must "
-        "sum to 1.",
+        description="Mixture of several distributions, each chosen with its own probability (`share`). The "
+        "shares in a mixture must sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
     )
     by_need: dict[Name, Distribution] | None = Field(
         None,
         min_length=1,
-        description="A separate distribution for each need. The key `other` covers all needs that are not "
-        "listed.",
+        description="A separate distribution for each type of request. Under `by_need`, the key `other` "
+        "covers all types of request that are not listed.",
         examples=[{"cash": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
     by_segment: dict[Name, Distribution] | None = Field(
         None,
         min_length=1,
-        description="A separate distribution for each segment. The key `other` covers all segments that are "
-        "not listed.",
+        description="A separate distribution for each customer segment. Under `by_segment`, the key `other` "
+        "covers all customer segments that are not listed.",
         examples=[{"vip": {"constant": "5 min"}, "other": {"constant": "9 min"}}],
     )
 

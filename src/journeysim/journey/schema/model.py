@@ -78,19 +78,21 @@ class Segment(StrictModel):
 
     share: Share | None = Field(
         None,
-        description="This segment's share of the arrivals. The shares of all segments must sum to 1. "
-        "Required unless data files give each customer's segment.",
+        description="Share of arriving customers who belong to this customer segment. The shares of all "
+        "customer segments must sum to 1. A customer segment needs a `share` unless a file of arrivals "
+        "gives every customer's segment.",
         examples=[0.9],
     )
     priority: Priority = Field(
         1,
-        description="Rank in queues with `discipline: priority`. The lowest number is served first.",
+        description="Priority of this customer segment in queues that have `discipline: priority`. "
+        "Customers with the lowest priority number are served first.",
         examples=[2],
     )
     patience: Distribution | None = Field(
         None,
-        description="Time that a customer waits before abandoning the queue. By default, customers never "
-        "abandon it.",
+        description="How long a customer is willing to wait before abandoning a queue. By default, "
+        "customers never abandon a queue.",
         examples=[{"exponential": {"mean": "21 min"}}],
     )
     acceptable_wait: Distribution | None = Field(
@@ -98,29 +100,32 @@ class Segment(StrictModel):
         description="Total wait per visit that a customer finds acceptable.",
         examples=[{"lognormal": {"median": "15 min", "sigma": 0.4}}],
     )
-    margin_per_year: Number | None = Field(None, description="Annual margin per customer.", examples=[900])
+    margin_per_year: Number | None = Field(
+        None, description="Annual profit margin that the bank earns per customer.", examples=[900]
+    )
     sold: Positive = Field(
         1.0,
-        description="Sales volume per customer, relative to today. To model a higher price instead, raise "
-        "`margin_per_year`.",
+        description="How much each customer buys, as a multiple of today's sales. To model a higher price "
+        "rather than higher sales, raise `margin_per_year` instead of `sold`.",
         examples=[1.1],
     )
     sold_if_satisfied: Positive = Field(
         1.0,
-        description="Sales to a satisfied customer, as a multiple of sales to other customers. "
-        "`margin_per_year` is today's mean over both.",
+        description="Sales to a satisfied customer, as a multiple of sales to other customers. With "
+        "`sold_if_satisfied`, the stated `margin_per_year` is today's average over satisfied and other "
+        "customers.",
         examples=[1.2],
     )
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
         1.0,
-        description="Weight of service encounters, relative to waits, in how a customer remembers a visit. "
-        "Use a value above 1 for customers who value personal service.",
+        description="How much the quality of service counts, relative to waiting, when a customer rates a "
+        "visit. Set `encounter_weight` above 1 for customers who value personal service.",
         examples=[1.5],
     )
     head_start: Duration | None = Field(
         None,
-        description="Head start in every queue: customers are ranked as if they had joined this much "
-        "earlier.",
+        description="Customers of this segment move ahead in every queue, as if they had joined it this "
+        "much earlier.",
         examples=["90 s"],
     )
 
@@ -130,14 +135,19 @@ class Need(StrictModel):
 
     share: NeedShare | None = Field(
         None,
-        description="Share of customers who have this need, overall or by segment. The need shares of each "
-        "segment must sum to 1. Required unless data files give each customer's need.",
+        description="Share of customers who come with this type of request, either overall or for each "
+        "customer segment. Within each customer segment, the shares of all types of request must sum to 1. "
+        "A type of request needs a `share` unless a file of arrivals says what every customer came for.",
         examples=[0.7, {"regular": 0.7, "vip": 0.4}],
     )
-    start: Name = Field(description="Touchpoint where the visit starts.", examples=["welcome"])
+    start: Name = Field(
+        description="The first touchpoint for customers who come with this type of request.",
+        examples=["welcome"],
+    )
     priority: Priority | None = Field(
         None,
-        description="Rank in queues with `discipline: priority`. Overrides the segment's priority.",
+        description="Priority of this type of request in queues that have `discipline: priority`. The "
+        "priority of a type of request overrides the priority of the customer's segment.",
         examples=[1],
     )
 
@@ -158,21 +168,24 @@ class RecordedArrivalsSection(StrictModel):
 
 
 class RecordedRosterSection(StrictModel):
-    """The roster of one staff group on the recorded days."""
+    """The real roster of one staff group on the days covered by the branch's records."""
 
     count: Roster = Field(
-        description="Recorded roster, in the same format as `count` under `staff`.",
+        description="The number of staff who were really on duty, in the same format as `count` under "
+        "`staff`.",
         examples=[{"file": "data/agents.csv", "day": "date", "time": "from", "count": "agents"}],
     )
     usual: Roster | None = Field(
         None,
-        description="The typical count that was fitted to these days. If `staff` now has a different count, "
-        "that count also applies on the recorded days.",
+        description="The typical number of staff on duty, as estimated from the branch's records. If you "
+        "change a staff group's `count` so that it differs from `usual`, your new count also replaces the "
+        "recorded roster.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The typical shifts that were fitted to these days, as an alternative to `usual`.",
+        description="The typical shifts, as estimated from the branch's records (an alternative to the "
+        "staff counts in `usual`).",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
 
@@ -186,8 +199,8 @@ class RecordedDays(StrictModel):
     )
     staff: dict[Id, RecordedRosterSection] = Field(
         {},
-        description="The recorded rosters, by staff group. Groups that are not listed use their typical "
-        "roster.",
+        description="The real roster of each staff group on the days that were recorded. A staff group "
+        "without a recorded roster works its usual roster from `staff`.",
         examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
     )
 
@@ -207,7 +220,7 @@ class TouchpointMeasurements(StrictModel):
     wait_min: Duration | None = Field(
         None,
         alias="wait",
-        description="Mean wait, including customers who were served immediately.",
+        description="Measured mean wait at this touchpoint, including customers who were served immediately.",
         examples=["7 min"],
     )
     served: ServedWithin | None = Field(
@@ -238,29 +251,33 @@ class Journey(StrictModel):
     )
     description: Text = Field(
         "",
-        description="A short description of the map.",
+        description="A short description of the journey map.",
         examples=["A walk-in branch with counters and advisers."],
     )
-    currency: Text = Field("", description="Currency of all amounts.", examples=["CNY"])
+    currency: Text = Field(
+        "", description="Currency of all amounts of money in the journey map.", examples=["CNY"]
+    )
     language: Language = Field(
-        "en", description="Language of the printed answer, the report and the diagram.", examples=["zh"]
+        "en", description="Language of the printed results, reports and diagrams.", examples=["zh"]
     )
     country: Text = Field(
         "",
-        description="Country code, or a region such as `DE-BY`. It defines the day keys `holiday` (public "
-        "holidays and, where known, additional bank holidays) and `working weekend` (weekend days worked in "
-        "exchange for a holiday).",
+        description="Country or region whose public holidays apply, as a code such as `CN` or `DE-BY`. Once "
+        "`country` is set, you can write `holiday` in place of a weekday to mean public holidays and any "
+        "known bank holidays. Once `country` is set, you can also write `working weekend` for weekend days "
+        "that are worked in exchange for a holiday.",
         examples=["CN", "DE-BY"],
     )
     days: dict[DayName, DayKeys] = Field(
         {},
         max_length=200,
-        description="Custom names for sets of days, which can be used wherever a value can vary by day.",
+        description="Your own names for special days, such as pay days. You can use the name of a special "
+        "day in any setting that can vary by day.",
         examples=[{"pay day": ["10th or before", "25th or before"], "holiday": ["2027-01-01"]}],
     )
     hours: HoursByDay = Field(
-        description="Opening hours, either the same every day or listed by day. Days that are not listed "
-        "are closed.",
+        description="Opening hours, either the same every day or listed by day. The branch is closed on any "
+        "day that is not listed under `hours`.",
         examples=["09:00-17:00", {"mon-fri": "08:30-17:30", "sat": "09:00-13:00"}],
     )
     segments: dict[Id, Segment] = Field(
@@ -272,7 +289,7 @@ class Journey(StrictModel):
     needs: dict[Id, Need] = Field(
         min_length=1,
         max_length=MAX_KINDS,
-        description="Customer needs: the reasons for a visit.",
+        description="The types of request that customers come with, such as cash or advice.",
         examples=[{"cash": {"share": 1, "start": "welcome"}}],
     )
     arrivals: Arrivals = Field(
@@ -286,7 +303,9 @@ class Journey(StrictModel):
         examples=[{"tellers": {"count": 3, "serves": ["line"]}}],
     )
     rules: WorkRules = Field(
-        WorkRules(), description="Working-time rules for all named employees.", examples=[{"rest": "12 h"}]
+        WorkRules(),
+        description="Working-time rules for all employees who are listed by name.",
+        examples=[{"rest": "12 h"}],
     )
     queues: dict[Id, Queue] = Field(
         {}, max_length=500, description="Queues in which customers wait.", examples=[{"counter_line": {}}]
@@ -306,55 +325,64 @@ class Journey(StrictModel):
     outcomes: dict[Id, CaseOutcome] = Field(
         {},
         max_length=50,
-        description="Named endings of a case. A rule that leads to `leave` selects one with `outcome`.",
+        description="The ways in which a customer's case, such as a loan application, can end. To end a "
+        "customer's case with one of the `outcomes`, give a routing rule `to: leave` and the name of the "
+        "`outcome`.",
         examples=[{"signed": {"kind": "success", "value": 1800}, "declined": {"kind": "loss"}}],
     )
     recorded: RecordedDays | None = Field(
         None,
-        description="The recorded days to which the map was fitted. A run replays them, unless it includes "
-        "a change that they cannot represent, such as longer opening hours.",
+        description="The real arrivals and staff rosters from which the journey map was built. A simulation "
+        "replays the real days under `recorded`, unless the scenario makes a change that those days cannot "
+        "show, such as longer opening hours.",
         examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
     )
     assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
         ("arrivals", "service"),
-        description="Inputs that are assumptions, not entered or measured values. Each replication of a "
-        "market simulation samples them around the map's values. By default, these are the service times "
-        "and, unless they were counted, the arrivals.",
+        description="The inputs of the journey map that are guesses rather than known values. When a "
+        "customer market is simulated, each replication varies the `assumed` inputs at random around their "
+        "stated values. By default, service times count as guesses, and so do arrival rates that were not "
+        "counted.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(
         None,
-        description="How far the map can be trusted, which is stated in every answer. Written by "
-        "`journeysim fit`.",
+        description="How reliable the journey map proved when it was tested against real records. "
+        "`journeysim fit` writes the `trust` key, and all simulation results mention the journey map's "
+        "reliability.",
         examples=["today"],
     )
     limitations: tuple[Limitation, ...] = Field(
         (),
-        description="Features of the records that the map cannot represent. Every answer lists the results "
-        "that they affect. Written by `journeysim fit`.",
+        description="Patterns in the branch's real records that the journey map cannot reproduce. "
+        "`journeysim fit` writes the `limitations` key, and the simulation's summary says which results the "
+        "limitations affect.",
         examples=[["shared-servers"]],
     )
     rating: Share | None = Field(
         None,
-        description="Share of satisfied customers in the branch's own ratings, which answers compare with "
-        "the simulated share. Written by `journeysim fit`.",
+        description="Share of satisfied customers according to the real branch's own customer ratings. "
+        "`journeysim fit` writes the `rating` key, so that results can compare real and simulated "
+        "satisfaction.",
         examples=[0.96],
     )
     measured: dict[Id, TouchpointMeasurements] = Field(
         {},
-        description="Real measurements at touchpoints. `check` and `run` report how far the simulation "
-        "differs from them, and which parameter could explain the difference.",
+        description="Waits, service levels and abandonment rates measured at the real branch, for each "
+        "touchpoint. `journeysim check` and `journeysim run` report how far the simulation differs from the "
+        "`measured` values, and suggest which parameter could be the cause.",
         examples=[{"counter": {"wait": "7 min"}}],
     )
     words: dict[Language, Words] = Field(
         {},
-        description="The map's own words for the place, its customers and its staff, by language. They "
-        "replace branch, bank, customer and teller in answers, reports, drawings and lessons.",
+        description="Replacement words for a place that is not a bank branch, such as a clinic, in each "
+        'language. The entries under `words` replace "branch", "bank", "customer" and "teller" in results, '
+        "reports, drawings and lessons.",
         examples=[{"en": {"place": "clinic", "customer": "patient", "staff": "nurse"}}],
     )
     labels: dict[Language, Labels] = Field(
         {},
-        description="Display labels for the map's names, by language.",
+        description="Text to display in place of the names used in the journey map, for each language.",
         examples=[{"zh": {"names": {"counter": "柜台"}}}],
     )
     _document: Document = PrivateAttr(default_factory=lambda: Document({}, ""))

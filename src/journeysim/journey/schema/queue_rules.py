@@ -31,14 +31,15 @@ class ExtraWait(StrictModel):
     every_time_min: Duration = Field(
         0.0,
         alias="every_time",
-        description="Extra wait each time that a customer comes to this queue.",
+        description="Fixed delay added each time that a customer comes to this queue.",
         examples=["30 s"],
     )
     once_per_visit_min: Duration = Field(
         0.0,
         alias="once_per_visit",
-        description="Extra wait that a customer has only once per visit, at the first queue with this "
-        "setting. At a later queue, the time that the customer has already spent on it is deducted.",
+        description="Fixed delay added only once per visit, at the first queue that has this setting. If a "
+        "later queue in the same visit also has a `once_per_visit` delay, the delay already spent is "
+        "subtracted from it.",
         examples=["5 min"],
     )
 
@@ -65,8 +66,9 @@ class Callback(StrictModel):
     )
     acceptable_wait: Distribution | None = Field(
         None,
-        description="Time until the callback that customers find acceptable. A longer time lowers the "
-        f"satisfaction score of the visit. By default, {DEFAULT_CALLBACK_WAIT}.",
+        description="How long customers find it acceptable to wait for a callback "
+        f"({DEFAULT_CALLBACK_WAIT} by default). A callback that takes longer than the customer finds "
+        "acceptable lowers their rating of the call.",
         examples=[{"lognormal": {"median": "30 min", "sigma": 0.5}}],
     )
 
@@ -86,8 +88,8 @@ class SpeedUp(StrictModel):
         examples=[3],
     )
     time_factor: Factor = Field(
-        description="Multiplier on the service time while the queue is long. For example, 0.8 means 20% "
-        "shorter.",
+        description="Multiplier on the service time while the queue is long. For example, `time_factor: "
+        "0.8` makes a service take 20% less time.",
         examples=[0.8],
     )
 
@@ -96,19 +98,20 @@ class WaitingArea(StrictModel):
     """A hall or waiting room whose space and seats are shared by the customers of several queues."""
 
     queues: Names = Field(
-        description="Queues or line groups whose customers wait in this area.",
+        description="The queues, or groups of parallel queues, whose customers share this waiting area.",
         examples=[["counter_line", "advice_line"]],
     )
     capacity: PositiveCount | None = Field(
         None,
-        description="Maximum number of customers waiting in the area, seated or standing. A customer who "
-        "would have to wait in a full area is turned away.",
+        description="Maximum number of customers in the waiting area, seated or standing. A customer who "
+        "would have to wait is turned away if the waiting area is full.",
         examples=[30],
     )
     seats: Count | None = Field(
         None,
-        description="Number of seats in the area. The waiting condition `seated` applies only while a "
-        "customer has a seat, and a free seat goes to the customer who has stood longest.",
+        description="Number of seats in the waiting area. In a waiting area with `seats`, a wait feels "
+        "shorter (the condition `seated`) only while the customer has a seat. A seat that becomes free goes "
+        "to the customer who has been standing longest.",
         examples=[12],
     )
 

@@ -114,46 +114,49 @@ class RosterTable:
 
 
 class RosterFile(StrictModel):
-    """A roster in a file, with either one row per change in headcount or one column per day."""
+    """A staff roster in a file, with either one row per change in headcount or one column per day."""
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
     sheet: Text | None = Field(
         None,
-        description="Workbook sheet to read. By default, the first sheet with a table.",
+        description="Sheet of the Excel workbook that contains the staff roster. By default, the roster is "
+        "read from the first sheet that contains a table.",
         examples=["February"],
     )
     team: Names | None = Field(
         None,
-        description="Teams in the file whose rows belong to this group. By default, the team with the staff "
-        "group's name.",
+        description="The teams in the roster file that make up this staff group. By default, a staff group "
+        "uses the roster rows of the team that has the same name.",
         examples=[["Counter", "Trainees"]],
     )
     day: Text | None = Field(
         None,
-        description="Column with the date. By default, the roster is the same every day.",
+        description="Column of the roster file that contains the date. Without a `day` column, the roster "
+        "is the same every day.",
         examples=["date"],
     )
     time: Text | None = Field(
         None,
-        description="Column with the time from which each count applies. By default, the file is read as a "
-        "table with one column per day.",
+        description="Column of the roster file with the time of day from which each staff count applies. "
+        "Without a `time` column, the roster file is read as a table with one column per day.",
         examples=["from"],
     )
     count: Text | None = Field(
         None,
-        description="Column with the number of staff on duty. Used together with `time`.",
+        description="Column of the roster file with the number of staff on duty, used together with the "
+        "`time` column.",
         examples=["agents"],
     )
     more: Annotated[int, Strict(), Field(ge=-MAX_COUNT, le=MAX_COUNT)] = Field(
         0,
-        description="Number of staff to add to the file's count at all times. A negative number removes "
-        "staff.",
+        description="Number of staff to add at all times to the staff counts in the roster file. A negative "
+        "number removes staff.",
         examples=[1],
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Shifts that the file replaces. Only the difference between the group's own shifts and "
-        "these is then added to the file's roster.",
+        description="The regular shifts that the roster file replaces. If you later change a staff group's "
+        "`shifts`, only their difference from `instead_of` is added to the roster in the file.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)
@@ -293,19 +296,22 @@ class StaffGroup(StrictModel):
 
     count: Roster | None = Field(
         None,
-        description="Number of servers on duty. It can vary by time of day (0 before the first time) and by "
-        "day, or come from a file.",
+        description="Number of employees or machines on duty. The number of staff on duty can vary by time "
+        "of day and by day, or be read from a roster file. If `count` lists times of day, nobody is on duty "
+        "before the first listed time.",
         examples=[3, {"09:00": 3, "11:30": 4, "14:00": 3}, {"mon-fri": 3, "sat": 2}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Shifts worked by the group, instead of or in addition to `count`.",
+        description="The shifts that a staff group works, instead of or in addition to a fixed `count` of "
+        "staff.",
         examples=[{"full day": {"people": 4, "on": "mon-fri", "hours": "08:30-17:30"}}],
     )
     people: Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The group's employees by name, with their contracted hours per week. Without `count` "
-        "and `shifts`, their shifts are derived from their contracts.",
+        description="The names of a staff group's employees, with their contracted hours per week. If a "
+        "staff group has neither `count` nor `shifts`, its shifts are derived from its employees' "
+        "contracted hours.",
         examples=[{"Anna": 37.5, "Eva": {"hours": 20, "on": "mon-thu"}}],
     )
     more: (
@@ -318,13 +324,15 @@ class StaffGroup(StrictModel):
         | None
     ) = Field(
         None,
-        description="Number of extra staff (negative for fewer), who work the most common hours and break "
-        "of that day. Entries that match the same date are added together.",
+        description="Number of extra staff on particular days (negative for fewer staff). Extra staff added "
+        "with `more` work the most common shift of that day, including its break. If several entries of "
+        "`more` match a date, they are added together.",
         examples=[{"mon": 1}],
     )
     absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
         None,
-        description="Absent staff by day, as a number or as names. Absent staff are still paid.",
+        description="The number or the names of the employees who are absent on particular days. Absent "
+        "staff are still paid.",
         examples=[{"2027-02-10": 1, "2027-02-11": "Ben"}],
     )
     sick: Share | None = Field(
@@ -335,39 +343,45 @@ class StaffGroup(StrictModel):
     )
     served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
         alias="serves",
-        description="Queues that the group serves, in order of preference. With `from_length`, the group "
-        "helps once the queue reaches that length and continues until it is empty. With `from_wait`, the "
-        "group helps customers who have waited that long.",
+        description="The queues that a staff group serves, in order of preference. With `from_length`, a "
+        "staff group starts helping at a queue when it reaches that length, and continues until the queue "
+        "is empty. With `from_wait`, a staff group helps at a queue only by serving customers who have "
+        "waited at least that long.",
         examples=[["vip_line", "counter_line"], ["advice_line", {"counter_line": {"from_length": 6}}]],
     )
     takes: Literal["by_preference", "longest_wait"] = Field(
         "by_preference",
-        description="How a server picks the next customer. `by_preference` (default): from the first "
-        "non-empty queue in `serves`. `longest_wait`: the customer who has waited longest in any of those "
-        "queues.",
+        description="How an employee who serves several queues picks the next customer. With "
+        "`by_preference` (the default), an employee calls a customer from the first non-empty queue listed "
+        "under `serves`. With `longest_wait`, an employee calls the customer who has waited longest in any "
+        "queue listed under `serves`.",
         examples=["longest_wait"],
     )
     kind: Literal["person", "machine"] = Field(
-        "person", description="`person` (default) or `machine`.", examples=["machine"]
+        "person",
+        description="Whether a staff group consists of employees (`person`, the default) or self-service "
+        "machines (`machine`).",
+        examples=["machine"],
     )
     cost_per_hour: NonNegative = Field(
-        0.0, description="Cost of one server per rostered hour.", examples=[60]
+        0.0, description="Cost of one employee or machine per scheduled hour.", examples=[60]
     )
     time_factor: Factor = Field(
         1.0,
-        description="Multiplier on this group's service and wrap-up times. For example, 1.4 means 40% "
-        "longer.",
+        description="Multiplier on the time that this staff group needs for each service and its follow-up "
+        "work. For example, `time_factor: 1.4` makes every service take 40% longer.",
         examples=[1.4],
     )
     speeds_up: SpeedUp | None = Field(
         None,
-        description="Shorter service times while the queue is long.",
+        description="Makes staff serve faster while the queue is long.",
         examples=[{"from_length": 3, "time_factor": 0.8}],
     )
     attentive: Share | None = Field(
         None,
-        description="Probability that a service encounter is attentive rather than indifferent. By default, "
-        "the value in the behaviour parameters.",
+        description="Probability that an employee serves a customer attentively rather than indifferently. "
+        "By default, the probability of attentive service is the behaviour parameter "
+        "`encounters.attentive_share`.",
         examples=[0.8],
     )
     breakdown: Breakdown | None = Field(

@@ -101,12 +101,15 @@ class WorkRules(StrictModel):
     """Working-time rules that apply to all named employees."""
 
     rest: PositiveDuration = Field(
-        660.0, description="Minimum rest between two working days. The default is 11 h.", examples=["12 h"]
+        660.0,
+        description="Minimum rest for an employee between two working days. The default is 11 h.",
+        examples=["12 h"],
     )
     keys: PositiveCount | None = Field(
         None,
-        description="Number of keyholders (employees with `keys`) who must be present at opening and at "
-        "closing. The default is 2 if that is possible every day, and otherwise 1.",
+        description="Number of employees with keys to the safe who must be present when the branch opens "
+        "and closes. By default, 2 keyholders must be present if the staff can cover that every day, and "
+        "otherwise 1.",
         examples=[1],
     )
 
@@ -117,8 +120,8 @@ class Employee(StrictModel):
     hours: WeekHours = Field(description="Paid hours per week.", examples=[37.5])
     on: DaysOfWork = Field(
         "every day",
-        description="Days on which the employee is available, optionally with times. Days that are not "
-        "listed are days off. By default, every day.",
+        description="Days on which the employee is available, optionally with times. An employee has the "
+        "day off on any day that is not listed under `on`. By default, an employee is available every day.",
         examples=["mon-thu", {"mon-tue": "until 15:00", "wed": "09:00-13:00", "thu": "all day"}],
     )
     also: Names | None = Field(
@@ -189,12 +192,12 @@ class Shift(StrictModel):
     not_on: DayKeys = Field(
         (),
         alias="except",
-        description="Days that are excluded from `on`.",
+        description="Days on which the shift is not worked, even though they are included in `on`.",
         examples=["2027-02-01..2027-02-07"],
     )
     hours: TimeSpan | None = Field(
         None,
-        description="Start and end time of the shift. By default, the opening hours.",
+        description="Start and end time of the shift. By default, a shift covers the branch's opening hours.",
         examples=["08:30-17:30"],
     )
     break_min: PositiveDuration | None = Field(

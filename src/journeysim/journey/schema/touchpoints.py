@@ -47,15 +47,21 @@ class Balk(StrictModel):
     """Conditions under which a customer balks, that is, sees the queue and decides not to join it."""
 
     at_length: Count | None = Field(
-        None, description="Customers balk if at least this many are already waiting.", examples=[6]
+        None,
+        description="Customers decide not to join the queue (balk) if at least this many people are already "
+        "waiting.",
+        examples=[6],
     )
     expected_wait: Boolean = Field(
         False,
-        description="Whether customers balk if the expected wait is longer than their acceptable wait.",
+        description="Whether customers decide not to join the queue (balk) if they expect a longer wait "
+        "than they find acceptable.",
         examples=[True],
     )
     probability: Share = Field(
-        1.0, description="Probability of balking when a condition is met.", examples=[0.5]
+        1.0,
+        description="Probability that a customer really decides not to join a queue that looks too long.",
+        examples=[0.5],
     )
 
 
@@ -84,8 +90,10 @@ class Queue(StrictModel):
 
     discipline: Literal["fifo", "priority", "shortest_service"] = Field(
         "fifo",
-        description="Order of service. `fifo` (default): first come, first served. `priority`: lowest rank "
-        "first. `shortest_service`: shortest mean service time first. Ties are served in order of joining.",
+        description="The order in which waiting customers are served. With `fifo` (the default), customers "
+        "are served first come, first served. With `priority`, the customer with the lowest priority number "
+        "is served first. With `shortest_service`, the customer with the shortest expected service time is "
+        "served first. Customers who rank equally are served in the order in which they joined the queue.",
         examples=["priority"],
     )
     capacity: Count | None = Field(
@@ -95,70 +103,77 @@ class Queue(StrictModel):
     )
     balk: Balk | None = Field(
         None,
-        description="Conditions under which customers balk, that is, see the queue and decide not to join "
-        "it.",
+        description="When customers decide not to join a queue after seeing it (balking).",
         examples=[{"at_length": 6, "probability": 0.5}],
     )
     patience_form: QueuePatience | None = Field(
         None,
         alias="patience",
-        description="Time that customers wait in this queue before abandoning it. Overrides the segment's "
-        "patience. With `none`, customers never abandon this queue.",
+        description="How long customers are willing to wait in this queue before abandoning it. A queue's "
+        "`patience` overrides the patience set for the customer's segment. Customers never abandon a queue "
+        "that has `patience: none`.",
         examples=["none", {"exponential": {"mean": "21 min"}}],
     )
     conditions: tuple[WaitingCondition, ...] = Field(
         (),
-        description="Waiting conditions that affect how customers perceive the wait.",
+        description="Circumstances, such as seating, that make a wait in this queue feel shorter or longer.",
         examples=[["seated", "informed"]],
     )
     line_group: Id | None = Field(
         None,
-        description="Name of a group of parallel queues. At a touchpoint whose `queue` is this name, "
-        "customers join the shortest queue, counting the customers being served.",
+        description="Name shared by several parallel queues, such as the lines at supermarket tills. If a "
+        "touchpoint's `queue` names a group of parallel queues, each customer joins the one with the fewest "
+        "people waiting or being served.",
         examples=["tills"],
     )
     start_with: InitialQueue | None = Field(
         None,
-        description="Customers who are already waiting here at opening time, and their touchpoint. Their "
-        "segments and needs are sampled from the shares.",
+        description="How many customers are already in this queue at opening time, and which touchpoint "
+        "they are waiting for. Customers who are waiting at opening time get a random customer segment and "
+        "type of request, in the usual proportions.",
         examples=[{"touchpoint": "till", "count": 3}],
     )
     extra_wait: ExtraWaitForm | None = Field(
         None,
-        description="Fixed wait before a customer takes a place in this queue, even if a server is free. "
-        "Customers can abandon during the extra wait, and it counts against the service level.",
+        description="A fixed delay before a customer can join this queue, even if staff are free. Customers "
+        "can give up and leave during an `extra_wait`. An `extra_wait` counts as waiting time when the "
+        "service level is calculated.",
         examples=["5 min", {"once_per_visit": "5 min"}],
     )
     calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
         None,
-        description="Calling ratio: how many customers of each segment (or each need) are called in turn. A "
-        "segment with nobody waiting loses its turn. The name `other` covers all that are not listed.",
+        description="The ratio in which customer segments (or types of request) are called from a shared "
+        "queue, such as 1 VIP for every 3 regular customers. A customer segment loses its turn to be called "
+        "if none of its customers is waiting. Under `calls`, the name `other` stands for all customer "
+        "segments or types of request that are not listed.",
         examples=[{"vip": 1, "regular": 3}],
     )
     no_show_time_min: Duration = Field(
         0.0,
         alias="no_show_time",
-        description="Time that a server loses by calling the ticket of a customer who has abandoned the "
-        "queue.",
+        description="Time that an employee loses by calling the ticket number of a customer who has already "
+        "left.",
         examples=["2 min"],
     )
     last_ticket_min: TimeOfDay | None = Field(
         None,
         alias="last_ticket",
         description="Time of day from which new customers are turned away from this queue. Customers with "
-        "an appointment are still admitted.",
+        "an appointment can still join a queue after its `last_ticket` time.",
         examples=["16:30"],
     )
     tickets_per_day: PositiveCount | None = Field(
         None,
-        description="Number of customers admitted to this queue per day, after which new customers are "
-        "turned away. Customers with an appointment need no ticket.",
+        description="Maximum number of customers who can join this queue per day. Customers with an "
+        "appointment do not count towards `tickets_per_day` and are admitted even when the tickets have run "
+        "out.",
         examples=[120],
     )
     callback: Callback | None = Field(
         None,
-        description="Offer of a callback (a virtual queue). Customers who accept keep their place and do not "
-        "abandon the queue. Only their time on hold counts as waiting.",
+        description="Offers waiting customers a callback instead of staying on hold (a virtual queue). "
+        "Customers who accept a callback keep their place in the queue and never abandon it. For customers "
+        "who accept a callback, only the time spent on hold counts as waiting.",
         examples=[{"after": "1 min", "probability": 0.6}],
     )
 
@@ -188,21 +203,25 @@ class RuleCondition(StrictModel):
 
     segment: Names | None = Field(
         None,
-        description="The rule applies only to this segment, or to any segment in a list.",
+        description="The routing rule applies only to customers in the listed customer segment or segments.",
         examples=["vip"],
     )
     need: Names | None = Field(
         None,
-        description="The rule applies only to this need, or to any need in a list.",
+        description="The routing rule applies only to customers with one of the listed types of request.",
         examples=[["loan", "mortgage"]],
     )
     failed_before: Boolean | None = Field(
-        None, description="Whether a service has failed earlier in the visit.", examples=[True]
+        None,
+        description="The routing rule applies only if a service has (`true`) or has not (`false`) failed "
+        "earlier in the customer's visit.",
+        examples=[True],
     )
     waited_over_min: Duration | None = Field(
         None,
         alias="waited_over",
-        description="The rule applies only if the total wait so far in the visit is longer than this.",
+        description="The routing rule applies only if the customer has so far waited longer than this time "
+        "in total during the visit.",
         examples=["15 min"],
     )
 
@@ -260,13 +279,15 @@ class CaseOutcome(StrictModel):
 
     kind: Literal["success", "loss"] | None = Field(
         None,
-        description="`success` or `loss`. Without a kind, the outcome counts as unnamed.",
+        description="Whether a customer's case, such as a loan application, ends as a `success` or a `loss` "
+        "for the bank. A case ending without a `kind` counts as neither a success nor a loss.",
         examples=["success"],
     )
     value: Annotated[Number, Field(ge=-1e12, le=1e12)] = Field(
         0.0,
-        description="One-off present value of a case with this outcome; negative for a cost. Do not also "
-        "include it in `margin_per_year`.",
+        description="One-off amount (a present value) that the bank earns when a customer's case ends this "
+        "way, or a negative amount for a cost. To avoid double counting, do not include income in "
+        "`margin_per_year` that is already entered as a `value` under `outcomes`.",
         examples=[1800],
     )
 
@@ -289,49 +310,58 @@ class RoutingRule(StrictModel):
     """A routing rule in ``next``: where a customer goes after service, and under which conditions."""
 
     to: RouteTarget = Field(
-        description="Destination: a touchpoint, several touchpoints with shares that sum to 1, or `leave`. "
-        "`leave` cannot be combined with `after` or `keep_server`.",
+        description="Where the customer goes next: a touchpoint, several touchpoints with shares that sum "
+        "to 1, or `leave` to end the visit. A routing rule with `to: leave` cannot also have `after` or "
+        "`keep_server`.",
         examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
     )
     when: RuleCondition | None = Field(
         None,
-        description="Conditions that a customer must all meet for the rule to apply.",
+        description="Conditions for this routing rule, all of which a customer must meet.",
         examples=[{"need": "cash"}],
     )
     probability: Share = Field(
         1.0,
-        description="Probability that the rule applies to a customer who was not routed by an earlier rule.",
+        description="Probability that this routing rule is used for a customer to whom no earlier rule "
+        "applied.",
         examples=[0.5],
     )
     name: Id | None = Field(
-        None, description="Name by which a scenario can refer to the rule.", examples=["to advice"]
+        None, description="Name by which a scenario can refer to this routing rule.", examples=["to advice"]
     )
     after: ContactDelay | None = Field(
         None,
-        description="Delay until the case's next contact. The visit ends, and the case continues at the "
-        "destination after this delay, rounded up to whole days and moved to the next open day. The unit "
-        "can be `working days`.",
+        description="Delay until the customer's next contact with the bank about the same request, such as "
+        "a loan application. A routing rule with `after` ends the current visit, and the customer's next "
+        "visit starts at the touchpoint given under `to`. The delay between two visits is rounded up to "
+        "whole days and extended to the next day on which the branch is open. The delay between two visits "
+        "can also be given in `working days`.",
         examples=["2 days", "10 working days", {"exponential": {"mean": "3 days"}}],
     )
     keep_server: Boolean = Field(
         False,
-        description="Whether the server is held (blocked) while the customer is at the next touchpoint, "
-        "such as an approval.",
+        description="Whether the employee stays occupied with the customer during the next step, such as a "
+        "supervisor's approval.",
         examples=[True],
     )
     outcome: Name | None = Field(
-        None, description="With `to: leave`: the outcome with which the case ends.", examples=["signed"]
+        None,
+        description="How the customer's case ends (one of the journey map's `outcomes`), for a routing rule "
+        "with `to: leave`.",
+        examples=["signed"],
     )
     patience: Distribution | None = Field(
         None,
-        description="With `after`: the customer withdraws if the next contact takes longer than this, in "
-        "calendar time. Requires `outcomes`.",
+        description="How long a customer will wait for the next contact with the bank before withdrawing "
+        "their request, in calendar time. A routing rule can have `patience` only if it has a delay "
+        "(`after`) and the journey map defines `outcomes`.",
         examples=[{"exponential": {"mean": "60 days"}}],
     )
     acceptable_wait: Distribution | None = Field(
         None,
-        description="With `after`: the delay that customers find acceptable, in calendar time. A longer "
-        "delay lowers the satisfaction score of the next contact.",
+        description="The delay between two contacts with the bank (`after`) that customers find acceptable, "
+        "in calendar time. If the delay between two contacts is longer than a customer finds acceptable, "
+        "the customer rates the next contact lower.",
         examples=[{"lognormal": {"median": "10 days", "sigma": 0.5}}],
     )
     _in_working_days: bool = PrivateAttr(False)
@@ -403,20 +433,21 @@ class Touchpoint(StrictModel):
     )
     action: Annotated[Text, Field(max_length=200), AfterValidator(_require_one_line)] = Field(
         "",
-        description="What the customer does at this touchpoint, in one line. The text is only shown in "
-        "drawings and does not affect the simulation.",
+        description="What the customer does at this touchpoint, in one line. A touchpoint's `action` text "
+        "appears only in drawings and does not affect the simulation.",
         examples=["Takes a ticket and waits to be called"],
     )
     lane: Literal["front", "back"] = Field(
         "front",
-        description="`front` (default): front-stage work that the customer sees. `back`: back-office work.",
+        description="Whether the customer sees the work at this touchpoint (`front`, the default) or it is "
+        "done in the back office (`back`).",
         examples=["back"],
     )
     channel: Text = Field("", description="Service channel, as shown in reports.", examples=["self-service"])
     queue: Name | None = Field(
         None,
-        description="Queue or line group in which customers wait for this touchpoint. Without one, service "
-        "starts immediately.",
+        description="The queue, or group of parallel queues, in which customers wait for this touchpoint. "
+        "At a touchpoint without a `queue`, service starts immediately.",
         examples=["door"],
     )
     service: Distribution = Field(
@@ -424,35 +455,42 @@ class Touchpoint(StrictModel):
     )
     cost: NonNegative = Field(
         0.0,
-        description="Cost of each service that starts here, even if it fails, excluding staff costs.",
+        description="Cost of each service at this touchpoint, excluding staff costs. A touchpoint's `cost` "
+        "is charged whenever a service starts, even if the service fails.",
         examples=[350],
     )
     fails: Share = Field(0.0, description="Share of services that fail.", examples=[0.08])
-    if_failed: Name = Field(LEAVE, description="Destination if the service fails.", examples=["counter"])
+    if_failed: Name = Field(
+        LEAVE,
+        description="Where a customer goes next if the service at this touchpoint fails.",
+        examples=["counter"],
+    )
     if_balked: Name = Field(
         LEAVE,
-        description="Destination of customers who balk (decide not to join the queue).",
+        description="Where a customer goes next after deciding not to join the queue (balking).",
         examples=["counter"],
     )
     if_reneged: RouteTarget = Field(
         LEAVE,
-        description="Destination of customers who abandon the queue, or several destinations with shares.",
+        description="Where a customer goes next after abandoning the queue: one destination, or several "
+        "with their shares.",
         examples=["counter", {"call": 0.3, "leave": 0.7}],
     )
     if_rejected: Name = Field(
         LEAVE,
-        description="Destination of customers who are turned away, because the queue or its waiting area is "
-        "full or no more tickets are issued.",
+        description="Where a customer goes next after being turned away because the queue or waiting area "
+        "is full, or the day's tickets have run out.",
         examples=["counter"],
     )
     kano: Literal["must_be", "linear", "attractive"] = Field(
         "linear",
-        description="Kano category, which determines how service quality here affects satisfaction.",
+        description="How the quality of service at this touchpoint affects satisfaction, as a category of "
+        "the Kano model.",
         examples=["attractive"],
     )
     reason: Literal["staff", "product"] | None = Field(
         None,
-        description="What customers blame for a bad service here: `staff` or `product`.",
+        description="What customers blame for bad service at this touchpoint: the `staff` or the `product`.",
         examples=["staff"],
     )
     moment_of_truth: Boolean = Field(
@@ -462,12 +500,13 @@ class Touchpoint(StrictModel):
     )
     wrap_up: Distribution | None = Field(
         None,
-        description="Wrap-up time for which the server stays busy after the customer has left.",
+        description="Time that an employee spends on follow-up work after the customer has left.",
         examples=[{"constant": "1 min"}],
     )
     next: Annotated[tuple[RoutingRule, ...], Field(max_length=1000)] = Field(
         (),
-        description="Routing rules, evaluated from top to bottom. If no rule applies, the customer leaves.",
+        description="Routing rules that decide where a customer goes next, checked from top to bottom. If "
+        "no routing rule applies, the customer leaves.",
         examples=[[{"to": "adviser", "when": {"need": "advice"}, "probability": 0.5}, {"to": "leave"}]],
     )
 

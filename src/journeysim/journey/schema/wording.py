@@ -54,16 +54,24 @@ Label = Annotated[Text, AfterValidator(_check_label)]
 class Words(StrictModel):
     """A journey map's own nouns in one language. Write an irregular noun as `[singular, plural]`."""
 
-    place: WordForms | None = Field(None, description='The word for "branch".', examples=["clinic"])
+    place: WordForms | None = Field(
+        None, description='The word to display instead of "branch".', examples=["clinic"]
+    )
     organisation: WordForms | None = Field(
-        None, description='The word for "bank". The default is the word for the place.', examples=["hospital"]
+        None,
+        description='The word to display instead of "bank". By default, "bank" is replaced by the word '
+        "given under `place`.",
+        examples=["hospital"],
     )
     customer: WordForms | None = Field(
-        None, description='The word for "customer".', examples=["patient", ["child", "children"]]
+        None,
+        description='The word to display instead of "customer", with its plural if that is irregular.',
+        examples=["patient", ["child", "children"]],
     )
     staff: WordForms | None = Field(
         None,
-        description='The word for "teller". The default is "employee" if the place has its own word.',
+        description='The word to display instead of "teller". If you set `place` but not `staff`, "teller" '
+        'is replaced by "employee".',
         examples=["nurse"],
     )
 
@@ -72,22 +80,26 @@ class Labels(StrictModel):
     """Display labels in one language. Commands, data files and `--json` keep the original names."""
 
     description: Label | None = Field(
-        None, description="The text shown for the description of the file.", examples=["一家市区网点。"]
+        None,
+        description="The text to display in place of the file's own `description`.",
+        examples=["一家市区网点。"],
     )
     names: dict[Name, Label] = Field(
         {},
-        description="The label for each name: the title, options, touchpoints, stages, channels, queues, "
-        "staff groups, shifts, segments, needs, outcomes, banks, branches, variants and contrasts.",
+        description="The text to display in place of each name used in the file. You can give display "
+        "labels to a file's title and to its what-if options, touchpoints, stages, channels, queues, staff "
+        "groups, shifts, customer segments, banks and branches. Names listed under `needs`, `outcomes`, "
+        "`variants` and `contrasts` can also have display labels.",
         examples=[{"counter": "柜台"}],
     )
     descriptions: dict[Name, Label] = Field(
         {},
-        description="The text shown for a what-if option's description, by option.",
+        description="The text to display in place of each what-if option's description.",
         examples=[{"Fifth teller": "全天多排一位柜员。"}],
     )
     actions: dict[Name, Label] = Field(
         {},
-        description="The text shown for the customer's action, by touchpoint.",
+        description="The text to display for what the customer does at each touchpoint.",
         examples=[{"counter": "在柜台办理业务"}],
     )
 

@@ -30,14 +30,20 @@ from journeysim.units import IntArray
 MAX_MEAN_TIES = 1000
 """Maximum mean number of ties per person: several times what people maintain (Dunbar 1992: about 150)."""
 
-_WEAK_SHARE = Field(0.0, description="Share of ties that are weak, chosen at random.", examples=[0.25])
+_WEAK_SHARE = Field(
+    0.0,
+    description="Share of social ties, chosen at random, that are weak (acquaintances rather than close "
+    "friends).",
+    examples=[0.25],
+)
 
 
 class GeneratedNetworkForm(StrictModel):
     """The settings that all randomly generated networks share."""
 
     ties: Annotated[PositiveCount, Field(le=MAX_MEAN_TIES)] = Field(
-        description="Mean number of ties per person. Must be even.", examples=[16]
+        description="Mean number of people that each person knows. The number of `ties` must be even.",
+        examples=[16],
     )
 
     @model_validator(mode="after")
@@ -53,10 +59,15 @@ class SmallWorldForm(GeneratedNetworkForm):
     """A small-world network: tight local clusters plus some random ties (Watts & Strogatz 1998)."""
 
     rewire: Share = Field(
-        description="Share of ties that are rewired from a neighbour to a random person.", examples=[0.25]
+        description="Share of social ties that link a person to someone chosen at random instead of to a "
+        "neighbour.",
+        examples=[0.25],
     )
     weak: Literal["rewired"] | None = Field(
-        None, description="Set to `rewired` to make the rewired ties weak.", examples=["rewired"]
+        None,
+        description="Set `weak` to `rewired` to treat the social ties between randomly linked people as "
+        "weak ties (acquaintances).",
+        examples=["rewired"],
     )
     weak_share: Share = _WEAK_SHARE
 
@@ -71,8 +82,8 @@ class BlocksForm(GeneratedNetworkForm):
     """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
-        description="Share of ties that are drawn within a person's own segment. The rest are drawn from "
-        "the whole market.",
+        description="Share of a person's social ties that are chosen from their own customer segment. A "
+        "person's remaining social ties are chosen from all simulated people.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -85,17 +96,20 @@ class NodesForm(StrictModel):
         description="CSV, Excel or Parquet file with one row per person.", examples=["data/people.csv"]
     )
     id: Text = Field(
-        "id", description="Column with the person's id, as used in the file of ties.", examples=["customer"]
+        "id",
+        description="Column with each person's id, matching the ids in the file of social ties.",
+        examples=["customer"],
     )
     bank: Text | None = Field(
         None,
-        description="Column with the person's bank at the start of the simulated months: `ours` or a "
-        "rival's name. Empty cells are filled in at random.",
+        description="Column with each person's bank at the start of the simulation: `ours` or the name of a "
+        "rival bank. A person whose bank is left blank is assigned to a bank at random.",
         examples=["bank"],
     )
     segment: Text | None = Field(
         None,
-        description="Column with the person's segment. Empty cells are filled in at random.",
+        description="Column with each person's customer segment. A person whose customer segment is left "
+        "blank is assigned to one at random.",
         examples=["segment"],
     )
 
@@ -105,46 +119,55 @@ class NetworkForm(StrictModel):
 
     small_world: SmallWorldForm | None = Field(
         None,
-        description="A small-world network: tight local clusters plus some random ties.",
+        description="A small-world social network, with close-knit local groups and a few random ties "
+        "between people.",
         examples=[{"ties": 16, "rewire": 0.25}],
     )
     scale_free: ScaleFreeForm | None = Field(
         None,
-        description="A scale-free network, in which a few people have very many ties.",
+        description="A scale-free social network, in which a few people know very many others.",
         examples=[{"ties": 16}],
     )
     blocks: BlocksForm | None = Field(
         None,
-        description="A block network, in which people mostly know others in their own segment.",
+        description="A social network in which people mostly know others in their own customer segment.",
         examples=[{"ties": 16, "within": 0.8}],
     )
     file: Text | None = Field(
         None,
-        description="CSV, Excel or Parquet file with one row per tie.",
+        description="CSV, Excel or Parquet file with one row per social tie (a pair of people who know each "
+        "other).",
         examples=["data/ties.csv"],
     )
     from_: Text | None = Field(
         None,
         alias="from",
-        description="Column with one end of the tie: a person number (from 0) or any id. The default is "
-        "`from`.",
+        description="Column that identifies the first person of each social tie, by a number (from 0) or "
+        "any id. By default, the first person of each social tie is read from the column `from`.",
         examples=["from"],
     )
     to: Text | None = Field(
-        None, description="Column with the other end of the tie. The default is `to`.", examples=["to"]
+        None,
+        description="Column that identifies the second person of each social tie. By default, the second "
+        "person of each social tie is read from the column `to`.",
+        examples=["to"],
     )
     strength: Text | None = Field(
         None,
-        description="Column with `strong` or `weak`, or with numeric weights. If omitted, all ties are "
-        "strong.",
+        description="Column that gives the strength of each social tie, as `strong`, `weak` or a number. "
+        "Without a `strength` column, all social ties are strong.",
         examples=["strength"],
     )
     strong_from: Annotated[float, Field(ge=0, strict=True)] | None = Field(
-        None, description="Minimum weight of a strong tie. The default is the mean weight.", examples=[3]
+        None,
+        description="Lowest value in the `strength` column at which a social tie counts as strong. By "
+        "default, social ties of at least average strength count as strong.",
+        examples=[3],
     )
     nodes: NodesForm | None = Field(
         None,
-        description="A table of the people in the network in `file`, with their banks and segments.",
+        description="A file that lists the people in your own social network, with each person's bank and "
+        "customer segment.",
         examples=[{"file": "data/people.csv", "bank": "bank"}],
     )
 

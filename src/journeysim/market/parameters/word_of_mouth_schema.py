@@ -27,26 +27,28 @@ class ThresholdForm(StrictModel):
 
     contacts: PositiveCount = Field(
         2,
-        description="Number of different people who must say the same thing about a bank. The default is the "
-        "minimum for complex contagion (Centola & Macy 2007).",
+        description="Number of different people who must say the same thing about a bank before a listener "
+        'believes it. The default of 2 people is the smallest threshold that counts as "complex contagion" '
+        "in research on social networks (Centola & Macy 2007).",
         examples=[2],
     )
     share: Share = Field(
         0.0,
-        description="Share of the recipient's ties who must say the same thing, if that is more than "
-        "`contacts`. The default is an assumption.",
+        description="Share of a listener's friends and acquaintances who must say the same thing about a "
+        "bank before the listener believes it. A listener is convinced only when both `share` and "
+        "`contacts` are reached. The default for `share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
         3,
-        description="Number of months for which a sender counts towards the threshold. The default is an "
-        "assumption.",
+        description="Number of months for which a listener remembers what another person said about a bank. "
+        "The default for `months` is an assumption.",
         examples=[3],
     )
     retold: Share = Field(
         0.05,
-        description="Probability that a newly convinced person retells the story next month. The default is "
-        "an assumption, and is sampled unless you enter a value.",
+        description="Probability that a person who has just been convinced by word of mouth passes it on "
+        "the next month. Unless you enter `retold`, each replication draws its value from an assumed range.",
         examples=[0.05],
     )
 
@@ -56,32 +58,35 @@ class ReviewsForm(StrictModel):
 
     rating: Annotated[Number, Field(ge=1, le=5)] | None = Field(
         None,
-        description="Our actual rating today, from 1 to 5 stars. By default it is derived from our visit "
-        "scores.",
+        description="Our bank's real online rating today, from 1 to 5 stars. By default, the initial online "
+        "rating is derived from how customers rate their simulated visits.",
         examples=[4.2],
     )
     count: PositiveCount | None = Field(
         None,
-        description="Number of reviews behind our rating today. The more there are, the more slowly the "
-        "rating changes. By default it is derived from `posted`.",
+        description="Number of online reviews on which our bank's current rating is based. The more online "
+        "reviews a bank has, the more slowly its rating changes. By default, the number of existing reviews "
+        "is derived from the share of visits that get a review (`posted`).",
         examples=[150],
     )
     posted: Share = Field(
         0.01,
-        description="Share of good or bad visits that are reviewed. The default is an assumption, and is "
-        "sampled unless you enter a value.",
+        description="Share of good or bad visits after which the customer posts an online review. Unless "
+        "you enter `posted`, each replication draws its value from an assumed range.",
         examples=[0.01],
     )
     half_life_months: Annotated[Positive, Field(le=_MAX_MONTHS)] = Field(
         12.0,
-        description="Months after which a review's weight is halved. The default is an assumption, and is "
-        "sampled unless you enter a value.",
+        description="Number of months after which an online review counts half as much in the bank's "
+        "rating. Unless you enter the half-life of online reviews, each replication draws it from an "
+        "assumed range.",
         examples=[12],
     )
     per_star: NonNegative = Field(
         0.25,
-        description="Increase in the log odds of being chosen per star, among people who choose by "
-        "reputation. The default is an assumption, and is sampled unless you enter a value.",
+        description="How strongly a bank's online rating attracts people who choose a bank by reputation. "
+        "Each extra star in a bank's online rating raises the log odds that the bank is chosen by "
+        "`per_star`. Unless you enter `per_star`, each replication draws its value from an assumed range.",
         examples=[0.25],
     )
 
@@ -91,16 +96,22 @@ class WordOfMouthForm(StrictModel):
 
     model: Literal["cascade", "threshold", "well_mixed", "none"] = Field(
         "cascade",
-        description="The word-of-mouth model. `cascade`: stories pass along ties. `threshold`: a story "
-        "counts only after several people have said the same thing. `well_mixed`: anybody can hear from "
-        "anybody. `none`: no word of mouth.",
+        description="How word of mouth spreads. With `cascade`, people pass on what they hear to their "
+        "friends and acquaintances. With `threshold`, a person believes word of mouth only after several "
+        "people have said the same thing. With `well_mixed`, word of mouth can pass between any two people, "
+        "whether or not they know each other. With `none`, there is no word of mouth.",
         examples=["threshold"],
     )
     threshold: ThresholdForm | None = Field(
-        None, description="Parameters of the threshold model.", examples=[{"contacts": 2}]
+        None,
+        description="Parameters of the word-of-mouth model in which people believe only what several others "
+        "tell them.",
+        examples=[{"contacts": 2}],
     )
     reviews: ReviewsForm | None = Field(
-        None, description="Adds a public star rating to any model.", examples=[{"rating": 4.2}]
+        None,
+        description="Adds online reviews with a star rating to any word-of-mouth model.",
+        examples=[{"rating": 4.2}],
     )
 
     @field_validator("model", mode="before")
@@ -130,22 +141,27 @@ class WordOfMouthForm(StrictModel):
 class EventForm(StrictModel):
     """A story that becomes public on a date, such as a viral video, and is retold from month to month."""
 
-    date: DateText = Field(description="The date on which the story becomes public.", examples=["2027-03-10"])
+    date: DateText = Field(
+        description="The date on which the news about a bank becomes public.", examples=["2027-03-10"]
+    )
     story: Literal["good", "bad"] = Field(
-        description="Whether the story is good or bad for the bank.", examples=["bad"]
+        description="Whether a publicity event is good or bad news for the bank.", examples=["bad"]
     )
     reach: PositiveCount = Field(
-        description="Number of people in this market, customers of any bank, who see the story immediately.",
+        description="Number of simulated people, at any bank, who see the news on the day that it becomes "
+        "public.",
         examples=[300],
     )
     retold: Share = Field(
         0.0,
-        description="Probability that a person who hears the story for the first time retells it next month.",
+        description="Probability that a person who hears a piece of news about a bank for the first time "
+        "passes it on the next month.",
         examples=[0.2],
     )
     bank: Id | None = Field(
         None,
-        description="The rival that the story is about. By default it is about our bank.",
+        description="The rival bank that a publicity event is about. By default, a publicity event is about "
+        "our own bank.",
         examples=["Rival A"],
     )
 
@@ -162,56 +178,75 @@ class Programme(StrictModel):
 
     churn: NonNegative | None = Field(
         None,
-        description="Factor on the hazard of switching to another bank, for example because of onboarding.",
+        description="Multiplier on the rate at which customers in a retention programme, such as "
+        "onboarding, switch to another bank.",
         examples=[0.6],
     )
     win_back: Share | None = Field(
-        None, description="Share of the customers switching to another bank who are won back.", examples=[0.2]
+        None,
+        description="Share of departing customers that a retention programme wins back from other banks.",
+        examples=[0.2],
     )
     referral: Share | None = Field(
         None,
-        description="Probability that a customer's recommendation makes a rival's customer switch to us.",
+        description="Probability that a recommendation from one of our customers makes a rival bank's "
+        "customer switch to our bank.",
         examples=[0.01],
     )
     stars: Number | None = Field(
-        None, description="Stars added to our new reviews, for example by answering them.", examples=[1]
+        None,
+        description="Number of stars added to each new online review of our bank, for example because the "
+        "bank replies to reviews.",
+        examples=[1],
     )
     after_months: Count = Field(
         0,
-        description="Months after a customer leaves at which `win_back` contacts them. 0 means just before "
-        "they leave.",
+        description="Number of months after a customer leaves at which the bank tries to win them back "
+        "(`win_back`). With `after_months: 0`, the bank contacts customers just before they leave.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
         _DEFAULT_REFERRED_CHURN,
-        description="Factor on the hazard of switching banks for the customers acquired through `referral`. "
-        "The default is 18% less churn (Schmitt, Skiera & Van den Bulte 2011).",
+        description="Multiplier on the churn rate of customers who joined through a referral programme. By "
+        "default, referred customers churn 18% less than other customers (Schmitt, Skiera & Van den Bulte "
+        "2011).",
         examples=[1],
     )
     up_to_stars: Annotated[PositiveCount, Field(le=5)] = Field(
-        5, description="`stars` applies only to reviews with at most this many stars.", examples=[2]
+        5,
+        description="A programme that improves online reviews (`stars`) affects only reviews with at most "
+        "this many stars.",
+        examples=[2],
     )
     segments: tuple[Id, ...] = Field(
         (),
-        description="Segments that the programme covers. By default it covers all segments.",
+        description="Customer segments that a retention or marketing programme covers. By default, a "
+        "retention or marketing programme covers all customer segments.",
         examples=[["young"]],
     )
     first_months: PositiveCount | None = Field(
         None,
-        description="The programme covers customers only for this many months after they join. With "
-        "`after_months`, it covers those who left within that time.",
+        description="Limits a retention or marketing programme to customers who joined the bank within this "
+        "many months. A win-back programme with both `first_months` and `after_months` covers customers who "
+        "left within `first_months` of joining.",
         examples=[6],
     )
     from_: DateText | None = Field(
-        None, alias="from", description="Any date in the programme's first month.", examples=["2027-03-01"]
+        None,
+        alias="from",
+        description="Any date in the first month of a retention or marketing programme.",
+        examples=["2027-03-01"],
     )
     until: DateText | None = Field(
-        None, description="Any date in the programme's last month.", examples=["2027-05-31"]
+        None,
+        description="Any date in the last month of a retention or marketing programme.",
+        examples=["2027-05-31"],
     )
     cost_each: NonNegative = Field(
         0.0,
-        description="Cost per customer per month (`churn`), per customer contacted (`win_back`), per "
-        "referred customer (`referral`) or per review (`stars`).",
+        description="Unit cost of a retention or marketing programme. `cost_each` is charged per customer "
+        "per month for `churn` programmes, per customer contacted for `win_back`, per referred customer for "
+        "`referral`, and per review for `stars`.",
         examples=[50],
     )
 
