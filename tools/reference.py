@@ -71,7 +71,7 @@ def render_schema_reference(schema: Schema) -> str:
                 inner |= _format_keys(kinds[form] | {"required": []}, kinds, titles)
             lines += [
                 "",
-                f"Each type of {title.lower()} takes some of the following keys as its parameters.",
+                f"Each type of {titles[name].lower()} takes some of the following keys as its parameters.",
                 "",
             ]
             lines += [line for key, line in inner.items() if key.split(":")[0] not in SELF_EXPLANATORY_KEYS]
