@@ -30,24 +30,24 @@ _MIN_WEIGHT = 0.1
 
 def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenario: Scenario) -> BranchFigures:
     """Convert mean metrics to the figures for waiting and feelings, with a preview's queue lengths."""
-    visits = _or_none(metrics["visits_per_day"]) or 0.0
-    unserved = sum(_or_none(metrics[name]) or 0.0 for name in _UNSERVED_METRICS)
+    visits = _nan_to_none(metrics["visits_per_day"]) or 0.0
+    unserved = sum(_nan_to_none(metrics[name]) or 0.0 for name in _UNSERVED_METRICS)
     unhappy = 1 - metrics["good_visits_fraction"]
     # The Net Promoter Score is the share of happy visits minus the share of unhappy ones.
     happy = float(np.clip(metrics["visit_promoter_score"] + unhappy, 0.0, 1 - unhappy))
     return BranchFigures(
         visits_per_day=visits,
-        wait_mean_min=_or_none(metrics[get_comparable_metric("wait_mean_min", scenario)]),
-        service_level=_or_none(metrics[get_comparable_metric("wait_within_target_fraction", scenario)]),
+        wait_mean_min=_nan_to_none(metrics[get_comparable_metric("wait_mean_min", scenario)]),
+        service_level=_nan_to_none(metrics[get_comparable_metric("wait_within_target_fraction", scenario)]),
         unserved_per_day=visits * unserved,
         queue_start_min=preview.queue_start_min,
         queue_step_min=QUEUE_STEP_MIN,
         queue_length=preview.queue_length,
-        unhappy=_or_none(unhappy),
-        neutral=_or_none(1 - unhappy - happy),
-        happy=_or_none(happy),
-        successes_per_day=_or_none(metrics.get("successes_per_day", nan)),
-        success_fraction=_or_none(metrics.get("success_fraction", nan)),
+        unhappy=_nan_to_none(unhappy),
+        neutral=_nan_to_none(1 - unhappy - happy),
+        happy=_nan_to_none(happy),
+        successes_per_day=_nan_to_none(metrics.get("successes_per_day", nan)),
+        success_fraction=_nan_to_none(metrics.get("success_fraction", nan)),
     )
 
 
@@ -105,7 +105,7 @@ class MarketEstimator:
         figures = MarketFigures(
             told_good=predict_mean("told_good"),
             told_bad=predict_mean("told_bad"),
-            satisfied_customers=_or_none(min(predict_mean("satisfied_fraction"), 1.0)),
+            satisfied_customers=_nan_to_none(min(predict_mean("satisfied_fraction"), 1.0)),
             lost=predict_mean("lost"),
             customers_end=predict_mean("customers_end"),
             retained=count_retained([month.mean for month in by_month]),
@@ -157,5 +157,5 @@ def _summarise(differences: FloatArray) -> EffectRange:
     return EffectRange(gains.mean, *gains.range)
 
 
-def _or_none(value: float) -> float | None:
+def _nan_to_none(value: float) -> float | None:
     return None if isnan(value) else value

@@ -82,6 +82,7 @@ class Explorer:
     -----
     The warmed-up replications are limited so that all processes together need less than 1 GB. A market of
     more than about 12,000 customers keeps only some replications, and repeats the warm-up of the others.
+    Above about 100,000 customers, a single replication can exceed the limit.
 
     Examples
     --------

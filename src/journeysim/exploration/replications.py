@@ -85,10 +85,12 @@ class ReplicationStore:
         simulator = self._create_simulator(checkpoint, task, replication)
         return simulator.measure(len(task.alternatives) - 1, neighbours)
 
-    def _create_simulator(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> _Simulator:
+    def _create_simulator(
+        self, checkpoint: Checkpoint, task: MarketTask, replication: int
+    ) -> _ReplicationSimulator:
         self._sweeper.sweep_if_due()
         self._sweeper.count_use()
-        return _Simulator(self, task, replication, checkpoint)
+        return _ReplicationSimulator(self, task, replication, checkpoint)
 
     def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:
         """Return a replication's stored baseline with the given number of months, or None."""
@@ -101,7 +103,7 @@ class ReplicationStore:
 
 
 @dataclass
-class _Simulator:
+class _ReplicationSimulator:
     """A simulator of a task's options in one replication, which warms up at most once for each horizon."""
 
     store: ReplicationStore
