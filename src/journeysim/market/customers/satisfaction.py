@@ -95,7 +95,10 @@ class Visits:
 
 
 def encode_visit_times(day: IntArray, tick: IntArray) -> IntArray:
-    """Pack day numbers and ticks into integers that sort in chronological order."""
+    """Encode each visit's day and time of day as one integer that sorts chronologically.
+
+    The time of day is given in ticks.
+    """
     return (day << _TIME_BITS) | tick
 
 

@@ -31,7 +31,7 @@ class ReputationSnapshot:
 
     @classmethod
     def from_option(cls, option: OptionState) -> ReputationSnapshot:
-        """Copy the current reputations and recent switches of an option."""
+        """Take a snapshot of bank reputations and recent bank switches under a what-if option."""
         state = option.state
         return cls(
             state.heard.copy(),
@@ -42,7 +42,7 @@ class ReputationSnapshot:
         )
 
     def matches(self, option: OptionState) -> bool:
-        """Return whether an option's bank reputations and customer switches equal this snapshot's."""
+        """Return whether a what-if option has the same bank reputations and switches as this snapshot."""
         # Compare one bank at a time, because the first bank usually differs already.
         mine = self.public_reputation, *self.reputation, self.left_bank, self.left_month
         theirs = (
@@ -55,7 +55,10 @@ class ReputationSnapshot:
 
 
 def share_snapshot(memo: DrawCache, month: int, take: Callable[[], ReputationSnapshot]) -> ReputationSnapshot:
-    """Return the baseline's reputations in a month, calling ``take`` if the month's cache lacks them."""
+    """Return a cached snapshot of the banks' reputations in one month of the baseline.
+
+    If the cache has no snapshot yet, ``take`` is called to create one.
+    """
     snapshot: ReputationSnapshot = memo.get_or_compute(("reputation", month), take)
     return snapshot
 

@@ -58,7 +58,7 @@ class BankChoiceSet:
     def from_shares(
         cls, names: tuple[str, ...], shares: FloatArray, is_open: BoolArray, image: FloatArray
     ) -> BankChoiceSet:
-        """Build the choice set from the banks' names and initial market shares."""
+        """Build the set of banks that people can choose from, given names and initial market shares."""
         strength = np.log(np.maximum(shares, MIN_STRENGTH_SHARE))
         return cls(tuple(map(hash_name, names)), strength, is_open, image)
 
@@ -134,14 +134,17 @@ def fit_images(
 
 
 def _odds_against_undecided(share: FloatArray) -> FloatArray:
-    """Return the odds of preferring each bank rather than being undecided, bounded away from 0."""
+    """Return the odds that a person prefers each bank, relative to having no preference.
+
+    The odds are bounded away from 0.
+    """
     return np.asarray(np.maximum(share, _EPSILON) / max(1 - share.sum(), _EPSILON))
 
 
 def build_attraction(
     state: State, banks: BankChoiceSet, rules: BankChoiceRules
 ) -> market_loops.BankAttraction:
-    """Collect the inputs to each bank's reputation-based utility for the compiled code."""
+    """Collect the data that the C code needs to compute how attractive each bank's reputation is."""
     return market_loops.BankAttraction(
         reputation=state.heard,
         image=banks.image,
@@ -261,7 +264,7 @@ class BankChoosers:
         )
 
     def predict_inflow(self, constants: FloatArray) -> FloatArray:
-        """Return each bank's expected new customers for given constants of the bank choice model.
+        """Predict how many new customers each bank gains under the bank choice model.
 
         The constants and the result have shape (banks, segments).
         """
@@ -318,7 +321,7 @@ def calibrate_choice_constants(
 def solve_choice_constants(
     choosers: BankChoosers, target_inflow: FloatArray, is_open: BoolArray, constants: FloatArray
 ) -> FloatArray:
-    """Solve for the bank choice model's constants that give each bank its target new customers.
+    """Fit the bank choice model so that each bank gains a target number of new customers.
 
     Parameters
     ----------

@@ -136,7 +136,7 @@ class SimulatedBranch:
 
     @cached_property
     def demand(self) -> BranchDemand:
-        """The branch's expected visits under the option, compared with the baseline.
+        """The expected number of visits to this branch under a what-if option and in the baseline.
 
         For the baseline itself, the comparison covers no months.
         """
@@ -151,13 +151,18 @@ class SimulatedBranch:
         return self._pending is not None and self._pending.has_pending()
 
     def drop_pending(self, is_gone: BoolArray) -> None:
-        """Cancel the scheduled follow-ups and drop-outs of people who have died or moved away."""
+        """Cancel all scheduled contacts with people who have died or moved away.
+
+        Their scheduled drop-outs from multi-visit cases are cancelled too.
+        """
         if self._pending is not None:
             self._pending.drop_people(is_gone)
         self._withdrawals = self._withdrawals.drop_people(is_gone)
 
     def build_steps_table(self, *, with_branch_name: bool) -> pl.DataFrame | None:
-        """Return all recorded steps, sorted by day, arrival and step, or None if none were recorded.
+        """Return a table of the recorded steps of customers' visits, or None if none were recorded.
+
+        The rows are sorted by day, arrival and step.
 
         Parameters
         ----------
@@ -170,7 +175,10 @@ class SimulatedBranch:
         return table.with_columns(pl.lit(self.branch.name).alias("branch")) if with_branch_name else table
 
     def simulate_visits(self, state: State, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
-        """Simulate a month of visits by the bank's customers, including drop-outs between visits."""
+        """Simulate a month of visits by the bank's customers.
+
+        The result includes customers who drop out of a multi-visit case between visits.
+        """
         visits = [
             self._score_batch(batch, experience, self._get_valued_needs(journey), state, streams)
             for journey, days in self._group_days_by_map(month, streams)
@@ -250,7 +258,10 @@ class SimulatedBranch:
             yield batch, experience
 
     def get_potential_visits(self, month: int, streams: RandomStreams, memo: DrawCache) -> CandidateArrivals:
-        """Return a month's candidate arrivals, each of which can become a visit to any bank."""
+        """Return a month's potential customer arrivals, which all banks share.
+
+        Each arrival can become a visit to any bank.
+        """
         points: CandidateArrivals = memo.get_or_compute(
             (month, id(self)), lambda: self._sample_potential_visits(month, streams, memo)
         )
@@ -259,7 +270,7 @@ class SimulatedBranch:
     def _sample_potential_visits(
         self, month: int, streams: RandomStreams, memo: DrawCache
     ) -> CandidateArrivals:
-        """Sample a month's candidate arrivals, sorted by time."""
+        """Sample the potential customer arrivals of one month, sorted by time."""
         parts = [
             self.catchment.draw_candidates(plan, batch, streams, memo)
             for journey, days in self._group_days_by_map(month, streams)
@@ -282,9 +293,10 @@ class SimulatedBranch:
         return plan, experience
 
     def _get_valued_needs(self, journey: Journey) -> BoolArray:
-        """Return which types of request earn revenue per outcome instead of through the annual margin.
+        """Return which types of request earn revenue of their own, as a loan application can.
 
-        The baseline decides for the needs that it has, because served cases are compared with its own.
+        The revenue comes from each outcome instead of through the annual margin per customer. The baseline
+        decides for the needs that it has, because served cases are compared with its own.
         """
         if id(journey) not in self._valued_needs_cache:
             baseline = journey if self.baseline is None else self.baseline.branch.journey
@@ -359,7 +371,7 @@ class ScoreSample:
         return cls(score[order], visits.harm[:, order], segment[order])
 
     def sample_rows(self, u: FloatArray, segment: IntArray) -> IntArray:
-        """Pick a random sample visit from each visitor's own customer segment.
+        """Pick a previously simulated visit at random for each visitor, from the same customer segment.
 
         The result holds row indices, drawn by inverse transform.
 
@@ -386,9 +398,10 @@ class ScoreSample:
 
 @dataclass(frozen=True)
 class _SampledVisits:
-    """Visit data shared by all options and by all banks whose visit scores are sampled.
+    """Visits whose scores are drawn from a distribution instead of being simulated.
 
-    The fields are columns of `Visits`.
+    All what-if options share this data, as do all banks whose visit scores are sampled. The fields are
+    columns of `Visits`.
     """
 
     person: IntArray
@@ -443,7 +456,9 @@ class ScoredBank:
     def score_visits(
         self, person: IntArray, state: State, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> Visits:
-        """Sample the scores of the given people's visits; a larger random number gives a better score.
+        """Sample a satisfaction score for a visit by each of the given people.
+
+        A larger random number gives a better score.
 
         Parameters
         ----------

@@ -55,7 +55,7 @@ _MIN_CONTAGION_WEIGHT = 0.01
 
 @dataclass(frozen=True)
 class ChurnCalibration:
-    """The reference values and factors that calibrate the churn hazards to the baseline."""
+    """The calibration constants that make the churn model match the baseline's churn rate."""
 
     # shape (banks,), mean attraction of the other banks for each bank's customers
     mean_pull: FloatArray
@@ -182,7 +182,7 @@ def calibrate_churn(
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
 ) -> ChurnCalibration:
-    """Calibrate the churn hazards on the assumption that the current month is typical.
+    """Calibrate the churn model, treating the current month as a typical month.
 
     ``curves`` gives the churn of some segments, by segment index, and overrides `ChurnRules.per_year` for
     them. See also `compute_hazards` and `ChurnCalibration`.
@@ -235,7 +235,7 @@ def _compute_target_hazard(
 def _fit_tenure_curves(
     state: State, voluntary: FloatArray, calibration: ChurnCalibration, curves: Mapping[int, TenureCurve]
 ) -> ChurnCalibration:
-    """Fit the churn calibration so that churn varies correctly with time as a customer.
+    """Calibrate how churn varies with the length of time that a person has been a customer.
 
     The factors of ``calibration`` are fitted to the tenure curves.
 
@@ -293,7 +293,7 @@ def _find_tenure_band(tenure: IntArray) -> IntArray:
 
 
 def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
-    """Return the mean attraction of rivals for each bank's customers, shape (banks,).
+    """Return how attractive other banks are to each bank's customers on average, shape (banks,).
 
     A bank without customers gets the value of our bank.
     """
@@ -304,7 +304,7 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """Scale the hazard of each churn reason so that poor service causes the target share of churn.
+    """Weight the reasons for churn so that poor service causes a target share of all churn.
 
     The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 
@@ -327,7 +327,10 @@ def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | No
 
 
 def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatArray:
-    """Return the hazard factors that give every bank the same churn rate as ours in each segment."""
+    """Return the multipliers that give every rival bank the same churn rate as our bank.
+
+    Each bank has one multiplier on its hazards for each customer segment.
+    """
     voluntary = hazard[FIRST_VOLUNTARY:].sum(axis=0)
     cell = state.bank * segments + state.segment
     size = np.maximum(np.bincount(cell, minlength=state.banks * segments), 1)

@@ -29,7 +29,10 @@ RETAINED_COHORT = -1
 def count_cells(
     state: State, is_retained: BoolArray, segments: int, people: IntArray | slice = slice(None)
 ) -> FloatArray:
-    """Count the given people (by default everybody) by cohort and segment."""
+    """Count people by customer cohort and segment.
+
+    By default, everybody is counted.
+    """
     counts = np.zeros((state.banks + 1, segments))
     np.add.at(counts, find_cells(state, is_retained, people), 1.0)
     return counts
@@ -49,9 +52,10 @@ def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
 
 @dataclass(frozen=True)
 class CustomerFlows:
-    """One month's movements of customers between banks, by cohort and segment of origin.
+    """The numbers of customers who move between banks in one month.
 
-    The movements are either sampled or expected.
+    The numbers are split by the cohort and segment that the customers come from. The movements are either
+    sampled or expected.
     """
 
     before: FloatArray  # shape (cohorts, segments), customers before the moves
@@ -60,14 +64,14 @@ class CustomerFlows:
 
     @property
     def after(self) -> FloatArray:
-        """Number of customers after the month's moves, shape (cohorts, segments)."""
+        """Number of customers after this month's switches between banks, shape (cohorts, segments)."""
         after = np.maximum(self.before - self.to_bank.sum(axis=2), 0.0)
         after[:RETAINED_COHORT] += self.to_bank.sum(axis=0).T
         return np.asarray(after)
 
     @property
     def customers(self) -> FloatArray:
-        """Number of our customers after the month's moves, shape (segments,)."""
+        """Number of our bank's customers at the end of the month, shape (segments,)."""
         return np.asarray(merge_our_cohorts(self.after)[OURS])
 
     @property

@@ -63,7 +63,10 @@ class MoveProbabilities:
 
 @dataclass(frozen=True)
 class MonthEndMoves:
-    """A month's sampled and expected customer moves, before they are applied to the state."""
+    """The customers' moves between banks at the end of a month, both sampled and expected.
+
+    The moves have not yet been applied to the state.
+    """
 
     moves: BankMoves  # the individual sampled moves
     sampled: CustomerFlows  # the sampled moves, aggregated
@@ -145,7 +148,7 @@ class ChurnChoiceModel:
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
-        """Return the expected number of people on whom each retention programme spends this month.
+        """Return how many people each retention programme is expected to spend money on this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
         people to ``customers``, shape (cohorts, segments).
@@ -179,7 +182,9 @@ def build_churn_choice_model(
     month: int,
     streams: RandomStreams,
 ) -> ChurnChoiceModel:
-    """Build the model of a month's churn and choice of bank, without modifying the option.
+    """Build the model of which customers leave their bank in a month and which bank they choose.
+
+    The what-if option is not modified.
 
     Parameters
     ----------

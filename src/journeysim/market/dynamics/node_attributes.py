@@ -17,11 +17,11 @@ NOT_GIVEN = -1
 
 
 def list_person_ids(network: Network) -> pl.Series:
-    """Return the id under which each person appears in results: the node id or the person's number.
+    """Return the id that identifies each simulated person in the results.
 
-    People who are not in the user's network get ids that the network does not use. These are their person
-    numbers if the node ids are person numbers, negative integers for other integer ids, and ``#`` followed by
-    a number for text ids.
+    The id is the person's node id in the social network, or else the person's number. People who are not in
+    the user's network get ids that the network does not use. These are their person numbers if the node ids
+    are person numbers, negative integers for other integer ids, and ``#`` followed by a number for text ids.
     """
     nodes, everybody = network.nodes, np.arange(network.people)
     if nodes is None:
@@ -55,9 +55,9 @@ def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
 
 
 def restore_initial_banks(market: Market, state: State, initial_bank: IntArray) -> None:
-    """Return people to the banks listed in the user's network file after a warm-up month.
+    """Reset each person's bank to the one given in the user's social network file.
 
-    Nothing changes unless the network specifies each person's bank.
+    This is done after each warm-up month. Nothing changes unless the network specifies each person's bank.
 
     The specified banks then still apply at the start of the horizon. A customer who left is replaced by a new
     customer of the same bank, so tenure and satisfaction settle as they do in any other market.

@@ -52,7 +52,7 @@ class MarketCalibration:
 
     @classmethod
     def average(cls, monthly: Sequence[MarketCalibration]) -> MarketCalibration:
-        """Return the mean of several monthly calibrations."""
+        """Average the churn and bank choice calibrations of several months."""
         return cls(
             np.mean([calibration.choice_constants for calibration in monthly], axis=0),
             ChurnCalibration(
@@ -112,12 +112,12 @@ class OptionState:
 
     @property
     def market(self) -> Market:
-        """The market settings under this what-if option."""
+        """The settings of the simulated customer market under this what-if option."""
         return self.spec.market
 
     @property
     def behaviour(self) -> Behaviour:
-        """The customer behaviour parameters of this option."""
+        """The customer behaviour parameters under this what-if option."""
         return self.spec.behaviour
 
     def get_our_branches(self) -> list[SimulatedBranch]:
@@ -125,13 +125,17 @@ class OptionState:
         return [branch for branch in self.visit_sources[OURS] if isinstance(branch, SimulatedBranch)]
 
     def count_people(self, people: IntArray | slice = slice(None)) -> FloatArray:
-        """Count the given simulated people (by default everybody) by cohort and segment."""
+        """Count simulated people by customer cohort and segment.
+
+        By default, everybody is counted.
+        """
         return count_cells(self.state, self.is_retained, len(self.market.segments), people)
 
     def compute_churn_penalties(self) -> FloatArray | None:
-        """Return the rise in our customers' log churn hazard due to an option's prices and closures.
+        """Return how much price changes and branch closures raise each customer's risk of churn.
 
-        The shape is (`OPTION_REASONS`, people). Returns None if the option changes neither.
+        The result is added to the log churn hazard of our customers. The shape is (`OPTION_REASONS`, people).
+        Returns None if the option changes neither.
         """
         rules, state = self.behaviour.leaving, self.state
         if not self.log_price_ratio.any() and self.distance.min() == self.distance.max() == 0:

@@ -175,7 +175,10 @@ def _iter_active_programmes(
 
 
 def _apply_filters(option: OptionState, programme: Programme, tenure: IntArray) -> BoolArray:
-    """Return a mask of the people who match a programme's segment and tenure filters."""
+    """Return a mask of the people whom a retention or marketing programme targets.
+
+    A programme can filter people by segment and by tenure.
+    """
     state, passes = option.state, np.ones(option.state.people, dtype=bool)
     if programme.segments:
         passes &= np.isin(state.segment, [option.market.segments.index(name) for name in programme.segments])

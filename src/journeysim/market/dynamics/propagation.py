@@ -52,7 +52,7 @@ def spread_word_of_mouth(
     streams: RandomStreams,
     cache: list[Any],
 ) -> tuple[CombinedExposures, tuple[IntArray, IntArray]]:
-    """Spread a month's stories, events and public complaints through the market.
+    """Spread a month's word of mouth, publicity events and public complaints among the population.
 
     Updates ``option.public_reputation`` and ``option.memory``.
 
@@ -149,7 +149,7 @@ def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[In
 def compute_custom_hazard_factor(
     option: OptionState, state: State, voluntary: FloatArray, month: int, streams: RandomStreams
 ) -> FloatArray:
-    """Return the multiplier on each person's churn hazards that applies a user-defined hazard.
+    """Return the per-person multipliers that turn the built-in churn hazard into a custom one.
 
     The multiplier applies to the voluntary hazards only.
 
@@ -198,10 +198,11 @@ def compute_custom_hazard_factor(
 def _fit_rival_factors(
     option: OptionState, customers: Customers, segment: IntArray, built_in: FloatArray, custom: FloatArray
 ) -> FloatArray:
-    """Return the hazard factor, by segment, that gives rivals the same churn rate as our baseline.
+    """Return the multipliers that make rival banks lose customers at our bank's baseline rate.
 
-    Without this factor, too few people would switch banks to replace the customers that we lose, and the
-    baseline would shrink. The factor is calibrated during the warm-up, so an option never changes it.
+    Each customer segment has one factor on its hazards. Without this factor, too few people would switch
+    banks to replace the customers that we lose, and the baseline would shrink. The factor is calibrated
+    during the warm-up, so an option never changes it.
     """
     segments, by_month = len(option.market.segments), option.memory.setdefault("rival_factors", {})
     if customers.horizon_month <= 0:

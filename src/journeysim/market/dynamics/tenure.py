@@ -56,7 +56,10 @@ class TenureCurve:
 
     @classmethod
     def from_rules(cls, rules: ChurnRules) -> TenureCurve:
-        """Build an unscaled customer survival curve (level 1) from the churn parameters."""
+        """Build a customer survival curve from the churn parameters, before calibration.
+
+        The curve's level is 1.
+        """
         variance = 0.0 if rules.spread == UNKNOWN else float(rules.spread) ** 2
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
 
@@ -69,7 +72,7 @@ class TenureCurve:
         return np.asarray(self.level * weighted / MONTHS_PER_YEAR)
 
     def log_survival(self, months: FloatArray | IntArray) -> FloatArray:
-        """Return the log survival function: the logarithm of the share of a cohort reaching each tenure."""
+        """Return the logarithm of the share of customers who stay for at least each number of months."""
         hazard = self.cumulative_hazard(months)
         if self.variance > _MIN_VARIANCE:
             hazard = np.log1p(self.variance * hazard) / self.variance
@@ -81,7 +84,10 @@ class TenureCurve:
         return np.concatenate([[0.0], np.cumsum(survival)])
 
     def retained_share(self, months: int | IntArray) -> FloatArray:
-        """Return the share of today's customers, across all tenures, who remain after ``months``."""
+        """Return the share of today's customers who are still customers after a given number of months.
+
+        The share covers customers of all tenures.
+        """
         total = self._cumulative_survival
         return np.asarray((total[LIFETIME_MONTHS + months] - total[months]) / total[LIFETIME_MONTHS])
 
@@ -111,7 +117,10 @@ class TenureCurve:
         return np.asarray(np.searchsorted(total, u * total[-1]), dtype=np.int64)
 
     def sample_propensity(self, u: FloatArray, tenure: IntArray) -> FloatArray:
-        """Convert uniform random numbers to customers' churn propensities, given their tenure."""
+        """Sample how prone each customer is to churn, given how long they have been a customer.
+
+        ``u`` holds one uniform random number per customer.
+        """
         if self.variance <= _MIN_VARIANCE:
             return np.ones_like(u)
         from scipy.special import gammaincinv

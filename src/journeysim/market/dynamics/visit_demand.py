@@ -25,7 +25,10 @@ _MIN_MISSED_SHARE = 1e-6
 
 @dataclass(frozen=True)
 class BranchDemand:
-    """The expected visits to a branch under an option and in the baseline, by month number."""
+    """The expected monthly visits to a branch under a what-if option and in the baseline.
+
+    The visits are keyed by month number.
+    """
 
     baseline: MarketBranch  # the branch in the baseline
     branch: MarketBranch  # the branch under the option
@@ -34,7 +37,7 @@ class BranchDemand:
 
     @cached_property
     def is_unchanged(self) -> bool:
-        """Whether a what-if option clearly leaves the demand for visits unchanged.
+        """Whether a what-if option is certain to leave the number of branch visits unchanged.
 
         This holds if only staffing differs and everybody is served.
         """
@@ -77,7 +80,7 @@ class BranchDemand:
 
     @cached_property
     def varies_by_month(self) -> bool:
-        """Whether the option changes or closes the branch in only some of the months."""
+        """Whether a what-if option changes or closes the branch in some months but not in others."""
         if self.is_unchanged:
             return False
         period, days = self.branch.period, (day for month in self.months for _, day in month.days)
@@ -92,7 +95,7 @@ class BranchDemand:
 
     @cached_property
     def closing_month(self) -> int | None:
-        """The month in which the option closes the branch permanently, or None.
+        """The month in which a what-if option closes the branch permanently, or None.
 
         A branch that reopens within a year of the end of the horizon does not count as closed.
         """
@@ -102,7 +105,7 @@ class BranchDemand:
 
     @property
     def _will_reopen(self) -> bool:
-        """Whether a branch that is closed at the end of the horizon reopens within the following year."""
+        """Whether a branch that is closed when the simulation ends will reopen within a year."""
         dates = (day for month in self.months for _, day in month.days)
         last = self.baseline.last_open(dates)
         if last is None:
@@ -184,7 +187,7 @@ def _compare_month(
     *,
     is_temporary: bool,
 ) -> ExpectedVisits:
-    """Return a month's expected visits under an option's maps, compared with the baseline's.
+    """Compare a month's expected branch visits under a what-if option with those in the baseline.
 
     Each map can apply to only some of the days. See `ExpectedVisits.between`.
     """

@@ -85,7 +85,10 @@ def _compute_log_churn_factor(effects: ProgrammeEffects) -> FloatArray:
 
 
 def _apply_programmes(hazard: FloatArray, effects: ProgrammeEffects) -> tuple[ChurnProbabilities, FloatArray]:
-    """Return each person's churn and recruitment probabilities under our customer programmes."""
+    """Return each person's probabilities of leaving their bank and of being recruited by ours.
+
+    The probabilities include the effects of our retention and marketing programmes.
+    """
     hazard[FIRST_VOLUNTARY:] *= effects.hazard_factor
     churn = ChurnProbabilities.from_hazards(hazard)
     voluntary = churn.voluntary * (1 - effects.save_probability) * (1 - effects.recruit_probability)

@@ -25,7 +25,7 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return a copy of the drop-out schedule with the drop-outs from a batch of days added.
+        """Return a copy of the scheduled customer drop-outs, extended with those of newly simulated days.
 
         Each new withdrawal has the given ``score``.
         """
@@ -63,7 +63,7 @@ class PendingWithdrawals:
         )
 
     def drop_people(self, is_gone: BoolArray) -> PendingWithdrawals:
-        """Return a copy of the drop-out schedule without the people who have left the market.
+        """Return a copy of the scheduled customer drop-outs without people who died or moved away.
 
         ``is_gone`` marks those people, shape (people,).
         """

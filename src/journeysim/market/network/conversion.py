@@ -213,7 +213,10 @@ def _convert_strengths(values: Sequence[Any]) -> pl.Series:
 
 
 def _merge_ties(ties: pl.DataFrame) -> pl.DataFrame:
-    """Drop self-loops and merge parallel edges, summing weights and preferring strong to weak."""
+    """Remove self-loops and merge duplicate ties in a social network's edge list.
+
+    Numeric weights are summed, and a strong tie takes priority over a weak one.
+    """
     ties = ties.filter(pl.col("from") != pl.col("to"))
     if ties.is_empty():
         raise InputError.at(_KEY, "the network has no ties", hint="to use no network, write none")

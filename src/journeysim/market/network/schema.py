@@ -206,7 +206,7 @@ class NetworkForm(StrictModel):
 
     @property
     def fewest_people(self) -> int:
-        """The minimum number of people that a market needs for this network."""
+        """The smallest population for which this social network can be built."""
         network = self.small_world or self.scale_free or self.blocks
         return network.ties + 1 if network else 1
 

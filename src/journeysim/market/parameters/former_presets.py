@@ -105,7 +105,7 @@ ADDED_EFFECTS: tuple[Loc, ...] = (
 
 
 def locate_effect_range(effect: Loc) -> Loc:
-    """Return where a recently added parameter's uncertainty range is stored in a behaviour file.
+    """Return the key path of a parameter's uncertainty range in a customer behaviour file.
 
     The parameter is one of the `ADDED_EFFECTS`, and the path is within a behaviour.
     """
@@ -113,7 +113,7 @@ def locate_effect_range(effect: Loc) -> Loc:
 
 
 def with_added_effects(behaviour: Document, preset: Document) -> Document:
-    """Fill in the newer parameters that an older behaviour file lacks, using ``preset``.
+    """Add the parameters that an older customer behaviour file lacks, copying them from a preset.
 
     The behaviour must otherwise be complete. The parameters are listed in `ADDED_EFFECTS`.
 
@@ -139,7 +139,7 @@ def find_replacement(path: str) -> str:
 def find_outdated_defaults(
     behaviour: Mapping[str, Any], preset: Mapping[str, Any], number: int, results: int | None
 ) -> frozenset[Loc]:
-    """Find the saved behaviour parameters that still hold an outdated preset value.
+    """Find the parameters of a saved simulation that still have an older version's default value.
 
     The location of each parameter is returned.
 
@@ -190,7 +190,10 @@ def has_all_sections(behaviour: object) -> bool:
 
 
 def fill_from_preset(behaviour: Document, preset: Document) -> tuple[Document, tuple[str, ...]]:
-    """Fill in missing behaviour parameters from a preset, and also return their key paths."""
+    """Fill in missing customer behaviour parameters from a preset.
+
+    The key paths of the added parameters are returned too.
+    """
     missing = tuple(_find_missing_keys(behaviour.data, preset.data, ()))
     if not missing:
         return behaviour, ()

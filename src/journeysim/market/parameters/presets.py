@@ -297,7 +297,7 @@ def _mark_known_parameters(document: Document, source: BehaviourSource, patches:
 
 
 def _with_replacement(problem: Problem, path: str) -> Problem:
-    """Reword the error about setting a removed parameter so that it names the new parameter."""
+    """Reword an error about an obsolete parameter so that the message names its replacement."""
     replacement = find_replacement(path)
     return (
         replace(
@@ -393,9 +393,10 @@ def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozense
 
 
 def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
-    """Return the key paths of the behaviour parameters that match no current or former preset.
+    """Return the key paths of the customer behaviour parameters that the user has changed.
 
-    A value that was copied from a preset does not count as known.
+    A parameter counts as changed if its value matches no current or former preset. A value that was copied
+    from a preset does not count as known.
     """
     presets = [_read_preset(name).base.data for name in PRESETS]
 
@@ -430,7 +431,7 @@ def _find_preset_by_title(name: object) -> str:
 def _read_behaviour_choice(
     scenario: Document, loc: Loc, value: dict[str, Any]
 ) -> tuple[BehaviourSource | None, list[Problem]]:
-    """Read the customer behaviour parameters from the preset or file that a mapping names.
+    """Read the customer behaviour parameters from the preset or file named in a scenario.
 
     The mapping has the key ``preset`` or ``file``, and optionally ``set``.
     """

@@ -77,7 +77,7 @@ class UncertainParameter:
 
 
 def list_uncertain_parameters(option: MarketOption) -> tuple[UncertainParameter, ...]:
-    """Return the uncertain parameters of an option, excluding those that the user has set."""
+    """Return the uncertain parameters of a what-if option, except those that the user has set."""
     behaviour, form = option.behaviour, option.market.word_of_mouth
     known = {*behaviour.known, *(f"{_MAP_PREFIX}{name}" for name in _find_known_map_values(option))}
     known |= {
@@ -172,7 +172,7 @@ def _interpolate(low: float, high: float, quantile: float) -> float:
 
 
 def _interpolate_factor(low: float, high: float, quantile: float) -> float:
-    """Return the multiplier for an uncertain journey map value at a given quantile.
+    """Return a quantile of the random multiplier on an uncertain input, such as the arrival rate.
 
     The distribution of the multiplier is skewed so that its mean is 1.
 
@@ -204,7 +204,10 @@ def _sample_quantiles(seed: int, replication: int, method: SamplingMethod) -> li
 
 
 def _find_known_map_values(option: MarketOption) -> Iterator[str]:
-    """Yield the names of the journey map values that were entered or measured rather than assumed."""
+    """Yield the names of a journey map's inputs that come from the user rather than from defaults.
+
+    These are the inputs that were entered or measured.
+    """
     branches = option.market.banks[0].branches
     journeys = [branch.journey for branch in branches]
     for name in (_ARRIVALS, _SERVICE, _MARGIN):
@@ -213,9 +216,10 @@ def _find_known_map_values(option: MarketOption) -> Iterator[str]:
 
 
 def _scale_map(journey: Journey, factors: Mapping[str, float], maps: dict[int, Journey]) -> Journey:
-    """Return a journey map with its arrivals, service times and margins multiplied by sampled factors.
+    """Return a journey map with its arrival rate, service times and profit margins rescaled.
 
-    Results are cached in ``maps``, so options that share a map also share the scaled map and its draws.
+    The multipliers are the sampled ``factors``. Results are cached in ``maps``, so options that share a map
+    also share the scaled map and its draws.
     """
     if not factors:
         return journey

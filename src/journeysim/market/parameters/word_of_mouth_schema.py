@@ -23,7 +23,7 @@ _MAX_MONTHS = 600
 
 
 class ThresholdForm(StrictModel):
-    """Settings of the threshold model, in which people believe a story only from several senders."""
+    """Settings of a word-of-mouth model in which people believe only what several others tell them."""
 
     contacts: PositiveCount = Field(
         2,
@@ -139,7 +139,10 @@ class WordOfMouthForm(StrictModel):
 
 
 class EventForm(StrictModel):
-    """A story that becomes public on a date, such as a viral video, and is retold from month to month."""
+    """A publicity event: good or bad news about a bank, such as a viral video.
+
+    The news becomes public on a date and is retold from month to month.
+    """
 
     date: DateText = Field(
         description="The date on which the news about a bank becomes public.", examples=["2027-03-10"]
@@ -271,5 +274,5 @@ class Programme(StrictModel):
 
     @property
     def size(self) -> float:
-        """The size of the programme's effect, such as the value of ``win_back``."""
+        """The size of a retention or marketing programme's effect, such as the value of ``win_back``."""
         return float(getattr(self, self.effect))

@@ -41,7 +41,7 @@ class CaseCashFlow:
         )
 
     def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
-        """Project the monthly cash flow from customers' cases over the whole NPV period.
+        """Project the monthly cash flow from multi-visit cases, such as loans, over the NPV period.
 
         The period has `NPV_MONTHS` months, and open cases are added to the last month.
 
@@ -67,9 +67,10 @@ class CaseCashFlow:
 
 
 def count_case_warm_up_months(market: Market) -> int:
-    """Return the months of warm-up needed for multi-visit cases to reach a steady state.
+    """Return how many warm-up months are needed for multi-visit cases, such as loan applications.
 
-    The slowest type of case at any bank determines the result.
+    The warm-up lets the cases reach a steady state. The slowest type of case at any bank determines the
+    result.
     """
     maps = (journey for bank in range(len(market.banks)) for journey in _iter_maps(market, bank))
     days = max(map(count_warm_up_days, maps), default=0)
@@ -77,7 +78,7 @@ def count_case_warm_up_months(market: Market) -> int:
 
 
 def has_unsettled_cases(option: Market, baseline: Market) -> bool:
-    """Return whether the cash flow from customers' cases is still too unstable to extrapolate.
+    """Return whether cash flow from multi-visit cases, such as loans, is too unstable to extrapolate.
 
     After a change, cases that began earlier keep closing for a while. A shorter delay, for example, causes a
     single wave of successes, which must not be carried forward as a monthly gain.

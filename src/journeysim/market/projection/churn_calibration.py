@@ -29,7 +29,10 @@ _MAX_FACTOR = 3.0
 
 
 def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> None:
-    """Rescale the baseline's churn hazards in place so that each segment matches `churn_per_year`."""
+    """Adjust the baseline's churn hazards so that each customer segment has its target churn rate.
+
+    The targets are given by `churn_per_year`. The hazards are rescaled in place.
+    """
     market, state = baseline.market, baseline.state
     numbers = [market.segments.index(name) for name in market.churn_per_year]
     segments = [number for number in numbers if baseline.initial_customers[number]]
@@ -73,9 +76,10 @@ def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> Op
 
 
 def _remove_future_changes(market: Market) -> Market:
-    """Return a copy of the market without publicity events, new rivals or future programmes.
+    """Return a copy of the simulated customer market without its scheduled future changes.
 
-    Today's churn rate does not include their effects.
+    These changes are publicity events, new rivals and future retention or marketing programmes. Today's churn
+    rate does not include their effects.
     """
     return replace(
         market,

@@ -58,7 +58,7 @@ def _compute_monthly_churn(projection: Projection) -> FloatArray:
 
 
 def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
-    """Flag the months in which an option's customer programmes differ from the baseline's.
+    """Flag the months in which a what-if option changes our retention or marketing programmes.
 
     Each of the `NPV_MONTHS` months is 1 if they differ, otherwise 0.
     """
@@ -77,7 +77,7 @@ def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
 
 
 def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
-    """Extend a monthly series over a customer's lifetime with the mean of the series' last year.
+    """Extend a monthly series to a customer's lifetime by repeating the mean of its last 12 months.
 
     The result has `LIFETIME_MONTHS` months.
     """

@@ -24,13 +24,13 @@ from journeysim.market.settings import MONTHS_PER_YEAR, Market, MarketOption
 
 
 def needs_long_horizon(option: Market, baseline: Market) -> bool:
-    """Return whether an option's NPV needs a simulation that is longer than the scenario's horizon."""
+    """Return whether the simulation must be extended to compute a what-if option's 3-year NPV."""
     has_interventions = _has_interventions(option) or _has_interventions(baseline)
     return option.months < NPV_MONTHS and (has_interventions or has_unsettled_cases(option, baseline))
 
 
 def _has_interventions(market: Market) -> bool:
-    """Return whether any publicity event or retention programme falls within the NPV period."""
+    """Return whether any publicity event or retention programme falls within the 3-year NPV period."""
     return any(1 <= event.horizon_month <= NPV_MONTHS for event in market.scheduled_events) or any(
         is_active(programme, market, month)
         for programme in market.programmes.values()
@@ -39,9 +39,10 @@ def _has_interventions(market: Market) -> bool:
 
 
 def extend_horizon(options: Sequence[MarketOption], baseline: int) -> tuple[MarketOption, ...]:
-    """Return copies of the options with the horizon extended to `NPV_MONTHS` months.
+    """Return copies of the what-if options that run for the full 3-year NPV period.
 
-    If the baseline's rosters end with the scenario's horizon, their last year is repeated.
+    The horizon of each copy is `NPV_MONTHS` months. If the baseline's rosters end with the scenario's
+    horizon, their last year is repeated.
     """
     baseline_market = options[baseline].market
     by_branch = [
@@ -59,9 +60,10 @@ def compute_metrics_with_long_npv(
     numbers: Sequence[int],
     project_long: Callable[[Sequence[int]], Sequence[Projection]],
 ) -> list[list[Metric]]:
-    """Return each option's metrics for one replication, simulating longer if the NPV requires it.
+    """Return the metrics of every what-if option for one replication, including the 3-year NPV.
 
-    The longer simulation covers 36 months and supplies only the NPV.
+    The simulation is extended if the NPV requires it. The longer simulation covers 36 months and supplies
+    only the NPV.
 
     An option's difference from the baseline comes from the long simulation. The baseline's own NPV changes
     only if the baseline has events or programmes itself, so an option's results never depend on the other
@@ -100,7 +102,7 @@ def compute_metrics_with_long_npv(
 
 
 def _report_programme_cost(projection: Projection) -> list[Metric]:
-    """Return the metric for the mean annual cost of an option's retention programmes, if any.
+    """Report the mean annual cost of a what-if option's retention programmes, if it has any.
 
     The mean is taken over the `NPV_MONTHS` months.
     """
@@ -111,7 +113,10 @@ def _report_programme_cost(projection: Projection) -> list[Metric]:
 
 
 def _compute_npv_metrics(projection: Projection) -> dict[tuple[str, str], float]:
-    """Return the 3-year NPV and the cumulative NPV of each month, by scope and name."""
+    """Return a projection's net present value (NPV) metrics, keyed by scope and name.
+
+    The metrics are the 3-year NPV and the cumulative NPV of each month.
+    """
     return {
         (each.scope, each.name): each.value
         for each in compute_projection_metrics(projection)

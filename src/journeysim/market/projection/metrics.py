@@ -46,7 +46,10 @@ _SHARED_SCOPES = ("half_hour", "day", "changed_days", "outcome", "funnel", "exit
 
 
 def compute_projection_metrics(projection: Projection) -> list[Metric]:
-    """Return all branch, market and monthly metrics of one option in one replication."""
+    """Return all metrics of one what-if option in one replication of a multi-month projection.
+
+    These are the branch, market and monthly metrics.
+    """
     option, months = projection.option_state, projection.months
     values: dict[tuple[str, str, str], float] = {}
     staff_cost = 0.0
@@ -176,7 +179,7 @@ def _iter_segment_metrics(
 def _iter_flow_metrics(
     option: OptionState, months: Sequence[MonthRecord]
 ) -> Iterator[tuple[str, str, str, float]]:
-    """Yield the number of customers that each bank lost to each other bank over the horizon."""
+    """Yield the number of customers that each bank lost to each other bank in the simulated period."""
     names = [bank.name or OUR_BANK_NAME for bank in option.market.banks]
     flows = np.sum([record.flows for record in months], axis=0)
     for number, name in enumerate(names):
@@ -186,7 +189,7 @@ def _iter_flow_metrics(
 
 
 def _build_ledger(projection: Projection) -> CustomerLedger:
-    """Build the monthly ledger of our bank's customers, cases and profit margins."""
+    """Build the monthly table of our bank's customer counts, requests served and profit margins."""
     option = projection.option_state
     segments = option.market.segments
     people = np.bincount(option.state.segment, minlength=len(segments))
@@ -205,7 +208,7 @@ def _build_ledger(projection: Projection) -> CustomerLedger:
 
 
 def _compute_purchase_factor(projection: Projection) -> FloatArray:
-    """Return the mean purchases per customer, as a multiple of an unsatisfied customer's purchases.
+    """Return how much the average customer buys, relative to a customer who is not satisfied.
 
     The shape is (months, segments).
     """
@@ -219,7 +222,10 @@ def _compute_purchase_factor(projection: Projection) -> FloatArray:
 
 
 def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray]:
-    """Return the cumulative NPV for each of `NPV_MONTHS` months, and the lifetime value by segment."""
+    """Return the cumulative NPV by month and the customer lifetime value by segment.
+
+    The NPV covers `NPV_MONTHS` months.
+    """
     option, baseline = projection.option_state, projection.baseline or projection
     rules, spec = option.behaviour.money, option.spec
     outlook = OptionOutlook.from_option(spec, baseline.option_state.spec)
@@ -249,9 +255,10 @@ def _compute_npv_and_clv(projection: Projection) -> tuple[FloatArray, FloatArray
 
 
 def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
-    """Return the monthly net cash flow from customers' cases, summed over our branches.
+    """Return our bank's monthly net cash flow from multi-visit cases, such as loan applications.
 
-    The net cash flow is the value of the outcomes minus the cost of the steps.
+    The cash flow is summed over our branches. The net cash flow is the value of the outcomes minus the cost
+    of the steps.
     """
     first, branches = (
         projection.option_state.market.burn_in_months,
@@ -286,7 +293,7 @@ def _compute_awareness_rate(baseline: Projection) -> float:
 
 
 def _project_staff_cost(projection: Projection, baseline: Projection, outlook: OptionOutlook) -> FloatArray:
-    """Return the staff cost in each of `NPV_MONTHS` months.
+    """Return the staff cost in each month of the 3-year NPV period.
 
     After the horizon, this is the rostered cost multiplied by the recent overtime factor.
     """
@@ -376,7 +383,7 @@ NEAR_CRITICAL_THRESHOLD = 0.5
 
 @dataclass(frozen=True)
 class ReproductionNumbers:
-    """Epidemic-style reproduction numbers for the spread of churn and of word of mouth.
+    """Measures of how contagious churn and word of mouth are, like an epidemic's reproduction number.
 
     Each is the mean number of further departures or retellings that one of them causes.
     """
@@ -467,7 +474,7 @@ def contagion_reproduction_number(
 
 
 def relay_reproduction_number(network: Network | DegreeStatistics, relay: float) -> float:
-    """Return the mean number of people to whom the recipient of a story passes it on.
+    """Return the mean number of people to whom a listener retells a word-of-mouth story.
 
     Recipients are reached through ties, so they have more ties than the average person.
 

@@ -53,7 +53,7 @@ class CustomerLedger:
         purchase_factor: FloatArray,
         people: IntArray,
     ) -> CustomerLedger:
-        """Build the ledger of customer counts from the records of the simulated months.
+        """Build a table of monthly customer counts from the results of the simulated months.
 
         ``baseline_cases`` is the baseline's number of served cases per customer and month.
         """
@@ -139,7 +139,7 @@ class CustomerLedger:
         return self.margin[: len(self.customers)]
 
     def compute_margins(self, rules: MoneyRules) -> FloatArray:
-        """Return the margin earned in each month, shape (months, segments).
+        """Return the profit margin earned from customers in each month, shape (months, segments).
 
         The share ``rules.served_share`` depends on served cases, and the rest only on the number of
         customers.
@@ -157,7 +157,7 @@ class CustomerLedger:
         return np.asarray(new * rules.acquisition * rules.retention_share * self._margins)
 
     def compute_cash_flow(self, rules: MoneyRules) -> FloatArray:
-        """Return each month's margin minus retention and acquisition costs, shape (months,)."""
+        """Return each month's profit margin minus retention and acquisition costs, shape (months,)."""
         return np.asarray(
             (
                 self.compute_margins(rules)
@@ -168,7 +168,7 @@ class CustomerLedger:
 
 
 def extrapolate_rates(option: FloatArray, baseline: FloatArray, in_force: FloatArray) -> FloatArray:
-    """Extrapolate an option's monthly rates beyond the simulated months.
+    """Extrapolate a what-if option's monthly rates, such as churn, beyond the simulated months.
 
     Each rate is the baseline's mean over its last year, plus the option's recent difference from the baseline
     to the extent that the option still applies.
@@ -223,6 +223,6 @@ def _safe_divide(numerator: FloatArray, denominator: FloatArray) -> FloatArray:
 
 
 def compute_discount_factors(rules: MoneyRules) -> FloatArray:
-    """Return the discount factor for each of `NPV_MONTHS` months."""
+    """Return the discount factor for each month of the 3-year NPV period."""
     month = np.arange(1, NPV_MONTHS + 1)
     return np.asarray((1 + rules.discount) ** (-month / MONTHS_PER_YEAR))

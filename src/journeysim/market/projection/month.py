@@ -34,7 +34,7 @@ REPUTATION_PER_SCORE = 0.5
 
 @dataclass(frozen=True)
 class _WordOfMouthResult:
-    """The stories that were told in a month, and the people whom they reached."""
+    """The word-of-mouth stories told in one month, and the people who heard them."""
 
     stories: VisitStories
     exposures: CombinedExposures
@@ -161,7 +161,7 @@ def _simulate_word_of_mouth(
     streams: RandomStreams,
     memo: DrawCache,
 ) -> _WordOfMouthResult:
-    """Turn a month's visits into stories, spread the stories and update the banks' reputations."""
+    """Simulate a month of word of mouth about visits, and update the banks' reputations."""
     behaviour = option.behaviour
     stories = sample_stories(visits, behaviour.telling, streams)
     cascade_cache = memo.get_or_compute(("stories", month, behaviour.telling.relay), list)

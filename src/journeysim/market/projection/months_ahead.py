@@ -36,7 +36,7 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """A what-if option's staff cost and share of changed days in each month of the NPV period.
+    """A month-by-month forecast of a what-if option's staff cost and of how often its changes apply.
 
     The roster cost and the share of changed days are given for each of the first `NPV_MONTHS` months.
     """
@@ -46,7 +46,7 @@ class OptionOutlook:
 
     @classmethod
     def from_option(cls, option: MarketOption, baseline: MarketOption) -> OptionOutlook:
-        """Compute an option's monthly staff costs and the share of days that differ from the baseline.
+        """Forecast a what-if option's monthly staff cost and the share of days on which it applies.
 
         Both come from the journey maps of our branches.
         """
@@ -64,7 +64,7 @@ class OptionOutlook:
 
 
 def _dump_simulated(option: MarketOption) -> dict[str, Any]:
-    """Return the behaviour parameters that a what-if option can affect, as a dict.
+    """Return the customer behaviour parameters that a what-if option can affect, as a dict.
 
     Keys that only describe the behaviour or calibrate the baseline are left out.
     """
@@ -106,7 +106,7 @@ def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
 
 
 def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
-    """Return which calendar month supplies the dates for each month of the NPV period.
+    """Choose a calendar month to represent each month of the 3-year NPV period.
 
     The period has `NPV_MONTHS` months, and calendar months are counted from 0.
 
@@ -143,7 +143,7 @@ def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
 
 
 def _compute_changed_share(branch: MarketBranch, baseline: MarketBranch, dates: Sequence[date]) -> float:
-    """Return the share of open days on which an option changes how a branch operates.
+    """Return the share of open days on which a what-if option changes how a branch operates.
 
     Differences from the baseline in pay alone do not count.
 

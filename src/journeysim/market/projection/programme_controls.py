@@ -37,7 +37,7 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Add a control option for each what-if option that introduces retention programmes.
+    """Add an experimental control for each what-if option that introduces retention programmes.
 
     The control is a copy of the option in which the new programmes have no effect.
 

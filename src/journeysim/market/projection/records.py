@@ -65,7 +65,7 @@ class MonthRecord:
         return self.values["all", "", metric]
 
     def iter_rows(self) -> Iterator[MetricRow]:
-        """Yield (scope, name, metric, value) for every recorded value."""
+        """Yield each metric recorded for the month as a row of (scope, name, metric, value)."""
         for (scope, name, metric), value in self.values.items():
             yield scope, name, metric, value
 
@@ -81,7 +81,10 @@ class MonthRecord:
         stories: VisitStories,
         exposures: CombinedExposures,
     ) -> MonthRecord:
-        """Start a month's record with the visits, complaints and word of mouth before any churn."""
+        """Create a month's record of visits, complaints and word of mouth.
+
+        The record is created before any of the month's churn.
+        """
         # Tables list the churn reasons in order of first appearance, so fix that order here.
         record = cls({("reason", reason, "lost"): 0.0 for reason in ALL_REASONS})
         state, market = option.state, option.market
@@ -131,7 +134,7 @@ class MonthRecord:
     def add_word_of_mouth(
         self, option: OptionState, expected: CustomerFlows, counterfactual: CustomerFlows | None
     ) -> None:
-        """Update and record the number of customers that an option gains through word of mouth.
+        """Record how many customers a what-if option has gained through word of mouth so far.
 
         The running total is stored in ``option.word_of_mouth_customers``.
 
@@ -194,7 +197,7 @@ class MonthRecord:
         self._set("joined", option.new_customers[elapsed].sum() if elapsed >= 0 else 0.0)
 
     def add_programmes(self, option: OptionState, treated: Mapping[str, float]) -> None:
-        """Record how many people our customer programmes reached in a month, and the cost.
+        """Record the monthly reach and cost of our bank's retention and marketing programmes.
 
         Both are computed from the counts by programme.
         """

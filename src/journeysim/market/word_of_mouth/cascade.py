@@ -43,10 +43,10 @@ _RELAY_BITS = 40
 
 
 class CascadeModel:
-    """The independent cascade model, in which stories spread along the ties of the social network."""
+    """A word-of-mouth model in which news spreads from friend to friend (an independent cascade)."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who hears which story this month, either first-hand or passed on by others."""
+        """Return who hears each word-of-mouth story this month, first-hand or passed on by others."""
         relay = month.behaviour.telling.relay
         if month.trace:
             return _trace_cascade(month.stories, month.network, relay, month.luck)
@@ -56,7 +56,7 @@ class CascadeModel:
 def run_reference_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams
 ) -> Iterator[tuple[int, int, int, bool, int]]:
-    """Spread stories through the social network, yielding a record each time a person hears one.
+    """Spread word-of-mouth stories through a social network, yielding a record for each listener.
 
     This is the slow, readable reference implementation of the independent cascade. Each record is
     (story, sender, recipient, strong, hops).
@@ -89,7 +89,7 @@ def run_reference_cascade(
 
 
 def _make_story_stream(story: DrawId, key: Key) -> Callable[[int, int], bytes]:
-    """Return the random stream that decides how one story spreads.
+    """Return the random number stream that decides how one word-of-mouth story spreads.
 
     The stream gives 16 bytes for each (counter, attempt).
     """
@@ -110,7 +110,7 @@ def _to_integer_below(limit: int, draw: bytes) -> int:
 
 
 def _compute_relay_threshold(network: Network, relay: float) -> int:
-    """Return the probability that a story is passed on to a friend, scaled to an integer.
+    """Return the probability of retelling a word-of-mouth story to a friend, scaled to an integer.
 
     The integer has `_RELAY_BITS` bits.
     """
@@ -126,7 +126,7 @@ def relay_stories(
     key: Key,
     parents: list[PersonArray] | None = None,
 ) -> StoryAudience:
-    """Relay stories from their first recipients through the network until they die out.
+    """Pass word-of-mouth stories from friend to friend until nobody retells them.
 
     Parameters
     ----------
@@ -156,7 +156,7 @@ def relay_stories(
 
 
 def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams: RandomStreams) -> Exposures:
-    """Spread stories through the network, recording who told each listener.
+    """Spread word-of-mouth stories through the social network, recording who told whom.
 
     The number of hops from the original sender is also recorded.
     """
@@ -202,7 +202,7 @@ class CascadeCache:
 def _run_cascade(
     stories: StoryBatch, network: Network, relay: float, streams: RandomStreams, cache: list[CascadeCache]
 ) -> Exposures:
-    """Spread stories through the network without recording who told each listener.
+    """Spread word-of-mouth stories through the social network without recording who told whom.
 
     Every relayed exposure is reported as 2 hops.
 
@@ -234,7 +234,7 @@ def _extend_cache(
     relay: float,
     streams: RandomStreams,
 ) -> CascadeCache:
-    """Return the recipients of each story, simulating only the stories that are not in the cache."""
+    """Return who hears each word-of-mouth story, reusing cached results where possible."""
     position = np.full(stories.stories, -1)
     if cached is not None:
         position = market_loops.match_stories(stories, cached.stories, network.people)
@@ -264,9 +264,9 @@ def simulate_cascade(
     streams: RandomStreams,
     cached: list[CascadeCache] | None = None,
 ) -> CombinedExposures:
-    """Simulate word of mouth about the given visits, without simulating the whole market.
+    """Simulate only the word of mouth that results from the given branch visits.
 
-    Both stories and public complaints are spread.
+    The rest of the customer market is not simulated. Both stories and public complaints are spread.
     """
     batch = StoryBatch.of(stories, visits)
     exposures = _run_cascade(

@@ -47,7 +47,7 @@ class Customers:
     luck: RandomStreams = field(repr=False)
 
     def uniform(self, stream: str, *, monthly: bool = True) -> FloatArray:
-        """Draw one uniform random number in (0, 1) for each customer, the same in every option.
+        """Draw a uniform random number in (0, 1) for each customer, identical across what-if options.
 
         Parameters
         ----------
@@ -84,7 +84,7 @@ class MarketRules(OwnRules):
     _is_for_market = True
 
     def spread(self, month: MarketMonth) -> Exposures | None:  # noqa: ARG002
-        """Return who hears which story this month, replacing the built-in word-of-mouth model.
+        """Return who hears each word-of-mouth story this month, replacing the built-in model.
 
         This method overrides ``market.word_of_mouth.model``.
         """
@@ -111,7 +111,7 @@ def has_market_rule(rules: OwnRules | None, name: str) -> bool:
 
 
 def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
-    """Call a custom word-of-mouth model and validate its record of who heard which story.
+    """Call a custom word-of-mouth model and validate its result.
 
     Validation is essential because the C code does not check indices.
 

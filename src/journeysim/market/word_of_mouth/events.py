@@ -38,7 +38,7 @@ class ScheduledEvent:
 def advance_events(
     events: Sequence[ScheduledEvent], month: MarketMonth, exposures: Exposures
 ) -> tuple[list[Broadcast], list[StoryBatch]]:
-    """Return this month's publicity events and the stories that people will retell next month.
+    """Return this month's publicity events and the word-of-mouth stories to be retold next month.
 
     Parameters
     ----------
@@ -86,7 +86,7 @@ def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: Sch
 
 
 def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tuple[StoryBatch, Exposures]:
-    """Turn a publicity event into a story, and select the people who see it first.
+    """Turn a publicity event into a word-of-mouth story, and select the people who see it first.
 
     The story has no sender.
 
@@ -110,7 +110,7 @@ def _publish_event(month: MarketMonth, event: ScheduledEvent, number: int) -> tu
 
 
 def _build_retellings(month: MarketMonth, stories: StoryBatch, exposures: Exposures, tag: int) -> StoryBatch:
-    """Build the stories that this month's listeners will retell next month.
+    """Build the word-of-mouth stories that this month's listeners will retell next month.
 
     Each listener retells at most one good and one bad story per bank.
     """

@@ -53,7 +53,7 @@ class StoryBatch(ColumnArrays):
 
     @classmethod
     def of(cls, stories: VisitStories, visits: Visits) -> StoryBatch:
-        """Build the batch of first-hand stories that customers tell about their own visits."""
+        """Build the word-of-mouth stories that customers tell about their own visits."""
         key, zero = visits.luck_address[stories.visit], np.zeros(stories.sign.size, dtype=np.int64)
         return cls(
             key,
@@ -67,12 +67,15 @@ class StoryBatch(ColumnArrays):
         )
 
     def ids(self, luck: RandomStreams) -> IntArray:
-        """Return an id for each story that is shared by all its retellings."""
+        """Return an id for each word-of-mouth story; a retelling has the same id as the original."""
         return np.where(self.depth > 0, self.origin, compute_story_ids(self.key, luck))
 
 
 def compute_story_ids(key: DrawId, streams: RandomStreams) -> IntArray:
-    """Compute a 63-bit id for each word-of-mouth story by hashing its random draw id."""
+    """Compute a 63-bit hash that identifies each word-of-mouth story.
+
+    The hash is computed from the story's draw id.
+    """
     low, high = streams.words("story/id", key)
     return (high.astype(np.int64) >> 1) << 32 | low.astype(np.int64)
 
@@ -119,7 +122,10 @@ class Exposures:
         return cls(np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int32), public=public)
 
     def __getitem__(self, rows: Integers | BoolArray | slice) -> Exposures:
-        """Select records of who heard which story, by a mask, row numbers or a slice."""
+        """Select some of the records of who heard each word-of-mouth story.
+
+        ``rows`` is a mask, an array of row numbers or a slice.
+        """
         columns = {
             name: value for name, value in vars(self).items() if value is not None and name != "public"
         }
@@ -128,9 +134,10 @@ class Exposures:
 
 @dataclass(frozen=True)
 class MarketMonth:
-    """The input to a word-of-mouth model: one month's stories, visits and people under one option.
+    """The data that a word-of-mouth model receives for one simulated month.
 
-    People are numbered from 0.
+    The data describe the month's stories, visits and people under one what-if option. People are numbered
+    from 0.
 
     Attributes
     ----------
@@ -182,7 +189,7 @@ class MarketMonth:
         return self.luck.uniforms(f"model/{stream}", key)
 
     def first_hand(self) -> Exposures:
-        """Return who hears each story directly from the customer who experienced the visit.
+        """Return who hears about each visit directly from the customer who made the visit.
 
         Each sender tells random neighbours first, and then strangers.
         """
@@ -195,4 +202,4 @@ class PropagationModel(Protocol):
     """The protocol that every word-of-mouth model implements."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who hears which story this month."""
+        """Return who hears each word-of-mouth story this month."""

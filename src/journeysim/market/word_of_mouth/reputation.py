@@ -27,7 +27,7 @@ from journeysim.units import BoolArray, IntArray
 
 @dataclass(frozen=True)
 class Broadcast:
-    """Stories that reach people through the media, without a sender."""
+    """News about banks that reaches people through the media rather than from another person."""
 
     key: DrawId  # shape (stories,), draw id of each story
     bank: IntArray  # shape (stories,)
@@ -39,7 +39,10 @@ class Broadcast:
 def broadcast_complaints(
     visits: Visits, reactions: IntArray, people: int, reach: int, streams: RandomStreams
 ) -> Broadcast:
-    """Sample the readers of this month's public complaints uniformly from the whole market."""
+    """Choose at random the people who read this month's public complaints.
+
+    The readers are sampled uniformly from the whole market.
+    """
     public = np.flatnonzero(reactions == VisitReaction.GOES_PUBLIC)
     key = visits.luck_address[public]
     low, high = streams.words("media", key)
@@ -51,7 +54,7 @@ def broadcast_complaints(
 
 @dataclass(frozen=True)
 class CombinedExposures:
-    """A record of who heard which story in a month, from other people or through the media.
+    """A record of who heard good or bad news about each bank in a month, in person or via the media.
 
     Person-to-person exposures come first, and media exposures last.
 
@@ -71,7 +74,7 @@ class CombinedExposures:
     def from_exposures(
         cls, stories: StoryBatch, exposures: Exposures, broadcasts: Sequence[Broadcast]
     ) -> CombinedExposures:
-        """Combine the stories that people heard from each other with those heard through the media."""
+        """Combine what people heard about banks from each other with what they heard through the media."""
         story = exposures.story
         recipient = np.concatenate(
             [exposures.recipient, *(each.readers.ravel() for each in broadcasts)], dtype=np.int32
@@ -91,7 +94,7 @@ class CombinedExposures:
 
 
 def update_reputation(state: State, exposures: CombinedExposures, rules: ReputationRules) -> None:
-    """Update the banks' reputations from the stories that people heard this month.
+    """Update the banks' reputations from the word of mouth that people heard this month.
 
     Monthly fading is also applied. ``state`` is modified in place.
 

@@ -107,7 +107,7 @@ class ReviewModel:
         return float(0.5 ** (1 / self.form.half_life_months))
 
     def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _StarRatings:
-        """Return each bank's steady-state star ratings for a monthly histogram of visit scores.
+        """Return the star rating that each bank would reach in the long run, given its visit scores.
 
         The histogram has shape (banks, scores).
 
@@ -133,7 +133,7 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return the extra stars that our review campaigns would add to online reviews of given visits.
+    """Return the stars that our bank's campaigns would add to online reviews of the given visits.
 
     The totals are by star rating and visit score.
 
@@ -144,7 +144,7 @@ def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: 
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected number of extra stars that our campaigns add to online reviews.
+    """Return the expected number of stars that our bank's review campaigns add to online reviews.
 
     There is one total for each candidate rating offset.
     """

@@ -15,7 +15,7 @@ class SilentModel:
     """A word-of-mouth model in which no stories spread."""
 
     def spread(self, month: MarketMonth) -> Exposures:  # noqa: ARG002
-        """Return an empty result, because nobody hears any story in this model."""
+        """Return an empty result, because word of mouth is switched off in this model."""
         return Exposures.none()
 
 

@@ -47,7 +47,7 @@ class VisitStories:
 
 @lru_cache(maxsize=64)
 def audience_size_cdf(mean: float, dispersion: float) -> FloatArray:
-    """Return the cumulative distribution of the number of people to whom a customer tells a story.
+    """Return the cumulative distribution of how many people a customer tells about a visit.
 
     The distribution is negative binomial, truncated at `_MAX_AUDIENCE`.
 
@@ -97,7 +97,7 @@ def sample_stories(visits: Visits, rules: StoryRules, streams: RandomStreams) ->
 
 @dataclass(frozen=True, eq=False)
 class StoryAudience:
-    """The recipients of each story in a batch, grouped by story."""
+    """The people who hear each word-of-mouth story, grouped by story."""
 
     count: IntArray  # shape (stories,), number of recipients of each story
     # shape (exposures,), recipients grouped by story; nobody hears a story twice or hears their own
@@ -106,12 +106,12 @@ class StoryAudience:
 
     @property
     def story(self) -> IntArray:
-        """The index of the story that each listener hears, shape (exposures,)."""
+        """The index of the word-of-mouth story that each listener hears, shape (exposures,)."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property
     def offsets(self) -> IntArray:
-        """The position at which each story's listeners start in the array of all listeners.
+        """The index at which each word-of-mouth story's listeners start in the array of all listeners.
 
         The last entry is the total number of listeners, so the shape is (stories + 1,).
         """
@@ -121,9 +121,10 @@ class StoryAudience:
 def sample_recipients(
     network: Network, sender: PersonArray, audience_size: PersonArray, draw_id: DrawId, key: Key
 ) -> StoryAudience:
-    """Sample the recipients of each story: the sender's neighbours in random order, then strangers.
+    """Choose at random the people to whom a customer tells each word-of-mouth story.
 
-    If the same story is told to more people, its first recipients stay the same.
+    The sender's neighbours in the network come first, in random order, followed by strangers. If the same
+    story is told to more people, its first recipients stay the same.
 
     Parameters
     ----------
@@ -149,7 +150,10 @@ def sample_recipients(
 def build_story_struct(
     network: Network, sender: PersonArray, offsets: IntArray, draw_id: DrawId, key: Key
 ) -> market_loops.CascadeInputs:
-    """Pack a batch of stories and the network into the input struct of ``compiled/word_of_mouth.c``."""
+    """Pack word-of-mouth stories and the social network into a struct for the C code.
+
+    The struct is the input of ``compiled/word_of_mouth.c``.
+    """
     return market_loops.CascadeInputs(
         first=network.first,
         tie=network.tie,

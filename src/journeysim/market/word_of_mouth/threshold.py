@@ -29,7 +29,7 @@ _ROUNDING_TOLERANCE = 1e-9
 
 @dataclass(frozen=True)
 class ThresholdModel:
-    """The threshold model, in which people believe a story only if several senders have told them."""
+    """A word-of-mouth model in which people believe only what several others have told them."""
 
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 

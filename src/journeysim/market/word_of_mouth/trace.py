@@ -14,7 +14,10 @@ from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposu
 
 @dataclass
 class ReplayTrace:
-    """A log of word-of-mouth stories and bank switches from a replayed replication of one option."""
+    """A log of the word-of-mouth stories and bank switches in one replayed simulation.
+
+    The log covers one replication of one what-if option.
+    """
 
     stories: list[dict[str, Any]] | None  # `build_story_columns` of each month; None if not recorded
     # the people who left and joined our bank, by month
@@ -28,7 +31,7 @@ def build_story_columns(
     broadcasts: Sequence[Broadcast],
     all_exposures: CombinedExposures,
 ) -> dict[str, Any]:
-    """Return the table columns that record who heard which story in a month.
+    """Return table columns that record who heard each word-of-mouth story in a month.
 
     A value of -1 means no event in ``event``, and the media in ``sender``.
     """

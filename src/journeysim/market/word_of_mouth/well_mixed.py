@@ -31,7 +31,7 @@ class WellMixedModel:
     """The well-mixed word-of-mouth model, which ignores the structure of the social network."""
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who hears which story this month, drawing listeners at random from the whole market."""
+        """Choose this month's listeners for each word-of-mouth story at random from the whole population."""
         stories, network = month.stories, month.network
         relay = min(month.behaviour.telling.relay, _MAX_RELAY)
         rounding = month.luck.uniforms("mixed/count", stories.key)
