@@ -98,7 +98,9 @@ def explore(
 
 
 def prepare_linked_page(what: Path | None, language: Language) -> LivePage:
-    """Return the what-if page to which the trainer's page links, without loading or simulating anything yet.
+    """Prepare the interactive what-if web page that is linked from the training lessons.
+
+    Nothing is loaded or simulated yet.
 
     The page shows the journey map or scenario ``what``. For a lesson or no file, it shows the city branch.
     """
@@ -117,7 +119,7 @@ def prepare_linked_page(what: Path | None, language: Language) -> LivePage:
 
 
 def _write_page(explorer: Explorer, file: Path, language: Language | None) -> None:
-    """Simulate and write the offline what-if page, showing progress bars meanwhile."""
+    """Write an offline what-if web page, showing progress bars while its results are simulated."""
     from journeysim.cli.terminal import progress_bar
     from journeysim.cli.web_pages import save_page
     from journeysim.demo.explore import build_offline_page

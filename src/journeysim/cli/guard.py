@@ -281,13 +281,13 @@ def _append_stop_hint(reason: str, stop_hint: str) -> str:
 
 
 def format_resume_command(arguments: list[str]) -> str:
-    """Return the shell command that resumes a run started with these arguments."""
+    """Return the shell command that resumes an interrupted simulation, given its original arguments."""
     more = [] if "--resume" in arguments else ["--resume"]
     return format_command(*arguments, *more)
 
 
 def choose_language(subject: Journey | Scenario, lang: Language | None, *, as_json: bool = False) -> Language:
-    """Choose the output language from ``--lang``, the map and the system locale, in that order.
+    """Choose the output language: ``--lang``, else the journey map's, else the system's.
 
     The system locale is used only if stdout is a terminal. JSON output is always in English, without
     display labels.

@@ -110,7 +110,10 @@ def format_headline(month: BankMonth) -> str:
 
 
 def describe_causes(month: BankMonth) -> Iterator[str]:
-    """Yield sentences that explain why branches got worse or better, and list missing records."""
+    """Yield sentences that explain why service at each branch got worse or better in a month.
+
+    Missing records are listed as well.
+    """
     for finding in month.flagged_branches[:_MAX_BRANCHES_DETAILED]:
         yield _describe_branch_change(month, finding)
     if others := [
@@ -240,7 +243,9 @@ def _format_staff_name(name: str) -> str:
 
 
 def find_unexplained_gaps(month: BankMonth) -> Iterator[tuple[str, str]]:
-    """Yield a message for each gap in a branch's records due to a renaming or a missing ticket log.
+    """Yield a message for each gap in a branch's records that the user should look into.
+
+    The gap can be due to a renamed branch or a missing ticket log.
 
     Each item is (branch, message).
 

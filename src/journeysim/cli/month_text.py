@@ -97,7 +97,7 @@ def build_month_summary(month: BankMonth) -> MonthSummary:
 
 
 def _format_outcome(outcome: ImplementedChange) -> str:
-    """Describe the measured effect of an implemented option and compare it with the forecast."""
+    """Describe how the measured effect of a real change in a branch compares with its forecast."""
     title, effect, since = (
         _format_outcome_title(outcome),
         outcome.effect,
@@ -165,7 +165,10 @@ def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -
 
 
 def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
-    """Yield a sentence on an implemented option's NPV or cost, if its forecast included money."""
+    """Yield a sentence on the NPV or cost of a change that a branch has really made.
+
+    Nothing is yielded unless the change's forecast included money.
+    """
     forecasts = outcome.forecasts
     if len(forecasts) < len(outcome.options):
         return
@@ -277,7 +280,7 @@ def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
 
 
 def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Yield lines that list the user's map edits that were kept when the maps were refitted.
+    """Yield lines that list the manual edits kept when journey maps were refitted to new records.
 
     The most widespread edits come first.
     """
@@ -362,7 +365,7 @@ def _summarise_quality(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def describe_trust_levels(trust: Mapping[str, Trust | None]) -> Iterator[str]:
-    """Yield lines that name the branches whose maps are not trusted for what-if analysis.
+    """Yield lines that name the branches whose models are too unreliable for what-if analysis.
 
     There is one line for each trust level other than ``what-ifs``.
     """

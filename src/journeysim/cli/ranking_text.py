@@ -50,7 +50,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
 
 
 def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
-    """Describe an option that changes specific branches, giving the total and per-branch gains."""
+    """Describe the total and per-branch gains of a what-if option that changes specific branches."""
     total = ranking.together(option)
     sentence = _("{option}: in total, {n} more customers a day ({low} to {high}) are served within {target}.")
     ends = [total.low, total.high]
@@ -80,7 +80,7 @@ def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iter
 
 
 def format_allocation(ranking: BranchRanking, allocation: Spread, changed: Sequence[str]) -> str:
-    """Format the recommended allocation of a budget to branches, with the gain from each purchase."""
+    """Format the recommended split of a budget among branches, with the gain from each investment."""
     target, money = format_duration(ranking.target_wait_min), format_currency(ranking.currency)
     if not allocation.bought:
         return _format_page(ranking, changed, [_describe_unspent_budget(allocation, money)], None)
@@ -130,7 +130,7 @@ def _format_offer(offer: Offer) -> str:
 def _format_page(
     ranking: BranchRanking, changed: Sequence[str], answer: Sequence[str], table: TextTable | None
 ) -> str:
-    """Lay out an answer about several branches with its table and caveats."""
+    """Lay out a recommendation that covers several branches, with its table and caveats."""
     trust = [*describe_trust_levels({branch.branch: branch.trust for branch in ranking.branches})]
     trust += describe_limitations({branch.branch: branch.limitations for branch in ranking.branches})
     omitted = [translate_lazy(lazy_format("{}: {}", name, reason)) for name, reason in ranking.left_out]

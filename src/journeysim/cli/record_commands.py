@@ -334,7 +334,7 @@ def validate(
 
 
 def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
-    """Return a message on how far a journey map can be trusted, optionally saving that rating.
+    """Return a message on how reliable a journey map proved to be, optionally saving that rating.
 
     The trust level is written into the map if ``write`` is true.
 
@@ -397,7 +397,10 @@ class LogCommandOptions:
         return result
 
     def with_options(self, options: Sequence[str]) -> LogCommandOptions:
-        """Return a copy with extra command-line options applied, such as ``["--date-order", "dmy"]``."""
+        """Return a copy of the log-reading settings with extra command-line options applied.
+
+        An example of ``options`` is ``["--date-order", "dmy"]``.
+        """
         changed: dict[str, Any] = {"column": self.column}
         for option, value in zip(options[::2], options[1::2], strict=True):
             key = option.removeprefix("--").replace("-", "_")
@@ -442,7 +445,10 @@ def _prompt_for_answer(question: AmbiguousInputError) -> Sequence[str]:
 
 
 def parse_column_options(settings: Sequence[str]) -> dict[str, str]:
-    """Parse ``--column`` values such as ``need=type`` into a mapping from role to column name."""
+    """Parse ``--column`` values into a mapping from each data field to its column name in the log.
+
+    An example of a value is ``need=type``.
+    """
     from journeysim.tables import get_known_names
 
     columns = {}

@@ -45,7 +45,10 @@ _STAFF_EFFECT_THRESHOLD = 0.1
 
 
 def format_fit(maps: FittedMaps) -> str:
-    """Format the output of ``fit``: trust level, data quality, findings, assumptions and next step."""
+    """Format the summary that is printed after a journey map is fitted to a branch's records.
+
+    It covers the trust level, data quality, findings, assumptions and next step.
+    """
     lines = [
         *wrap_text(translate_lazy(_describe_source_data(maps)), "  "),
         *_format_section(_("How far to trust the map"), _describe_trust(maps)),
@@ -128,7 +131,7 @@ def _describe_changes(maps: FittedMaps) -> Iterator[str]:
 
 
 def _describe_trust(maps: FittedMaps) -> Iterator[str]:
-    """Yield messages on a fitted journey map's limitations and predictive accuracy.
+    """Yield messages on the limitations and accuracy of a journey map fitted to real records.
 
     They give the trust level and the backtest on the map's last days.
     """
@@ -222,7 +225,10 @@ def _describe_findings(maps: FittedMaps) -> Iterator[str]:
 
 
 def _describe_queue_rules(maps: FittedMaps) -> Iterator[str]:
-    """Yield a message for each calling ratio, no-show time and speed-up that was found in the records."""
+    """Yield a message for each queueing rule that was detected in the branch's records.
+
+    The rules are calling ratios, time lost to no-shows, and faster service when queues are long.
+    """
     rules, found = maps.fit.queue_rules, list[tuple[str, str]]()
     for line, ratio in rules.calls.items():
         calls = join_with_commas(
@@ -276,7 +282,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
 
 
 def _label_rating_group(shares: SatisfiedShare) -> str:
-    """Return the row label of a group of ratings, which is a touchpoint or a range of waits."""
+    """Return the table row label for customer ratings grouped by touchpoint or by waiting time."""
     if shares.wait_min is None:
         return shares.touchpoint or lazy_format("all")
     since, until = shares.wait_min
@@ -364,7 +370,10 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
 
 
 def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
-    """Format the output of ``validate``: the verdict and tables of recorded and simulated waits."""
+    """Format a comparison of a branch's recorded and simulated waits, with an overall conclusion.
+
+    This is the output of ``validate``.
+    """
     return _format_page(
         verdict,
         limitations,
@@ -418,7 +427,7 @@ def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitatio
 
 
 def _format_page(verdict: AnyVerdict, limitations: Sequence[Limitation], *parts: Sequence[str]) -> str:
-    """Join the verdict, the given tables and the notes on excluded data into one text."""
+    """Combine a validation's conclusion, tables and notes on excluded data into one text."""
     limits = [lazy_format("Limitation: {}.", lazy_format(LIMITATION_TEXTS[kind])) for kind in limitations]
     first = [
         line

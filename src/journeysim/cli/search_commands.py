@@ -553,7 +553,7 @@ def _parse_absence(text: str | None) -> Illness | None:
 
 
 def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
-    """Write the proposed shifts into the map and return a message with the path of the file."""
+    """Write proposed staff shifts into a journey map file and return a message naming the file."""
     from journeysim.scenario import write_shifts
 
     if staffing.keeps_today:

@@ -72,7 +72,9 @@ def format_page(
     notes: Mapping[str, Sequence[str]],
     second_table: list[str] | None = None,
 ) -> str:
-    """Lay out a search's question, answer, table and notes in the style of a run's answer.
+    """Lay out the question, conclusion, table and notes of an analysis for the terminal.
+
+    The style is that of the ``run`` command's output.
 
     Parameters
     ----------
@@ -93,7 +95,7 @@ def format_page(
 
 
 def _describe_saved_folders(folders: Iterable[Path | None]) -> list[str]:
-    """Return a line for each folder in which a search saved a run."""
+    """Return a ``run saved in ...`` message for each folder of simulation results."""
     return [_("run saved in {folder}").format(folder=folder) for folder in folders if folder is not None]
 
 
@@ -114,7 +116,10 @@ def format_horizon(scenario: Scenario) -> str:
 
 
 def format_golden(result: Golden) -> str:
-    """Format the output of ``golden``: the best improvement and a table of the top candidates."""
+    """Format the result of a search for the most profitable small improvement to a branch.
+
+    This output of ``golden`` gives the best improvement and a table of the top candidates.
+    """
     scenario = result.screening.scenario
     money = f"\n{result.currency}" if result.currency else ""
     rows = [[_label_improvement(gain), *_format_npv_and_cost(gain)] for gain in result.ranking[:_MAX_ROWS]]
@@ -168,7 +173,10 @@ def _format_npv_and_cost(gain: Gain) -> Iterator[str]:
 
 
 def format_golden_tables(result: Golden) -> str:
-    """Format the ``--details`` tables of ``golden``: full ranking, confirmation run and assumed costs."""
+    """Format the detailed tables of a search for the most profitable small improvement.
+
+    ``golden --details`` prints them: the full ranking, the confirmation run and the assumed costs.
+    """
     parts = [_format_golden_heading(result), _format_golden_table(result, _("Screening"), result.ranking)]
     if result.confirmed and result.fresh is not None:
         title = _("The best improvements, retested in {n} new simulations").format(
@@ -394,7 +402,7 @@ def _describe_choice(result: Selected, column: MetricColumn) -> str:
 
 
 def format_sensitivity(result: Sensitivity, pictures: Sequence[Path]) -> str:
-    """Format the output of ``sensitivity``: the answer and the most influential parameters."""
+    """Format a sensitivity analysis as its conclusion and its most influential parameters."""
     influential = [swing for swing in result.swings if swing.sure]
     changes = [end.change for swing in influential for end in swing.ends]
     half_widths = [(change.high - change.low) / 2 for change in changes]

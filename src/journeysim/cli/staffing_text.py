@@ -176,7 +176,7 @@ def _format_missed_targets(staffing: Staffing) -> str:
 
 
 def _format_place(staffing: Staffing, kind: str, name: str) -> str:
-    """Format a touchpoint's name, adding the day if the plan is by date or has several day types."""
+    """Format a touchpoint's name, adding the day if the staffing plan differs between days."""
     if len(staffing.kinds) == 1 and not staffing.by_date:
         return translate_name(name)
     days = _format_weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
@@ -184,7 +184,10 @@ def _format_place(staffing: Staffing, kind: str, name: str) -> str:
 
 
 def _describe_near_misses(staffing: Staffing) -> str:
-    """Return a sentence that lists the service targets that are missed only within the tolerance."""
+    """Return a sentence that lists the service targets that a roster narrowly misses.
+
+    A narrow miss is one within the tolerance.
+    """
     places = [
         f"{_format_place(staffing, kind, name)} ({_format_percent_floor(share)})"
         for kind, name, share in staffing.nearly_met
@@ -242,7 +245,7 @@ def _format_weekday(day: date) -> str:
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
-    """Return the staff groups whose proposed shifts cost more and add a break that they lack today."""
+    """Return the staff groups whose proposed shifts cost more and include a newly added break."""
     today, cost = staffing.amounts_per_week
     with_break = {
         shift.group

@@ -155,13 +155,19 @@ class StarterBranch:
 
     @property
     def extra_shift_span(self) -> Span:
-        """The hours of the extra shift in the starter scenario, around midday on a typical day."""
+        """The hours of the extra midday shift that the generated example scenario proposes.
+
+        They are those of a typical day.
+        """
         return _find_midday_span(next(iter(self.hours.values()))[0])
 
 
 @dataclass(frozen=True)
 class CustomerBase:
-    """The size, margin and churn rate of a branch's customer base, for the starter market."""
+    """The number of a branch's customers, their annual profit margin and their churn rate.
+
+    These figures define the market of the starter scenario.
+    """
 
     count: int  # number of customers
     margin_per_year: int | None  # annual margin per customer, or None if unknown
@@ -169,7 +175,9 @@ class CustomerBase:
 
 
 def write_branch(folder: Path, table: Path | None, lang: Language | None, *, market: bool) -> None:
-    """Prompt for facts about a branch, write its map and scenario, and print the next step.
+    """Create a branch's journey map and first scenario from the user's answers to prompts.
+
+    The next step is printed afterwards.
 
     Parameters
     ----------
@@ -201,7 +209,11 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
 
 
 def _choose_default_language(sheets: Mapping[str, Sheet]) -> Language:
-    """Choose Chinese for a Chinese table, the system language at a terminal, and otherwise English."""
+    """Choose the default language for a new journey map.
+
+    A table in Chinese gives Chinese. Otherwise the system language applies at a terminal, and English
+    elsewhere.
+    """
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row)
     if detect_records_language(cell for cell in cells if isinstance(cell, str)) == "zh":
         return "zh"
@@ -287,7 +299,7 @@ def _format_day_list(days: str) -> str:
 
 
 def render_what_if(branch: StarterBranch, customers: CustomerBase | None) -> str:
-    """Return the YAML text of the starter scenario, which adds one employee at midday or all day."""
+    """Return the YAML text of an example scenario that adds one employee at midday or all day."""
     span = branch.extra_shift_span
     help_ = f"{{people: 1, on: {_format_day_list(next(iter(branch.hours)))}, hours: {format_span(span)}}}"
     market = "" if customers is None else _render_market(customers)
@@ -432,7 +444,10 @@ def _parse_churn_rate(text: str) -> float | None:
 
 
 def _ask_customers(daily_arrivals: float) -> CustomerBase:
-    """Prompt for the number of customers, annual margin and churn rate, which drive the NPV most."""
+    """Ask the user for the number of customers, their annual profit margin and their churn rate.
+
+    These three inputs affect the NPV most.
+    """
     default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
     prefix = _APPROXIMATE_PREFIX[get_language()]
     return CustomerBase(
@@ -498,7 +513,10 @@ def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
 
 
 def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
-    """Derive opening hours and arrivals from a table of counts, and prompt for the counter staff."""
+    """Describe a new branch from a table of customer counts, asking the user only about staffing.
+
+    The opening hours and arrivals are derived from the table.
+    """
     try:
         grid = group_by_working_day(find_count_grid(sheets, 0))
     except DataFileError as fault:

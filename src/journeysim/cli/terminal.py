@@ -134,7 +134,9 @@ def progress_bar(
 def show_stages(
     title: str, unit: str = gettext_noop("simulations"), language: Language | None = None
 ) -> Iterator[Watchers]:
-    """Print a line on stderr and show a new progress bar for each stage of the block.
+    """Show a new progress bar for each stage of a long task while the ``with`` block runs.
+
+    Each stage also prints a line on stderr.
 
     Parameters
     ----------
@@ -206,9 +208,9 @@ def warn_unused_variants(path: str | Path) -> None:
 
 
 def choose_run_folder(folder: Path, lang: Language | None) -> Path:
-    """Return the folder of a saved run, using the first model variant if there are several.
+    """Return the folder of saved results, taking the first if several sets of assumptions were run.
 
-    In the second case a note tells the user which variant is used.
+    If there were several, a note tells the user which model variant is used.
     """
     if (index := read_variant_index(folder)) is None:
         return folder
@@ -230,7 +232,7 @@ def print_notes(notes: Iterable[str]) -> None:
 
 
 def make_execution(out: Path, **options: Any) -> Execution:
-    """Return the `Execution` for a search, after checking that its output folder is writable."""
+    """Return the execution settings for a search, after checking that its output folder is writable."""
     check_writable_folder(out)
     return Execution(out=out, **options)
 

@@ -131,7 +131,10 @@ def _format_row(cells: Sequence[str], widths: Sequence[int]) -> str:
 
 
 def format_small_sample_warning(replications: int, recorded_days: int = 0) -> list[str]:
-    """Return the wrapped lines of the warning from `warn_few_replications`, if there is one."""
+    """Return a line-wrapped warning if there are too few replications for reliable results.
+
+    The text comes from `warn_few_replications`.
+    """
     from journeysim.answer import warn_few_replications  # slow import, and --help uses this module
 
     warning = warn_few_replications(replications, recorded_days)

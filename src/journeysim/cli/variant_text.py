@@ -19,7 +19,9 @@ from journeysim.language import _
 
 
 def format_comparison(comparison: VariantComparison, width: int, *, details: bool) -> str:
-    """Format the conclusion and table that compare the results of several model variants.
+    """Format a comparison of simulation results under alternative sets of assumptions.
+
+    The text consists of a conclusion and a table.
 
     If ``details`` is true, each variant's tables come first.
     """

@@ -91,7 +91,7 @@ class OptionEffect:
 
 
 def find_option_effect(option: Option, baseline: Option) -> OptionEffect:
-    """Find which of an option's changes from the baseline can affect the simulation."""
+    """Find which of a what-if option's changed settings can affect the simulation."""
     return _find_effect(IdentityKey(option, baseline))
 
 
@@ -112,7 +112,9 @@ def _find_effect(options: IdentityKey) -> OptionEffect:
 
 
 def allow_custom_spread(scenario: Scenario) -> Scenario:
-    """Return the scenario marked as using a custom word-of-mouth model (a ``spread`` rule).
+    """Return a copy of the scenario flagged as using a user-written word-of-mouth model.
+
+    Such a model is a ``spread`` rule.
 
     Stories then spread even with ``model: none``, so the warnings about missing word of mouth are removed.
     """
@@ -203,7 +205,7 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
 
 
 def _is_outside_horizon(option: Option) -> bool:
-    """Return whether an option applies only on dates that cannot affect the results.
+    """Return whether a what-if option applies only on dates too early or too late to affect results.
 
     Such dates are outside both the horizon and the months of the NPV.
     """
@@ -284,7 +286,7 @@ _NO_EFFECT_MESSAGE = gettext_noop("no effect: {}")
 
 
 def _is_cost_event(option: Option, patches: Sequence[Patch]) -> bool:
-    """Return whether an option only models an external cost, such as a higher rent."""
+    """Return whether a what-if option only adds an external cost, such as a higher rent."""
     return option.compare_only and not patches and bool(option.cost_per_year or option.cost_once)
 
 
@@ -347,7 +349,7 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
 
 
 def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
-    """Yield a note on the what-if options that also change how rival banks' customers behave."""
+    """Yield a note naming the what-if options that also affect the customers of rival banks."""
     baseline = scenario.baseline_option
     if baseline.market is None or len(baseline.market.banks) == 1:
         return

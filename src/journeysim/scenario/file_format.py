@@ -145,7 +145,10 @@ class OptionFile(StrictModel):
 
 
 class VariantFile(StrictModel):
-    """An alternative set of assumptions under which all options are simulated, with its own warm-up."""
+    """An alternative set of assumptions under which all what-if options are simulated again.
+
+    Each set has its own warm-up.
+    """
 
     description: Text = Field(
         "",
@@ -185,7 +188,10 @@ OptionPair = Annotated[tuple[OptionName, ...], Field(min_length=2, max_length=2)
 
 
 class ContrastFile(StrictModel):
-    """A difference in differences between four options, (A - B) - (C - D), paired by replication."""
+    """A comparison of two effects, (A - B) - (C - D), where A to D are what-if options.
+
+    This difference in differences is paired by replication.
+    """
 
     of: OptionPair = Field(description="Options A and B.", examples=[["Bad month", "Today"]])
     less: OptionPair = Field(
@@ -218,7 +224,7 @@ def _add_parameter_paths(schema: dict[str, Any]) -> None:
 
 
 class BehaviourChoice(StrictModel):
-    """A choice of customer behaviour: a preset or a file, with optional changes."""
+    """The source of the customer behaviour parameters: a preset or a file, with optional changes."""
 
     preset: PresetName | None = Field(
         None, description="Name of a built-in behaviour.", examples=["evidence"]

@@ -24,7 +24,7 @@ from journeysim.scenario.scenario import Option
 
 @dataclass(frozen=True)
 class KeyChange:
-    """A key whose value in an option differs from that in the baseline."""
+    """A setting whose value differs between a what-if option and the baseline."""
 
     path: Loc  # as written in a scenario, without `branches.NAME`
     before: Any  # the baseline's value, or None
@@ -35,11 +35,11 @@ class KeyChange:
 
     @property
     def markets(self) -> list[Market]:
-        """The market settings of a what-if option and of the baseline; empty if there is no market."""
+        """The customer market settings of the what-if option and of the baseline, if they have any."""
         return [each.market for each in (self.option, self.baseline) if each.market is not None]
 
     def iter_journeys(self) -> Iterator[Journey]:
-        """Yield every map that is simulated in the option, including those of rivals."""
+        """Yield every journey map that the what-if option simulates, including those of rival banks."""
         yield self.option.journey
         for bank in self.option.market.banks if self.option.market is not None else ():
             for branch in bank.branches:
@@ -68,7 +68,7 @@ _CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is ignored
 
 
 def _suggest_programme(change: KeyChange) -> str:
-    """Return a hint that suggests a retention programme instead of a direct change to churn.
+    """Return a hint to model a customer retention programme instead of editing the churn rate.
 
     The suggested programme has the same effect.
     """
@@ -110,7 +110,7 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a function that applies a given test to a changed retention programme.
+    """Return a function that tests a condition on the customer retention programme being changed.
 
     The programme can satisfy it in either the option or the baseline.
     """
@@ -123,7 +123,7 @@ def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyC
 
 
 def _count_relevant_months(market: Market) -> int:
-    """Return the number of months in which publicity or retention programmes can affect results.
+    """Return how many months of publicity or customer retention measures can affect the results.
 
     This includes the months that the NPV covers.
     """
@@ -382,7 +382,7 @@ SHARED_MARKET_KEYS = tuple(path[1] for path, requirements in KEY_USES.items() if
 
 @lru_cache(maxsize=4096)
 def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
-    """Return the conditions under which a setting affects the simulation, or None if not listed.
+    """Return the prerequisites for a setting to affect the simulation, or None if none are registered.
 
     They come from the most specific `KEY_USES` entry that covers the setting's path.
     """
@@ -396,7 +396,7 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
 
 
 def find_unmet_requirement(change: KeyChange) -> Requirement | None:
-    """Return the first unmet condition that stops a changed setting from having an effect.
+    """Return the first missing prerequisite that stops a changed setting from affecting the simulation.
 
     The result is None if the change can have an effect.
     """

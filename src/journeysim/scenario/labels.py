@@ -23,7 +23,10 @@ def _list_maps(options: Iterable[Option]) -> list[Journey]:
 
 
 def collect_scenario_texts(scenario: Scenario) -> Originals:
-    """Return the names, descriptions and actions that can have display labels in a scenario."""
+    """Return the texts in a scenario that users can replace with their own display labels.
+
+    These are names, descriptions and actions.
+    """
     markets = [option.market for option in scenario.options if option.market is not None]
     names = [
         scenario.name,
@@ -47,7 +50,10 @@ def collect_scenario_texts(scenario: Scenario) -> Originals:
 
 
 def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
-    """Return a language that carries the words and display labels of a scenario and all its maps."""
+    """Return an output language object that includes a scenario's custom terms and display labels.
+
+    Those of all the scenario's journey maps are included.
+    """
     baseline = scenario.baseline_option
     of_baseline = cast(MapLanguage, baseline.journey.spoken(language))
     maps = _list_maps((baseline, *scenario.options))
@@ -68,7 +74,10 @@ def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
 
 
 def _label_extended_title(wording: Wording, title: str, written: Iterable[str]) -> str:
-    """Return the label of a title that a variant or a search has built from one of the ``written`` names."""
+    """Return the display label for a generated title that contains a user-defined name.
+
+    Variants and searches build such titles from one of the ``written`` names.
+    """
     for name in written:
         if title.endswith(f": {name}"):
             return f"{wording.get_label(title.removesuffix(f': {name}'))}: {wording.get_label(name)}"
@@ -78,7 +87,7 @@ def _label_extended_title(wording: Wording, title: str, written: Iterable[str]) 
 
 
 def _label_branches(wording: Wording, branches: Iterable[str], maps: Sequence[Journey]) -> dict[str, str]:
-    """Return labels for the names that results derive from branches: "Branch 2" and "Branch 2: counter"."""
+    """Return display labels for generated names such as "Branch 2" and "Branch 2: counter"."""
     parts = {name for journey in maps for name in (*journey.touchpoints, *journey.staff, *journey.segments)}
     labels = {}
     for branch in branches:

@@ -39,7 +39,7 @@ _SAMPLE_WEEKS = 4
 
 
 def lint_options(scenario: Document, options: Sequence[Option], baseline: Option) -> Iterator[Problem]:
-    """Yield a warning for each questionable setting in the options of a scenario."""
+    """Yield a warning for each questionable setting in a scenario's what-if options."""
     for option in options:
         recorded = option.journey.arrivals.recorded
         if option.since is not None and recorded is not None and option.since <= recorded.dates[-1]:
@@ -66,7 +66,10 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
 
 
 def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that removing the social network (``network: none``) does not stop word of mouth."""
+    """Warn that customers still share opinions when the social network is switched off.
+
+    The network is switched off with ``network: none``.
+    """
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
             scenario,
@@ -81,7 +84,7 @@ def _check_missing_network(scenario: Document, market: Market) -> Iterator[Probl
 def _check_demand_change(
     scenario: Document, option: Option, market: Market, baseline: Option
 ) -> Iterator[Problem]:
-    """Warn if a what-if option changes the number of visits without changing the customer base."""
+    """Warn if a what-if option changes the number of visits but not the number of customers."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():
@@ -120,7 +123,7 @@ def _check_demand_change(
 
 
 def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if churn or word of mouth would spread between people almost without dying out."""
+    """Warn if churn or word of mouth would spread among customers almost like an epidemic."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
         network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
@@ -134,7 +137,7 @@ def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour
 
 
 def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if a bank is so large that rivals cannot supply enough customers to replace its churn.
+    """Warn if a bank is too large to replace its lost customers with customers won from rivals.
 
     Let L be the total churn, of which a share v is voluntary. A bank with market share s loses ``s L``
     customers and gains at most ``(1 - s) v L + (1 - v) L``.
@@ -158,7 +161,7 @@ def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviou
 
 
 def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn if a branch's customers would visit implausibly often or rarely."""
+    """Warn if the number of visits per customer per year is implausibly high or low."""
     for branch in market.banks[OURS].branches:
         days = (market.first_day + timedelta(days=day) for day in range(_SAMPLE_WEEKS * 7))
         visits_per_year = (
@@ -182,7 +185,7 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
 
 
 def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn if a new bank opens in a market that one bank dominates, which makes the forecast unreliable.
+    """Warn that forecasts for a new bank are unreliable if one bank has nearly all customers.
 
     Nearly everybody who leaves a smaller bank joins the dominant one, regardless of their opinions. Such a
     baseline cannot identify the choice constants.
@@ -277,9 +280,9 @@ def _find_assumed_demand(
 def _find_assumed_rates(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> dict[int, tuple[str, str]]:
-    """Return (warning, example fix) for each new opening time that has no arrival rate of its own.
+    """Return a warning and an example fix for each added opening period that lacks an arrival rate.
 
-    Such a time gets either no arrivals or the preceding rate. The result is keyed by the start minute, so
+    Such a period gets either no arrivals or the preceding rate. The result is keyed by the start minute, so
     that a time that recurs on several weekdays is reported once.
     """
     assumed: dict[int, tuple[str, str]] = {}

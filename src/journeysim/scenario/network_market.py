@@ -61,7 +61,7 @@ class MarketNetwork:
         return 1 - sum(self.shares.values())
 
     def update_rivals(self, rivals: dict[str, RivalFile]) -> dict[str, RivalFile]:
-        """Return the rival banks with market shares taken from the user's social network.
+        """Return the rival banks with market shares counted from a social network file.
 
         The shares are counted only if the network defines them.
         """
@@ -86,7 +86,7 @@ class MarketNetwork:
                 yield self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
-        """Yield an error if the social network does not fit the market.
+        """Yield an error if a social network file is inconsistent with the simulated banks.
 
         The network can name an unknown bank, or have too many nodes for a bank or for the market.
         """
@@ -146,7 +146,7 @@ def load_network(
     problems: list[Problem],
     warnings: list[Problem],
 ) -> MarketNetwork | None:
-    """Read the user's network and fit the market to it.
+    """Read a social network file and derive the number of customers and the market shares from it.
 
     Without ``market.customers``, the network is the whole market. If it is the whole market and gives the
     bank of every node, the banks' shares are counted from the nodes.
@@ -186,13 +186,13 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return the number of customers our bank must have for the market to reach a given size."""
+    """Return how many customers our bank needs for all banks together to reach a given total."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 
 
 def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
-    """Replace the bank name "ours" with the empty string that identifies our bank internally.
+    """Replace the bank name "ours" with the empty string, the internal name of the user's bank.
 
     The name is matched in any letter case. See `Market`.
     """
@@ -202,7 +202,7 @@ def _merge_our_names(banks: Mapping[str, IntArray]) -> dict[str, IntArray]:
 
 
 def _defines_banks(market: MarketFile, counts: Mapping[str, int], stated: MarketNetwork) -> bool:
-    """Return whether the network lists all customers of all banks, rather than part of the market."""
+    """Return whether a social network file lists all customers of all banks."""
     if market.branches or "" not in counts or len(counts) < 2 or sum(counts.values()) < stated.edges.size:
         return False
     has_new_rivals = not counts.keys() <= {"", *stated.shares}

@@ -27,9 +27,9 @@ def apply_arguments(
     options: Mapping[str, Mapping[str, Any]] | None,
     settings: Mapping[str, Any],
 ) -> Scenario:
-    """Return a scenario with its what-if options, days or parameter grid set from Python arguments.
+    """Return a scenario updated with the arguments that were passed to `journeysim.run`.
 
-    These are the ``options``, ``days`` and ``grid`` arguments of `journeysim.run`.
+    The arguments are ``options``, ``days`` and ``grid``.
 
     Raises
     ------
@@ -88,7 +88,10 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
 
 
 def _add_changes(scenario: Scenario, changes: Changes) -> Scenario:
-    """Reload a scenario with further changes for all options, as `Scenario.patched` describes."""
+    """Reload a scenario with extra changes that apply to all what-if options.
+
+    See `Scenario.patched`.
+    """
     source = _get_source(scenario)
     attached = dict(source.document.attached)
     added = convert_changes(changes, attached)

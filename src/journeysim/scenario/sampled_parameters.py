@@ -50,7 +50,7 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
 
 
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
-    """Return the dotted paths of the parameters that are drawn at random in each replication.
+    """Return the dotted names of the parameters that are drawn at random in each replication.
 
     These are the parameters that the baseline samples, or would sample in a market.
     """

@@ -36,7 +36,10 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 @dataclass(frozen=True, eq=False)
 class ListedArrivals:
-    """Arrivals listed in a file. The row index, starting at 0, identifies each customer's random draws."""
+    """Customer arrivals listed in a file, one per row.
+
+    The row index, starting at 0, identifies each customer's random draws.
+    """
 
     dates: tuple[date, ...]  # distinct dates in ascending order; empty if the file has no dates
     day: IntArray | None  # shape (rows,), index into ``dates``; None if the list applies to every day
@@ -46,7 +49,7 @@ class ListedArrivals:
     need: IntArray | None  # shape (rows,), index into the map's needs; None if the file has no such column
 
     def on(self, hours: OpeningHours) -> Self:
-        """Return a list of undated customer arrivals with times adjusted to a day's opening hours.
+        """Return the arrivals with after-midnight times moved to the next day if opening hours run overnight.
 
         With overnight hours, early-morning times move to the next day (1440 is added). This includes times
         after
@@ -97,7 +100,7 @@ class BookedArrivals(ListedArrivals):
 
     @cached_property
     def content(self) -> Hashable:
-        """A hashable value that is equal for two files with the same appointments."""
+        """A hashable key for testing whether two files list the same appointments."""
         columns = (self.day, self.minute, self.segment, self.need)
         return self.dates, *(None if column is None else column.tobytes() for column in columns)
 
@@ -114,7 +117,10 @@ NeedShare = Annotated[
 
 
 class ObservedColumns(StrictModel):
-    """Log columns with each customer's observed wait and outcome, for comparison with the simulation."""
+    """The arrival log's columns that record each customer's real wait and how that wait ended.
+
+    They are used for comparison with the simulation.
+    """
 
     wait: Text | None = Field(
         None, description="Column with the observed wait, in minutes.", examples=["wait_min"]
@@ -270,7 +276,10 @@ class LatenessDistribution(DistributionBase):
 
 
 class Population(StrictModel):
-    """A fixed population of customers who keep returning, such as machines that need repeated repair."""
+    """A fixed set of customers who return again and again (a finite-source queueing model).
+
+    Machines that need repeated repair are an example.
+    """
 
     count: Annotated[PositiveCount, Field(le=1000)] = Field(
         description="Size of the population, counting customers both in the branch and away.", examples=[10]
@@ -420,7 +429,10 @@ class Arrivals(StrictModel):
 
     @property
     def total_scale(self) -> float:
-        """The overall multiplier on walk-in arrivals: ``scale`` times ``visit_frequency``."""
+        """The overall multiplier on the arrival rate of customers without an appointment.
+
+        It is ``scale`` times ``visit_frequency``.
+        """
         return self.scale * self.visit_frequency
 
     @property

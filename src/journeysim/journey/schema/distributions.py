@@ -40,7 +40,10 @@ SHARES_TOLERANCE = 1e-6
 
 
 class _TwoParameterFamily(StrictModel):
-    """Base class for a distribution that is specified by exactly one of several pairs of parameters."""
+    """Base class for distributions that accept alternative pairs of parameters.
+
+    Exactly one of the pairs must be given.
+    """
 
     pairs: ClassVar[tuple[tuple[str, str], ...]]
 
@@ -243,12 +246,12 @@ class Erlang(StrictModel):
 
     @property
     def shape_value(self) -> float:
-        """The shape parameter of the equivalent gamma distribution."""
+        """The Erlang distribution's shape parameter k, as a float."""
         return float(self.k)
 
     @property
     def scale_min(self) -> float:
-        """The mean of one exponential phase, in minutes."""
+        """The scale parameter of the Erlang distribution (its mean divided by k), in minutes."""
         return self.mean_min / self.k
 
 
@@ -363,7 +366,7 @@ class Empirical(StrictModel):
 
     @property
     def mean_min(self) -> float:
-        """The mean of the observed values, in minutes."""
+        """The mean of the observed durations, in minutes."""
         return math.fsum(self.values_min) / len(self.values_min)
 
 
@@ -378,12 +381,15 @@ _PREFERRED_FAMILIES = ("constant", "exponential", "lognormal")
 
 
 class DistributionBase(StrictModel):
-    """Base class for distributions written as a family name (the key) with its parameters (the value)."""
+    """Base class for probability distributions written in YAML as ``name: parameters``."""
 
     @model_validator(mode="before")
     @classmethod
     def _require_family(cls, value: Any) -> Any:
-        """Reject a bare duration or parameters without a family, with a hint that shows the correct form."""
+        """Reject a value that does not name its type of distribution, such as a bare duration.
+
+        The error's hint shows the correct form.
+        """
         if isinstance(value, BaseModel) or value == {}:
             return value
         if isinstance(value, dict) and not value.keys() <= _PARAMETERS:
@@ -564,7 +570,10 @@ class Distribution(DistributionBase):
         return float(resolved.params.mean_min)
 
     def is_zero_possible(self) -> bool:
-        """Return whether a duration of exactly 0 has a positive probability, ignoring mixture components."""
+        """Return whether the distribution can produce a duration of exactly 0.
+
+        The components of a mixture are ignored.
+        """
         if self.constant is not None:
             return self.constant == 0
         return self.empirical is not None and self.empirical.is_read and min(self.empirical.values_min) == 0

@@ -152,14 +152,14 @@ class Need(StrictModel):
     )
 
     def share_for(self, segment: str) -> float:
-        """Return the share of a segment's customers who come for this reason, or 0 if none is given."""
+        """Return the share of a customer segment that comes with this type of request, or 0 if unset."""
         if isinstance(self.share, dict):
             return float(self.share.get(segment, 0.0))
         return float(self.share or 0.0)
 
 
 class RecordedArrivalsSection(StrictModel):
-    """The arrivals on the recorded days."""
+    """The section of a journey map that names the log of historical customer arrivals."""
 
     from_log: ArrivalLogFile = Field(
         description="Arrival log, with the same keys as under `arrivals`.",
@@ -191,7 +191,10 @@ class RecordedRosterSection(StrictModel):
 
 
 class RecordedDays(StrictModel):
-    """The actual arrivals and rosters to which a map was fitted, for replay instead of a typical day."""
+    """The historical arrivals and staff rosters to which a journey map was fitted.
+
+    They can be replayed instead of a typical day.
+    """
 
     arrivals: RecordedArrivalsSection = Field(
         description="The recorded arrivals.",
@@ -244,7 +247,7 @@ class TouchpointMeasurements(StrictModel):
 
 
 class Journey(StrictModel):
-    """A journey map: segments, needs, touchpoints, queues, staff and hours of one branch."""
+    """A journey map: the model of one branch's customers, service steps, queues, staff and hours."""
 
     name: Annotated[Text, Field(min_length=1)] = Field(
         alias="journey", description="Name of the branch or journey.", examples=["City branch"]
@@ -407,7 +410,10 @@ class Journey(StrictModel):
         return self
 
     def _propagate_leave(self) -> None:
-        """Share each employee's leave with all staff groups, so it also applies where they help out."""
+        """Copy each employee's days of leave to every staff group.
+
+        The leave then also applies in groups where the employee helps out.
+        """
         leave: dict[str, list[str]] = {}
         for group in self.staff.values():
             for key, absent in (group.absent or {}).items():
@@ -443,18 +449,18 @@ class Journey(StrictModel):
 
     @property
     def has_other_hours(self) -> bool:
-        """Whether the opening hours have been changed since the staff shifts were planned."""
+        """Whether the opening hours were changed after the staff shifts had been planned."""
         return self._has_other_hours
 
     def assumes(self, numbers: str) -> bool:
-        """Return whether an input of the journey map is an assumption, not entered or measured data.
+        """Return whether an input of the journey map is only a guess rather than real data.
 
         See `assumed`.
         """
         return numbers in self.assumed and not (numbers == "arrivals" and self.arrivals.counts is not None)
 
     def priority_of(self, segment: str, need: str) -> int:
-        """Return a customer's rank in priority queues.
+        """Return a customer's priority in queues that serve higher-priority customers first.
 
         The priority of the customer's need applies if it is set, and otherwise that of the segment.
         """
@@ -463,7 +469,10 @@ class Journey(StrictModel):
 
     @property
     def size(self) -> str:
-        """A summary of the map's size, such as ``2 segments, 3 needs, 5 touchpoints, 1 staff group``."""
+        """A text that counts the journey map's customer segments, request types and other elements.
+
+        An example is ``2 segments, 3 needs, 5 touchpoints, 1 staff group``.
+        """
         counts = {
             "segment": len(self.segments),
             "need": len(self.needs),
@@ -485,11 +494,11 @@ class Journey(StrictModel):
 
     @property
     def working_days(self) -> WorkingDays:
-        """The converter from calendar dates and times to this branch's working days."""
+        """An object that maps a calendar date and time to the branch's working day."""
         return WorkingDays(lambda day: get_value_for_date(self.hours.lines, self.calendar, day))
 
     def days_named(self) -> Iterator[tuple[Loc, str]]:
-        """Yield every day key in the map, such as ``mon-fri``, with its location.
+        """Yield every day selector in the journey map, such as ``mon-fri``, with its location.
 
         Each item is (location, day key).
         """
@@ -526,7 +535,7 @@ class Journey(StrictModel):
         return tuple(dict.fromkeys(key for _, key in self.days_named()))
 
     def kind_of(self, day: date) -> Hashable:
-        """Return a key that is equal for dates with the same hours, arrival rates and rosters.
+        """Return a key that groups dates with the same opening hours, arrival rates and staff rosters.
 
         If data files can make any date different, the key is the date itself.
         """
@@ -542,13 +551,16 @@ class Journey(StrictModel):
 
     @property
     def is_phone_line(self) -> bool:
-        """Whether most staffed touchpoints with a queue have a phone channel."""
+        """Whether the journey map mainly describes service by telephone, as in a call centre.
+
+        This is so if most staffed touchpoints with a queue have a phone channel.
+        """
         lines = self._staffed_queues
         channels = [point.channel.lower() for point in self.touchpoints.values() if point.queue in lines]
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Return the output language, with the journey map's own words and display labels.
+        """Return the output language, including the journey map's custom terms and display labels.
 
         The default is the map's own language.
 
@@ -573,7 +585,7 @@ class Journey(StrictModel):
 
     @cached_property
     def has_files_by_day(self) -> bool:
-        """Whether arrival counts or rosters come from files, so that every date can be different."""
+        """Whether arrival counts or staff rosters are read from files and so may differ on every date."""
         return self.arrivals.counts is not None or any(
             isinstance(group.count, RosterFile) for group in self.staff.values()
         )
@@ -627,7 +639,7 @@ class Journey(StrictModel):
 
     @cached_property
     def empties_at_midnight(self) -> bool:
-        """Whether each simulated day starts empty although the branch stays open overnight.
+        """Whether the simulation clears the queues between days although the branch stays open overnight.
 
         This happens in maps with contacts on later days, whose days are simulated separately.
         """
@@ -665,7 +677,10 @@ class Journey(StrictModel):
         return dict(counts_by_weekday) if any(other != first for other in others) else dict(first)
 
     def counts_on_duty(self, group: str) -> tuple[int, ...]:
-        """Return the distinct non-zero numbers of servers that a staff group has on duty, ascending."""
+        """Return the distinct numbers of staff that a staff group ever has on duty, smallest first.
+
+        Zero is left out.
+        """
         count, shifts = self.staff[group].count, self.staff[group].shifts
         if isinstance(count, RosterFile) and count.table is not None and not (shifts or count.names_people):
             rosters = [count.on(day) for day in count.table.by_date or self.open_dates[:1]]
@@ -674,7 +689,7 @@ class Journey(StrictModel):
         return tuple(sorted({int(number) for roster in rosters for _, number in roster if number > 0}))
 
     def booked_on(self, day: date) -> BookedArrivals | None:
-        """Return the customer appointments that can apply to a date.
+        """Return the customer appointments from which a date's booked arrivals are taken.
 
         These are the whole appointments file, or the slots of that date.
         """
@@ -744,18 +759,21 @@ class Journey(StrictModel):
         return next((name for name, area in self.waiting_areas.items() if names & set(area.queues)), None)
 
     def list_conditions(self, queue: str) -> tuple[str, ...]:
-        """Return a queue's waiting conditions, including ``seated`` if its waiting area has seats."""
+        """Return the conditions in which a queue's customers wait, such as ``seated``.
+
+        ``seated`` is added if the queue's waiting area has seats.
+        """
         conditions, area = self.queues[queue].conditions, self.find_waiting_area(queue)
         has_seats = area is not None and bool(self.waiting_areas[area].seats)
         return (*conditions, "seated") if has_seats and "seated" not in conditions else conditions
 
     def is_calling_by_segment(self, queue: str) -> bool:
-        """Return whether a queue's calling ratio lists customer segments and not types of request."""
+        """Return whether a queue calls customers in turns by customer segment rather than by request type."""
         names = set(self.queues[queue].calls or ()) - {FALLBACK_KEY}
         return len(names & set(self.segments)) >= len(names & set(self.needs))
 
     def find_call_turn(self, queue: str, segment: str, need: str) -> int:
-        """Return the position of the entry in a queue's calling ratio that applies to a customer."""
+        """Return the index of a customer's group among the groups that a queue calls in turns."""
         names, name = (
             list(self.queues[queue].calls or ()),
             segment if self.is_calling_by_segment(queue) else need,
@@ -763,14 +781,14 @@ class Journey(StrictModel):
         return names.index(name if name in names else FALLBACK_KEY)
 
     def can_turn_away(self, queue: str) -> bool:
-        """Return whether a queue turns customers away when it is full or has no more tickets."""
+        """Return whether a queue can refuse customers because of a limit on space or on tickets."""
         line, area = self.queues[queue], self.find_waiting_area(queue)
         area_capacity = None if area is None else self.waiting_areas[area].capacity
         limits = (line.capacity, line.last_ticket_min, line.tickets_per_day, area_capacity)
         return any(limit is not None for limit in limits)
 
     def is_reserve_line(self, queue: str) -> bool:
-        """Return whether a queue belongs to a line group and opens only when that line group is long."""
+        """Return whether a queue is an overflow line that opens only when its parallel queues are long."""
         groups = [self.staff[name] for name in self.groups_serving([queue])]
         return (
             self.queues[queue].line_group is not None
@@ -827,13 +845,16 @@ class Journey(StrictModel):
                 yield loc, part
 
     def with_other_hours(self) -> Self:
-        """Return a copy of the journey map, marked as having changed opening hours."""
+        """Return a copy of the journey map with a flag saying that its opening hours were changed."""
         changed = self.with_sections()
         changed._has_other_hours = True
         return changed
 
     def open_as(self, other: Journey) -> Self:
-        """Return a copy of the map with the opening hours and arrivals of another map, for comparisons."""
+        """Return a copy of this journey map with the opening hours and arrivals of another one.
+
+        The copy is used for comparisons.
+        """
         return self.with_sections(hours=other.hours, arrivals=other.arrivals)
 
     def with_staff(self, groups: Mapping[str, Any]) -> Self:

@@ -301,7 +301,7 @@ class _Patcher:
         self._drop_positions(loc)
 
     def _convert_shifts_to_count(self, group: dict[str, Any], name: str | int, key: str) -> None:
-        """Replace a staff group's shifts with equivalent headcounts so that a patch can apply.
+        """Replace a staff group's shifts with equivalent headcounts, so that a headcount can be edited.
 
         This is done only if ``key`` can then be set in ``count``.
         """
@@ -384,7 +384,10 @@ def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
 
 
 def _add_to_value(old: Any, amount: float) -> Any:
-    """Add an amount to a number or to a mapping of numbers by day and time, with a minimum result of 0."""
+    """Add an amount to a numeric setting, without letting the result fall below 0.
+
+    The setting can be a number or a mapping of numbers by day and time.
+    """
     if isinstance(old, dict) and "file" not in old:
         return {key: _add_to_value(inner, amount) for key, inner in old.items()}
     if isinstance(old, dict) and isinstance(amount, int):
@@ -435,7 +438,7 @@ def _parse_staff_delta_by_day(
 
 
 def sort_roster_removals_first(patches: Iterable[Patch]) -> list[Patch]:
-    """Sort patches so that removals of a staff ``count`` come before patches that set a new roster."""
+    """Sort changes so that a staff group's old headcount is removed before its new roster is set."""
     return sorted(
         patches,
         key=lambda patch: not (patch.value is REMOVE and re.fullmatch(r"staff\..+\.count", patch.path)),
@@ -487,7 +490,7 @@ def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing:
 
 
 def _to_value_by_day(value: Any, key: str) -> Any:
-    """Convert a constant setting to ``{every day: value}``, so that other days can be added."""
+    """Convert a constant setting to ``{every day: value}``, so that single days can be overridden."""
     if is_time_like(key) or key in ("open", "close", "at_close", "file", "sheet", "day", "time", "count"):
         return value
     if not isinstance(value, dict):
@@ -522,7 +525,7 @@ def _resolve_path_part(current: Any, kind: Any, part: str, loc: Loc, *, last: bo
 
 
 def _find_rule_index(rules: list[Any], part: str, loc: Loc) -> int:
-    """Return the index of the routing rule that has a given name, destination or outcome."""
+    """Return the list index of a routing rule, looked up by its name, ``to`` or ``outcome`` value."""
     if loc[-1] != "next":
         raise _PathError(
             lazy_format("the entries of {} have no names", format_loc(loc)),

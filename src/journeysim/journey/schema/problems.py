@@ -134,7 +134,7 @@ class MapChecker:
         return list(dict.fromkeys(known))
 
     def list_line_groups(self) -> list[str]:
-        """Return the names of all groups of parallel queues, even if their queues are invalid."""
+        """Return the names of all groups of parallel queues, including groups with invalid queues."""
         lines = self.list_names("queues")
         written = [get_nested(self.document.data, ("queues", name, "line_group")) for name in lines]
         return [*self.journey.line_groups(), *(group for group in written if isinstance(group, str))]

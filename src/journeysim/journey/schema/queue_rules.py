@@ -26,7 +26,10 @@ DEFAULT_CALLBACK_WAIT = "30 min"
 
 
 class ExtraWait(StrictModel):
-    """A fixed wait before a queue, in a part that always applies and a part that applies once per visit."""
+    """A fixed delay before a queue, which customers incur on every entry or once per visit.
+
+    Both kinds of delay can be combined.
+    """
 
     every_time_min: Duration = Field(
         0.0,
@@ -73,14 +76,14 @@ class Callback(StrictModel):
     )
 
     def resolve_acceptable_wait(self, segment: str, need: str) -> Distribution:
-        """Return the distribution of the acceptable time until a callback for one kind of customer."""
+        """Return the distribution of how long a given type of customer will wait for a callback."""
         if self.acceptable_wait is None:
             return Distribution.model_validate({"constant": DEFAULT_CALLBACK_WAIT})
         return self.acceptable_wait.resolve(segment, need)
 
 
 class SpeedUp(StrictModel):
-    """The queue length at which staff work faster, and their service times at that pace."""
+    """A rule that makes staff serve customers faster when the queue is long."""
 
     from_length: PositiveCount = Field(
         description="Staff work faster if at least this many other customers are waiting in the same queue "

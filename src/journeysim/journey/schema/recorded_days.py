@@ -46,14 +46,14 @@ def has_recorded_days(document: Document) -> bool:
 
 
 def use_typical_days(document: Document) -> Document:
-    """Return a copy of a journey map without its historical arrivals and rosters (``recorded``)."""
+    """Return a copy of a journey map without its recorded historical arrivals and staff rosters."""
     return replace(
         document, data={key: value for key, value in document.data.items() if key != _RECORDED_KEY}
     )
 
 
 def use_recorded_days(document: Document) -> Document:
-    """Return a map document with the recorded arrivals and rosters instead of the typical ones.
+    """Return a journey map's data with its typical arrivals and rosters replaced by recorded ones.
 
     The multipliers on all arrivals (``scale`` and ``visit_frequency``) still apply.
     """
@@ -91,7 +91,7 @@ def is_roster_unchanged(group: Mapping[str, Any], recorded: Mapping[str, Any]) -
 
 
 def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a staff group's settings with its historical roster in place of the typical one.
+    """Return a staff group's settings with its usual roster replaced by the recorded roster.
 
     The recorded roster already reflects absence and sickness.
     """
@@ -107,7 +107,7 @@ def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[
 
 
 def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
-    """Return whether changes to a journey map can also apply when replaying historical days.
+    """Return whether recorded historical days can still be replayed after a journey map is changed.
 
     Recorded days do not support other arrival rates, other segment shares, longer opening hours or changes to
     only part of a roster. They support other need shares if every need has a share; see
@@ -124,7 +124,7 @@ def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> boo
 
 
 def _is_open_longer(document: Document, patches: Sequence[Patch]) -> bool:
-    """Return whether patches open the branch at a time when it was closed.
+    """Return whether changes to a journey map add opening hours at previously closed times.
 
     Return False for invalid patches, which are reported when they are applied.
     """
@@ -178,7 +178,7 @@ _SHARE_DRIFT_TOLERANCE = 0.05
 
 
 def reassign_recorded_needs(before: Document, after: Document) -> Document:
-    """Change the request types of recorded customers to match the shares in a modified journey map.
+    """Change recorded customers' request types to match a modified mix of request types.
 
     This makes an option such as ``needs.cash.share: 0.4`` work on a map created by `fit`.
 
@@ -226,7 +226,7 @@ _MEASUREMENT_SECTIONS = {("measured",): ("queue",), ("arrivals", "from_log", "se
 
 
 def drop_orphaned_measurements(before: Document, after: Document) -> Document:
-    """Remove the measurements for touchpoints that a patch has deleted or left without a queue."""
+    """Remove a journey map's measured values for touchpoints that were deleted or lost their queue."""
     points = get_nested(before.data, ("touchpoints",))
     orphaned = [
         Patch(join_path(*section, name), REMOVE)
@@ -240,7 +240,7 @@ def drop_orphaned_measurements(before: Document, after: Document) -> Document:
 
 
 def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
-    """Rescale the changed shares of request types so that their total stays the same.
+    """Rescale the edited shares of request types so that all shares again sum to 1.
 
     This allows for drift since the last fit.
     """
@@ -256,12 +256,12 @@ def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dic
 
 
 def _collapse_if_equal(shares: dict[str, float]) -> float | dict[str, float]:
-    """Return a single share if it is the same for all segments, and otherwise the shares by segment."""
+    """Reduce a mapping of shares by customer segment to one number if all the shares are equal."""
     return next(iter(shares.values())) if len({*shares.values()}) == 1 else shares
 
 
 def patch_map(document: Document, patches: Iterable[Patch]) -> Document:
-    """Apply changes to a journey map and to the historical data that it can replay.
+    """Apply changes to a journey map, including its recorded historical arrivals and rosters.
 
     The recorded days are dropped if they are incompatible with the changes.
     """
@@ -292,7 +292,7 @@ def build_replay_journey(
     rosters: Mapping[str, Mapping[date, StepFunction]],
     service_factor: float = 1.0,
 ) -> Journey:
-    """Return a copy of a map that replays the given arrivals and rosters.
+    """Return a copy of a journey map that replays the given customer arrivals and staff rosters.
 
     Parameters
     ----------

@@ -80,7 +80,7 @@ class RosterTable:
     leave: Mapping[str, list[str]] = field(default_factory=dict)
 
     def dates_like(self, day: date) -> list[date]:
-        """Return the dates in the file that fall on the same weekday as ``day``, in ascending order."""
+        """Return the roster file's dates that fall on the same weekday as ``day``, in ascending order."""
         return [known for known in self.by_date if known.weekday() == day.weekday()]
 
     def on(self, day: date) -> StepFunction:
@@ -398,7 +398,7 @@ class StaffGroup(StrictModel):
         return tuple(queue for _, queue, _ in self.served_from())
 
     def from_length(self, queue: str) -> int:
-        """Return the queue length at which the group starts serving a queue, or 0 if none is set.
+        """Return the queue length at which the staff group starts to help with a queue, or 0 if unset.
 
         Once started, the group serves the queue until it is empty.
         """
@@ -406,11 +406,14 @@ class StaffGroup(StrictModel):
         return 0 if threshold is None else threshold.from_length or 0
 
     def get_threshold(self, queue: str) -> QueueThreshold | None:
-        """Return the length or wait from which the group helps with a queue, or None if it has neither."""
+        """Return the queue length or wait at which the staff group starts to help with a queue.
+
+        The result is None if neither is set.
+        """
         return next((threshold for _, served, threshold in self.served_from() if served == queue), None)
 
     def served_from(self) -> Iterator[tuple[Loc, str, QueueThreshold | None]]:
-        """Yield each queue that the staff group serves, with the threshold at which it starts serving.
+        """Yield each queue that the staff group serves, with any queue length or wait that triggers help.
 
         Each item is (location under ``serves``, queue, threshold or None).
         """
@@ -520,7 +523,10 @@ class StaffGroup(StrictModel):
         return self.count.instead_of if isinstance(self.count, RosterFile) else None
 
     def shifts_on(self, calendar: Calendar, day: date, hours: OpeningHours | None) -> dict[str, Shift]:
-        """Return the shifts worked on a date, derived from contracts if that week has no planned shifts."""
+        """Return the staff group's shifts on a date.
+
+        They are derived from contracts if that week has no planned shifts.
+        """
         shifts = {
             name: shift for name, shift in (self.shifts or {}).items() if shift.is_worked_on(calendar, day)
         }
@@ -631,7 +637,7 @@ class StaffGroup(StrictModel):
         ]
 
     def roster_steps(self) -> list[tuple[int, int]]:
-        """Return the (minute, headcount) steps of a roster that is the same every day.
+        """Return a fixed daily roster as (start minute, number of staff) pairs.
 
         Raises
         ------

@@ -226,7 +226,7 @@ class Shift(StrictModel):
 
     @property
     def written(self) -> dict[str, Any]:
-        """The shift as plain data in the format of a map."""
+        """The shift as plain data, as it would be written in a journey map file."""
         assert self.hours is not None
         entry: dict[str, Any] = {"people": [*self.names], "on": self.on, "hours": format_span(self.hours)}
         if self.between is not None:
@@ -276,7 +276,7 @@ class Shift(StrictModel):
         return start, start + self.hours[1] - self.hours[0]
 
     def break_starts(self, hours: OpeningHours) -> range:
-        """Return the minutes at which a break can start.
+        """Return the possible start times of the shift's break, in minutes after midnight.
 
         If the whole break fits into a period when the branch is closed, only the earliest such minute is
         returned.
@@ -385,7 +385,7 @@ class _BreakRequest(NamedTuple):
 def list_break_requests(
     shifts: Sequence[Shift], people: Sequence[int], hours: OpeningHours
 ) -> list[_BreakRequest]:
-    """Return one break request for each employee in the shifts that have a break."""
+    """Return the breaks that must be scheduled, one for each employee whose shift includes a break."""
     return [
         _BreakRequest(starts, int(shift.break_min or 0), number)
         for number, (shift, count) in enumerate(zip(shifts, people, strict=True))

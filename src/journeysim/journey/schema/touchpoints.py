@@ -66,7 +66,10 @@ class Balk(StrictModel):
 
 
 class InitialQueue(StrictModel):
-    """Customers who are already queueing at opening time. Their segments and needs follow the shares."""
+    """Customers who are already queueing at opening time.
+
+    Their segments and types of request follow the shares in the journey map.
+    """
 
     touchpoint: Name = Field(
         description="Touchpoint that these customers are waiting for. It must use this queue.",
@@ -179,7 +182,7 @@ class Queue(StrictModel):
 
     @property
     def extra_waits_min(self) -> tuple[float, float]:
-        """The extra wait before this queue in minutes, as (every time, once per visit)."""
+        """The fixed delays before joining this queue, in minutes: (on every entry, once per visit)."""
         if isinstance(self.extra_wait, ExtraWait):
             return self.extra_wait.every_time_min, self.extra_wait.once_per_visit_min
         return self.extra_wait or 0.0, 0.0
@@ -275,7 +278,7 @@ ContactDelay = Annotated[
 
 
 class CaseOutcome(StrictModel):
-    """A named way in which a case can end, such as a signed contract or a declined application."""
+    """A named ending of a multi-visit case, such as an approved or a declined loan application."""
 
     kind: Literal["success", "loss"] | None = Field(
         None,
@@ -411,7 +414,7 @@ class RoutingRule(StrictModel):
 
     @property
     def unconditional(self) -> bool:
-        """Whether the rule applies to every customer who reaches it."""
+        """Whether the routing rule applies to every customer, with no condition and no element of chance."""
         return (self.when is None or self.when.is_empty) and self.probability == 1
 
 

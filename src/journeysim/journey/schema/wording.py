@@ -52,7 +52,10 @@ Label = Annotated[Text, AfterValidator(_check_label)]
 
 
 class Words(StrictModel):
-    """A journey map's own nouns in one language. Write an irregular noun as `[singular, plural]`."""
+    """Custom words to display instead of "branch", "customer" and similar nouns, in one language.
+
+    Write an irregular noun as `[singular, plural]`.
+    """
 
     place: WordForms | None = Field(
         None, description='The word to display instead of "branch".', examples=["clinic"]
@@ -117,7 +120,10 @@ def _get_entries(data: Any, key: str) -> dict[str, Any]:
 
 
 def collect_map_texts(data: Any) -> Originals:
-    """Return the names and actions that can have labels in a journey map's YAML data."""
+    """Return the texts in a journey map that users can replace with their own display labels.
+
+    These are the names and actions in the map's YAML data.
+    """
     points, title = _get_entries(data, "touchpoints"), get_nested(data, ("journey",))
     names = [
         title,
@@ -138,7 +144,10 @@ def collect_map_texts(data: Any) -> Originals:
 
 
 def match_labels(labels: Labels | None, originals: Originals, description: str) -> dict[str, str]:
-    """Return the display labels by the text that each one replaces, given the file's own description."""
+    """Return a mapping from each original text to the display label that replaces it.
+
+    ``description`` is the original description of the file itself.
+    """
     if labels is None:
         return {}
     texts = {
@@ -210,7 +219,10 @@ _DEFAULT_STAFF = {"en": "employee", "zh": "员工"}
 
 
 def build_wording(words: Words | None, labels: Mapping[str, str], language: str) -> Wording:
-    """Combine a journey map's words and labels in one language, filling in the default words."""
+    """Combine a journey map's custom terms and display labels for one language.
+
+    Default words fill any gaps.
+    """
     written = {} if words is None else {role: forms for role, forms in words if forms}
     if "place" in written:
         written = {"organisation": written["place"], "staff": _DEFAULT_STAFF[language], **written}
