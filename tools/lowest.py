@@ -43,6 +43,7 @@ COMMANDS = (
     "select branch/what-if.yaml --metric wait_mean_min --smallest --lead 5 --at-most 20",
     "sensitivity four-tellers --metric wait_mean_min --replications 2",
     "demo four-tellers --file demo.html",
+    "explore four-tellers --customers 200 --replications 2 --file explore.html",
 )
 """Arguments of each command to run. ``{run}`` is replaced with the saved market run."""
 

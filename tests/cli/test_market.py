@@ -58,7 +58,7 @@ def test_market_tables_are_complete_and_fit_the_screen(done):
         "Customers at the end, by loyalty tier",
         "Customers lost over 2 months, by reason",
         "Complaints and word of mouth over 2 months",
-        "Banks over 2 months",
+        "Market share over 2 months",
         "Annual amounts",
         "By month, Today",
         "By month, One fewer",

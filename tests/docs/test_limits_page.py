@@ -62,7 +62,7 @@ CONSTANTS = {
     "Open days within which a case that is shown must end": "demo.lesson_numbers._MAX_CASE_DAYS",
     "Processes (`--jobs`)": "cli.commands.JobsOption",
     "Numbers typed in answer to `new`": "cli.starter_map._MAX_ANSWER",
-    "Size of the offline page of `explore`, MB": ("demo.explore.offline.MAX_OFFLINE_BYTES", MB),
+    "Size of the offline page of `explore`, kB": ("demo.explore.offline.MAX_OFFLINE_BYTES", 1000),
     "Slider settings in the offline page of `explore`": "demo.explore.offline._MAX_SETTINGS",
     "Columns of a persona map": "report.drawing.persona_flow.MAX_COLUMNS",
     "Visits from which a drawing is made": "report.drawing.steps._MAX_VISITS",

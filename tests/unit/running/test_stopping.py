@@ -262,10 +262,11 @@ def test_listed_metric_names_match_those_of_a_run(stopped):
 
 
 def without_optional(names):
-    """Return the metrics of a map without a population, outcomes, step costs or reviews."""
+    """Return the metrics of a map without a population, outcomes, step costs, reviews or callbacks."""
     optional = {
         "away_fraction", "cases_per_day", "success_fraction", "successes_per_day", "days_to_success_mean",
-        "value_per_day", "step_cost_per_day", "net_value_per_day", "rating_stars",
+        "value_per_day", "step_cost_per_day", "net_value_per_day", "rating_stars", "callback_fraction",
+        "callback_wait_mean_min",
     }  # fmt: skip
     return tuple(name for name in names if name not in optional)
 
