@@ -20,10 +20,10 @@ from journeysim.scenario.scenario_loader import parse_scenario
 
 CALL = {"win_back": 0.4, "cost_each": 50}
 REVIEWS = {"reviews": {"posted": 0.5, "per_star": 1, "half_life_months": 3}}
-longer = partial(pytest.param, marks=pytest.mark.claims)
+slow_param = partial(pytest.param, marks=pytest.mark.claims)
 
 
-def break_even(without_effect, *programmes, npv=(90, 100, 110)):
+def build_break_even(without_effect, *programmes, npv=(90, 100, 110)):
     named = {str(number): Programme.model_validate(each) for number, each in enumerate(programmes)}
     return BreakEven("X", named, np.array(npv, dtype=float), np.full(len(npv), float(without_effect)))
 
@@ -31,32 +31,35 @@ def break_even(without_effect, *programmes, npv=(90, 100, 110)):
 @pytest.mark.parametrize(
     ("found", "sentence"),
     [
-        (break_even(-100, {"win_back": 0.14}), "X pays off if it wins back more than 7% of lost customers."),
-        (break_even(-25, {"churn": 0.5}), "X pays off if it cuts switching by more than 10%."),
         (
-            break_even(-100, {"referral": 0.01}),
+            build_break_even(-100, {"win_back": 0.14}),
+            "X pays off if it wins back more than 7% of lost customers.",
+        ),
+        (build_break_even(-25, {"churn": 0.5}), "X pays off if it cuts switching by more than 10%."),
+        (
+            build_break_even(-100, {"referral": 0.01}),
             "X pays off if more than 0.5% of recommendations win a customer.",
         ),
-        (break_even(-300, {"stars": 2}), "X pays off if it adds more than 1.5 stars to a review."),
+        (build_break_even(-300, {"stars": 2}), "X pays off if it adds more than 1.5 stars to a review."),
         (
-            break_even(-25, CALL, {"churn": 0.5}),
+            build_break_even(-25, CALL, {"churn": 0.5}),
             "X pays off if its programmes achieve more than 20% of their assumed effects.",
         ),
         (
-            break_even(-200, CALL, npv=(-100, -100)),
+            build_break_even(-200, CALL, npv=(-100, -100)),
             "X pays off if it wins back more than 80% of lost customers.",
         ),
         (
-            break_even(-200, CALL, npv=(-150, -150)),
+            build_break_even(-200, CALL, npv=(-150, -150)),
             "X does not pay off even with the largest possible effect.",
         ),
-        (break_even(0, CALL), "X needs no minimum effect to pay off."),
+        (build_break_even(0, CALL), "X needs no minimum effect to pay off."),
         (
-            break_even(100, CALL),
+            build_break_even(100, CALL),
             "X has no break-even point, because its effect does not clearly raise the NPV.",
         ),
         (
-            break_even(-100, {"win_back": 0}, npv=(-100, -100)),
+            build_break_even(-100, {"win_back": 0}, npv=(-100, -100)),
             "X has no break-even point, because its effect does not",
         ),
     ],
@@ -76,17 +79,17 @@ def run_option(programme, option=None, replications=2, **market):
     return simulate(parse_scenario(text, "scenario.yaml"), replications=replications)
 
 
-def npv_of(run):
+def compute_npv_gain(run):
     return run["Option"]["worth_3_years"] - run["Today"]["worth_3_years"]
 
 
 @cache
-def save_call():
+def retention_call_run():
     return run_option(CALL, months=6)
 
 
 def test_terminal_report_and_json_give_the_same_break_even():
-    run = save_call()
+    run = retention_call_run()
     today, option = json.loads(run.to_json())["options"]
     needed = option["break_even"]["programmes"]["P"]
     assert "break_even" not in today
@@ -102,11 +105,11 @@ def test_terminal_report_and_json_give_the_same_break_even():
 
 @pytest.mark.slow
 def test_short_run_gives_three_year_cost_and_npv():
-    short, whole = save_call(), run_option(CALL)
+    short, whole = retention_call_run(), run_option(CALL)
     cost = whole["Option"]["option_cost_per_year"]
     assert cost > 1000
     assert Adviser(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
-    assert npv_of(short) == pytest.approx(npv_of(whole))
+    assert compute_npv_gain(short) == pytest.approx(compute_npv_gain(whole))
     assert "the NPV is based on 36 simulated months" in " ".join(format_answer(short).split())
 
 
@@ -115,11 +118,11 @@ def test_short_run_gives_three_year_cost_and_npv():
     ("programme", "option", "market"),
     [
         (CALL, {}, {}),
-        longer({"win_back": 0.3, "after_months": 2, "cost_each": 15}, {}, {}),
-        longer({"churn": 0.3, "first_months": 12, "cost_each": 1}, {"cost_once": 2000}, {}),
+        slow_param({"win_back": 0.3, "after_months": 2, "cost_each": 15}, {}, {}),
+        slow_param({"churn": 0.3, "first_months": 12, "cost_each": 1}, {"cost_once": 2000}, {}),
         ({"referral": 0.03, "cost_each": 20}, {"cost_per_year": 2000}, {}),
-        longer({"stars": 1, "cost_each": 5}, {}, {"word_of_mouth": REVIEWS}),
-        longer(CALL | {"cost_each": 10}, {"new_customers": 40, "cost_once": 30000}, {}),
+        slow_param({"stars": 1, "cost_each": 5}, {}, {"word_of_mouth": REVIEWS}),
+        slow_param(CALL | {"cost_each": 10}, {"new_customers": 40, "cost_once": 30000}, {}),
     ],
     ids=["save call", "later offer", "onboarding", "referral", "reviews", "with another change"],
 )
@@ -128,4 +131,4 @@ def test_a_run_at_the_break_even_has_an_npv_near_zero(programme, option, market)
     found = run_option(programme, option, **market).document["options"][1]["break_even"]
     needed = found["programmes"]["P"]
     again = run_option(programme | {needed["effect"]: needed["break_even"]}, option, **market)
-    assert abs(npv_of(again)) < 0.15 * -found["npv_without_effect"]
+    assert abs(compute_npv_gain(again)) < 0.15 * -found["npv_without_effect"]

@@ -24,16 +24,16 @@ from journeysim.search import SelectionRule, select
 SERVED = "served_fraction"
 
 
-def run_of(options: str) -> Run:
+def run_options(options: str) -> Run:
     return run(parse_scenario(small_scenario(options, ADVICE_MAP)), jobs=1, steps=False)
 
 
 @pytest.fixture(scope="module")
 def advisers() -> Run:
-    return run_of(ADVISERS)
+    return run_options(ADVISERS)
 
 
-def column_of(table: DataTable, heading: str) -> list[str]:
+def get_column_cells(table: DataTable, heading: str) -> list[str]:
     """Return the cells of a column without their confidence intervals."""
     (place,) = (number for number, head in enumerate(table.head) if head.replace("\n", " ") == heading)
     return [re.split(r" ±", row[place])[0] for row in table.rows]
@@ -75,14 +75,14 @@ def test_extra_adviser_does_not_create_demand(advisers: Run):
 
 def test_branch_without_customers_reports_no_service_level():
     nobody = "{staff.tellers.count: 0, staff.advisers.count: 0}"
-    closed = run_of(f"days: 6\nreplications: 2\noptions: {{Today: {{}}, Closed: {{set: {nobody}}}}}\n")
+    closed = run_options(f"days: 6\nreplications: 2\noptions: {{Today: {{}}, Closed: {{set: {nobody}}}}}\n")
     assert closed.answers["Closed"].startswith(
         "Closed: no customers come at all. 210 customers a week stay away"
     )
 
 
 def test_closing_one_day_shows_the_same_saving_everywhere():
-    closed = run_of("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
+    closed = run_options("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # The saving is 2 teller hours. Other staff are paid as before.
     assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
     assert [row[-1] for row in build_headline_table(closed).rows] == ["8,840", "−40"]
@@ -93,8 +93,8 @@ def test_closing_one_day_shows_the_same_saving_everywhere():
     table, differences = (
         make(closed, closed.options, columns) for make in (build_options_table, build_differences_table)
     )
-    assert column_of(table, "weekly staff cost") == ["8,840", "8,800"]
-    assert column_of(differences, "weekly staff cost") == ["-40"]
+    assert get_column_cells(table, "weekly staff cost") == ["8,840", "8,800"]
+    assert get_column_cells(differences, "weekly staff cost") == ["-40"]
 
 
 def test_open_days_per_year_uses_all_simulated_whole_weeks():
@@ -124,22 +124,22 @@ touchpoints:
   app: {stage: Transact, channel: app, service: {constant: 2 min}}
 """
 BY_APP = "{needs.transfer.share: 0, needs.online.share: 0.8}"
-LATE = "wait_within_target_fraction"
+SERVICE_LEVEL = "wait_within_target_fraction"
 
 
 def test_customers_moved_out_of_the_queue_count_as_served_immediately():
     document = small_scenario(f"replications: 4\noptions: {{Today: {{}}, App: {{set: {BY_APP}}}}}\n", APP_MAP)
     moved = run(parse_scenario(document), jobs=1, steps=False)
     today, app = moved.on_equal_terms.options
-    desk = moved.options[1].by("touchpoint")["desk"][LATE].mean
-    assert desk < today.metrics[LATE].mean < 0.95
+    desk = moved.options[1].by("touchpoint")["desk"][SERVICE_LEVEL].mean
+    assert desk < today.metrics[SERVICE_LEVEL].mean < 0.95
     # Transfers (80% of visits) need no queue. The other customers wait for advice as before.
-    assert app.metrics[LATE].mean == pytest.approx(0.8 + 0.2 * desk, abs=0.01)
+    assert app.metrics[SERVICE_LEVEL].mean == pytest.approx(0.8 + 0.2 * desk, abs=0.01)
     assert app.metrics["wait_p90_min"].mean < today.metrics["wait_p90_min"].mean
-    assert moved.options[1].metrics[LATE].mean == pytest.approx(desk), "metrics keep their meaning"
+    assert moved.options[1].metrics[SERVICE_LEVEL].mean == pytest.approx(desk), "metrics keep their meaning"
     advice = recommend_option(moved)
     assert advice.option == "App"
-    change = f"rises from {today.metrics[LATE].mean:.0%} to {app.metrics[LATE].mean:.0%}"
+    change = f"rises from {today.metrics[SERVICE_LEVEL].mean:.0%} to {app.metrics[SERVICE_LEVEL].mean:.0%}"
     assert f"App: the share of customers served within 10 min {change}" in advice.sentences[0]
     assert "customers who do not need to queue count as served immediately" in describe_basis(moved, "App")
 
@@ -149,8 +149,10 @@ def test_waits_cover_only_queueing_customers_if_no_option_changes_them():
     rest = f"set: {BY_APP}\nreplications: 4\noptions: {options}\n"
     advisers = run(parse_scenario(small_scenario(rest, APP_MAP)), jobs=1, steps=False)
     for weighed, option in zip(advisers.on_equal_terms.options, advisers.options, strict=True):
-        assert weighed.metrics[LATE] == option.metrics[LATE]
-        assert option.metrics[LATE].mean == pytest.approx(option.by("touchpoint")["desk"][LATE].mean)
+        assert weighed.metrics[SERVICE_LEVEL] == option.metrics[SERVICE_LEVEL]
+        assert option.metrics[SERVICE_LEVEL].mean == pytest.approx(
+            option.by("touchpoint")["desk"][SERVICE_LEVEL].mean
+        )
     alone = run(parse_scenario(small_scenario(f"set: {BY_APP}\n", APP_MAP)), jobs=1)
     # On average, 240 customers arrive per day.
     assert re.match(
@@ -184,7 +186,7 @@ def test_service_level_is_100_percent_without_queues():
     assert re.match(r"100% of \d\d customers a day are served within 10 min; 0 abandon the queue", sentence)
     assert build_headline_table(alone).rows[0][1:3] == ("100%", "0")
     (option,) = alone.document["options"]
-    assert option["metrics"][LATE]["mean"] is None
+    assert option["metrics"][SERVICE_LEVEL]["mean"] is None
     assert option["metrics"]["wait_all_mean_min"]["mean"] == 0
 
 
@@ -199,8 +201,8 @@ def test_adding_a_queue_lowers_the_service_level():
     rest = f"replications: 4\noptions:\n  Today: {{}}{DESK}"
     with_desk = run(parse_scenario(small_scenario(rest, KIOSK_MAP)), jobs=1, steps=False)
     today, desk = with_desk.on_equal_terms.options
-    assert today.metrics[LATE].mean == 1
-    assert desk.metrics[LATE].mean == with_desk.options[1].metrics[LATE].mean < 0.8
+    assert today.metrics[SERVICE_LEVEL].mean == 1
+    assert desk.metrics[SERVICE_LEVEL].mean == with_desk.options[1].metrics[SERVICE_LEVEL].mean < 0.8
 
 
 def test_selection_counts_customers_who_do_not_queue():
@@ -208,6 +210,6 @@ def test_selection_counts_customers_who_do_not_queue():
         small_scenario(f"days: 5\noptions: {{Today: {{}}, App: {{set: {BY_APP}}}}}\n", APP_MAP)
     )
     rule = SelectionRule(lead=0.05, first=20, at_most=20)
-    selected = select(scenario, LATE, rule, execution=Execution(jobs=1))
+    selected = select(scenario, SERVICE_LEVEL, rule, execution=Execution(jobs=1))
     assert (selected.best, selected.metric) == ("App", "wait_all_within_target_fraction")
     assert max(candidate.mean for candidate in selected.candidates) > 0.9

@@ -31,12 +31,12 @@ options:
 CONTRASTS = "contrasts:\n  Worth more when busy: {of: ['Busy, more', Busy], less: [More, Today]}\n"
 
 
-def parsed(folder, text):
+def parse_in_folder(folder, text):
     (folder / "map.yaml").write_text(SMALL_MAP)
     return parse_scenario(text, "s.yaml", folder)
 
 
-def by_hand(folder, **values):
+def compute_expected_contrast(folder, **values):
     """Return the rows of the contrast (A - B) - (C - D), with month 1 set to twice the overall value."""
     options = "options: {A: {}, B: {}, C: {}, D: {}}\ncontrasts: {Echo: {of: [A, B], less: [C, D]}}\n"
     rows = [
@@ -48,13 +48,15 @@ def by_hand(folder, **values):
     ]
     table = pl.DataFrame(rows, schema=METRICS_SCHEMA, orient="row")
     result = build_run_data(
-        Run, parsed(folder, SCENARIO.partition("options:")[0] + options), table, engine="compiled"
+        Run, parse_in_folder(folder, SCENARIO.partition("options:")[0] + options), table, engine="compiled"
     )
     return result.contrasts.filter(metric="wait_mean_min").sort("month").to_dicts()
 
 
 def test_contrast_matches_hand_calculation(tmp_path):
-    contrast, of_month = by_hand(tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, 2, 3], D=[1.0, 0, 2])
+    contrast, of_month = compute_expected_contrast(
+        tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, 2, 3], D=[1.0, 0, 2]
+    )
     # (A - B) - (C - D) = (4, 5, 6) - (1, 2, 1) = (3, 3, 5): mean 11/3, standard error 2/3.
     assert (contrast["contrast"], contrast["difference"]) == ("Echo", pytest.approx(11 / 3))
     assert [contrast["low"], contrast["high"]] == pytest.approx(
@@ -66,7 +68,9 @@ def test_contrast_matches_hand_calculation(tmp_path):
 
 
 def test_contrast_pairs_by_replication_and_drops_missing_values(tmp_path):
-    contrast, _ = by_hand(tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, None, 3], D=[1.0, 0, 2])
+    contrast, _ = compute_expected_contrast(
+        tmp_path, A=[5.0, 7, 9], B=[1.0, 2, 3], C=[2.0, None, 3], D=[1.0, 0, 2]
+    )
     assert (contrast["difference"], contrast["n"]) == (4.0, 2)
 
 
@@ -81,7 +85,7 @@ def test_contrast_with_constant_second_pair_equals_paired_difference():
 
 
 def test_run_reports_scenario_contrasts(tmp_path):
-    result = run(parsed(tmp_path, SCENARIO + CONTRASTS), jobs=1)
+    result = run(parse_in_folder(tmp_path, SCENARIO + CONTRASTS), jobs=1)
     wait = {
         name: result.metrics.filter(
             (pl.col("option") == name) & (pl.col("metric") == "wait_mean_min") & (pl.col("scope") == "all")
@@ -99,7 +103,7 @@ def test_run_reports_scenario_contrasts(tmp_path):
 
 
 def test_contrasts_are_saved_and_do_not_change_the_run_id(tmp_path):
-    with_, without = parsed(tmp_path, SCENARIO + CONTRASTS), parsed(tmp_path, SCENARIO)
+    with_, without = parse_in_folder(tmp_path, SCENARIO + CONTRASTS), parse_in_folder(tmp_path, SCENARIO)
     assert compute_run_id(with_.resolved, with_.files) == compute_run_id(without.resolved, without.files)
     first = run(without, jobs=1, out=tmp_path / "runs")
     assert "contrasts" not in first.document
@@ -115,7 +119,7 @@ def test_contrasts_are_saved_and_do_not_change_the_run_id(tmp_path):
 
 
 def test_no_contrasts_gives_an_empty_table(tmp_path):
-    result = run(parsed(tmp_path, SCENARIO), replications=1, jobs=1)
+    result = run(parse_in_folder(tmp_path, SCENARIO), replications=1, jobs=1)
     assert result.contrasts.is_empty()
     assert "difference" in result.contrasts.columns
 
@@ -134,7 +138,7 @@ def test_no_contrasts_gives_an_empty_table(tmp_path):
 )  # fmt: skip
 def test_invalid_contrast_is_reported_with_its_location(tmp_path, text, problem):
     with pytest.raises(InputError) as caught:
-        parsed(tmp_path, f"{SCENARIO}contrasts:\n  C: {text}\n")
+        parse_in_folder(tmp_path, f"{SCENARIO}contrasts:\n  C: {text}\n")
     (message,) = [str(refusal) for refusal in caught.value.problems]
     assert problem in message
 
@@ -144,7 +148,7 @@ def test_extending_scenario_adds_contrasts(tmp_path):
     text = (
         "scenario: More\nextends: base.yaml\ncontrasts: {Other: {of: [Busy, Today], less: [More, Today]}}\n"
     )
-    assert [contrast.name for contrast in parsed(tmp_path, text).contrasts] == [
+    assert [contrast.name for contrast in parse_in_folder(tmp_path, text).contrasts] == [
         "Worth more when busy",
         "Other",
     ]

@@ -14,7 +14,7 @@ from journeysim.answer.side_effects import suggest_closure_pay_line
 SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:30"}}, "serves": ["line"]}
 
 
-def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common: Any) -> str:
+def suggest_cost_line(option: dict[str, Any], market: dict[str, Any] | None = None, **common: Any) -> str:
     """Return the suggested cost line for 2 tellers at 60 an hour who work Mondays and Tuesdays, 9 to 11."""
     scenario = make_scenario({"Today": {}, "Closes": option}, market, set=common)
     return suggest_closure_pay_line(scenario.options[1], scenario.options[0])
@@ -34,33 +34,34 @@ def line(option: dict[str, Any], market: dict[str, Any] | None = None, **common:
 def test_suggested_cost_covers_every_closed_hour(
     tellers: dict[str, Any], changes: dict[str, Any], hours: int
 ) -> None:
-    assert line({"set": changes}, **tellers) == f"cost_per_year: {hours * 2 * 60}"
+    assert suggest_cost_line({"set": changes}, **tellers) == f"cost_per_year: {hours * 2 * 60}"
 
 
 def test_suggested_cost_includes_existing_option_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "1st tue": "09:00-10:00"}}}
-    assert line(closed | {"cost_per_year": 100}) == "cost_per_year: 1540"
-    assert line(closed | {"cost_per_year": 1440}) == ""
-    assert line({"set": {"staff.tellers.count": 1}}) == ""
+    assert suggest_cost_line(closed | {"cost_per_year": 100}) == "cost_per_year: 1540"
+    assert suggest_cost_line(closed | {"cost_per_year": 1440}) == ""
+    assert suggest_cost_line({"set": {"staff.tellers.count": 1}}) == ""
     moved = {"hours": {"every day": "10:00-12:00"}, "arrivals.per_hour": {"10:00": 20}}
-    assert line({"set": moved}) == ""
+    assert suggest_cost_line({"set": moved}) == ""
 
 
 def test_staff_moved_to_another_branch_are_paid_there():
     branches = {"branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     closed = {"branches.Station.arrivals.scale": 0}
-    assert line({"set": closed}, branches) == f"cost_per_year: {210 * 2 * 60}"
+    assert suggest_cost_line({"set": closed}, branches) == f"cost_per_year: {210 * 2 * 60}"
     assert (
-        line({"set": closed | {"branches.Centre.staff.tellers.count": 3}}, branches) == "cost_per_year: 12600"
+        suggest_cost_line({"set": closed | {"branches.Centre.staff.tellers.count": 3}}, branches)
+        == "cost_per_year: 12600"
     )
-    assert line({"set": closed | {"branches.Centre.staff.tellers.count": 4}}, branches) == ""
+    assert suggest_cost_line({"set": closed | {"branches.Centre.staff.tellers.count": 4}}, branches) == ""
 
 
 def test_staff_moved_to_another_day_are_paid():
     """The year from Monday 4 January has 53 Mondays and 52 Saturdays."""
     tuesdays, saturdays = {"every day": "closed", "tue": "09:00-11:00"}, {"arrivals.day_of_week.sat": 1}
-    assert line({"set": {"hours": tuesdays | {"sat": "09:00-11:00"}, **saturdays}}) == ""
-    shorter = line({"set": {"hours": tuesdays | {"sat": "09:00-10:00"}, **saturdays}})
+    assert suggest_cost_line({"set": {"hours": tuesdays | {"sat": "09:00-11:00"}, **saturdays}}) == ""
+    shorter = suggest_cost_line({"set": {"hours": tuesdays | {"sat": "09:00-10:00"}, **saturdays}})
     assert shorter.startswith("cost_per_year: ")
 
 
@@ -81,7 +82,7 @@ def test_several_closing_options_share_one_remark():
 def test_one_off_closure_suggests_a_one_off_cost():
     weeks = {"from": "2027-02-01", "until": "2027-02-14"}
     option = {"set": {"hours": {"every day": "09:00-10:00"}}, "period": weeks}
-    assert line(option) == "cost_once: 480"
+    assert suggest_cost_line(option) == "cost_once: 480"
 
 
 def test_suggested_line_restores_the_baseline_cost():

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from tests.support.synthetic_runs import make_run
 
-HALF = 0.7540524
+HALF_WIDTH = 0.7540524
 """Half-width of the 95% confidence interval of 10 replications that alternate 1 below and above the mean."""
 
 
-def between(low, high):
+def convert_interval(low, high):
     """Return the (mean, spread) pair for which `make_run` gives this confidence interval."""
-    return (low + high) / 2, (high - low) / 2 / HALF
+    return (low + high) / 2, (high - low) / 2 / HALF_WIDTH
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,7 @@ def between(low, high):
         (0, {}, "Other changes nothing on the simulated days, 2027-01-04 to 2027-01-31."),
         (
             0,
-            {"wait_within_target_fraction": between(0.02, 0.06)},
+            {"wait_within_target_fraction": convert_interval(0.02, 0.06)},
             (
                 "Other: the share of customers served within 10 min rises from 86% to 90%; no cost has been "
                 "entered for it. The 95% confidence interval of the difference is +2 to +6 percentage points."
@@ -28,7 +28,7 @@ def between(low, high):
         ),
         (
             0,
-            {"wait_within_target_fraction": between(-0.02, 0.06)},
+            {"wait_within_target_fraction": convert_interval(-0.02, 0.06)},
             (
                 "Other: the share of customers served within 10 min rises from 86% to 88%, which may be "
                 "random variation. The 95% confidence interval of the difference is −2.0 to +6.0 "

@@ -20,7 +20,7 @@ from journeysim.report.first_page import build_first_page
 from journeysim.report.notebook import notebook_html
 from journeysim.scenario.scenario_loader import parse_scenario
 
-IN_TIME, SATISFIED, WORTH = "wait_within_target_fraction", "good_visits_fraction", "worth_3_years"
+SERVICE_LEVEL, SATISFIED, NPV = "wait_within_target_fraction", "good_visits_fraction", "worth_3_years"
 TODAY = "  Today: {}\n"
 COFFEE = "  Coffee: {cost_per_year: 3652.5, set: {queues.line.conditions: [occupied]}}\n"
 FRIENDLY = "  Friendly: {cost_once: 5000, set: {staff.tellers.attentive: 0.95}}\n"
@@ -40,11 +40,11 @@ first_day: 2027-02-01
 """
 
 
-def answer(run):
+def format_recommendation(run):
     return " ".join(recommend_option(run).sentences)
 
 
-def cells(run, heading):
+def get_cells(run, heading):
     table = build_headline_table(run)
     column = next(column for column in table.columns if heading in column.heading)
     return dict(zip(table.options, column.texts, strict=True))
@@ -57,26 +57,28 @@ def simulate(rest, replications=4):
 
 @pytest.mark.parametrize("replications", [8, 32])
 def test_significant_but_small_effect_is_called_small(replications):
-    change = {SATISFIED: (0.006, 0.001), IN_TIME: (0.001, 0.04)}
+    change = {SATISFIED: (0.006, 0.001), SERVICE_LEVEL: (0.001, 0.04)}
     run = make_run(TODAY + COFFEE, {"Coffee": change}, replications=replications)
     assert re.fullmatch(
         r"Coffee makes only a small difference: the share of satisfied visits rises from \d\d\.\d% to "
         r"80\.\d% \(\+0\.6 percentage points\), at a cost of 10 CNY a day\.",
-        answer(run),
+        format_recommendation(run),
     )
     assert recommend_option(run).subject is None
-    assert cells(run, "satisfied")["Coffee"].startswith("80.")
+    assert get_cells(run, "satisfied")["Coffee"].startswith("80.")
 
 
 def test_a_small_certain_npv_is_called_small():
-    run = make_run(TODAY + "  Sign: {}\n", {"Sign": {WORTH: (900, 10)}}, months=12)
-    assert answer(run).startswith("Sign makes only a small difference: its 3-year NPV is +900 CNY")
+    run = make_run(TODAY + "  Sign: {}\n", {"Sign": {NPV: (900, 10)}}, months=12)
+    assert format_recommendation(run).startswith(
+        "Sign makes only a small difference: its 3-year NPV is +900 CNY"
+    )
 
 
 def test_the_largest_effect_leads_and_its_trade_off_is_named():
     changes = {
         "Coffee": {SATISFIED: (0.005, 0.001)},
-        "Friendly": {SATISFIED: (0.04, 0.001), IN_TIME: (-0.03, 0.001)},
+        "Friendly": {SATISFIED: (0.04, 0.001), SERVICE_LEVEL: (-0.03, 0.001)},
     }
     run = make_run(TODAY + COFFEE + FRIENDLY, changes)
     first, _, last = recommend_option(run).sentences
@@ -92,7 +94,7 @@ def test_the_largest_effect_leads_and_its_trade_off_is_named():
     ("satisfied", "best", "other"), [(0.09, "Friendly", "Coffee"), (0.02, "Coffee", "Friendly")]
 )
 def test_the_larger_of_two_different_gains_is_recommended_and_the_other_named(satisfied, best, other):
-    changes = {"Coffee": {IN_TIME: (0.03, 0.001)}, "Friendly": {SATISFIED: (satisfied, 0.001)}}
+    changes = {"Coffee": {SERVICE_LEVEL: (0.03, 0.001)}, "Friendly": {SATISFIED: (satisfied, 0.001)}}
     advice = recommend_option(make_run(TODAY + COFFEE + FRIENDLY, changes))
     assert advice.option == best
     assert [sentence.partition(":")[0] for sentence in advice.sentences] == [best, other]
@@ -104,8 +106,8 @@ def test_the_larger_of_two_different_gains_is_recommended_and_the_other_named(sa
 )
 def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
     gains = [1e4 * (number + 1) for number in range(count)]
-    run = make_run(TODAY + COFFEE, {"Coffee": {WORTH: gains}}, months=12, replications=count)
-    assert text in answer(run)
+    run = make_run(TODAY + COFFEE, {"Coffee": {NPV: gains}}, months=12, replications=count)
+    assert text in format_recommendation(run)
     assert heading in build_headline_table(run).head[-1]
     assert heading in build_first_page(run).changes.head
     # The JSON document still contains percentiles.
@@ -114,16 +116,16 @@ def test_a_range_is_named_for_the_number_of_simulations(count, text, heading):
 
 def test_price_change_is_averaged_and_affected_segment_is_worse_off():
     dearer = "  Dearer: {set: {segments.vip.margin_per_year: 9900}}\n"
-    run = make_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12)
-    assert "Prices change by +1% on average over all customers (vip +10%)" in answer(run)
-    assert "segments.vip.sold: 1.1" in answer(run)
+    run = make_run(TODAY + dearer, {"Dearer": {NPV: (2e6, 1e3)}}, months=12)
+    assert "Prices change by +1% on average over all customers (vip +10%)" in format_recommendation(run)
+    assert "segments.vip.sold: 1.1" in format_recommendation(run)
     assert describe_adverse_effects(run, "Dearer") == ("prices for vip customers rise by 10%",)
 
 
 def test_lower_arrival_scale_is_explained_but_visit_frequency_is_not():
     for key, is_explained in (("scale", True), ("visit_frequency", False)):
         options = f"{TODAY}  App: {{set: {{arrivals.{key}: 0.8}}}}\n"
-        text = answer(make_run(options, {"App": {WORTH: (-1e5, 1e3)}}, months=12))
+        text = format_recommendation(make_run(options, {"App": {NPV: (-1e5, 1e3)}}, months=12))
         assert ("20% of the customers lose their branch" in text) == is_explained
         assert ("write arrivals.visit_frequency: 0.8" in text) == is_explained
 
@@ -137,7 +139,7 @@ def test_the_inert_cells_of_a_grid_share_one_sentence():
 def test_the_notebook_shows_the_recommendation_with_its_table():
     run = make_run(TODAY + FRIENDLY, {"Friendly": {SATISFIED: (0.04, 0.001)}})
     html = notebook_html(run)
-    assert html.index(answer(run)) < html.index(f">{cells(run, 'one-off')['Friendly']}<")
+    assert html.index(format_recommendation(run)) < html.index(f">{get_cells(run, 'one-off')['Friendly']}<")
 
 
 def test_a_change_on_one_day_is_reported_for_that_day():
@@ -148,13 +150,13 @@ def test_a_change_on_one_day_is_reported_for_that_day():
         "  Every day: {compare_only: true, set: {arrivals.scale: 1.6}}\n",
         replications=12,
     )
-    day = cells(run, "on the 1st")
+    day = get_cells(run, "on the 1st")
     assert day["Pension day"] == day["Every day"]
     change = f"falls from {day['Today']} to {day['Pension day']}"
-    assert answer(run).startswith(
+    assert format_recommendation(run).startswith(
         f"Pension day: on the 1st, the share of customers served within 10 min {change}"
     )
-    overall = cells(run, "served within")
+    overall = get_cells(run, "served within")
     assert float(day["Pension day"].rstrip("%")) < float(overall["Pension day"].rstrip("%")) - 5
     assert any("days that an option changes" in table.caption for table in build_detail_tables(run))
     assert [*json.loads(run.to_json())["options"][1]["by_changed_days"]] == ["1st"]
@@ -166,7 +168,7 @@ def test_an_option_that_only_changes_the_cost_of_a_step_is_ranked_by_it(before, 
     rest = f"days: 3\nset: {{touchpoints.counter.cost: {before}}}\noptions:\n  Today: {{}}\n"
     run = simulate(f"{rest}  Other: {{set: {{touchpoints.counter.cost: {after}}}}}\n")
     assert recommend_option(run).option == chosen
-    assert f"{cells(run, 'daily cost')['Other'][1:]} EUR a day" in run.answers["Other"]
+    assert f"{get_cells(run, 'daily cost')['Other'][1:]} EUR a day" in run.answers["Other"]
 
 
 @pytest.fixture(scope="module")
@@ -186,10 +188,11 @@ def campaign():
 def test_one_off_and_acquisition_costs_are_in_the_answer_and_on_the_first_page(campaign):
     change = campaign.options[1].versus_baseline["acquisition_cost_per_year"].difference.difference
     acquisition = f"{change * 4 / 12:,.0f} EUR"
-    assert f"It has a one-off cost of 10,000 EUR. The model adds {acquisition} for acquiring" in answer(
-        campaign
+    assert (
+        f"It has a one-off cost of 10,000 EUR. The model adds {acquisition} for acquiring"
+        in format_recommendation(campaign)
     )
-    assert cells(campaign, "one-off")["Campaign"] == "+10,000"
+    assert get_cells(campaign, "one-off")["Campaign"] == "+10,000"
     row = build_first_page(campaign).changes.rows[0]
     assert row.other_costs == ("+10,000 EUR one-off", f"+{acquisition} for acquisition")
 
@@ -210,7 +213,7 @@ def test_an_inert_option_is_reported_as_such_and_gets_no_verdict(campaign):
     sentence = campaign.answers["Win-back"]
     assert sentence.startswith("Win-back cannot affect the simulation: behaviour.leaving.per_year")
     assert sentence in recommend_option(campaign).sentences
-    assert cells(campaign, "NPV")["Win-back"] == "no effect"
+    assert get_cells(campaign, "NPV")["Win-back"] == "no effect"
     assert campaign.document["options"][2]["in_worlds"]["verdict"] is None
 
 

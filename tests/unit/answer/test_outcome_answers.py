@@ -49,10 +49,12 @@ FEW_DROP = """\
     set: {touchpoints.talk.next.drops.probability: 0.1}
 """
 MARKET = "market: {customers: 400, months: 3, burn_in_months: 2}\n"
-ALONE = Execution(jobs=1)
+SINGLE_PROCESS = Execution(jobs=1)
 
 
-def mortgage(rest, value=0, *, named=True, margin=900, arrivals="{per_hour: 1.5}", folder=None):
+def build_mortgage_scenario(
+    rest, value=0, *, named=True, margin=900, arrivals="{per_hour: 1.5}", folder=None
+):
     outcomes = f"outcomes: {{signed: {{kind: success, value: {value}}}, declined: {{kind: loss}}}}"
     text = MORTGAGE + rest
     for word, part in (
@@ -68,7 +70,7 @@ def simulate(scenario, replications=4):
     return journeysim.run(scenario, replications=replications, jobs=1, steps=False, progress=None)
 
 
-def numbers(run, heading):
+def get_column_numbers(run, heading):
     return next(
         column.numbers for column in build_headline_table(run).columns if column.heading.startswith(heading)
     )
@@ -84,23 +86,25 @@ def numbers(run, heading):
     ],
 )
 def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits(market, value):
-    scenario = mortgage(MOST_DROP + market + "set: {staff.advisers.cost_per_hour: 0}\n", value)
+    scenario = build_mortgage_scenario(MOST_DROP + market + "set: {staff.advisers.cost_per_hour: 0}\n", value)
     run = simulate(scenario)
     advice = recommend_option(run)
     assert run["Most drop out"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
     assert advice.sentences[1].startswith("Most drop out is not recommended, because fewer cases succeed")
-    assert numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
-    assert numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
-    assert numbers(run, "days to") == pytest.approx((7, 7), abs=0.2)
+    assert get_column_numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
+    assert get_column_numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
+    assert get_column_numbers(run, "days to") == pytest.approx((7, 7), abs=0.2)
     assert any(heading.startswith("daily value") for heading in build_headline_table(run).head) == bool(value)
 
 
 def test_net_result_is_value_minus_all_costs():
-    run = simulate(mortgage(MOST_DROP + FEW_DROP, 1800), 6)
+    run = simulate(build_mortgage_scenario(MOST_DROP + FEW_DROP, 1800), 6)
     assert recommend_option(run).option == "Few drop out"
-    value, cost, net = (numbers(run, heading)[2] for heading in ("daily value", "daily cost", "daily net"))
+    value, cost, net = (
+        get_column_numbers(run, heading)[2] for heading in ("daily value", "daily cost", "daily net")
+    )
     assert value == pytest.approx(12 * 0.2 * 1800, rel=0.2)
     open_days = 5 * 365.25 / 7
     overtime = run["Few drop out"]["staff_cost_per_day"] - run["Today"]["staff_cost_per_day"]
@@ -112,20 +116,20 @@ def test_net_result_is_value_minus_all_costs():
 
 @pytest.mark.slow
 def test_extra_successes_are_not_recommended_at_a_net_loss():
-    assert recommend_option(simulate(mortgage(FEW_DROP), 6)).option == "Few drop out"
-    assert recommend_option(simulate(mortgage(FEW_DROP, 10), 6)).option is None
+    assert recommend_option(simulate(build_mortgage_scenario(FEW_DROP), 6)).option == "Few drop out"
+    assert recommend_option(simulate(build_mortgage_scenario(FEW_DROP, 10), 6)).option is None
 
 
 @pytest.mark.slow
 def test_a_market_without_values_does_not_rule_out_more_successes():
-    advice = recommend_option(simulate(mortgage(FEW_DROP + MARKET)))
+    advice = recommend_option(simulate(build_mortgage_scenario(FEW_DROP + MARKET)))
     assert advice.undecided == "Few drop out"
     assert "pay off" not in advice.sentences[0]
     assert any("give each outcome in the map a value" in sentence for sentence in advice.sentences)
 
 
 def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_shown():
-    run = simulate(mortgage(MOST_DROP, named=False))
+    run = simulate(build_mortgage_scenario(MOST_DROP, named=False))
     advice = recommend_option(run)
     assert advice.subject is None
     assert advice.sentences[0].startswith("Not ranked: Most drop out. The share of cases that end at talk")
@@ -139,19 +143,21 @@ def test_a_log_shorter_than_the_warm_up_is_not_ranked(tmp_path):
     days = [dt.date(2027, 1, 4) + dt.timedelta(days=number) for number in range(5)]
     rows = [f"{day} {hour:02}:10" for day in days for hour in range(9, 17)]
     (tmp_path / "log.csv").write_text("\n".join(["time", *rows]))
-    scenario = mortgage(FEW_DROP, arrivals="{from_log: {file: log.csv, time: time}}", folder=tmp_path)
+    scenario = build_mortgage_scenario(
+        FEW_DROP, arrivals="{from_log: {file: log.csv, time: time}}", folder=tmp_path
+    )
     advice = recommend_option(simulate(scenario))
     assert advice.subject is None
     assert advice.sentences[0].startswith("The options are not ranked: the log covers 5 days")
     with pytest.raises(InputError, match="a log longer than the warm-up"):
-        select(scenario, "successes_per_day", SelectionRule(0.1), execution=ALONE)
+        select(scenario, "successes_per_day", SelectionRule(0.1), execution=SINGLE_PROCESS)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("named", "reason"), [(True, "loses_successes"), (False, "unnamed_exit")])
 def test_select_does_not_choose_shorter_waits_that_come_from_lost_cases(named, reason):
-    scenario = mortgage(MOST_DROP + "days: 10\n", named=named)
-    result = select(scenario, "wait_mean_min", SelectionRule(0.5, smallest=True), execution=ALONE)
+    scenario = build_mortgage_scenario(MOST_DROP + "days: 10\n", named=named)
+    result = select(scenario, "wait_mean_min", SelectionRule(0.5, smallest=True), execution=SINGLE_PROCESS)
     today, loser = result.document["options"]
     assert loser["mean"] < today["mean"]
     assert (result.best, result.close, loser["excluded"]) == ("Today", (), reason)
@@ -160,23 +166,28 @@ def test_select_does_not_choose_shorter_waits_that_come_from_lost_cases(named, r
 
 @pytest.mark.slow
 def test_select_uses_the_net_result_of_the_answer():
-    scenario = mortgage(FEW_DROP + "days: 10\n", 1800)
+    scenario = build_mortgage_scenario(FEW_DROP + "days: 10\n", 1800)
     metric = usual_metric(scenario)
-    assert (metric, usual_metric(mortgage(FEW_DROP))) == ("net_value_per_day", "successes_per_day")
+    assert (metric, usual_metric(build_mortgage_scenario(FEW_DROP))) == (
+        "net_value_per_day",
+        "successes_per_day",
+    )
     assert usual_lead(scenario, metric) == 200
-    result = select(scenario, metric, SelectionRule(2000), execution=ALONE)
+    result = select(scenario, metric, SelectionRule(2000), execution=SINGLE_PROCESS)
     assert result.best == "Few drop out"
     today, best = result.candidates
     assert best.mean - today.mean == pytest.approx(
-        numbers(simulate(scenario, best.replications), "daily net")[1]
+        get_column_numbers(simulate(scenario, best.replications), "daily net")[1]
     )
 
 
 @pytest.mark.slow
 def test_sensitivity_varies_the_values_and_says_that_an_option_loses_successes():
-    scenario = mortgage(MOST_DROP + "days: 10\n", 1800)
+    scenario = build_mortgage_scenario(MOST_DROP + "days: 10\n", 1800)
     vary = ["outcomes.signed.value"]
-    result = sensitivity(scenario, usual_metric(scenario), vary=vary, option="Most drop out", execution=ALONE)
+    result = sensitivity(
+        scenario, usual_metric(scenario), vary=vary, option="Most drop out", execution=SINGLE_PROCESS
+    )
     (swing,) = result.swings
     assert swing.high.change.difference == pytest.approx(0.2 * result.middle.difference, rel=0.01)
     assert sensitivity_answer(result).startswith(
@@ -189,7 +200,9 @@ def test_sensitivity_varies_the_values_and_says_that_an_option_loses_successes()
 def test_golden_counts_values_without_margins_and_rules_out_lost_successes():
     """Applicants who abandon the queue are lost, so a shorter service earns their value."""
     impatient = "set: {segments.regular.patience: {exponential: {mean: 10 min}}}\n"
-    result = golden(mortgage(impatient + MARKET, 1800, margin=0), fresh=6, execution=ALONE)
+    result = golden(
+        build_mortgage_scenario(impatient + MARKET, 1800, margin=0), fresh=6, execution=SINGLE_PROCESS
+    )
     assert result.point.notch.title.startswith("shorter service")
     losing = replace(result.ranking[0], loses_successes=True)
     assert not losing.pays

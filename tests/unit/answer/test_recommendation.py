@@ -15,16 +15,16 @@ from journeysim.answer.recommendation import describe_main_effects, recommend_op
 from journeysim.scenario.scenario_loader import parse_scenario
 
 TODAY = "  Today: {}\n"
-FIFTH = "  Fifth teller: {set: {staff.tellers.count: 5}}\n"
-WINDOW = "  Open window: {set: {queues.line.discipline: priority}}\n"
+FIFTH_TELLER = "  Fifth teller: {set: {staff.tellers.count: 5}}\n"
+OPEN_WINDOW = "  Open window: {set: {queues.line.discipline: priority}}\n"
 TRAINED = "  Trained staff: {set: {staff.tellers.attentive: 0.95}}\n"
 EVENT = "  A better bank opens: {compare_only: true}\n"
-WORTH, COST = "worth_3_years", "staff_cost_per_year"
-IN_TIME = "wait_within_target_fraction"
-PAYS = {WORTH: (216_000, 20_000), COST: (32_000, 0), "customers_end": (77, 5)}
+NPV, COST = "worth_3_years", "staff_cost_per_year"
+SERVICE_LEVEL = "wait_within_target_fraction"
+PROFITABLE_CHANGES = {NPV: (216_000, 20_000), COST: (32_000, 0), "customers_end": (77, 5)}
 
 
-def advice(options, changes, months=12, **more):
+def format_advice(options, changes, months=12, **more):
     return " ".join(recommend_option(make_run(TODAY + options, changes, months=months, **more)).sentences)
 
 
@@ -32,13 +32,13 @@ def test_contrast_is_reported_without_its_auxiliary_options():
     options = "".join(f"  {name}: {{compare_only: true}}\n" for name in ("Ill", "Silent", "Silent and ill"))
     echo = "contrasts: {Echo: {of: [Ill, Today], less: [Silent and ill, Silent]}}\n"
     changes = {"Ill": {"customers_end": (-50, 3)}, "Silent and ill": {"customers_end": (-20, 3)}}
-    text = advice(options + echo, changes)
+    text = format_advice(options + echo, changes)
     assert (
         text == "Ill: it ends with 50 fewer customers (80% range −53 to −47). "
         "Echo: −30 customers at the end (−30 to −30)."
     )
     del changes["Ill"]
-    assert advice(options + echo, {**changes, "Silent and ill": {"customers_end": (0, 30)}}).endswith(
+    assert format_advice(options + echo, {**changes, "Silent and ill": {"customers_end": (0, 30)}}).endswith(
         "Echo: these simulations show no clear difference."
     )
 
@@ -48,7 +48,7 @@ def test_multi_contact_cases_are_judged_by_contacts_and_days():
         return {"contacts_per_case": (contacts, 0.1), "days_to_resolution_mean": (days, 0.2)}
 
     changes = {"Today": takes(6, 30), "Trained staff": takes(4, 25), "Open window": takes(5, 20)}
-    run = make_run(TODAY + TRAINED + WINDOW, changes)
+    run = make_run(TODAY + TRAINED + OPEN_WINDOW, changes)
     assert recommend_option(run).sentences == (
         (
             "Trained staff: the number of contacts per case falls from 6.0 to 4.0, and the time to close "
@@ -66,16 +66,16 @@ def test_multi_contact_cases_are_judged_by_contacts_and_days():
 
 
 def test_small_service_level_gain_does_not_offset_longer_waits():
-    slower = {IN_TIME: (0.012, 0.001), "staff_cost_per_day": (80, 0), "wait_mean_min": (0.4, 0.01)}
-    assert advice(FIFTH, {"Fifth teller": slower}, months=0).startswith("Keep Today: ")
-    assert advice(FIFTH, {"Fifth teller": slower | {"wait_mean_min": (0, 0)}}, months=0).startswith(
-        "Fifth teller"
-    )
+    slower = {SERVICE_LEVEL: (0.012, 0.001), "staff_cost_per_day": (80, 0), "wait_mean_min": (0.4, 0.01)}
+    assert format_advice(FIFTH_TELLER, {"Fifth teller": slower}, months=0).startswith("Keep Today: ")
+    assert format_advice(
+        FIFTH_TELLER, {"Fifth teller": slower | {"wait_mean_min": (0, 0)}}, months=0
+    ).startswith("Fifth teller")
 
 
 @pytest.mark.parametrize(("months", "replications"), [(0, 1), (12, 1)])
 def test_single_replication_gives_no_verdict(months, replications):
-    text = advice(FIFTH, {"Fifth teller": {WORTH: (2e5, 0)}}, months, replications=replications)
+    text = format_advice(FIFTH_TELLER, {"Fifth teller": {NPV: (2e5, 0)}}, months, replications=replications)
     assert text == "There are too few simulations to tell whether any change helps. Run more replications."
 
 
@@ -83,7 +83,7 @@ def test_single_replication_gives_no_verdict(months, replications):
     ("change", "answer"),
     [
         (
-            {IN_TIME: (0.01, 0.03)},
+            {SERVICE_LEVEL: (0.01, 0.03)},
             (
                 "Fifth teller may help: the share of customers served within 10 min rises from 86% to 87%, "
                 "which may be random variation. "
@@ -92,7 +92,7 @@ def test_single_replication_gives_no_verdict(months, replications):
             ),
         ),
         (
-            {IN_TIME: (0.01, 0.03), "staff_cost_per_day": (80, 0)},
+            {SERVICE_LEVEL: (0.01, 0.03), "staff_cost_per_day": (80, 0)},
             (
                 "Fifth teller may help: the share of customers served within 10 min rises from 86% to 87%, "
                 "which may be random variation, at a cost of 80 CNY a day. "
@@ -101,7 +101,7 @@ def test_single_replication_gives_no_verdict(months, replications):
             ),
         ),
         (
-            {IN_TIME: (-0.01, 0.03), "staff_cost_per_day": (-80, 0)},
+            {SERVICE_LEVEL: (-0.01, 0.03), "staff_cost_per_day": (-80, 0)},
             (
                 "Fifth teller saves 80 CNY a day; the share of customers served within 10 min falls from "
                 "86% to 85%, which may be random variation. "
@@ -110,11 +110,14 @@ def test_single_replication_gives_no_verdict(months, replications):
                 "More simulations may settle this: add --replications 40."
             ),
         ),
-        ({IN_TIME: (0, 0.001), "staff_cost_per_day": (80, 0)}, "Keep Today: no change is clearly better."),
+        (
+            {SERVICE_LEVEL: (0, 0.001), "staff_cost_per_day": (80, 0)},
+            "Keep Today: no change is clearly better.",
+        ),
     ],
 )
 def test_baseline_is_kept_only_if_more_replications_would_not_matter(change, answer):
-    run = make_run(TODAY + FIFTH, {"Fifth teller": change})
+    run = make_run(TODAY + FIFTH_TELLER, {"Fifth teller": change})
     assert " ".join(recommend_option(run).sentences) == answer
     assert (recommend_option(run).undecided is None) == answer.startswith("Keep")
 
@@ -123,8 +126,8 @@ def test_baseline_is_kept_only_if_more_replications_would_not_matter(change, ans
     ("in_time", "answer"), [(0, "Open window: the share of satisfied visits rises"), (-0.2, "Keep Today: ")]
 )
 def test_satisfaction_does_not_offset_a_lower_service_level(in_time, answer):
-    change = {"good_visits_fraction": (0.05, 0.001), IN_TIME: (in_time, 0.001)}
-    assert advice(WINDOW, {"Open window": change}, months=0).startswith(answer)
+    change = {"good_visits_fraction": (0.05, 0.001), SERVICE_LEVEL: (in_time, 0.001)}
+    assert format_advice(OPEN_WINDOW, {"Open window": change}, months=0).startswith(answer)
 
 
 def test_branch_without_arrivals_is_reported():
@@ -135,9 +138,9 @@ def test_branch_without_arrivals_is_reported():
 
 
 def test_free_option_is_listed_before_costlier_gain():
-    window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (1.4, 0.01)}
-    fifth = {IN_TIME: (0.08, 0.001), "staff_cost_per_day": (120, 0)}
-    run = make_run(TODAY + FIFTH + WINDOW, {"Fifth teller": fifth, "Open window": window})
+    window = {SERVICE_LEVEL: (0.03, 0.001), "segment/vip/wait_mean_min": (1.4, 0.01)}
+    fifth = {SERVICE_LEVEL: (0.08, 0.001), "staff_cost_per_day": (120, 0)}
+    run = make_run(TODAY + FIFTH_TELLER + OPEN_WINDOW, {"Fifth teller": fifth, "Open window": window})
     assert recommend_option(run).sentences == (
         (
             "Open window: the share of customers served within 10 min rises from 86% to 89%; no cost "
@@ -162,10 +165,10 @@ def test_costlier_option_with_same_service_level_is_omitted():
     both = "  Both: {set: {staff.tellers.count: 6}}\n"
     gains = {"Open window": (0.086, 20), "Fifth teller": (0.094, 50), "Both": (0.102, 90)}
     changes = {
-        option: {IN_TIME: (gain, 0.0001), "staff_cost_per_day": (cost, 0)}
+        option: {SERVICE_LEVEL: (gain, 0.0001), "staff_cost_per_day": (cost, 0)}
         for option, (gain, cost) in gains.items()
     }
-    run = make_run(TODAY + FIFTH + WINDOW + both, changes)
+    run = make_run(TODAY + FIFTH_TELLER + OPEN_WINDOW + both, changes)
     (sentence,) = recommend_option(run).sentences
     assert sentence == (
         "Open window: the share of customers served within 10 min rises from 86% to 95%, at a cost "
@@ -176,8 +179,8 @@ def test_costlier_option_with_same_service_level_is_omitted():
 @pytest.mark.parametrize(("longer", "named"), [(0.1, False), (0.4, False), (0.6, True)])
 def test_negligible_extra_wait_is_not_an_adverse_effect(longer, named):
     """A 3-minute wait rises significantly, by less or more than half a minute."""
-    window = {IN_TIME: (0.03, 0.001), "segment/vip/wait_mean_min": (longer, 0.01)}
-    run = make_run(TODAY + WINDOW, {"Open window": window})
+    window = {SERVICE_LEVEL: (0.03, 0.001), "segment/vip/wait_mean_min": (longer, 0.01)}
+    run = make_run(TODAY + OPEN_WINDOW, {"Open window": window})
     assert bool(describe_adverse_effects(run, "Open window")) == named
 
 
@@ -189,14 +192,14 @@ def test_segment_with_lower_satisfaction_is_worse_off():
     ):
         satisfied = "segment/vip/good_visits_fraction"
         changes = {"Today": {satisfied: (0.7, 0)}, "Open window": {satisfied: (0.7 - fewer, 0.001)}}
-        assert describe_adverse_effects(make_run(TODAY + WINDOW, changes), "Open window") == lines
+        assert describe_adverse_effects(make_run(TODAY + OPEN_WINDOW, changes), "Open window") == lines
 
 
 def test_time_of_day_with_lower_service_level_is_worse_off():
     """Adjacent half hours are merged. A fall of 4 percentage points is too small to report."""
     fewer = {"09:00": -0.04, "12:30": -0.1, "13:00": -0.2}
-    times = {f"half_hour/{start}/{IN_TIME}": (less, 0.001) for start, less in fewer.items()}
-    run = make_run(TODAY + WINDOW, {"Open window": {IN_TIME: (0.03, 0.001), **times}})
+    times = {f"half_hour/{start}/{SERVICE_LEVEL}": (less, 0.001) for start, less in fewer.items()}
+    run = make_run(TODAY + OPEN_WINDOW, {"Open window": {SERVICE_LEVEL: (0.03, 0.001), **times}})
     assert describe_adverse_effects(run, "Open window") == (
         "12:30 to 13:30: the share served within 10 min falls from 74% to 59%",
     )
@@ -207,55 +210,55 @@ def test_adverse_period_can_span_midnight():
         option: {
             f"half_hour/{start}/{metric}": (value, 0.001)
             for start in ("00:00", "23:30")
-            for metric, value in ((IN_TIME, in_time), ("visits_per_day", 20))
+            for metric, value in ((SERVICE_LEVEL, in_time), ("visits_per_day", 20))
         }
         for option, in_time in (("Today", 0.8), ("Open window", 0.6))
     }
-    run = make_run(TODAY + WINDOW, found)
+    run = make_run(TODAY + OPEN_WINDOW, found)
     assert describe_adverse_effects(run, "Open window") == (
         "23:30 to 00:30: the share served within 10 min falls from 80% to 60%",
     )
 
 
-UNSERVED = "served_fraction"
+SERVED_FRACTION = "served_fraction"
 
 
 @pytest.mark.parametrize("months", [0, 12])
 def test_recommendation_mentions_extra_unserved_customers(months):
     """The unserved share of 300 daily visits rises by 1 percentage point."""
-    today = {"Today": {UNSERVED: (0.94, 0)}}
-    change = {IN_TIME: (0.05, 0.001), UNSERVED: (0.93, 0.001), WORTH: (2e5, 1e3)}
-    run = make_run(TODAY + WINDOW, today | {"Open window": change}, months=months)
+    today = {"Today": {SERVED_FRACTION: (0.94, 0)}}
+    change = {SERVICE_LEVEL: (0.05, 0.001), SERVED_FRACTION: (0.93, 0.001), NPV: (2e5, 1e3)}
+    run = make_run(TODAY + OPEN_WINDOW, today | {"Open window": change}, months=months)
     assert recommend_option(run).option == "Open window"
     assert "3 more customers a day leave unserved" in recommend_option(run).sentences[bool(months)]
-    by_chance = today | {"Open window": change | {UNSERVED: (0.93, 0.2)}}
-    assert "unserved" not in advice(WINDOW, by_chance, months=months)
+    by_chance = today | {"Open window": change | {SERVED_FRACTION: (0.93, 0.2)}}
+    assert "unserved" not in format_advice(OPEN_WINDOW, by_chance, months=months)
 
 
 def test_higher_unserved_share_of_fewer_visits_is_not_reported():
     """The number of unserved customers falls from 18 of 300 to 16 of 200."""
-    rare = {IN_TIME: (0.05, 0.001), "visits_per_day": (-100, 0.1), UNSERVED: (0.92, 0)}
-    changes = {"Today": {UNSERVED: (0.94, 0)}, "Open window": rare}
-    assert "unserved" not in advice(WINDOW, changes, months=0)
+    rare = {SERVICE_LEVEL: (0.05, 0.001), "visits_per_day": (-100, 0.1), SERVED_FRACTION: (0.92, 0)}
+    changes = {"Today": {SERVED_FRACTION: (0.94, 0)}, "Open window": rare}
+    assert "unserved" not in format_advice(OPEN_WINDOW, changes, months=0)
 
 
 def test_drawback_is_introduced_by_but_only_after_a_gain():
     for in_time, follows in ((0.05, True), (-0.05, False)):
-        change = {IN_TIME: (in_time, 0.001), UNSERVED: (0.93, 0.001)}
-        run = make_run(TODAY + WINDOW, {"Today": {UNSERVED: (0.94, 0)}, "Open window": change})
+        change = {SERVICE_LEVEL: (in_time, 0.001), SERVED_FRACTION: (0.93, 0.001)}
+        run = make_run(TODAY + OPEN_WINDOW, {"Today": {SERVED_FRACTION: (0.94, 0)}, "Open window": change})
         assert (", but 3 more customers" in describe_main_effects(run)["Open window"]) == follows
 
 
 def test_option_with_more_unserved_than_it_gains_is_not_recommended():
-    change = {IN_TIME: (0.02, 0.001), UNSERVED: (-0.03, 0.001)}
-    assert advice(WINDOW, {"Open window": change}, months=0).startswith("Keep Today")
+    change = {SERVICE_LEVEL: (0.02, 0.001), SERVED_FRACTION: (-0.03, 0.001)}
+    assert format_advice(OPEN_WINDOW, {"Open window": change}, months=0).startswith("Keep Today")
 
 
 def test_saving_with_more_unserved_customers_is_not_recommended():
     saves = {"staff_cost_per_day": (-80, 0)}
-    assert "saves 80 CNY a day" in advice(FIFTH, {"Fifth teller": saves}, months=0)
-    change = {"Fifth teller": saves | {UNSERVED: (-0.03, 0.001)}}
-    assert advice(FIFTH, change, months=0).startswith("Keep Today")
+    assert "saves 80 CNY a day" in format_advice(FIFTH_TELLER, {"Fifth teller": saves}, months=0)
+    change = {"Fifth teller": saves | {SERVED_FRACTION: (-0.03, 0.001)}}
+    assert format_advice(FIFTH_TELLER, change, months=0).startswith("Keep Today")
 
 
 FLU = "staff.tellers.sick: 0.2"
@@ -266,7 +269,7 @@ def test_answer_suggests_an_unavoidable_event_as_baseline(months):
     """With the suggested line, options that include the event are compared with the event alone."""
     flu = f"  Flu: {{compare_only: true, set: {{{FLU}}}}}\n"
     remedy = f"  A temp: {{set: {{{FLU}, staff.tellers.count: 4}}}}\n"
-    slow, as_usual = ({IN_TIME: (less, 0.001), WORTH: (1e6 * less, 1e3)} for less in (-0.2, -0.001))
+    slow, as_usual = ({SERVICE_LEVEL: (less, 0.001), NPV: (1e6 * less, 1e3)} for less in (-0.2, -0.001))
     found = {"Flu": slow, "A temp": as_usual}
     first = recommend_option(make_run(TODAY + flu + remedy, found, months=months))
     line = 'baseline: "Flu"'
@@ -280,13 +283,13 @@ def test_answer_suggests_an_unavoidable_event_as_baseline(months):
 def test_event_is_not_suggested_as_baseline_if_no_option_includes_it():
     flu = f"  Flu: {{compare_only: true, set: {{{FLU}}}}}\n"
     dearer = {"Fifth teller": {"staff_cost_per_day": (80, 0)}}
-    assert advice(flu + FIFTH, dearer, months=0).startswith("Keep Today")
+    assert format_advice(flu + FIFTH_TELLER, dearer, months=0).startswith("Keep Today")
 
 
 def test_market_rejects_savings_with_more_unserved_customers():
-    change = {WORTH: (2e5, 1e3), UNSERVED: (-0.02, 0.001)}
+    change = {NPV: (2e5, 1e3), SERVED_FRACTION: (-0.02, 0.001)}
     for cost, option in ((-8e4, None), (8e4, "Fifth teller")):
-        run = make_run(TODAY + FIFTH, {"Fifth teller": change | {COST: (cost, 0)}}, months=12)
+        run = make_run(TODAY + FIFTH_TELLER, {"Fifth teller": change | {COST: (cost, 0)}}, months=12)
         assert recommend_option(run).option == option
         assert (
             describe_adverse_effects(run, "Fifth teller")[0]
@@ -303,12 +306,12 @@ def test_annual_cost_is_spread_over_all_open_days_of_the_year(days):
 
 
 def test_one_off_cost_is_shown_separately_from_daily_cost():
-    better = {IN_TIME: (0.08, 0.001)}
-    display = advice("  Display: {cost_once: 9000}\n", {"Display": better}, months=0)
+    better = {SERVICE_LEVEL: (0.08, 0.001)}
+    display = format_advice("  Display: {cost_once: 9000}\n", {"Display": better}, months=0)
     effect = "the share of customers served within 10 min rises from 86% to 94%"
     assert display.startswith(f"Display: {effect}, at a cost of 9,000 CNY up front")
     both = "  Display: {cost_once: 9000, cost_per_year: 3652.5}\n"
-    text = advice(both, {"Display": better}, months=0)
+    text = format_advice(both, {"Display": better}, months=0)
     assert text.startswith(f"Display: {effect}, at a cost of 10 CNY a day and 9,000 CNY up front")
     free = "  Display: {cost_once: 9000}\n  Sign: {}\n"
     run = make_run(TODAY + free, {"Display": better, "Sign": better})
@@ -318,26 +321,26 @@ def test_one_off_cost_is_shown_separately_from_daily_cost():
 
 def test_extra_staff_without_a_cost_are_not_called_free():
     uncosted = "set: {staff.tellers.cost_per_hour: 0}\n"
-    text = advice(FIFTH + uncosted, {"Fifth teller": {IN_TIME: (0.08, 0.001)}}, months=0)
+    text = format_advice(FIFTH_TELLER + uncosted, {"Fifth teller": {SERVICE_LEVEL: (0.08, 0.001)}}, months=0)
     assert text.endswith("from 86% to 94%; no cost has been entered for it.")
 
 
 def test_serving_another_queue_has_the_same_staff_cost():
     helping = "  Tellers help out: {set: {queues.advice: {}, staff.tellers.serves: [line, advice]}}\n"
-    text = advice(helping, {"Tellers help out": {IN_TIME: (0.08, 0.001)}}, months=0)
+    text = format_advice(helping, {"Tellers help out": {SERVICE_LEVEL: (0.08, 0.001)}}, months=0)
     assert text.endswith("from 86% to 94%, at the same staff cost.")
 
 
 def test_much_cheaper_option_with_most_of_the_gain_comes_first():
     def served(more, cost):
-        return {IN_TIME: (more, 0.001), "staff_cost_per_day": (cost, 0)}
+        return {SERVICE_LEVEL: (more, 0.001), "staff_cost_per_day": (cost, 0)}
 
     changes = {
         "Fifth teller": served(0.08, 120),
         "Open window": served(0.05, 10),
         "Trained staff": served(0.03, 9),
     }
-    assert recommend_option(make_run(TODAY + FIFTH + WINDOW + TRAINED, changes)).sentences == (
+    assert recommend_option(make_run(TODAY + FIFTH_TELLER + OPEN_WINDOW + TRAINED, changes)).sentences == (
         (
             "Open window: the share of customers served within 10 min rises from 86% to 91%, at a cost "
             "of 10 CNY a day."
@@ -350,7 +353,11 @@ def test_much_cheaper_option_with_most_of_the_gain_comes_first():
 
 
 def test_table_shows_target_and_marks_unclear_differences():
-    run = make_run(TODAY + FIFTH, {"Fifth teller": {**PAYS, "satisfied_fraction": (0.02, 0.03)}}, months=12)
+    run = make_run(
+        TODAY + FIFTH_TELLER,
+        {"Fifth teller": {**PROFITABLE_CHANGES, "satisfied_fraction": (0.02, 0.03)}},
+        months=12,
+    )
     table = build_headline_table(run)
     assert table.head[1] == "served within\n10 min"
     assert table.rows[0] == ("Today", "86%", "80%", "11,988", "1,399", "")
@@ -358,47 +365,49 @@ def test_table_shows_target_and_marks_unclear_differences():
 
 
 def test_sentence_uses_the_money_unit_of_the_table():
-    changes = {"Fifth teller": {WORTH: (300_000, 1_000)}, "Open window": {WORTH: (-2e6, 1_000)}}
-    run = make_run(TODAY + FIFTH + WINDOW, changes, months=12)
+    changes = {"Fifth teller": {NPV: (300_000, 1_000)}, "Open window": {NPV: (-2e6, 1_000)}}
+    run = make_run(TODAY + FIFTH_TELLER + OPEN_WINDOW, changes, months=12)
     assert "NPV is +0.30 million CNY" in recommend_option(run).sentences[0]
     assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
     # A small amount would round to zero in millions.
-    changes["Fifth teller"] = {WORTH: (3_000, 10), COST: (-5_000, 0)}
-    less = recommend_option(make_run(TODAY + FIFTH + WINDOW, changes, months=12)).sentences[0]
+    changes["Fifth teller"] = {NPV: (3_000, 10), COST: (-5_000, 0)}
+    less = recommend_option(make_run(TODAY + FIFTH_TELLER + OPEN_WINDOW, changes, months=12)).sentences[0]
     assert "+3,000 CNY (80% range +2,990 to +3,010)" in less
 
 
 def test_thousand_thousand_is_shown_as_a_million():
-    run = make_run(TODAY + EVENT, {"A better bank opens": {WORTH: (-999_800, 100)}}, months=12)
+    run = make_run(TODAY + EVENT, {"A better bank opens": {NPV: (-999_800, 100)}}, months=12)
     assert build_headline_table(run).head[-1] == "3-year NPV\n(80% range)\nmillion CNY"
 
 
 def test_second_drawback_is_not_called_a_trade_off():
     """A loss and more unserved customers both count against the option."""
     for worth, word in ((-2e6, "In addition,"), (2e6, "The trade-off:")):
-        changes = {"Today": {"served_fraction": (0.98, 0)}, "Fifth teller": {WORTH: (worth, 1e3)}}
+        changes = {"Today": {"served_fraction": (0.98, 0)}, "Fifth teller": {NPV: (worth, 1e3)}}
         changes["Fifth teller"]["served_fraction"] = (0.97, 0.0001)
-        run = make_run(TODAY + FIFTH, changes, months=12)
+        run = make_run(TODAY + FIFTH_TELLER, changes, months=12)
         sentence = describe_main_effects(run)["Fifth teller"]
         assert sentence.endswith(f"{word} 3 more customers a day leave unserved.")
 
 
 def test_back_office_work_is_counted_in_cases(monkeypatch):
-    run = make_run(TODAY + FIFTH, {})
+    run = make_run(TODAY + FIFTH_TELLER, {})
     touchpoint = run.scenario.baseline_option.journey.touchpoints["counter"]
     monkeypatch.setitem(touchpoint.__dict__, "lane", "back")
     assert describe_bottlenecks(run) == ("counter: 42 of 300 cases a day wait longer than 10 min",)
 
 
 def test_option_value_is_shown_if_baseline_value_is_missing():
-    rows = build_headline_table(make_run(TODAY + FIFTH, {"Today": {IN_TIME: (math.nan, 0)}})).rows
+    rows = build_headline_table(
+        make_run(TODAY + FIFTH_TELLER, {"Today": {SERVICE_LEVEL: (math.nan, 0)}})
+    ).rows
     assert [row[1] for row in rows] == ["", "86%"]
 
 
 def test_gain_from_attentive_staff_carries_a_caveat():
     """The effect comes from service training, not measurement, however many simulations agree."""
-    for option, name in ((TRAINED, "Trained staff"), (FIFTH, "Fifth teller")):
-        run = make_run(TODAY + option, {name: {WORTH: (2e6, 1e3)}}, months=12)
+    for option, name in ((TRAINED, "Trained staff"), (FIFTH_TELLER, "Fifth teller")):
+        run = make_run(TODAY + option, {name: {NPV: (2e6, 1e3)}}, months=12)
         condition = (
             ", provided that attentive staff retain customers as well as service training claims, "
             "which has not been measured."
@@ -409,15 +418,15 @@ def test_gain_from_attentive_staff_carries_a_caveat():
 def test_calibrated_behaviour_is_described_as_the_banks_own():
     name = '"Rules of thumb, with the bank\'s own counts"'
     behaviour = f"behaviour: {{preset: rules-of-thumb, set: {{behaviour: {name}}}}}\n"
-    run = make_run(TODAY + TRAINED + behaviour, {"Trained staff": {WORTH: (2e6, 1e3)}}, months=12)
+    run = make_run(TODAY + TRAINED + behaviour, {"Trained staff": {NPV: (2e6, 1e3)}}, months=12)
     lines = describe_basis(run, "Trained staff")
     assert "retention and its value are based on rules of thumb calibrated to the bank's own figures" in lines
     assert "as well as service training claims" in recommend_option(run).sentences[0]
 
 
 def test_permanently_closed_branch_has_empty_cells_and_is_not_recommended():
-    nobody = dict.fromkeys((IN_TIME, "wait_p90_min", "reneged_fraction"), (math.nan, 0.0))
-    run = make_run(TODAY + FIFTH, {"Fifth teller": {**nobody, "staff_cost_per_day": (-900, 0)}})
+    nobody = dict.fromkeys((SERVICE_LEVEL, "wait_p90_min", "reneged_fraction"), (math.nan, 0.0))
+    run = make_run(TODAY + FIFTH_TELLER, {"Fifth teller": {**nobody, "staff_cost_per_day": (-900, 0)}})
     assert recommend_option(run).option is None
     assert build_headline_table(run).rows[1][1:4] == ("", "", "")
 
@@ -429,13 +438,13 @@ def test_closing_early_reports_displaced_customers():
         "away (assuming that 80% come back)."
     )
     saves = {"staff_cost_per_day": (-80, 0)}
-    text = advice(closes, {"Close early": saves}, months=0)
+    text = format_advice(closes, {"Close early": saves}, months=0)
     assert text.startswith("Keep Today: no change is clearly better")
     assert (
         "Close early saves 80 CNY a day; the share of customers served within 10 min falls from "
         f"86% to 84%. {missed}"
     ) in text
-    run = make_run(TODAY + closes, {"Close early": {WORTH: (30_000, 500)}}, months=12)
+    run = make_run(TODAY + closes, {"Close early": {NPV: (30_000, 500)}}, months=12)
     assert missed in recommend_option(run).sentences
     assert describe_adverse_effects(run, "Close early") == (
         "280 customers a week find the branch closed at their usual time",
@@ -446,7 +455,7 @@ def test_closing_early_reports_displaced_customers():
 @pytest.mark.parametrize(("rise", "is_measured"), [(1.1, True), (1.5, False)])
 def test_price_rise_is_recommended_only_within_the_measured_range(rise, is_measured):
     dearer = f"  Dearer: {{set: {{segments.regular.margin_per_year: {900 * rise:.0f}}}}}\n"
-    advice = recommend_option(make_run(TODAY + dearer, {"Dearer": {WORTH: (2e6, 1e3)}}, months=12))
+    advice = recommend_option(make_run(TODAY + dearer, {"Dearer": {NPV: (2e6, 1e3)}}, months=12))
     assert (advice.option == "Dearer") == is_measured
     text = " ".join(advice.sentences)
     assert f"write segments.regular.sold: {rise}." in text
@@ -456,14 +465,16 @@ def test_price_rise_is_recommended_only_within_the_measured_range(rise, is_measu
 
 def test_higher_sales_are_not_a_price_rise():
     more = "  They buy more: {set: {segments.regular.sold: 1.5}}\n"
-    advice = recommend_option(make_run(TODAY + more, {"They buy more": {WORTH: (2e6, 1e3)}}, months=12))
+    advice = recommend_option(make_run(TODAY + more, {"They buy more": {NPV: (2e6, 1e3)}}, months=12))
     assert advice.option == "They buy more"
     assert not any("price" in sentence for sentence in advice.sentences)
 
 
 def test_option_with_fewer_arrivals_is_flagged():
     phone = "  Call instead: {set: {arrivals.scale: 0.8}}\n"
-    run = make_run(TODAY + phone, {"Call instead": {"visits_per_day": (-60, 1), IN_TIME: (0.08, 0.001)}})
+    run = make_run(
+        TODAY + phone, {"Call instead": {"visits_per_day": (-60, 1), SERVICE_LEVEL: (0.08, 0.001)}}
+    )
     assert recommend_option(run).sentences[-1] == "However, 60 fewer customers come a day."
     assert [row[1] for row in build_headline_table(run).rows] == ["300", "240"]
     assert (
@@ -475,7 +486,7 @@ def test_option_with_fewer_arrivals_is_flagged():
 def test_repeat_visits_are_not_counted_as_customers():
     again = {"contacts_per_case": (1.2, 0.01), "visits_per_day": (60, 1)}
     run = make_run(
-        TODAY + FIFTH + WINDOW,
+        TODAY + FIFTH_TELLER + OPEN_WINDOW,
         {
             "Today": {"contacts_per_case": (1, 0)},
             "Fifth teller": again,
@@ -495,27 +506,29 @@ def test_closed_day_saves_one_day_of_pay():
 
 def test_balking_customers_count_as_unserved():
     run = make_run(
-        TODAY + FIFTH, {"Fifth teller": {"balked_fraction": (0.2, 0), "served_fraction": (0.7, 0)}}
+        TODAY + FIFTH_TELLER, {"Fifth teller": {"balked_fraction": (0.2, 0), "served_fraction": (0.7, 0)}}
     )
     assert build_headline_table(run).head[2] == "served\noverall"
 
 
 def test_option_without_effect_names_the_simulated_days():
     later = "  Ill in May: {set: {staff.tellers.absent: {2027-05-03: 1}}}\n"
-    assert advice(later, {}, months=0).endswith(
+    assert format_advice(later, {}, months=0).endswith(
         "Ill in May changes nothing on the simulated days, 2027-01-04 to 2027-01-31."
     )
 
 
 def test_change_for_one_day_type_is_judged_on_that_day():
-    late, other = (f"day/{name}/{IN_TIME}" for name in ("payday", "other days"))
+    late, other = (f"day/{name}/{SERVICE_LEVEL}" for name in ("payday", "other days"))
     change = {late: (0.09, 0.001), other: (0, 0), "staff_cost_per_day": (10, 0)}
-    text = advice(FIFTH, {"Fifth teller": change}, months=0)
+    text = format_advice(FIFTH_TELLER, {"Fifth teller": change}, months=0)
     effect = "on payday, the share of customers served within 10 min rises from 0% to 9%"
     assert text.startswith(f"Fifth teller: {effect}, at a cost of 10 CNY a day.")
-    assert advice(FIFTH, {"Fifth teller": change | {late: (0.02, 0.001)}}, months=0).startswith("Keep Today")
+    assert format_advice(FIFTH_TELLER, {"Fifth teller": change | {late: (0.02, 0.001)}}, months=0).startswith(
+        "Keep Today"
+    )
     # A gain of 9 percentage points that is not significant.
-    text = advice(FIFTH, {"Fifth teller": change | {late: (0.09, 0.15)}}, months=0)
+    text = format_advice(FIFTH_TELLER, {"Fifth teller": change | {late: (0.09, 0.15)}}, months=0)
     assert text.startswith(
         f"Fifth teller may help: {effect}, which may be random variation, at a cost of 10 CNY"
     )
@@ -525,7 +538,7 @@ def test_change_for_one_day_type_is_judged_on_that_day():
 @pytest.mark.parametrize("replications", [3, 10])
 def test_constant_cost_difference_is_shown_with_few_replications(replications):
     saves = {"Fifth teller": {"staff_cost_per_day": (-170, 0)}}
-    table = build_headline_table(make_run(TODAY + FIFTH, saves, replications=replications))
+    table = build_headline_table(make_run(TODAY + FIFTH_TELLER, saves, replications=replications))
     assert table.rows[1][-1] == "−170"
 
 
@@ -537,11 +550,14 @@ def test_named_days_outside_the_run_are_reported():
 @pytest.mark.parametrize("months", [0, 12])
 def test_displaced_customers_are_reported_for_other_options(months):
     closes = "  Close on fridays: {set: {hours.fri: closed, behaviour.choosing.another_time: 0.5}}\n"
-    change = {"Fifth teller": PAYS | {IN_TIME: (0.1, 0.001)}, "Close on fridays": {WORTH: (-30_000, 500)}}
+    change = {
+        "Fifth teller": PROFITABLE_CHANGES | {SERVICE_LEVEL: (0.1, 0.001)},
+        "Close on fridays": {NPV: (-30_000, 500)},
+    }
     assert (
         "320 customers a week would find the branch closed. Of these, 160 come at another time and "
         "160 stay away"
-    ) in (advice(FIFTH + closes, change, months=months))
+    ) in (format_advice(FIFTH_TELLER + closes, change, months=months))
 
 
 def test_basis_lists_unmeasured_assumptions_without_parameter_samples() -> None:

@@ -72,7 +72,7 @@ def test_path_without_a_long_run_effect_gives_none(path):
     assert estimate_realised_fraction(path) is None
 
 
-def effect(name, path, real=True):
+def build_option_result(name, path, real=True):
     """Build an option whose monthly mean satisfaction differs from the baseline by `path`."""
     compared = {
         MetricKey("all", "", "satisfaction_mean", month): Comparison(
@@ -86,11 +86,11 @@ def effect(name, path, real=True):
 def test_horizon_remark_covers_options_with_a_long_run_effect():
     slow = 0.1 * (1 - np.exp(-MONTH / 6))
     options = [
-        effect("Slow", slow),
-        effect("Quick", -0.2 * (1 - np.exp(-MONTH / 3))),
-        effect("Chance", slow, real=False),
-        effect("At once", np.full(12, 0.1)),
-        effect("Growing", 0.01 * MONTH),
+        build_option_result("Slow", slow),
+        build_option_result("Quick", -0.2 * (1 - np.exp(-MONTH / 3))),
+        build_option_result("Chance", slow, real=False),
+        build_option_result("At once", np.full(12, 0.1)),
+        build_option_result("Growing", 0.01 * MONTH),
     ]
     assert describe_horizon(options, 12) == (
         "Opinions change slowly, so a horizon of 12 months captures about 86% of the long-run effect on "

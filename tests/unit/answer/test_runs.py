@@ -38,7 +38,7 @@ OPTIONS = {
 }
 
 
-def scenario_text(*options, head="days: 2\nreplications: 5\nseed: 3\n", plan="map.yaml"):
+def format_scenario(*options, head="days: 2\nreplications: 5\nseed: 3\n", plan="map.yaml"):
     return f"scenario: Small\njourney: {plan}\n{head}options:\n" + "".join(OPTIONS[name] for name in options)
 
 
@@ -48,8 +48,8 @@ def folder(tmp_path):
     return tmp_path
 
 
-def scenario(folder, *options, **more):
-    return parse_scenario(scenario_text(*options, **more), "scenario.yaml", folder)
+def build_scenario(folder, *options, **more):
+    return parse_scenario(format_scenario(*options, **more), "scenario.yaml", folder)
 
 
 def assert_same(result, expected):
@@ -59,7 +59,7 @@ def assert_same(result, expected):
 
 
 def test_an_option_that_changes_nothing_differs_by_exactly_zero(folder):
-    result = run(scenario(folder, "Today", "More", "Same"), jobs=1)
+    result = run(build_scenario(folder, "Today", "More", "Same"), jobs=1)
     same = result.differences.filter(pl.col("option") == "Same")
     with_interval = same.filter(pl.col("n") > 1)
     assert with_interval.height > 50
@@ -71,9 +71,9 @@ def test_an_option_that_changes_nothing_differs_by_exactly_zero(folder):
 
 
 def test_option_order_does_not_change_results(folder):
-    usual = run(scenario(folder, "Today", "More", "Slower"), jobs=1)
+    usual = run(build_scenario(folder, "Today", "More", "Slower"), jobs=1)
     reordered = run(
-        scenario(
+        build_scenario(
             folder, "Slower", "Today", "More", head="days: 2\nreplications: 5\nseed: 3\nbaseline: Today\n"
         ),
         jobs=1,
@@ -84,14 +84,14 @@ def test_option_order_does_not_change_results(folder):
 
 
 def test_adding_an_option_does_not_change_the_others(folder):
-    few = run(scenario(folder, "Today", "More"), jobs=1)
-    more = run(scenario(folder, "Today", "Slower", "More"), jobs=1)
+    few = run(build_scenario(folder, "Today", "More"), jobs=1)
+    more = run(build_scenario(folder, "Today", "Slower", "More"), jobs=1)
     kept = more.metrics.filter(pl.col("option") != "Slower")
     assert_frame_equal(kept, few.metrics, check_exact=True)
 
 
 def test_option_can_have_different_staff_groups(folder):
-    text = scenario_text("Today") + (
+    text = format_scenario("Today") + (
         "  Renamed:\n    set: {staff.clerks: {count: 3, serves: [line]}}\n    remove: [staff.tellers]\n"
     )
     today, renamed = run(parse_scenario(text, "s.yaml", folder), jobs=1).options
@@ -102,7 +102,7 @@ def test_option_can_have_different_staff_groups(folder):
 
 
 def test_more_replications_extend_a_run(folder):
-    small = scenario(folder, "Today", "More")
+    small = build_scenario(folder, "Today", "More")
     stored = run(small, jobs=1, out=folder / "runs").folder
     before = (stored / "run.json").read_bytes()
     extended = run(small, replications=9, jobs=1, out=folder / "runs")
@@ -117,7 +117,7 @@ def test_more_replications_extend_a_run(folder):
 
 
 def test_a_finished_run_is_not_simulated_again(folder):
-    small, reports = scenario(folder, "Today"), []
+    small, reports = build_scenario(folder, "Today"), []
     first = run(small, jobs=1, out=folder / "runs")
     again = run(
         small, jobs=1, out=folder / "runs", progress=lambda done, total: reports.append((done, total))
@@ -127,7 +127,7 @@ def test_a_finished_run_is_not_simulated_again(folder):
 
 
 def test_saved_run_reopens_unchanged(folder):
-    finished = run(scenario(folder, "Today", "More"), out=folder / "runs", steps=True)
+    finished = run(build_scenario(folder, "Today", "More"), out=folder / "runs", steps=True)
     opened = open_run(finished.folder)
     assert opened.document == finished.document
     for table in ("metrics", "summary", "differences", "steps", "visits"):
@@ -136,7 +136,7 @@ def test_saved_run_reopens_unchanged(folder):
 
 def test_reopened_run_has_its_stopping_reason(folder):
     head = "days: 1\nseed: 3\nreplications: {until: {wait_mean_min: 0.001}, at_most: 3}\n"
-    finished = run(scenario(folder, "Today", "More", head=head), out=folder / "runs", steps=False)
+    finished = run(build_scenario(folder, "Today", "More", head=head), out=folder / "runs", steps=False)
     opened = open_run(finished.folder)
     assert opened.stop == finished.stop
     assert opened.document == finished.document
@@ -144,7 +144,7 @@ def test_reopened_run_has_its_stopping_reason(folder):
 
 @pytest.mark.parametrize("missing", ["run.json", "result.json"])
 def test_incomplete_folder_is_not_opened(folder, missing):
-    finished = run(scenario(folder, "Today"), out=folder / "runs", steps=False)
+    finished = run(build_scenario(folder, "Today"), out=folder / "runs", steps=False)
     (finished.folder / missing).unlink()
     with pytest.raises(InputError, match=r"does not contain a saved run|unfinished"):
         open_run(finished.folder)
@@ -154,7 +154,7 @@ def test_unfinished_run_resumes_only_on_request(folder):
     def stop(done, total):
         raise ArithmeticError
 
-    small = scenario(folder, "Today")
+    small = build_scenario(folder, "Today")
     with pytest.raises(ArithmeticError):
         run(small, jobs=1, out=folder / "runs", progress=stop)
     with pytest.raises(InputError, match=r"contains an unfinished run of this scenario, hint: add --resume"):
@@ -162,24 +162,24 @@ def test_unfinished_run_resumes_only_on_request(folder):
 
 
 def test_folder_of_another_run_is_rejected_with_the_difference(folder):
-    kept_folder = run(scenario(folder, "Today"), jobs=1, out=folder / "runs").folder
+    kept_folder = run(build_scenario(folder, "Today"), jobs=1, out=folder / "runs").folder
     with pytest.raises(
         InputError, match=r"contains another run, which differs in seed \(saved: 3, now: 4\), hint"
     ):
-        run(scenario(folder, "Today"), seed=4, jobs=1, out=kept_folder)
+        run(build_scenario(folder, "Today"), seed=4, jobs=1, out=kept_folder)
     with pytest.raises(InputError, match=r"options\.More \(saved: [a-z ]+, now: \{set: "):
-        run(scenario(folder, "Today", "More"), jobs=1, out=kept_folder)
+        run(build_scenario(folder, "Today", "More"), jobs=1, out=kept_folder)
 
 
 def test_steps_cannot_be_added_to_an_existing_run(folder):
-    small = scenario(folder, "Today")
+    small = build_scenario(folder, "Today")
     run(small, jobs=1, out=folder / "runs", steps=False)
     with pytest.raises(InputError, match=r"started without --steps"):
         run(small, jobs=1, out=folder / "runs", steps=True)
 
 
 def test_run_with_another_results_version_is_rejected(folder):
-    small = scenario(folder, "Today")
+    small = build_scenario(folder, "Today")
     path = run(small, jobs=1, out=folder / "runs").folder / "run.json"
     path.write_text(json.dumps(json.loads(path.read_text()) | {"results": 0}))
     with pytest.raises(InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* --out"):
@@ -187,7 +187,7 @@ def test_run_with_another_results_version_is_rejected(folder):
 
 
 def test_changed_package_versions_are_noted(folder):
-    small = scenario(folder, "Today")
+    small = build_scenario(folder, "Today")
     first = run(small, jobs=1, out=folder / "runs")
     assert first.notes == ()
     path = first.folder / "run.json"
@@ -199,7 +199,7 @@ def test_changed_package_versions_are_noted(folder):
 
 
 def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory):
-    small = scenario(folder, "Today", "More")
+    small = build_scenario(folder, "Today", "More")
     original = run(small, jobs=1, out=folder / "runs")
     elsewhere = tmp_path_factory.mktemp("elsewhere") / "moved"
     shutil.copytree(original.folder, elsewhere)
@@ -211,7 +211,7 @@ def test_the_resolved_scenario_alone_reproduces_the_run(folder, tmp_path_factory
 
 
 def test_steps_and_visits(folder):
-    result = run(scenario(folder, "Today", "More"), jobs=1)
+    result = run(build_scenario(folder, "Today", "More"), jobs=1)
     assert result.steps.columns[:4] == ["option", "replication", "day", "date"]
     assert result.steps["option"].unique(maintain_order=True).to_list() == ["Today", "More"]
     today = result.visits.filter(pl.col("option") == "Today")
@@ -220,7 +220,7 @@ def test_steps_and_visits(folder):
     with pytest.raises(
         JourneySimError, match=r"steps: the run did not record its steps, hint: run\(\.\.\., steps=True\)"
     ):
-        _ = run(scenario(folder, "Today"), jobs=1, steps=False).steps
+        _ = run(build_scenario(folder, "Today"), jobs=1, steps=False).steps
 
 
 def test_journey_without_scenario_has_one_option(folder):
@@ -231,7 +231,7 @@ def test_journey_without_scenario_has_one_option(folder):
 
 
 def test_result_document_keys(folder):
-    result = run(scenario(folder, "Today", "More"), jobs=1, out=folder / "runs")
+    result = run(build_scenario(folder, "Today", "More"), jobs=1, out=folder / "runs")
     document = result.document
     assert list(document) == ["scenario", "seed", "engine", "run", "recommendation", "options"]
     assert document["run"] == str(result.folder)
@@ -268,7 +268,7 @@ def test_result_document_has_the_currency():
 
 
 def test_document_comparisons_match_the_result_objects(folder):
-    result = run(scenario(folder, "Today", "More", "Slower"), jobs=1)
+    result = run(build_scenario(folder, "Today", "More", "Slower"), jobs=1)
     wait = result.options[1].versus_baseline["wait_mean_min"]
     comparison = result.document["options"][1]["versus_baseline"]["wait_mean_min"]
     assert comparison["p_adjusted"] == wait.p_adjusted > comparison["p"]
@@ -277,7 +277,7 @@ def test_document_comparisons_match_the_result_objects(folder):
 
 
 def test_undefined_interval_is_null(folder):
-    option = run(scenario(folder, "Today"), replications=1, jobs=1).document["options"][0]
+    option = run(build_scenario(folder, "Today"), replications=1, jobs=1).document["options"][0]
     wait = option["metrics"]["wait_mean_min"]
     assert wait["low"] is None
     assert wait["n"] == 1
@@ -286,7 +286,7 @@ def test_undefined_interval_is_null(folder):
 def test_progress_increases_to_the_total(folder):
     reports = []
     run(
-        scenario(folder, "Today", "More"),
+        build_scenario(folder, "Today", "More"),
         jobs=1,
         progress=lambda done, total: reports.append((done, total)),
     )
@@ -300,19 +300,19 @@ def test_progress_increases_to_the_total(folder):
 def test_out_of_range_argument_is_rejected(folder, wrong):
     (name,) = wrong
     with pytest.raises(JourneySimError, match=f"^{name}: (.* is required|expected .*), found "):
-        run(scenario(folder, "Today"), **wrong)
+        run(build_scenario(folder, "Today"), **wrong)
 
 
 def test_all_invalid_arguments_are_reported_together(folder):
     with pytest.raises(JourneySimError, match=r"replications: [^\n]*\nseed: [^\n]*\njobs: "):
-        run(scenario(folder, "Today"), replications=0, seed=-1, jobs=0)
+        run(build_scenario(folder, "Today"), replications=0, seed=-1, jobs=0)
 
 
 def test_unknown_engine_is_rejected(folder):
     with pytest.raises(
         JourneySimError, match="engine: auto or one of compiled, simpy is required, found 'fast'"
     ):
-        run(scenario(folder, "Today"), engine="fast")
+        run(build_scenario(folder, "Today"), engine="fast")
 
 
 def test_few_visits_per_replication_add_a_note_on_intervals():
@@ -328,35 +328,35 @@ def test_few_visits_per_replication_add_a_note_on_intervals():
 
 
 @pytest.fixture
-def nine(folder):
-    return scenario(folder, "Today", "More", head="days: 1\nreplications: 9\n")
+def nine_replications(folder):
+    return build_scenario(folder, "Today", "More", head="days: 1\nreplications: 9\n")
 
 
-def test_time_limited_run_equals_run_with_as_many_replications(nine):
-    short = run(nine, jobs=1, within_s=1e-6)
+def test_time_limited_run_equals_run_with_as_many_replications(nine_replications):
+    short = run(nine_replications, jobs=1, within_s=1e-6)
     assert (short.scenario.replications, short.asked) == (2, 9)
     assert {option.replications for option in short.options} == {2}
-    two = run(nine, replications=2, jobs=1)
+    two = run(nine_replications, replications=2, jobs=1)
     assert_frame_equal(short.metrics, two.metrics, check_exact=True)
     assert short.document == two.document
-    enough = run(nine, jobs=1, within_s=600)
+    enough = run(nine_replications, jobs=1, within_s=600)
     assert (enough.scenario.replications, enough.asked) == (9, 9)
 
 
-def test_time_limited_run_is_finished_and_extendable(nine, tmp_path):
-    short = run(nine, jobs=1, within_s=1e-6, out=tmp_path / "runs")
-    again = run(nine, jobs=1, within_s=1e-6, out=tmp_path / "runs")
+def test_time_limited_run_is_finished_and_extendable(nine_replications, tmp_path):
+    short = run(nine_replications, jobs=1, within_s=1e-6, out=tmp_path / "runs")
+    again = run(nine_replications, jobs=1, within_s=1e-6, out=tmp_path / "runs")
     assert again.scenario.replications == short.scenario.replications < 9
     assert f"replications: {short.scenario.replications}\n" in (short.folder / "scenario.yaml").read_text()
-    extended = run(nine, jobs=1, out=tmp_path / "runs")
+    extended = run(nine_replications, jobs=1, out=tmp_path / "runs")
     assert extended.folder == short.folder
     assert extended.options[0].replications == 9
-    assert_frame_equal(extended.metrics, run(nine, jobs=1).metrics, check_exact=True)
+    assert_frame_equal(extended.metrics, run(nine_replications, jobs=1).metrics, check_exact=True)
 
 
-def test_zero_time_limit_is_rejected(nine):
+def test_zero_time_limit_is_rejected(nine_replications):
     with pytest.raises(JourneySimError, match="within_s: a positive number of seconds is required, found 0"):
-        run(nine, within_s=0)
+        run(nine_replications, within_s=0)
 
 
 @pytest.mark.parametrize(

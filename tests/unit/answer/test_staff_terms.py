@@ -10,15 +10,15 @@ from journeysim.scenario.scenario_loader import parse_scenario
 
 SHIFTS = "shifts: {full day: {people: 3, on: every day, break: 1 h, between: 12:00-14:00}}"
 NO_BREAK = "remove: [staff.tellers.shifts.full day.break, staff.tellers.shifts.full day.between]"
-UNKNOWN = "; staff turnover is not modelled"
+TURNOVER_CAVEAT = "; staff turnover is not modelled"
 
 
 @pytest.mark.parametrize(
     ("option", "lines"),
     [
-        ("set: {staff.tellers.cost_per_hour: -10%}", (f"tellers: hourly pay falls by 10%{UNKNOWN}",)),
+        ("set: {staff.tellers.cost_per_hour: -10%}", (f"tellers: hourly pay falls by 10%{TURNOVER_CAVEAT}",)),
         ("set: {staff.tellers.cost_per_hour: +10%}", ()),
-        ("set: {staff.tellers.more: -1}", (f"tellers: paid time falls by 49 hours a week{UNKNOWN}",)),
+        ("set: {staff.tellers.more: -1}", (f"tellers: paid time falls by 49 hours a week{TURNOVER_CAVEAT}",)),
         ("set: {staff.tellers.more: 1}", ()),
         ("set: {staff.tellers.absent: {every day: 1}}", ()),
         (NO_BREAK, ("tellers: staff work 8 hours without a break",)),

@@ -29,7 +29,7 @@ class EveryOtherListener(journeysim.MarketRules):
 
 
 @pytest.fixture(scope="module")
-def saved(tmp_path_factory):
+def saved_run(tmp_path_factory):
     scenario = town(OPTIONS, network=GRAPH, replications=2)
     return simulate(scenario, steps=True, out=tmp_path_factory.mktemp("runs"))
 
@@ -66,28 +66,28 @@ def test_without_a_model_only_direct_event_exposures_occur():
     assert simulate(town(word_of_mouth={"model": "none"})).stories.schema == stories.schema
 
 
-def test_rows_add_up_to_the_stored_metrics(saved):
-    stories = saved.trace(1).stories.filter(bank="ours", sign=1).drop_nulls("sender")
+def test_rows_add_up_to_the_stored_metrics(saved_run):
+    stories = saved_run.trace(1).stories.filter(bank="ours", sign=1).drop_nulls("sender")
     counted = stories.group_by("option", "month").len()
-    stored = saved.months.filter(replication=1, metric="told_good").join(counted, on=["option", "month"])
+    stored = saved_run.months.filter(replication=1, metric="told_good").join(counted, on=["option", "month"])
     assert stored.height == 6
     assert (stored["value"] == stored["len"]).all()
 
 
-def test_story_ids_match_across_options(saved):
-    ordinary = saved.stories.filter(pl.col("event").is_null(), month=1)
+def test_story_ids_match_across_options(saved_run):
+    ordinary = saved_run.stories.filter(pl.col("event").is_null(), month=1)
     assert_frame_equal(*ordinary.partition_by("option", include_key=False))
 
 
-def test_the_users_ids_are_in_every_table(saved, tmp_path):
-    assert {frozenset(tie) for tie in saved.network.select("source", "target").rows()} == set(
+def test_the_users_ids_are_in_every_table(saved_run, tmp_path):
+    assert {frozenset(tie) for tie in saved_run.network.select("source", "target").rows()} == set(
         map(frozenset, GRAPH.edges)
     )
-    steps = pl.read_parquet(report.export(saved, "parquet", tmp_path / "steps.parquet"))
-    columns = saved.stories["recipient"], saved.customers["person"], saved.visits["node_id"]
+    steps = pl.read_parquet(report.export(saved_run, "parquet", tmp_path / "steps.parquet"))
+    columns = saved_run.stories["recipient"], saved_run.customers["person"], saved_run.visits["node_id"]
     for column in (*columns, steps["node_id"]):
         assert set(column) <= set(GRAPH)
-    for table in (saved.visits, saved.steps, steps):
+    for table in (saved_run.visits, saved_run.steps, steps):
         assert table["customer_id"].dtype.is_integer()
         assert table.n_unique(["customer_id", "node_id"]) == table["customer_id"].n_unique()
 
@@ -123,16 +123,16 @@ def test_runs_and_reports_do_not_replay_the_market(monkeypatch):
     assert report.reputation_by_month(run).axes
 
 
-def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved, tmp_path):
-    reopened = journeysim.open_run(saved.folder)
+def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved_run, tmp_path):
+    reopened = journeysim.open_run(saved_run.folder)
     for name in ("stories", "network", "customers"):
         path = report.export(reopened, "parquet", table=name)
-        assert path == saved.folder / "exports" / f"{name}.parquet"
-        assert_frame_equal(pl.read_parquet(path), getattr(saved, name))
-    second = pl.read_csv(report.export(saved, "csv", tmp_path / "s.csv", table="stories", replication=2))
+        assert path == saved_run.folder / "exports" / f"{name}.parquet"
+        assert_frame_equal(pl.read_parquet(path), getattr(saved_run, name))
+    second = pl.read_csv(report.export(saved_run, "csv", tmp_path / "s.csv", table="stories", replication=2))
     assert set(second["replication"]) == {1}
     with pytest.raises(InputError, match="a replication from 1 to 2"):
-        report.export(saved, "csv", table="stories", replication=3)
+        report.export(saved_run, "csv", table="stories", replication=3)
 
 
 @pytest.mark.slow
@@ -161,12 +161,12 @@ def test_a_reopened_run_needs_its_custom_rules(tmp_path):
         _ = journeysim.open_run(run.folder, rules=journeysim.MarketRules()).stories
 
 
-def test_a_market_and_an_existing_replication_are_required(saved):
+def test_a_market_and_an_existing_replication_are_required(saved_run):
     with pytest.raises(InputError, match="only in a scenario with a market"):
         _ = simulate(journeysim.load_journey(BRANCH), replications=1).stories
     for replications in (2, [-1], [], [0.5]):
         with pytest.raises(InputError, match="replication numbers from 0 to 1"):
-            saved.trace(replications)
+            saved_run.trace(replications)
 
 
 @pytest.mark.slow

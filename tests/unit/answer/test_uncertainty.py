@@ -12,12 +12,12 @@ from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference, paired_
 COUNTS = 4, 8, 12, 14, 16, 32
 
 
-def summary_of(gains):
+def summarise(gains):
     difference = paired_difference(gains, np.zeros(gains.size))
     return summarise_gains(gains, pl.DataFrame(), is_significant=difference.p < SIGNIFICANCE_LEVEL)
 
 
-def invented_gains(benefit, runs):
+def sample_gains(benefit, runs):
     """Return right-skewed gains of options that cost 1 and return ``benefit`` on average.
 
     The value of retained customers is a product of uncertain parameters, so it is lognormal.
@@ -29,7 +29,7 @@ def invented_gains(benefit, runs):
 @pytest.mark.parametrize("benefit", [0.5, 1, 1.3, 2, 4])
 def test_runs_rarely_contradict_each_other(benefit, sign):
     """Five runs of 4 to 32 replications may disagree on 1 borderline option in 25."""
-    gains, answers = sign * invented_gains(benefit, 250), []
+    gains, answers = sign * sample_gains(benefit, 250), []
     for count in COUNTS:
         differences = paired_differences(gains[:, :count], np.zeros((len(gains), count)))
         answers.append(
@@ -44,16 +44,14 @@ def test_runs_rarely_contradict_each_other(benefit, sign):
 
 def test_clear_winner_is_always_recommended_and_clear_loser_never():
     for benefit, said in ((20, {True}), (0.05, {False, None})):
-        answers = [
-            summary_of(row[:count]).pays_off for row in invented_gains(benefit, 20) for count in COUNTS
-        ]
+        answers = [summarise(row[:count]).pays_off for row in sample_gains(benefit, 20) for count in COUNTS]
         assert set(answers) == said
 
 
 def test_two_more_similar_replications_do_not_reverse_the_verdict():
     """The gain is positive in 9 of 14 replications, then in 11 of 16."""
     gains = np.array([-60, -40, -30, -20, -10, 15, 60, 90, 140, 180, 230, 300, 420, 545, 120, 250])
-    few, all_of_them = summary_of(gains[:14]), summary_of(gains)
+    few, all_of_them = summarise(gains[:14]), summarise(gains)
     assert (few.win_count, all_of_them.win_count) == (9, 11)
     assert few.pays_off is not False
     assert all_of_them.pays_off
@@ -73,4 +71,4 @@ def test_two_more_similar_replications_do_not_reverse_the_verdict():
 )
 def test_verdict_reflects_certainty(gains, verdict):
     """The evidence may lie in the mean, the share of positive replications, both or neither."""
-    assert summary_of(gains).verdict == verdict
+    assert summarise(gains).verdict == verdict

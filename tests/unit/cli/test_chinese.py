@@ -41,7 +41,7 @@ NAMES = re.compile(
 )
 
 
-def english_in(text: str) -> list[str]:
+def find_english_words(text: str) -> list[str]:
     return ENGLISH.findall(NAMES.sub("", text))
 
 
@@ -60,7 +60,7 @@ def test_the_only_option_of_a_map_has_a_chinese_name(folder):
     with use_language("zh"):
         text = format_run_tables(found.named_in("zh")) + format_answer(found.named_in("zh"))
     assert "\n现在 " in text
-    assert english_in(text) == []
+    assert find_english_words(text) == []
     assert found.named_in("en").baseline.name == found.document["options"][0]["name"] == "Today"
 
 
@@ -92,7 +92,7 @@ def test_warnings_are_in_chinese(tmp_path, capsys):
     warnings = capsys.readouterr().err.replace(str(tmp_path / "map.yaml"), "")
     assert "以下触点的业务量超出员工的办理能力：柜台" in warnings
     assert "10:00 至 11:00 无人办理" in warnings
-    assert set(english_in(warnings)) <= {"touchpoints", "queues"}
+    assert set(find_english_words(warnings)) <= {"touchpoints", "queues"}
 
 
 def test_language_precedence_is_flag_then_map_then_system(monkeypatch):
@@ -107,7 +107,7 @@ def test_language_precedence_is_flag_then_map_then_system(monkeypatch):
     assert choose_language(parse_journey(MAP.replace("language: zh", "language: en")), None) == "en"
 
 
-def ticket_log(path):
+def write_ticket_log(path):
     """Write a 3-week log of 2 windows in the format of a Chinese ticket machine."""
     luck, rows = random.Random(3), ["票号,业务类型,窗口,取号时间,叫号时间,完成时间,状态,服务评价"]
     for day in range(15):
@@ -126,26 +126,26 @@ def ticket_log(path):
 
 
 def test_a_chinese_log_is_fitted_and_validated_in_chinese(tmp_path):
-    ticket_log(tmp_path / "取号记录.csv")
+    write_ticket_log(tmp_path / "取号记录.csv")
     fitted = journeysim("fit", "取号记录.csv", "--until", "2027-03-12", "-o", "图.yaml", folder=tmp_path)
     assert "旅程图" in fitted.stdout
     meanings = r"^ *(arrived|called|ended|need|server|outcome|rating|id)(?=：)|UTF-8|yaml|csv"
-    assert not english_in(re.sub(meanings, "", fitted.stdout, flags=re.MULTILINE))
+    assert not find_english_words(re.sub(meanings, "", fitted.stdout, flags=re.MULTILINE))
     journey = load_journey(tmp_path / "图.yaml")
     assert (journey.language, journey.currency) == ("zh", "CNY")
     names = [*journey.segments, *journey.needs, *journey.staff, *journey.queues, *journey.touchpoints]
-    assert not english_in(" ".join(names))
+    assert not find_english_words(" ".join(names))
     comments = re.findall("# (.*)", (tmp_path / "图.yaml").read_text(encoding="utf-8"))
-    assert not english_in(
+    assert not find_english_words(
         re.sub(r"journeysim|csv|day_cv|shape|sigma|min|days|Kaplan-Meier", "", " ".join(comments))
     )
     validated = journeysim("validate", "图.yaml", "取号记录.csv", "--from", "2027-03-15", folder=tmp_path)
     assert "旅程图" in validated.stdout
-    assert not english_in(re.sub(r"Erlang A|图-validation.svg", "", validated.stdout))
+    assert not find_english_words(re.sub(r"Erlang A|图-validation.svg", "", validated.stdout))
 
 
 def test_refitted_map_keeps_its_language(tmp_path):
-    ticket_log(tmp_path / "log.csv")
+    write_ticket_log(tmp_path / "log.csv")
     for lang in (["--lang", "en"], []):
         assert journeysim("fit", "log.csv", "-o", "map.yaml", *lang, folder=tmp_path).returncode == 0
         assert set(load_journey(tmp_path / "map.yaml").staff) == {"people"}

@@ -17,7 +17,7 @@ from journeysim.language import use_language
 
 
 @pytest.fixture(scope="module")
-def of_29_options():
+def run_with_29_options():
     options = "".join(
         f"  Option {number}: {{set: {{staff.tellers.count: {number}}}}}\n" for number in range(2, 30)
     )
@@ -30,9 +30,9 @@ def of_29_options():
 
 @pytest.mark.parametrize("language", ["en", "zh"])
 @pytest.mark.parametrize("width", [80, 100])
-def test_answer_fits_on_a_screen_with_many_options(of_29_options, language, width):
+def test_answer_fits_on_a_screen_with_many_options(run_with_29_options, language, width):
     with use_language(language):
-        lines = format_answer(of_29_options, width).splitlines()
+        lines = format_answer(run_with_29_options, width).splitlines()
     assert len(lines) <= MAX_LINES
     assert max(map(cell_len, lines)) <= width
     # A name that does not fit next to its numbers gets a line of its own.
@@ -50,7 +50,7 @@ def test_unclear_difference_is_explained_only_if_the_table_has_one(satisfied, ex
     assert format_answer(run).count('"same" means') == explanations
 
 
-def _basis_lines(run, **more):
+def _get_basis_lines(run, **more):
     printed = format_answer(run, 130, **more)  # wide enough for one line per statement
     return printed[printed.index("Based on") :].partition("\nNext steps ")[0].splitlines()
 
@@ -60,7 +60,7 @@ def test_basis_is_short_unless_details_are_requested(months):
     worlds = {"leaving": [0.03, 0.2] * 8, "margin": [0.5, 1.5] * 8} if months else None
     options = "  Today: {}\n  Fifth teller: {}\n"
     run = make_run(options, {}, months=months, replications=16, worlds=worlds)
-    short, full = (_basis_lines(run, below_tables=in_full) for in_full in (False, True))
+    short, full = (_get_basis_lines(run, below_tables=in_full) for in_full in (False, True))
     assert len(short) == 2
     assert '"same" means no clear difference' in short[0]
     assert "Assumed" in short[1]
@@ -68,14 +68,14 @@ def test_basis_is_short_unless_details_are_requested(months):
 
 
 def test_caveat_takes_priority_over_assumptions():
-    few = _basis_lines(make_run("  Today: {}\n  Fifth teller: {}\n", {}, replications=3))
+    few = _get_basis_lines(make_run("  Today: {}\n  Fifth teller: {}\n", {}, replications=3))
     assert [line.strip() for line in few[1:]] == [
         "So few simulations can be misleading: run more with --replications."
     ]
 
 
-def test_suggested_command_quotes_folders_with_spaces(of_29_options):
-    lines = format_answer(replace(of_29_options, folder=Path("my runs/lunch"))).splitlines()
+def test_suggested_command_quotes_folders_with_spaces(run_with_29_options):
+    lines = format_answer(replace(run_with_29_options, folder=Path("my runs/lunch"))).splitlines()
     assert lines[-1].endswith("journeysim sensitivity 'my runs/lunch'")
 
 

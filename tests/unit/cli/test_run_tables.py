@@ -63,7 +63,7 @@ def test_least_important_columns_are_dropped_to_fit():
     assert lines[-1].split() == ["Today", "8" * 30, "9" * 30]
 
 
-OF_MARKET = {
+MARKET_METRICS = {
     "customers_end": 600, "retained_fraction": 0.95, "satisfied_fraction": 0.47, "net_promoter_score": -0.07,
     "told_good": 22769, "told_bad": 8098, "read_bad": 4280, "told_per_good_story": 5,
     "told_per_bad_story": 11,
@@ -74,21 +74,21 @@ OF_MARKET = {
 REASONS = {
     "died": 1, "moved": 2, "other_relationships": 3, "rival": 4, "product": 10, "indifferent_staff": 20,
 }  # fmt: skip
-RUNGS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at risk")
+LOYALTY_TIERS = ("enthusiast", "active", "stable", "indifferent", "freezing", "at risk")
 BANKS = {"ours": 600, "Rival A": 700, "远方银行": 700}
-EACH_MONTH = ("customers", "lost", "acquired", "satisfied_fraction", "told_good", "told_bad")
+MONTHLY_METRICS = ("customers", "lost", "acquired", "satisfied_fraction", "told_good", "told_bad")
 
 
-def about(value):
+def build_estimate(value):
     return Estimate(value, value - abs(value) * 0.04, value + abs(value) * 0.04, 9)
 
 
-def headline(options, currency):
+def select_columns(options, currency):
     return select_headline_columns(options, currency, has_market=True)
 
 
-def option(name="Today", months=2, comparisons=None, **changes):
-    values = {("all", "", metric, 0): value for metric, value in (OF_MARKET | changes).items()}
+def build_option_result(name="Today", months=2, comparisons=None, **changes):
+    values = {("all", "", metric, 0): value for metric, value in (MARKET_METRICS | changes).items()}
     for segment, size in (("regular", 540), ("贵宾", 60)):
         for metric, value in (
             ("customers_end", size),
@@ -97,19 +97,19 @@ def option(name="Today", months=2, comparisons=None, **changes):
         ):
             values["segment", segment, metric, 0] = value
         values["segment", segment, "lost", 0] = values["segment", segment, "acquired", 0] = 7
-    values |= {("rung", rung, "customers_end", 0): 100 for rung in RUNGS}
+    values |= {("rung", rung, "customers_end", 0): 100 for rung in LOYALTY_TIERS}
     values |= {("reason", reason, "lost", 0): lost for reason, lost in REASONS.items()}
     values |= {("complaint", kind, "complaints", 0): 330 for kind in ("grumble", "complain", "media")}
     for bank, size in BANKS.items():
         values["bank", bank, "customers_end", 0] = size
         values["bank", bank, "gained", 0] = values["bank", bank, "lost", 0] = 30
     for month in range(1, months + 1):
-        values |= {("all", "", metric, month): 500 + month for metric in EACH_MONTH}
-    estimates = {MetricKey(*key): about(value) for key, value in values.items()}
+        values |= {("all", "", metric, month): 500 + month for metric in MONTHLY_METRICS}
+    estimates = {MetricKey(*key): build_estimate(value) for key, value in values.items()}
     return OptionResult(name, "", 9, estimates, comparisons or {})
 
 
-def tables(*options, months=2):
+def format_detail_tables(*options, months=2):
     """Return the lines of each detail table of a market, keyed by caption."""
     of_map = SimpleNamespace(market=SimpleNamespace(months=months), journey=SimpleNamespace(currency="CNY"))
     run = SimpleNamespace(
@@ -118,14 +118,14 @@ def tables(*options, months=2):
     return {table.caption: format_data_table(table) for table in build_detail_tables(run)}
 
 
-def row(lines, name):
+def get_row_cells(lines, name):
     (cells,) = [line.removeprefix(name) for line in lines if line.startswith(name)]
     return cells.split()
 
 
 def test_npv_column_is_retained_when_differences_do_not_fit():
-    today = option()
-    columns = prioritise_difference_columns(headline([today], "CNY"))
+    today = build_option_result()
+    columns = prioritise_difference_columns(select_columns([today], "CNY"))
     texts = {
         "wait_mean_min": "-0.015 ±0.002*", "satisfied_fraction": "-0.01 ±0.01 ",
         "retained_fraction": "-0.002 ±0.006 ", "net_value_per_year": "+22 ±14*",
@@ -151,8 +151,10 @@ def test_npv_column_is_retained_when_differences_do_not_fit():
 
 
 def test_all_market_tables_are_present_and_fit():
-    shown = tables(
-        option(), option("一名柜员少而中午两名" * 4), option("Fifth teller at lunch, from noon till two")
+    shown = format_detail_tables(
+        build_option_result(),
+        build_option_result("一名柜员少而中午两名" * 4),
+        build_option_result("Fifth teller at lunch, from noon till two"),
     )
     titles = " | ".join(shown)
     for word in (
@@ -169,61 +171,74 @@ def test_all_market_tables_are_present_and_fit():
 
 
 def test_churn_reasons_show_their_share_of_total_churn():
-    lines = tables(option())["Customers lost over 2 months, by reason"]
-    assert row(lines, "  of all lost") == ["2%", "5%", "8%", "10%", "25%", "50%"]
+    lines = format_detail_tables(build_option_result())["Customers lost over 2 months, by reason"]
+    assert get_row_cells(lines, "  share of total") == ["2%", "5%", "8%", "10%", "25%", "50%"]
     assert "indifferent" in lines[1]
     assert "staff" in lines[2]
 
 
 def test_churn_shares_are_blank_without_churn():
-    nobody = option()
-    nobody.estimates.update({key: about(0) for key in nobody.estimates if key.scope == "reason"})
-    assert row(tables(nobody)["Customers lost over 2 months, by reason"], "  of all lost") == ["-"] * 6
+    nobody = build_option_result()
+    nobody.estimates.update({key: build_estimate(0) for key in nobody.estimates if key.scope == "reason"})
+    assert (
+        get_row_cells(
+            format_detail_tables(nobody)["Customers lost over 2 months, by reason"], "  share of total"
+        )
+        == ["-"] * 6
+    )
 
 
 def test_bank_shares_are_relative_to_the_whole_market():
-    lines = tables(option())["Banks over 2 months, Today"]
-    assert row(lines, "ours")[0] == "30"
-    assert row(lines, "远方银行")[0] == "35"
-    several = tables(option(), option("Other"))["Banks over 2 months"]
-    assert row(several, "Rival A: Other")[0] == "35"
+    lines = format_detail_tables(build_option_result())["Banks over 2 months, Today"]
+    assert get_row_cells(lines, "ours")[0] == "30"
+    assert get_row_cells(lines, "远方银行")[0] == "35"
+    several = format_detail_tables(build_option_result(), build_option_result("Other"))["Banks over 2 months"]
+    assert get_row_cells(several, "Rival A: Other")[0] == "35"
 
 
 def test_large_amounts_are_in_thousands_and_then_in_millions():
-    shown = tables(option())
+    shown = format_detail_tables(build_option_result())
     (title,) = [title for title in shown if title.startswith("Annual amounts")]
     assert "million CNY" in title
-    values = [word for word in row(shown[title], "Today") if not word.startswith("±")]
+    values = [word for word in get_row_cells(shown[title], "Today") if not word.startswith("±")]
     assert values == ["1.02", "0.03", "0.05", "1.22", "-0.28", "3.8"]
     (column,) = [
         column
-        for column in headline([option(worth_3_years=9e5)], "CNY")
+        for column in select_columns([build_option_result(worth_3_years=9e5)], "CNY")
         if column.metric == "net_value_per_year"
     ]
     assert (column.heading, column.factor) == ("annual\nnet value\nthousand CNY", 1e-3)
     (column,) = [
         column
-        for column in headline([option(net_value_per_year=2e8)], "")
+        for column in select_columns([build_option_result(net_value_per_year=2e8)], "")
         if column.metric.startswith("net_v")
     ]
     assert (column.heading, column.factor) == ("annual\nnet value\nmillion", 1e-6)
 
 
 def test_satisfaction_heading_names_customers():
-    (satisfied,) = [column for column in headline([option()], "") if column.metric == "satisfied_fraction"]
+    (satisfied,) = [
+        column
+        for column in select_columns([build_option_result()], "")
+        if column.metric == "satisfied_fraction"
+    ]
     assert satisfied.heading == "satisfied\ncustomers %"
 
 
 def test_money_table_is_omitted_without_amounts():
-    nothing = {metric: 0 for metric in OF_MARKET if metric.endswith("_per_year") or metric == "worth_3_years"}
-    assert not any(title.startswith("Annual amounts") for title in tables(option(**nothing)))
+    nothing = {
+        metric: 0 for metric in MARKET_METRICS if metric.endswith("_per_year") or metric == "worth_3_years"
+    }
+    assert not any(
+        title.startswith("Annual amounts") for title in format_detail_tables(build_option_result(**nothing))
+    )
 
 
 @pytest.mark.parametrize(
     ("months", "expected"), [(2, [1, 2]), (12, list(range(1, 13))), (36, list(range(3, 37, 3)))]
 )
 def test_monthly_table_has_at_most_twelve_rows_including_the_last(months, expected):
-    shown = tables(option(months=months), months=months)
+    shown = format_detail_tables(build_option_result(months=months), months=months)
     (lines,) = [lines for title, lines in shown.items() if title.startswith("By month")]
     assert [int(line.split()[1]) for line in lines if line.startswith("month ")] == expected
     assert len(expected) <= 12

@@ -14,7 +14,7 @@ recorded: {{arrivals: {{from_log: {{file: {}.csv, time: arrived}}}}}}
 
 
 @pytest.fixture
-def ask(tmp_path):
+def split_options(tmp_path):
     """Return a function that splits options over 3 branches, the last without records after March."""
 
     def asked(options):
@@ -32,17 +32,17 @@ def ask(tmp_path):
     return asked
 
 
-def test_staff_move_applies_only_to_named_branches(ask):
+def test_staff_move_applies_only_to_named_branches(split_options):
     changes = "branches.León.staff.people.count: -1, branches.elche.staff.people.count: +1"
-    asked = ask(f"{{Today: {{}}, Move: {{set: {{{changes}}}}}}}")
+    asked = split_options(f"{{Today: {{}}, Move: {{set: {{{changes}}}}}}}")
     changes = {one.branch: one.document.data["options"]["Move"]["set"] for one in asked.branches}
     assert changes == {"León": {"staff.people.count": -1}, "Elche": {"staff.people.count": "+1"}}
     assert asked.branch_specific_options == ("Move",)
     assert all(one.is_named for one in asked.branches)
 
 
-def test_change_without_a_branch_applies_to_all(ask):
-    asked = ask(
+def test_change_without_a_branch_applies_to_all(split_options):
+    asked = split_options(
         "{Today: {}, One more: {set: {hours.mon: 9-17}}, Elche: {remove: [branches.Elche.needs.cash]}}"
     )
     options = {one.branch: [*one.document.data["options"]] for one in asked.branches}
@@ -51,16 +51,16 @@ def test_change_without_a_branch_applies_to_all(ask):
     assert [one.branch for one in asked.branches if one.is_named] == ["Elche"]
 
 
-def test_branch_whose_records_end_early_is_closed(ask):
-    asked = ask("{Today: {}, One more: {set: {hours.mon: 9-17}}}")
+def test_branch_whose_records_end_early_is_closed(split_options):
+    asked = split_options("{Today: {}, One more: {set: {hours.mon: 9-17}}}")
     assert {one.branch: str(one.closed_after) for one in asked.branches if one.closed_after} == {
         "Sants": "2027-03-31"
     }
 
 
-def test_unknown_branch_is_rejected(ask):
+def test_unknown_branch_is_rejected(split_options):
     with pytest.raises(
         InputError,
         match="no branch map in the scenario's folder has this name, found Leone, hint: did you mean León",
     ):
-        ask("{Today: {}, Move: {set: {branches.Leone.staff.people.count: -1}}}")
+        split_options("{Today: {}, Move: {set: {branches.Leone.staff.people.count: -1}}}")

@@ -10,7 +10,7 @@ from journeysim.search.branches import BranchGains
 from journeysim.statistics import Estimate
 
 
-def branch(name: str, *offers: tuple[float, float, float]) -> BranchGains:
+def build_branch(name: str, *offers: tuple[float, float, float]) -> BranchGains:
     """Build a branch with options "0", "1", ... from (cost, gain, half-width) triples."""
     gains = {str(n): Estimate(gain, gain - by, gain + by, 5) for n, (_, gain, by) in enumerate(offers)}
     costs = {str(n): cost for n, (cost, _, _) in enumerate(offers)}
@@ -21,11 +21,11 @@ RANKING = BranchRanking(
     "Where?",
     10.0,
     (
-        branch("Carlow", (90, 34, 10), (180, 41, 10)),
-        branch("Norbury", (100, 34, 9), (200, 43, 9)),
-        branch("Hexley", (100, 32, 7), (200, 38, 7)),
-        branch("Kelby", (100, 10, 2), (200, 12, 2)),
-        branch("Inchmore", (10, 3, 4), (20, 4, 5)),
+        build_branch("Carlow", (90, 34, 10), (180, 41, 10)),
+        build_branch("Norbury", (100, 34, 9), (200, 43, 9)),
+        build_branch("Hexley", (100, 32, 7), (200, 38, 7)),
+        build_branch("Kelby", (100, 10, 2), (200, 12, 2)),
+        build_branch("Inchmore", (10, 3, 4), (20, 4, 5)),
     ),
     currency="EUR",
 )

@@ -28,7 +28,7 @@ OPTIONS = {
     "Faster till": {"touchpoints.till.service": {"exponential": {"mean": "3 min"}}},
     "Nicer chairs": {"queues.line.conditions": ["seated"]},
 }
-QUICK = Execution(jobs=1)
+SINGLE_PROCESS = Execution(jobs=1)
 
 
 @pytest.fixture(scope="module")
@@ -38,13 +38,13 @@ def scenario(tmp_path_factory):
     return what_if(path, OPTIONS, days=10, replications=4)
 
 
-def names(spending):
+def list_change_names(spending):
     return [step.change.name for step in spending.steps]
 
 
 def test_scenario_options_and_peak_hour_staff_are_combined(scenario):
-    spending = spend(scenario, 25_000, costs=["service=90%"], execution=QUICK)
-    assert names(spending) == ["Faster till", "One more at tellers, mon-fri 12:00-16:00"]
+    spending = spend(scenario, 25_000, costs=["service=90%"], execution=SINGLE_PROCESS)
+    assert list_change_names(spending) == ["Faster till", "One more at tellers, mon-fri 12:00-16:00"]
     # 4 h x 20 EUR x 5 days x 52 weeks; the option names no cost of its own.
     assert spending.cost == pytest.approx(20_800)
     assert spending.steps[1].gain.difference > spending.steps[0].gain.difference > 0
@@ -55,20 +55,20 @@ def test_scenario_options_and_peak_hour_staff_are_combined(scenario):
 def test_improvement_builds_on_baseline_changes(scenario):
     journey = scenario.baseline_option.journey.patched({"arrivals.scale": 2})
     today = what_if(journey, {"Today": {"staff.tellers.count": 2}}, days=5, replications=4)
-    spending = spend(today, 25_000, costs=["service=90%"], execution=QUICK)
-    assert names(spending) == ["One more at tellers, mon-fri 12:00-16:00"]
+    spending = spend(today, 25_000, costs=["service=90%"], execution=SINGLE_PROCESS)
+    assert list_change_names(spending) == ["One more at tellers, mon-fri 12:00-16:00"]
     option = spending.run.scenario.options[1]
     assert dict(option.journey.roster_on("tellers", option.days[0].date))[720] == 3
 
 
 def test_free_change_is_reported_without_spending(scenario):
-    spending = spend(scenario, 5_000, costs=["service=90%"], execution=QUICK)
+    spending = spend(scenario, 5_000, costs=["service=90%"], execution=SINGLE_PROCESS)
     assert budget_answer(spending).startswith("Faster till, at no extra cost: ")
 
 
 def test_insufficient_budget_names_the_cheapest_helpful_change(scenario):
     only_hours = scenario.with_options("hours", scenario.options[:1], {"Today": {}})
-    spending = spend(only_hours, 5_000, costs=["service=90%"], execution=QUICK)
+    spending = spend(only_hours, 5_000, costs=["service=90%"], execution=SINGLE_PROCESS)
     assert not spending.steps
     assert budget_answer(spending) == (
         "No helpful change fits a budget of 5,000 EUR a year. The cheapest helpful change is One more at "
@@ -89,7 +89,7 @@ def test_annualising_special_days_carries_a_caveat(scenario):
 
 def test_single_replication_is_rejected(scenario):
     with pytest.raises(InputError, match="at least 2 replications are required, found 1"):
-        spend(scenario, 5_000, replications=1, execution=QUICK)
+        spend(scenario, 5_000, replications=1, execution=SINGLE_PROCESS)
 
 
 def test_staff_without_a_cost_are_rejected(scenario):
@@ -97,7 +97,7 @@ def test_staff_without_a_cost_are_rejected(scenario):
         scenario.baseline_option.journey.patched({"staff.tellers.cost_per_hour": 0}), {"Today": {}}
     )
     with pytest.raises(InputError, match="an unlimited number of tellers"):
-        spend(free, 5_000, execution=QUICK)
+        spend(free, 5_000, execution=SINGLE_PROCESS)
 
 
 def test_saving_on_needed_appointments_is_not_recommended(tmp_path):
@@ -108,7 +108,7 @@ def test_saving_on_needed_appointments_is_not_recommended(tmp_path):
         what_if(tmp_path / "map.yaml", options, days=6, replications=2),
         200_000,
         replications=4,
-        execution=QUICK,
+        execution=SINGLE_PROCESS,
     )
     assert (
         budget_answer(spending) == "Do not spend the budget: none of the changes tried is better than Today."
@@ -140,5 +140,5 @@ def test_compare_only_rival_does_not_block_the_search():
         "New bank": {"set": opens, "compare_only": True},
         "Third teller": {"set": {"staff.tellers.count": 3}},
     }
-    spending = spend(make_scenario(options, {"months": 1}), 1e6, execution=QUICK)
+    spending = spend(make_scenario(options, {"months": 1}), 1e6, execution=SINGLE_PROCESS)
     assert spending.tried

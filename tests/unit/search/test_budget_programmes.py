@@ -15,7 +15,7 @@ PROGRAMMES = {
 }
 
 
-def spend_on(options, budget):
+def allocate_budget(options, budget):
     branch = BRANCH | {"staff": {"tellers": {"count": 1, "serves": ["line"], "cost_per_hour": 200}}}
     market = {
         "customers": 300,
@@ -29,14 +29,14 @@ def spend_on(options, budget):
     return spend(scenario, budget, replications=2, fresh=2, execution=Execution(jobs=1))
 
 
-def names(result):
+def list_change_names(result):
     return [step.change.name for step in result.steps]
 
 
 @pytest.mark.slow
 def test_a_programme_is_bought_only_if_its_simulated_cost_fits():
-    result = spend_on(PROGRAMMES, 3000)
-    assert names(result) == ["Save call"]
+    result = allocate_budget(PROGRAMMES, 3000)
+    assert list_change_names(result) == ["Save call"]
     assert result.cost == pytest.approx(result.run["Save call"]["option_cost_per_year"])
     assert "pays off if it wins back more than" in budget_answer(result)
 
@@ -44,19 +44,21 @@ def test_a_programme_is_bought_only_if_its_simulated_cost_fits():
 @pytest.mark.slow
 @pytest.mark.claims
 def test_programmes_are_combined_where_the_budget_allows():
-    result = spend_on(PROGRAMMES | {"Save call": {"market.programmes": {"Call": {"referral": 0.1}}}}, 7000)
-    assert sorted(names(result)) == ["Gifts", "Save call"]
+    result = allocate_budget(
+        PROGRAMMES | {"Save call": {"market.programmes": {"Call": {"referral": 0.1}}}}, 7000
+    )
+    assert sorted(list_change_names(result)) == ["Gifts", "Save call"]
     assert 3600 < result.cost <= 7000
 
 
 @pytest.mark.slow
 def test_too_small_a_budget_names_the_cheapest_programme():
-    result = spend_on(PROGRAMMES, 500)
+    result = allocate_budget(PROGRAMMES, 500)
     change, cost = result.cheapest
-    assert (names(result), change.name) == ([], "Save call")
+    assert (list_change_names(result), change.name) == ([], "Save call")
     assert 500 < cost < 3000
 
 
 @pytest.mark.slow
 def test_no_programme_is_invented():
-    assert "programmes" not in str(budget_document(spend_on({}, 7000)))
+    assert "programmes" not in str(budget_document(allocate_budget({}, 7000)))

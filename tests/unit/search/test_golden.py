@@ -22,7 +22,7 @@ COSTS = ("fails=10%", "conditions=700", "service.counter=90")
 
 
 @pytest.fixture(scope="module")
-def searched(tmp_path_factory):
+def golden_search(tmp_path_factory):
     folder = tmp_path_factory.mktemp("golden")
     stages = []
     watchers = Watchers(stage=stages.append, answer=stages.append)
@@ -31,15 +31,15 @@ def searched(tmp_path_factory):
     return result, folder, stages
 
 
-def by_notch(result, key):
+def index_by_improvement(result, key):
     """Return one field of each improvement in the document, keyed by lever and place."""
     rows = golden_document(result)["screening"]["ranking"]
     return {f"{row['lever']} {row['place']}": row[key] for row in rows}
 
 
-def test_each_improvement_is_one_small_step(searched):
+def test_each_improvement_is_one_small_step(golden_search):
     desk = [{"constant": "3.6 min"}, {"erlang": {"mean": "8.1 min", "k": 2}}]
-    assert by_notch(searched[0], "set") == {
+    assert index_by_improvement(golden_search[0], "set") == {
         "service welcome": {"touchpoints.welcome.service": {"constant": "18 s"}},
         "service kiosk": {"touchpoints.kiosk.service": {"gamma": {"mean": "2.7 min", "cv": 0.7}}},
         "service counter": {
@@ -62,10 +62,10 @@ def test_each_improvement_is_one_small_step(searched):
     }
 
 
-def test_improvement_costs_an_amount_or_a_share_of_staff_cost(searched):
+def test_improvement_costs_an_amount_or_a_share_of_staff_cost(golden_search):
     # Cost from 9:00 to 10:00 of 1 greeter, 2 machines, 1 teller and a second teller from 9:30.
     greeters, machines, tellers = 40, 2 * 12, 1.5 * 60
-    costs = by_notch(searched[0], "cost_per_year")
+    costs = index_by_improvement(golden_search[0], "cost_per_year")
     days = costs["service welcome"] / (0.05 * greeters)
     assert 250 < days < 265
     assert costs == pytest.approx(
@@ -85,15 +85,15 @@ def test_improvement_costs_an_amount_or_a_share_of_staff_cost(searched):
     )
 
 
-def test_each_improvement_is_an_option_next_to_the_baseline(searched):
-    result, _, _ = searched
+def test_each_improvement_is_an_option_next_to_the_baseline(golden_search):
+    result, _, _ = golden_search
     costs = {option.name: option.metrics["option_cost_per_year"].mean for option in result.screening.options}
     assert next(iter(costs)) == "Today"
     assert costs == {"Today": 0} | {gain.notch.option: gain.notch.cost_per_year for gain in result.ranking}
 
 
-def test_best_improvements_are_confirmed_with_a_new_seed(searched):
-    result, _, stages = searched
+def test_best_improvements_are_confirmed_with_a_new_seed(golden_search):
+    result, _, stages = golden_search
     seemed = [gain.notch.option for gain in result.ranking if gain.worth.difference.difference > 0]
     assert [gain.notch.option for gain in result.confirmed] == seemed[:2]
     assert result.fresh.scenario.seed != result.screening.scenario.seed == 3
@@ -111,8 +111,8 @@ def test_best_improvements_are_confirmed_with_a_new_seed(searched):
     assert len(set(worlds)) == 4
 
 
-def test_runner_up_is_compared_by_return_on_cost(searched):
-    result, _, _ = searched
+def test_runner_up_is_compared_by_return_on_cost(golden_search):
+    result, _, _ = golden_search
     rows = result.fresh.metrics.filter(metric="worth_3_years", scope="all", month=0)
     worth = {
         name: rows.filter(option=name).sort("replication")["value"].to_numpy() for name in rows["option"]
@@ -124,8 +124,8 @@ def test_runner_up_is_compared_by_return_on_cost(searched):
     assert result.ahead.n == 2
 
 
-def test_saved_scenarios_reproduce_the_runs(searched):
-    result, _, _ = searched
+def test_saved_scenarios_reproduce_the_runs(golden_search):
+    result, _, _ = golden_search
     for run in (result.screening, result.fresh):
         again = load_scenario(run.folder / "scenario.yaml")
         assert compute_run_id(again.resolved, again.files) == compute_run_id(
@@ -133,8 +133,8 @@ def test_saved_scenarios_reproduce_the_runs(searched):
         )
 
 
-def test_interrupted_search_resumes(searched):
-    result, folder, _ = searched
+def test_interrupted_search_resumes(golden_search):
+    result, folder, _ = golden_search
     assert result.fresh is not None
     (result.fresh.folder / "result.json").unlink()
     execution = Execution(replications=2, jobs=1, out=folder / "runs")
@@ -210,9 +210,9 @@ def test_invalid_cost_is_rejected(tmp_path, setting, words):
 
 
 @pytest.fixture
-def gain(searched):
+def build_gain(golden_search):
     """Return a function that builds the gain from shorter service at a touchpoint."""
-    service = {gain.notch.place: gain for gain in searched[0].ranking if gain.notch.lever == "service"}
+    service = {gain.notch.place: gain for gain in golden_search[0].ranking if gain.notch.lever == "service"}
 
     def gain_at(place, gained, half, cost, p=0.01):
         gap = Difference(gained, gained - half, gained + half, p, 4, math.nan)
@@ -222,7 +222,7 @@ def gain(searched):
     return gain_at
 
 
-def answer(searched, confirmed, ahead=None, ranking=None):
+def format_answer(searched, confirmed, ahead=None, ranking=None):
     result, _, _ = searched
     rows = tuple(ranking or confirmed)
     gap = None if ahead is None else Difference(sum(ahead) / 2, *ahead, 0.5, 4, math.nan)
@@ -240,8 +240,10 @@ def answer(searched, confirmed, ahead=None, ranking=None):
         (None, "The runner-up was shorter service at kiosk"),
     ],
 )
-def test_runner_up_sentence_follows_the_confidence_interval(searched, gain, ahead, words):
-    text = answer(searched, [gain("counter", 2000, 10, 100), gain("kiosk", 900, 10, 100)], ahead)
+def test_runner_up_sentence_follows_the_confidence_interval(golden_search, build_gain, ahead, words):
+    text = format_answer(
+        golden_search, [build_gain("counter", 2000, 10, 100), build_gain("kiosk", 900, 10, 100)], ahead
+    )
     assert text.startswith("Best improvement (golden point): shorter service at counter (service × 0.9).")
     assert (
         "a 3-year NPV of 2,000 CNY (95% confidence interval 1,990 to 2,010) after an annual cost of 100."
@@ -250,9 +252,9 @@ def test_runner_up_sentence_follows_the_confidence_interval(searched, gain, ahea
     assert words in text
 
 
-def test_a_runner_up_that_turns_out_better_is_the_golden_point(searched, gain):
-    best, second = gain("counter", 2000, 10, 100), gain("kiosk", 900, 10, 10)
-    text = answer(searched, [best, second], (-80, -60))
+def test_a_runner_up_that_turns_out_better_is_the_golden_point(golden_search, build_gain):
+    best, second = build_gain("counter", 2000, 10, 100), build_gain("kiosk", 900, 10, 10)
+    text = format_answer(golden_search, [best, second], (-80, -60))
     assert text.startswith("Best improvement (golden point): shorter service at kiosk (service × 0.9).")
     assert (
         "a 3-year NPV of 900 CNY (95% confidence interval 890 to 910) after an annual cost of 10.0." in text
@@ -260,8 +262,8 @@ def test_a_runner_up_that_turns_out_better_is_the_golden_point(searched, gain):
     assert (
         "Its return on cost is clearly better than that of the runner-up, shorter service at counter" in text
     )
-    unsure = gain("kiosk", 900, 1000, 1, p=0.2)
-    text = answer(searched, [best, unsure], (-80, -60))
+    unsure = build_gain("kiosk", 900, 1000, 1, p=0.2)
+    text = format_answer(golden_search, [best, unsure], (-80, -60))
     assert text.startswith("Best improvement (golden point): shorter service at counter")
     assert (
         "Its return on cost is not clearly better than that of the runner-up, shorter service at kiosk"
@@ -269,34 +271,38 @@ def test_a_runner_up_that_turns_out_better_is_the_golden_point(searched, gain):
     )
 
 
-def test_insignificant_gain_is_not_recommended(searched, gain):
-    unsure = gain("counter", 2000, 3000, 100, p=0.3)
-    text = answer(searched, [unsure, gain("kiosk", 5, 10, 1, p=0.5)], (-1, 3))
+def test_insignificant_gain_is_not_recommended(golden_search, build_gain):
+    unsure = build_gain("counter", 2000, 3000, 100, p=0.3)
+    text = format_answer(golden_search, [unsure, build_gain("kiosk", 5, 10, 1, p=0.5)], (-1, 3))
     assert text.startswith(
         "No improvement is recommended: of the 2 improvements tried, the top 2 did not clearly help."
     )
-    text = answer(searched, [unsure], ranking=[unsure, unsure, gain("desk", 9, 1, 1)])
+    text = format_answer(golden_search, [unsure], ranking=[unsure, unsure, build_gain("desk", 9, 1, 1)])
     assert "of the 3 improvements tried, the top 1 did not clearly help" in text
-    text = answer(searched, [unsure, gain("kiosk", 900, 10, 100)], (-1, 3))
+    text = format_answer(golden_search, [unsure, build_gain("kiosk", 900, 10, 100)], (-1, 3))
     assert text.startswith(
         "Shorter service at counter (service × 0.9) ranked first of the 2 improvements tried, but does not"
     )
     # A significant loss is never a golden point.
-    assert answer(searched, [gain("counter", -9, 1, 1)]).startswith("No improvement is recommended")
-    assert answer(searched, [], ranking=[gain("counter", -9, 1, 1)]).startswith(
+    assert format_answer(golden_search, [build_gain("counter", -9, 1, 1)]).startswith(
+        "No improvement is recommended"
+    )
+    assert format_answer(golden_search, [], ranking=[build_gain("counter", -9, 1, 1)]).startswith(
         "No improvement is recommended"
     )
 
 
-def test_answer_distinguishes_unknown_and_zero_cost(searched, gain):
-    text = answer(searched, [gain("counter", 2000, 10, None), gain("kiosk", 900, 10, None)], (1, 3))
+def test_answer_distinguishes_unknown_and_zero_cost(golden_search, build_gain):
+    text = format_answer(
+        golden_search, [build_gain("counter", 2000, 10, None), build_gain("kiosk", 900, 10, None)], (1, 3)
+    )
     assert "before its unknown cost" in text
     assert "It is clearly better than the runner-up" in text
-    assert "and costs nothing" in answer(searched, [gain("counter", 2000, 10, 0.0)])
+    assert "and costs nothing" in format_answer(golden_search, [build_gain("counter", 2000, 10, 0.0)])
 
 
-def test_the_document_is_plain_json(searched, gain):
-    result, _, _ = searched
+def test_the_document_is_plain_json(golden_search, build_gain):
+    result, _, _ = golden_search
     document = json.loads(json.dumps(golden_document(result), allow_nan=False))
     assert document["answer"] == golden_answer(result)
     assert len(document["screening"]["ranking"]) == 11
@@ -310,7 +316,7 @@ def test_the_document_is_plain_json(searched, gain):
     }  # fmt: skip
     assert result.by_cost
     unknown = replace(
-        result, confirmed=(gain("counter", 1, 1, None),), ranking=(gain("counter", 1, 1, None),)
+        result, confirmed=(build_gain("counter", 1, 1, None),), ranking=(build_gain("counter", 1, 1, None),)
     )
     assert not unknown.by_cost
     row = golden_document(unknown)["fresh"]["best"][0]

@@ -40,18 +40,18 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-def selected(scenario: Scenario) -> str:
+def run_selection(scenario: Scenario) -> str:
     rule = SelectionRule(5, at_most=20, smallest=True)
     return select(scenario, "wait_mean_min", rule, language="zh", execution=Execution(jobs=1)).guarantee
 
 
-def varied(scenario: Scenario) -> str:
+def run_sensitivity(scenario: Scenario) -> str:
     return sensitivity_answer(
         found=sensitivity(scenario, "wait_mean_min", vary=["arrivals.scale"], **IN_CHINESE)
     )
 
 
-def planned(scenario: Scenario) -> str:
+def run_staffing(scenario: Scenario) -> str:
     found = staff(scenario, rule=ShiftRule((60,)), fresh=2, **IN_CHINESE)
     return " ".join([found.run.scenario.name, *(option.name for option in found.run.options)])
 
@@ -59,9 +59,9 @@ def planned(scenario: Scenario) -> str:
 @pytest.mark.parametrize(
     ("file", "asked"),
     [
-        ("days", selected),
-        ("days", varied),
-        ("map", planned),
+        ("days", run_selection),
+        ("days", run_sensitivity),
+        ("map", run_staffing),
         ("days", lambda scenario: budget_answer(spend(scenario, 9_000, fresh=2, **IN_CHINESE))),
         ("market", lambda scenario: golden_answer(found=golden(scenario, fresh=2, **IN_CHINESE))),
     ],

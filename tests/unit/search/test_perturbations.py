@@ -38,14 +38,14 @@ from journeysim.search.ranking import claim_unique_name, compare_perturbations
 from journeysim.search.sensitivity_analysis import plan_sensitivity, select_ranges
 from journeysim.statistics import Difference
 
-NOTCHES = 11
+IMPROVEMENT_COUNT = 11
 
 
-def option_of(text):
+def parse_baseline(text):
     return parse_scenario(text).baseline_option
 
 
-def by_place(notches, lever):
+def index_by_place(notches, lever):
     return {notch.place: notch for notch in notches if notch.lever == lever}
 
 
@@ -59,7 +59,10 @@ def by_place(notches, lever):
     ],
 )
 def test_attentiveness_improves_only_for_customer_facing_staff_below_one(change, left):
-    assert list(by_place(list_improvements(option_of(MAP.replace(*change))), ParameterKind.ATTENTIVE)) == left
+    assert (
+        list(index_by_place(list_improvements(parse_baseline(MAP.replace(*change))), ParameterKind.ATTENTIVE))
+        == left
+    )
 
 
 def test_perturbed_margin_is_not_a_price_change():
@@ -75,19 +78,21 @@ def test_perturbed_margin_is_not_a_price_change():
 
 
 def test_route_share_is_not_perturbed_if_option_routes_differ():
-    (share,) = (each for each in list_optional_parameters(option_of(MAP)) if each.kind is ParameterKind.ROUTE)
-    option = option_of(MAP.replace("{to: {kiosk: 0.4, counter: 0.6}}", "{to: kiosk}"))
+    (share,) = (
+        each for each in list_optional_parameters(parse_baseline(MAP)) if each.kind is ParameterKind.ROUTE
+    )
+    option = parse_baseline(MAP.replace("{to: {kiosk: 0.4, counter: 0.6}}", "{to: kiosk}"))
     with pytest.raises(PerturbationError, match="the option has different routes"):
         share.perturb(option, Perturbation(PerturbationMode.TIMES, 0.8))
 
 
 def test_ineffective_waiting_condition_is_skipped():
-    option = option_of(MAP)
+    option = parse_baseline(MAP)
     behaviour = option.behaviour
     conditions = behaviour.waiting.conditions.model_copy(update={"informed": 1.0})
     waiting = behaviour.waiting.model_copy(update={"conditions": conditions})
     notches = list_improvements(replace(option, behaviour=behaviour.model_copy(update={"waiting": waiting})))
-    patches = by_place(notches, ParameterKind.CONDITIONS)["line"].patches
+    patches = index_by_place(notches, ParameterKind.CONDITIONS)["line"].patches
     assert patches == {"queues.line.conditions": ["seated", "explained"]}
 
 
@@ -98,32 +103,32 @@ def test_grouped_queues_are_improved_together_at_a_cost_each():
     )
     text = text.replace("queue: line", "queue: tills").replace("queue: desk_line", "queue: tills")
     text = text.replace("serves: [line, desk_line]", "serves: [line, desk_line, third]")
-    notch = by_place(list_improvements(option_of(text)), ParameterKind.CONDITIONS)["tills"]
+    notch = index_by_place(list_improvements(parse_baseline(text)), ParameterKind.CONDITIONS)["tills"]
     assert notch.patches == {"queues.line.conditions": ["seated"], "queues.third.conditions": ["seated"]}
     assert notch.touches == ("counter", "desk")
     assert compute_improvement_cost(notch, parse_improvement_costs(["conditions=700"]), {}) == 1400
 
 
 def test_share_of_unknown_cost_is_unknown_unless_zero():
-    notch = by_place(list_improvements(option_of(MAP)), ParameterKind.SERVICE)["counter"]
+    notch = index_by_place(list_improvements(parse_baseline(MAP)), ParameterKind.SERVICE)["counter"]
     unknown = {"tellers": 0.0}
     assert compute_improvement_cost(notch, parse_improvement_costs(), unknown) is None
     assert compute_improvement_cost(notch, parse_improvement_costs(["service=0%"]), unknown) == 0
     assert compute_improvement_cost(notch, parse_improvement_costs(["service=0"]), unknown) == 0
 
 
-def read_again(folder, text):
+def write_and_reload(folder, text):
     """Build the scenario of all improvements, write it to YAML and load it again."""
     scenario = load_scenario(write_market(folder, text))
     priced, _ = price_improvements(scenario, "s.yaml")
     improved = build_improvement_scenario(scenario, priced, "part")
     (folder / "again.yaml").write_text(to_yaml(improved.resolved))
     again = load_scenario(folder / "again.yaml")
-    assert maps(again) == maps(improved)
+    assert list_map_contents(again) == list_map_contents(improved)
     return again
 
 
-def maps(scenario):
+def list_map_contents(scenario):
     """Return the map contents of every option and branch, without their source locations."""
     ours = {option.name: option.market.banks[0].branches for option in scenario.options}
     return {name: [branch.journey.model_dump() for branch in branches] for name, branches in ours.items()}
@@ -134,7 +139,7 @@ def test_improvements_preserve_baseline_changes(tmp_path):
         "Today: {set: {staff.tellers.count: 2, queues.line.conditions: [fair]}, "
         "remove: [staff.tellers.attentive]}"
     )
-    options = read_again(tmp_path, SCENARIO.replace("Today: {}", changed)).options
+    options = write_and_reload(tmp_path, SCENARIO.replace("Today: {}", changed)).options
     staff = {option.name: option.journey.staff["tellers"] for option in options}
     assert {group.count for group in staff.values()} == {2}
     assert staff["Today"].attentive is None
@@ -145,7 +150,7 @@ def test_improvements_preserve_baseline_changes(tmp_path):
 
 def test_contrasts_of_dropped_options_are_dropped(tmp_path):
     pair = "[One more teller, Today]"
-    assert not read_again(
+    assert not write_and_reload(
         tmp_path, f"{SCENARIO}contrasts: {{Echo: {{of: {pair}, less: {pair}}}}}\n"
     ).contrasts
 
@@ -155,15 +160,15 @@ def test_each_branch_has_its_own_improvements(tmp_path):
         "branches: {East: {customers: 200, journey: map.yaml}, West: {customers: 100, journey: map.yaml}},"
     )
     text = SCENARIO.replace("journey: map.yaml\n", "").replace("customers: 120,", branches)
-    options = read_again(tmp_path, text.partition("options:")[0]).options
-    assert len(options) == 1 + 2 * NOTCHES
+    options = write_and_reload(tmp_path, text.partition("options:")[0]).options
+    assert len(options) == 1 + 2 * IMPROVEMENT_COUNT
     east = next(option for option in options if option.name == "fewer failures at East: kiosk").market.banks[
         0
     ]
     assert [branch.journey.touchpoints["kiosk"].fails for branch in east.branches] == [0.05, 0.1]
 
 
-def gain(name, gained, half, cost):
+def build_gain(name, gained, half, cost):
     notch = Improvement(ParameterKind.SERVICE, "", name, "", {}, (name,), ())
     worth = Comparison(Difference(gained, gained - half, gained + half, 0.01, 4, math.nan), 0.01, real=True)
     return Gain(replace(notch, option=name, cost_per_year=cost), worth, worth)
@@ -171,19 +176,19 @@ def gain(name, gained, half, cost):
 
 def test_ranking_is_by_return_on_cost_within_equal_certainty():
     gains = [
-        gain("loses", -5, 1, 10),
-        gain("cheap but unsure", 50, 60, 1),
-        gain("cheap", 100, 10, 10),
-        gain("loses more", -50, 1, 1000),
-        gain("dear", 300, 10, 100),
-        gain("unknown", 900, 10, None),
-        gain("free", 1, 0.5, 0),
-        gain("nothing", 0, 0, 10),
+        build_gain("loses", -5, 1, 10),
+        build_gain("cheap but unsure", 50, 60, 1),
+        build_gain("cheap", 100, 10, 10),
+        build_gain("loses more", -50, 1, 1000),
+        build_gain("dear", 300, 10, 100),
+        build_gain("unknown", 900, 10, None),
+        build_gain("free", 1, 0.5, 0),
+        build_gain("nothing", 0, 0, 10),
     ]
     assert [gain.notch.option for gain in rank_gains(gains)] == [
         "free", "cheap", "dear", "unknown", "cheap but unsure", "nothing", "loses", "loses more",
     ]  # fmt: skip
-    without = [gain("a", 1, 0.1, None), gain("b", 2, 0.1, None), gain("c", 1, 0.1, None)]
+    without = [build_gain("a", 1, 0.1, None), build_gain("b", 2, 0.1, None), build_gain("c", 1, 0.1, None)]
     assert [gain.notch.option for gain in rank_gains(without)] == ["b", "a", "c"]
 
 
@@ -192,7 +197,9 @@ def test_a_known_cost_is_not_compared_with_an_unknown_one():
     run = make_run("  Today: {}\n  a: {}\n  b: {}\n", worth, months=1)
 
     def ahead(first, second):
-        return compute_lead_over_second(run, [gain("a", 0, 0, first).notch, gain("b", 0, 0, second).notch])
+        return compute_lead_over_second(
+            run, [build_gain("a", 0, 0, first).notch, build_gain("b", 0, 0, second).notch]
+        )
 
     assert ahead(10, None) is None
     assert ahead(10, 20).difference == pytest.approx(300 / 10 - 100 / 20)

@@ -40,7 +40,7 @@ touchpoints:
     next: [{to: {desk: 0.5, leave: 0.5}, probability: 0.2}, {to: leave}]
   desk: {stage: Advise, service: {by_need: {cash: {constant: 1 min}, other: {constant: 3 min}}}}
 """
-ALONE = Execution(jobs=1)
+SINGLE_PROCESS = Execution(jobs=1)
 NEXT = "touchpoints.counter.next"
 VARIED = {
     "staff.tellers.count=-1..+2": [
@@ -115,15 +115,15 @@ VARIED = {
 
 
 @pytest.fixture(scope="module")
-def varied() -> Sensitivity:
+def varied_result() -> Sensitivity:
     scenario = parse_scenario(small_scenario("days: 1\n", MAP))
-    return sensitivity(scenario, "wait_mean_min", vary=VARIED, replications=2, execution=ALONE)
+    return sensitivity(scenario, "wait_mean_min", vary=VARIED, replications=2, execution=SINGLE_PROCESS)
 
 
 @pytest.mark.parametrize("setting", VARIED)
-def test_both_ends_are_options_of_one_run(varied, setting):
-    (swing,) = (swing for swing in varied.swings if swing.path == setting.partition("=")[0])
-    options = varied.run.scenario.resolved["options"]
+def test_both_ends_are_options_of_one_run(varied_result, setting):
+    (swing,) = (swing for swing in varied_result.swings if swing.path == setting.partition("=")[0])
+    options = varied_result.run.scenario.resolved["options"]
     ends = [(end.text + "!" * end.clipped, options[f"{swing.title} {end.text}"]["set"]) for end in swing.ends]
     assert ends == VARIED[setting]
 
@@ -160,23 +160,25 @@ def test_invalid_range_is_rejected(setting, message):
     assert message in str(caught.value)
 
 
-def small_of(options):
+def build_small_scenario(options):
     two = SMALL_MAP.replace("{regular: {share: 1}}", "{regular: {share: 0.75}, vip: {share: 0.25}}")
     return parse_scenario(small_scenario(f"{options}days: 3\nseed: 5\nreplications: 4\n", two))
 
 
 @pytest.fixture(scope="module")
 def small():
-    return small_of("options: {Today: {}, Fourth teller: {set: {staff.tellers.count: 4}}}\n")
+    return build_small_scenario("options: {Today: {}, Fourth teller: {set: {staff.tellers.count: 4}}}\n")
 
 
 @pytest.fixture(scope="module")
 def result(small) -> Sensitivity:
-    return sensitivity(small, "wait_mean_min", replications=4, execution=ALONE)
+    return sensitivity(small, "wait_mean_min", replications=4, execution=SINGLE_PROCESS)
 
 
 def test_changes_match_an_equivalent_run(small, result):
-    both = run(small_of("options: {A: {}, B: {set: {arrivals.scale: 0.8}}}\n"), jobs=1, steps=False)
+    both = run(
+        build_small_scenario("options: {A: {}, B: {set: {arrivals.scale: 0.8}}}\n"), jobs=1, steps=False
+    )
     by_hand = both.options[1].versus_baseline["wait_mean_min"].difference
     arrivals = next(swing for swing in result.swings if swing.path == "arrivals.scale")
     assert arrivals.low.change == by_hand
@@ -191,13 +193,15 @@ def test_with_an_option_its_difference_from_baseline_is_analysed(small):
         option="Fourth teller",
         vary=["arrivals.scale=x0.5..x1.5", "staff.tellers.count"],
         replications=4,
-        execution=ALONE,
+        execution=SINGLE_PROCESS,
     )
     rows = "options:\n" + "".join(
         f"  {name}: {{set: {{arrivals.scale: {scale}, staff.tellers.count: {count}}}}}\n"
         for name, scale, count in (("A", 1.0, 3), ("B", 1.0, 4), ("C", 1.5, 3), ("D", 1.5, 4))
     )
-    by_hand = run(small_of(f"{rows}contrasts: {{X: {{of: [D, C], less: [B, A]}}}}\n"), jobs=1, steps=False)
+    by_hand = run(
+        build_small_scenario(f"{rows}contrasts: {{X: {{of: [D, C], less: [B, A]}}}}\n"), jobs=1, steps=False
+    )
     arrivals = next(swing for swing in result.swings if swing.path == "arrivals.scale")
     assert arrivals.high.change == by_hand.contrasted[0].metrics["wait_mean_min"]
     assert result.middle.difference < 0

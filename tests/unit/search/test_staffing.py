@@ -47,7 +47,7 @@ touchpoints:
 # the end
 """
 MONDAY = date(2027, 2, 1)
-TODAY, FOUND = "Today", "Shifts found"
+TODAY, PROPOSED = "Today", "Shifts found"
 
 
 @pytest.fixture(scope="module")
@@ -76,8 +76,8 @@ def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     with use_language("zh"):
         staffing = staff(folder / "question.yaml", fresh=2, execution=execution)
     assert staffing.run.scenario.baseline == "现在"
-    assert {option for option, _, _ in staffing.served_in_time} == {TODAY, FOUND}
-    assert staffing.cost_per_week(FOUND) < staffing.cost_per_week(TODAY)
+    assert {option for option, _, _ in staffing.served_in_time} == {TODAY, PROPOSED}
+    assert staffing.cost_per_week(PROPOSED) < staffing.cost_per_week(TODAY)
 
 
 def test_day_types_follow_opening_hours_and_busy_named_days(staffing: Staffing) -> None:
@@ -92,7 +92,7 @@ def test_day_types_follow_opening_hours_and_busy_named_days(staffing: Staffing) 
 def test_current_roster_is_retained_if_adequate_and_cheaper(staffing: Staffing) -> None:
     assert not staffing.keeps_today
     today, found = staffing.run.scenario.options
-    options = replace(found, name=TODAY), replace(today, name=FOUND)
+    options = replace(found, name=TODAY), replace(today, name=PROPOSED)
     run = replace(staffing.run, scenario=replace(staffing.run.scenario, options=options))
     for share, keeps in ((0.9, True), (0.7, False)):
         today = {
@@ -110,11 +110,11 @@ def test_proposed_shifts_meet_every_target_at_lower_cost(staffing: Staffing) -> 
     assert {target.touchpoint: target.limit_min for target in staffing.targets} == {"till": 10, "desk": 5}
     for kind in staffing.kinds:
         for target in staffing.targets:
-            assert staffing.served_in_time[FOUND, kind.name, target.touchpoint].mean >= 0.8
+            assert staffing.served_in_time[PROPOSED, kind.name, target.touchpoint].mean >= 0.8
     # Six clerks and an adviser for 22 hours a week.
     assert staffing.hours_per_week(TODAY) == pytest.approx(7 * 22)
-    assert staffing.hours_per_week(FOUND) < 4 * 22
-    assert staffing.cost_per_week(FOUND) < staffing.cost_per_week(TODAY) / 2
+    assert staffing.hours_per_week(PROPOSED) < 4 * 22
+    assert staffing.cost_per_week(PROPOSED) < staffing.cost_per_week(TODAY) / 2
 
 
 def test_headcount_limit_reports_missed_targets(folder: Path) -> None:

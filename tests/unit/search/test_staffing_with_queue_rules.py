@@ -37,13 +37,13 @@ def count_clerks(staffing):
 
 
 @pytest.fixture(scope="module")
-def usual():
+def plain_staffing():
     return plan()
 
 
-def test_a_map_without_queue_rules_mentions_none(usual):
-    assert count_clerks(usual) == 6
-    assert "queue rules" not in format_staffing(usual)
+def test_a_map_without_queue_rules_mentions_none(plain_staffing):
+    assert count_clerks(plain_staffing) == 6
+    assert "queue rules" not in format_staffing(plain_staffing)
 
 
 @pytest.mark.parametrize(
@@ -54,9 +54,9 @@ def test_a_map_without_queue_rules_mentions_none(usual):
     ],
     ids=["speeds_up", "from_wait"],
 )
-def test_rules_that_add_capacity_save_shifts(usual, rule):
+def test_rules_that_add_capacity_save_shifts(plain_staffing, rule):
     staffing = plan(**rule)
-    assert count_clerks(staffing) < count_clerks(usual)
+    assert count_clerks(staffing) < count_clerks(plain_staffing)
     assert not staffing.missed
     text = " ".join(format_staffing(staffing).split())
     assert "the simulations include these queue rules of the map" in text
@@ -64,9 +64,9 @@ def test_rules_that_add_capacity_save_shifts(usual, rule):
 
 
 @pytest.mark.parametrize("queue", ["no_show_time: 15 min", "extra_wait: 1.5 min"])
-def test_rules_that_cost_time_need_more_shifts(usual, queue):
+def test_rules_that_cost_time_need_more_shifts(plain_staffing, queue):
     staffing = plan(queue=queue)
-    assert count_clerks(staffing) > count_clerks(usual)
+    assert count_clerks(staffing) > count_clerks(plain_staffing)
     assert not staffing.missed
 
 

@@ -17,7 +17,7 @@ from journeysim.scenario.scenario_loader import load_scenario
 from journeysim.search import sensitivity, sensitivity_analysis
 from journeysim.search.sensitivity_analysis import analyse_uncertain_parameters
 
-LEAVING = [0.03, 0.2, 0.04, 0.1, 0.05, 0.12, 0.06, 0.15]
+CHURN_RATES = [0.03, 0.2, 0.04, 0.1, 0.05, 0.12, 0.06, 0.15]
 GAINS = [10, 50, 12, 52, 8, 48, 10, 50]
 """The option's gain in each replication, about 40 higher where churn is high."""
 
@@ -29,7 +29,7 @@ def scenario(tmp_path):
 
 
 @pytest.fixture
-def eight_worlds(scenario):
+def eight_replications(scenario):
     """A run whose option gains `GAINS` in every metric."""
     metrics = [
         (option, number, "all", "", metric, 0, 1000.0 + gain * (option != "Today"))
@@ -38,7 +38,12 @@ def eight_worlds(scenario):
         for number, gain in enumerate(GAINS)
     ]
     columns = ("option", "replication", "scope", "name", "metric", "month", "value")
-    worlds = {"replication": range(8), "memory": [0.2] * 4 + [0.4] * 4, "leaving": LEAVING, "margin": LEAVING}
+    worlds = {
+        "replication": range(8),
+        "memory": [0.2] * 4 + [0.4] * 4,
+        "leaving": CHURN_RATES,
+        "margin": CHURN_RATES,
+    }
     return SimpleNamespace(
         scenario=replace(scenario, replications=8),
         samples=pl.DataFrame(metrics, schema=columns, orient="row"),
@@ -46,8 +51,8 @@ def eight_worlds(scenario):
     )
 
 
-def test_most_influential_parameter_comes_first_with_its_setting(eight_worlds):
-    unknowns = analyse_uncertain_parameters(eight_worlds, "customers_end", "One more teller")
+def test_most_influential_parameter_comes_first_with_its_setting(eight_replications):
+    unknowns = analyse_uncertain_parameters(eight_replications, "customers_end", "One more teller")
     leaving, memory = unknowns.numbers
     assert (leaving.name, leaving.setting) == ("leaving", "--set behaviour.leaving.per_year=0.05")
     assert (leaving.low.least, leaving.low.most, leaving.low.mean) == (0.03, 0.06, 10)
@@ -56,8 +61,8 @@ def test_most_influential_parameter_comes_first_with_its_setting(eight_worlds):
     assert memory.gap < unknowns.chance < leaving.gap
 
 
-def test_margin_matters_only_for_money_metrics(eight_worlds):
-    of_money = analyse_uncertain_parameters(eight_worlds, "worth_3_years", "One more teller")
+def test_margin_matters_only_for_money_metrics(eight_replications):
+    of_money = analyse_uncertain_parameters(eight_replications, "worth_3_years", "One more teller")
     assert "--set segments.regular.margin_per_year=500" in {number.setting for number in of_money.numbers}
     assert len(of_money.numbers) == 3
 

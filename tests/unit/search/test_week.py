@@ -81,7 +81,7 @@ def test_leave_and_closed_days_reduce_contract_hours(path: Path) -> None:
     assert {worker.before is None for worker in workers.values()} == {True}
 
 
-def with_duties(path: Path, duties: dict[str, str]) -> Journey:
+def add_duties(path: Path, duties: dict[str, str]) -> Journey:
     """Return the map with dated shifts for named employees, keyed like ``Anna 2027-01-30``."""
     shifts = {
         key: {"people": [key.split()[0]], "on": key.split()[1], "hours": hours}
@@ -97,7 +97,7 @@ def test_earlier_weeks_determine_turns_and_hours_owed(path: Path) -> None:
         "Eva 2027-01-25": "12:00-18:00",
         "Anna 2027-02-04": "13:00-21:00",
     }
-    journey = with_duties(path, duties)
+    journey = add_duties(path, duties)
     days = build_single_date_kinds(journey, [date(2027, 2, day) for day in (8, 9, 10, 11, 12, 13)])
     workers = {worker.name: worker for worker in list_workers(journey, days, list(journey.staff), RULES)}
     assert [workers[name].turns for name in ("Anna", "Ben", "Eva")] == [(0, 1), (1, 0), (0, 1)]
@@ -106,7 +106,7 @@ def test_earlier_weeks_determine_turns_and_hours_owed(path: Path) -> None:
 
 
 def test_existing_shifts_are_used_unless_planning_from_scratch(path: Path) -> None:
-    journey = with_duties(path, {"Anna 2027-02-01": "09:00-17:00"})
+    journey = add_duties(path, {"Anna 2027-02-01": "09:00-17:00"})
     days = build_single_date_kinds(journey, [MONDAY, MONDAY + timedelta(days=1)])
     known, anew = (
         {worker.name: worker.before for worker in list_workers(journey, days, ["clerks"], rules)}
@@ -130,7 +130,7 @@ def test_roster_comparison_reports_paid_but_unrostered_hours(path: Path) -> None
 
 
 def test_late_sunday_shift_delays_monday_start(path: Path) -> None:
-    journey = with_duties(path, {"Anna 2027-01-31": "14:00-23:00", "Ben 2027-02-02": "02:00-10:00"})
+    journey = add_duties(path, {"Anna 2027-01-31": "14:00-23:00", "Ben 2027-02-02": "02:00-10:00"})
     journey = journey.patched({"hours.sun": "09:00-23:00"})
     monday = build_single_date_kinds(journey, [MONDAY])
     workers = {
