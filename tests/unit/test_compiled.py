@@ -251,7 +251,7 @@ settings.register_profile("patient", deadline=None, suppress_health_check=list(H
 settings.load_profile("patient")
 from journeysim.compiled import binding
 library = Path({library!r})
-binding.library_path = lambda: library
+binding.get_library_path = lambda: library
 from tests.property import test_branch_engines as engines
 # The reference engine has no C code. Other tests compare its results.
 engines.ENGINES = ("compiled", "compiled")
