@@ -113,7 +113,9 @@ def format_detail_tables(*options, months=2):
     """Return the lines of each detail table of a market, keyed by caption."""
     of_map = SimpleNamespace(market=SimpleNamespace(months=months), journey=SimpleNamespace(currency="CNY"))
     run = SimpleNamespace(
-        options=options, baseline=options[0], scenario=SimpleNamespace(baseline_option=of_map)
+        options=options,
+        baseline=options[0],
+        scenario=SimpleNamespace(baseline_option=of_map, resolved={"market": {"rivals": {}}}),
     )
     return {table.caption: format_data_table(table) for table in build_detail_tables(run)}
 
