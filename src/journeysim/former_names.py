@@ -145,7 +145,7 @@ FORMER_NAMES: dict[str, dict[str, str]] = {
         "pack": "demo:pack_days",
         "ratio_text": "demo:format_ratio",
         "shown_day": "demo:simulate_playback_day",
-        "untold": "demo:no_progress",
+        "untold": "demo:ignore_progress",
         "verdict": "demo:describe_lesson_verdict",
         "with_numbers": "demo:fill_placeholders",
         "with_translations": "demo:add_translations",

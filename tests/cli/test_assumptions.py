@@ -69,7 +69,7 @@ def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     assert (numbers["money.acquisition"]["low"], numbers["money.acquisition"]["high"]) == (2, 20)
     assert numbers["money.acquisition"]["source"] == "TARP: 2 to 20, depending on the industry"
     text = printed("s.yaml")
-    assert re.search(r"^leaving\.per_year +entered +CMA 2014", text, re.MULTILINE)
+    assert re.search(r"^leaving\.per_year +your own value +CMA 2014", text, re.MULTILINE)
     assert re.search(r"^money\.acquisition +2 to 20 +TARP", text, re.MULTILINE)
 
 

@@ -60,7 +60,7 @@ def test_missing_parent_folder_is_rejected_before_reading_input(shared_cli, kept
 def test_report_rejects_unsupported_extensions(shared_cli, kept, name):
     done = shared_cli("report", str(kept), "-o", name)
     assert done.returncode == 2
-    assert "a name that ends in .html or .htm or .xlsx is required" in done.stderr
+    assert "the file name must end in .html or .htm or .xlsx" in done.stderr
     assert ("hint: name it a.html and print it to PDF from the browser" in done.stderr) == (name == "a.pdf")
     assert not (shared_cli.folder / name).exists()
 

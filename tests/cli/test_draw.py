@@ -136,7 +136,7 @@ def test_weekly_roster_is_written_as_html_or_xlsx(folder):
     assert page.count("one of the tellers") == 4
     assert "2027年2月1日起一周" in draw(folder, output="wall.html", week="2027-02-01", lang="zh").decode()
     assert draw(folder, output="wall.xlsx", week="2027-02-01").startswith(b"PK")
-    assert "a name that ends in .html, .xlsx is required" in refused(folder, week="2027-02-01")
+    assert "the file name must end in .html or .xlsx" in refused(folder, week="2027-02-01")
 
 
 @pytest.mark.slow

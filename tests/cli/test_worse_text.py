@@ -22,7 +22,7 @@ from journeysim.calibration import (
 )
 from journeysim.calibration.maps.bank_folder import BankSettings
 from journeysim.calibration.monitoring.attribution import CauseImpact
-from journeysim.calibration.monitoring.bank_month import BranchFigures, load_change_dates
+from journeysim.calibration.monitoring.bank_month import VisitTotals, load_change_dates
 from journeysim.calibration.monitoring.month_causes import ServiceLevelGap
 from journeysim.cli.month_text import build_month_summary, format_month
 from journeysim.language import use_language
@@ -34,7 +34,7 @@ APRIL, MARCH = (
 )
 SERVICE_LEVEL_GAP = ServiceLevelGap(arrivals_per_day=200, share=0.5, expected=0.8, error=5, z_score=6)
 DAILY_ARRIVALS = {day: 200 for n in range(61) if (day := MARCH.first + timedelta(days=n)).weekday() < 5}
-FIGURES = BranchFigures(4400, 4000, 20_000.0, 3300, 400, 1000, 950)
+FIGURES = VisitTotals(4400, 4000, 20_000.0, 3300, 400, 1000, 950)
 
 
 def cost(kind: CauseKind, a_day: float = 60, **cause) -> CauseImpact:
@@ -199,7 +199,7 @@ def test_every_figure_is_visible_on_a_phone(tmp_path, browser):
 
 
 def test_first_month_reports_the_customer_count(tmp_path):
-    first = replace(branch("Elche"), diagnosis=None, previous_figures=BranchFigures())
+    first = replace(branch("Elche"), diagnosis=None, previous_figures=VisitTotals())
     text = lines(tmp_path, first)
     assert text.startswith("Banco, April 2027: 4,400 customers visited.")
     assert "Elche 75 9 5.0 4,400 95" in text

@@ -447,7 +447,7 @@ def _build_churn_reason_table(options: Sequence[OptionResult], caption: str) -> 
         total = sum(estimate.mean for estimate in estimates)
         rows.append((translate_name(option), *(cells[place] for cells in by_reason)))
         shares = (f"{estimate.mean / total:.0%}" if total else "-" for estimate in estimates)
-        rows.append((f"  {_('of all lost')}", *shares))
+        rows.append((f"  {_('share of total')}", *shares))
     return DataTable(caption, (_("option"), *(_format_part_heading(name) for name in names)), tuple(rows))
 
 

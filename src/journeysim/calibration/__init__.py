@@ -29,13 +29,13 @@ from journeysim.calibration.maps.merge_edits import MapMerge as MapMerge
 from journeysim.calibration.monitoring.attribution import Diagnosis as Diagnosis
 from journeysim.calibration.monitoring.bank_month import (
     BankMonth as BankMonth,
-    BranchFigures as BranchFigures,
     BranchMonth as BranchMonth,
     EffectSummary as EffectSummary,
     FlaggedBranch as FlaggedBranch,
     MonthSummary as MonthSummary,
     SummarySection as SummarySection,
     SummaryTable as SummaryTable,
+    VisitTotals as VisitTotals,
     load_change_messages as load_change_messages,
     load_month_summary as load_month_summary,
     review_bank_month as review_bank_month,

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from journeysim.cli.commands import PageFileOption, PageLanguageOption
 from journeysim.cli.guard import print_stdout
 from journeysim.language import (
-    Language,
     _,
     detect_system_language,
     get_language,
@@ -35,21 +35,8 @@ def demo(
             help="The training lesson, scenario or journey map to present; default: who-eats-at-noon.",
         ),
     ] = None,
-    file: Annotated[
-        Path | None,
-        typer.Option(
-            "--file",
-            metavar="FILE.html",
-            help="Write a single HTML file that opens on any computer, instead of starting a server.",
-        ),
-    ] = None,
-    lang: Annotated[
-        Language | None,
-        typer.Option(
-            "--lang",
-            help="Language of the web page; default: the input file's language, or else the system language.",
-        ),
-    ] = None,
+    file: PageFileOption = None,
+    lang: PageLanguageOption = None,
     settings: Annotated[
         list[str] | None,
         typer.Option(
@@ -134,7 +121,7 @@ def _open_page(
     """
     from journeysim.cli.explore_command import prepare_linked_page
     from journeysim.cli.web_pages import bind_server, serve_in_browser
-    from journeysim.demo import LessonPage, PageServer, add_translations, no_progress
+    from journeysim.demo import LessonPage, PageServer, add_translations, ignore_progress
 
     with bars:
         page = LessonPage([*add_translations(lessons)], start_progress)
@@ -145,7 +132,7 @@ def _open_page(
     what_if = prepare_linked_page(what, get_language())
     server = bind_server(lambda port: PageServer(html, port, page.lunch_games, what_if))
     if document.is_begun:
-        page.start_progress = no_progress
+        page.start_progress = ignore_progress
         threading.Thread(
             target=lambda: server.set_complete_page(page.build_document().render_html()), daemon=True
         ).start()

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
+from journeysim.cli.commands import PageFileOption, PageLanguageOption
 from journeysim.cli.guard import choose_language, format_warnings, print_stderr
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
 
@@ -38,14 +39,7 @@ def explore(
             help="How word of mouth spreads; default: the scenario's word-of-mouth model, or else cascade."
         ),
     ] = None,
-    file: Annotated[
-        Path | None,
-        typer.Option(
-            "--file",
-            metavar="FILE.html",
-            help="Write a single HTML file that opens on any computer, instead of starting a server.",
-        ),
-    ] = None,
+    file: PageFileOption = None,
     replications: Annotated[
         int | None,
         typer.Option(
@@ -60,13 +54,7 @@ def explore(
         int | None,
         typer.Option(metavar="N", min=1, max=1000, help="Number of worker processes; default: at most 2."),
     ] = None,
-    lang: Annotated[
-        Language | None,
-        typer.Option(
-            "--lang",
-            help="Language of the web page; default: the input file's language, or else the system language.",
-        ),
-    ] = None,
+    lang: PageLanguageOption = None,
 ) -> None:
     """Open or save a web page on which sliders change a branch and show the effect on its customers."""
     from journeysim.cli.terminal import print_notes, warn_unused_variants

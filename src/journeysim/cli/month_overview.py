@@ -8,13 +8,13 @@ from datetime import date
 from journeysim.calibration import (
     MIN_REPORTED_DAYS,
     BankMonth,
-    BranchFigures,
     BranchMonth,
     Cause,
     CauseKind,
     ExportGap,
     FlaggedBranch,
     SummaryTable,
+    VisitTotals,
     find_export_gaps,
 )
 from journeysim.journey import format_date_range
@@ -304,7 +304,7 @@ def _format_percent(part: int, total: int) -> str:
     return f"{100 * part / total:.0f}" if total else ""
 
 
-_COLUMN_FORMATTERS: Mapping[str, Callable[[BranchFigures], str]] = {
+_COLUMN_FORMATTERS: Mapping[str, Callable[[VisitTotals], str]] = {
     gettext_noop("served within\n{target}, %"): lambda of: _format_percent(
         of.within_target, of.with_known_outcome
     ),
@@ -335,7 +335,7 @@ def build_figures_table(month: BankMonth) -> SummaryTable | None:
     if month.month is None or not both:
         return None
     if len(both) > 1:
-        now, before = (sum(figures, BranchFigures()) for figures in zip(*both.values(), strict=True))
+        now, before = (sum(figures, VisitTotals()) for figures in zip(*both.values(), strict=True))
         both = {_("all"): (now, before), **both}
     target = format_duration(month.month.target_min)
     columns = {

@@ -37,7 +37,7 @@ from journeysim.demo.lesson_numbers import (
 from journeysim.demo.lesson_page import LessonPage
 from journeysim.demo.lesson_sequence import FIRST_LESSON, add_translations, load_lessons
 from journeysim.demo.playback import PlaybackDay, pack_days, simulate_playback_day
-from journeysim.demo.progress import ProgressFactory, no_progress
+from journeysim.demo.progress import ProgressFactory, ignore_progress
 from journeysim.demo.server import DEFAULT_PORT, PageServer
 from journeysim.former_names import forward_former_names
 
@@ -57,10 +57,10 @@ __all__ = [
     "find_next_lesson",
     "find_translated_file",
     "format_ratio",
+    "ignore_progress",
     "is_lesson",
     "load_lesson",
     "load_lessons",
-    "no_progress",
     "pack_days",
     "parse_lesson",
     "simulate_lesson",

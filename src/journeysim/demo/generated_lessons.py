@@ -21,7 +21,7 @@ from journeysim.demo.lesson_loader import (
     parse_lesson,
 )
 from journeysim.demo.lesson_numbers import PairedMetrics, find_typical_seed, simulate_lesson
-from journeysim.demo.progress import ProgressFactory, no_progress
+from journeysim.demo.progress import ProgressFactory, ignore_progress
 from journeysim.errors import InputError, Problem
 from journeysim.examples import find_shipped_file
 from journeysim.journey import Document, Journey, join_path, parse_setting
@@ -77,7 +77,7 @@ _YEAR_ANSWER_POSITIONS = (2, 3, 1)
 
 
 def generate_lessons(
-    scenario: Scenario, language: Language | None = None, start_progress: ProgressFactory = no_progress
+    scenario: Scenario, language: Language | None = None, start_progress: ProgressFactory = ignore_progress
 ) -> list[Lesson]:
     """Generate one lesson for each option of a scenario.
 

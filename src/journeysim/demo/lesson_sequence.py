@@ -15,7 +15,7 @@ from journeysim.demo.lesson_loader import (
     load_lesson,
     parse_lesson,
 )
-from journeysim.demo.progress import ProgressFactory, no_progress
+from journeysim.demo.progress import ProgressFactory, ignore_progress
 from journeysim.errors import InputError
 from journeysim.examples import resolve_file
 from journeysim.journey import read_leniently
@@ -29,7 +29,7 @@ FIRST_LESSON = Path("lessons") / "who-eats-at-noon.yaml"
 def load_lessons(
     path: Path,
     language: Language | None = None,
-    start_progress: ProgressFactory = no_progress,
+    start_progress: ProgressFactory = ignore_progress,
     *,
     settings: Sequence[str] = (),
     report: Callable[[str], object] = lambda _note: None,

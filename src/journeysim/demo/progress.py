@@ -10,7 +10,7 @@ ProgressFactory = Callable[[str, str], Progress | None]
 """A function that takes the name and unit of the next task and returns its progress callback."""
 
 
-def no_progress(_what: str, _unit: str) -> None:
+def ignore_progress(_what: str, _unit: str) -> None:
     """Return None in place of a progress callback, so that no progress is shown.
 
     This is the default `ProgressFactory`.

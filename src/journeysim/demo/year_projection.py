@@ -18,7 +18,7 @@ from journeysim.answer import Run, run
 from journeysim.answer.results import summarise_options
 from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
 from journeysim.demo.lesson_loader import YEAR_METRICS, Lesson
-from journeysim.demo.progress import ProgressFactory, no_progress
+from journeysim.demo.progress import ProgressFactory, ignore_progress
 from journeysim.errors import StoppedEarly
 from journeysim.files import make_folder, write_atomically
 from journeysim.language import gettext_noop
@@ -61,7 +61,7 @@ class YearProjection:
 
 
 def project_years(
-    lessons: Sequence[Lesson], start_progress: ProgressFactory = no_progress
+    lessons: Sequence[Lesson], start_progress: ProgressFactory = ignore_progress
 ) -> list[YearProjection | None]:
     """Return the one-year simulation results of each training lesson.
 

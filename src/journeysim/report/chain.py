@@ -26,7 +26,7 @@ from journeysim.report.chain_money import build_money_part
 from journeysim.report.chain_parts import (
     ChainContext,
     ChainPart,
-    Selection,
+    OptionSelection,
     compose_sentence,
     describe_no_difference,
     get_mean,
@@ -408,7 +408,7 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
 
 
 def _describe_retention(
-    adviser: Adviser, selection: Selection, gaps: Mapping[str, Mapping[int, float]], months: int
+    adviser: Adviser, selection: OptionSelection, gaps: Mapping[str, Mapping[int, float]], months: int
 ) -> str:
     """Return a phrase on how many more or fewer customers a what-if option retains.
 

@@ -36,7 +36,7 @@ class ChainPart:
 
 
 @dataclass(frozen=True)
-class Selection:
+class OptionSelection:
     """The what-if options that one picture shows besides the baseline."""
 
     options: tuple[OptionResult, ...]  # in the order of the scenario
@@ -66,7 +66,7 @@ class ChainContext:
         if self.subject is not None:
             self._styles[self.subject.name] = "change"
 
-    def select(self, measure: Callable[[OptionResult], float]) -> Selection:
+    def select(self, measure: Callable[[OptionResult], float]) -> OptionSelection:
         """Select the what-if options to plot, preferring those that differ most from the baseline.
 
         The option that the recommendation discusses is also selected.
@@ -88,19 +88,19 @@ class ChainContext:
             if option is not named and option.name not in largest
         ]
         if not omitted:
-            return Selection(options, named, "")
+            return OptionSelection(options, named, "")
         note = _("Closer to {baseline} and not shown: {options}.")
-        return Selection(
+        return OptionSelection(
             options, named, note.format(baseline=self.baseline.name, options=format_name_preview(omitted))
         )
 
-    def select_by_metric(self, metric: str) -> Selection:
+    def select_by_metric(self, metric: str) -> OptionSelection:
         """Select the what-if options that differ most from the baseline in the mean of one metric."""
         return self.select(lambda option: get_mean(option, metric) - get_mean(self.baseline, metric))
 
     def build_series(
         self,
-        selection: Selection,
+        selection: OptionSelection,
         get_values: Callable[[OptionResult], Mapping[int, float]],
         get_label: Callable[[OptionResult], str],
     ) -> tuple[Series, ...]:

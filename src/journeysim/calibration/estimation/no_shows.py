@@ -25,7 +25,7 @@ _MEDIAN_ERROR_FACTOR = math.sqrt(math.pi / 2) / 1.349
 _OPTIONAL_COLUMNS = {"called": pl.Datetime("us"), "no_show_s": pl.Float64(), "group": pl.String()}
 
 
-def _seconds_between(start: str, end: str) -> pl.Expr:
+def _compute_seconds_between(start: str, end: str) -> pl.Expr:
     return (pl.col(end) - pl.col(start)).dt.total_milliseconds() / 1000
 
 
@@ -89,7 +89,7 @@ def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
     """
     calls = tickets.filter(~pl.col("served"))
     followed = calls.filter(pl.col("next_arrived") <= pl.col("call"))
-    lost = followed.select(_seconds_between("call", "next_call")).to_series().to_numpy()
+    lost = followed.select(_compute_seconds_between("call", "next_call")).to_series().to_numpy()
     if lost.size < MIN_SAMPLE_SIZE:
         lost = calls["no_show_s"].drop_nulls().to_numpy()
     if lost.size < MIN_SAMPLE_SIZE:
@@ -119,7 +119,7 @@ def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
     calls = calls.filter("served", "served_2", pl.col("wait_s") > 0).select("date", "started", *ahead)
     ends = tickets.filter("served").drop_nulls(["ended", "next_call"])
     ends = ends.select(
-        "ended", "next_arrived", end_date="date", pause_s=_seconds_between("ended", "next_call")
+        "ended", "next_arrived", end_date="date", pause_s=_compute_seconds_between("ended", "next_call")
     )
     turns = (
         calls.drop_nulls("started")
@@ -167,7 +167,7 @@ def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.Data
     if not lines:
         return waited.with_columns(left_earlier=False)
     is_bound = pl.col("line").is_in([*lines]) & ~pl.col("served") & pl.col("called").is_not_null()
-    wait_s = pl.when(is_bound).then(_seconds_between("arrived", "called")).otherwise("wait_s")
+    wait_s = pl.when(is_bound).then(_compute_seconds_between("arrived", "called")).otherwise("wait_s")
     return add_call_times(waited).with_columns(wait_s=wait_s, left_earlier=is_bound)
 
 
@@ -211,7 +211,7 @@ def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
 
     ``started`` and ``service_s`` are set to the start and the length of the time lost.
     """
-    until_next = _seconds_between("call", "next_call")
+    until_next = _compute_seconds_between("call", "next_call")
     is_followed = (pl.col("next_arrived") <= pl.col("call")) & (
         until_next <= _BREAK_FACTOR * lost_s + _BREAK_MARGIN_S
     )
@@ -233,5 +233,5 @@ def _infer_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
     before, by_end = (
         turns.search_sorted(pauses[name], "right").cast(pl.Int64) for name in ("ended", "next_call")
     )
-    length_s = pl.min_horizontal(_seconds_between("ended", "next_call"), lost_s * (by_end - before))
+    length_s = pl.min_horizontal(_compute_seconds_between("ended", "next_call"), lost_s * (by_end - before))
     return pauses.with_columns(started="ended", service_s=length_s)

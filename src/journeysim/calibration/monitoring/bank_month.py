@@ -71,7 +71,7 @@ _VALIDATION_REPLICATIONS = 5
 
 
 @dataclass(frozen=True)
-class BranchFigures:
+class VisitTotals:
     """Monthly totals of customers, waits, abandonment and ratings for one or more branches."""
 
     customers: int = 0  # arrivals
@@ -83,7 +83,7 @@ class BranchFigures:
     satisfied: int = 0  # satisfied customers among those who gave a rating
 
     @classmethod
-    def from_visits(cls, customers: pl.DataFrame, month: ReviewMonth | None) -> BranchFigures:
+    def from_visits(cls, customers: pl.DataFrame, month: ReviewMonth | None) -> VisitTotals:
         """Compute a month's totals from a table with one row per customer; see `to_visits`."""
         if month is None:
             return cls()
@@ -111,8 +111,8 @@ class BranchFigures:
         """
         return self.served + self.abandoned if self.served else 0
 
-    def __add__(self, other: BranchFigures) -> BranchFigures:
-        return BranchFigures(*(one + two for one, two in zip(astuple(self), astuple(other), strict=True)))
+    def __add__(self, other: VisitTotals) -> VisitTotals:
+        return VisitTotals(*(one + two for one, two in zip(astuple(self), astuple(other), strict=True)))
 
 
 @dataclass(frozen=True)
@@ -122,8 +122,8 @@ class BranchMonth:
     name: str  # as it appears in the records
     path: Path  # the branch's map file
     arrivals: Mapping[date, int] = field(default_factory=dict)  # customers by date
-    figures: BranchFigures = BranchFigures()  # totals for this month
-    previous_figures: BranchFigures = BranchFigures()  # totals for the previous month
+    figures: VisitTotals = VisitTotals()  # totals for this month
+    previous_figures: VisitTotals = VisitTotals()  # totals for the previous month
     diagnosis: Diagnosis | None = None  # why the branch got worse or better; None if there are too few days
     # first and last day to which the map was fitted; None if fitting failed
     dates: tuple[date, date] | None = None
@@ -187,7 +187,7 @@ def review_branch_month(
     if not records.log.tickets["wait_s"].count():
         customers = customers.with_columns(wait_s=pl.lit(None, pl.Float64))  # unknown waits were summed to 0
     changes = records.log.changes
-    before, figures = (BranchFigures.from_visits(customers, month) for month in months)
+    before, figures = (VisitTotals.from_visits(customers, month) for month in months)
     diagnosis = None
     if records.kind is LogKind.TICKETS:
         hours = [

@@ -577,7 +577,7 @@ def customers_text(
         churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
         assumed_note = lazy_format("{} of its {} parameters are still assumptions", len(assumed), len(listed))
         assumed_note = (
-            lazy_format("{}; those under leaving are: {}", assumed_note, ", ".join(churn_assumed))
+            lazy_format("{}; the assumed churn parameters are: {}", assumed_note, ", ".join(churn_assumed))
             if churn_assumed
             else assumed_note
         )

@@ -433,7 +433,9 @@ def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.
         if known.height < tickets.height / 2:
             examples = ", ".join(map(str, others[column].unique().sort().head(3)))
             hint = lazy_format(
-                "the map has {}; if another column holds them, add --column {}=NAME", ", ".join(names), column
+                "the map has {}; if these are in another column, add --column {}=NAME",
+                ", ".join(names),
+                column,
             )
             problem = lazy_format("most customers have a {} that is not in the map", lazy_format(column))
             problems.append(Problem(lazy_format("the log"), 0, 0, "", problem, examples, hint))
