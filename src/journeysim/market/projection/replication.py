@@ -41,12 +41,12 @@ from journeysim.market.network.schema import generate_network
 from journeysim.market.parameters.behaviour import UNKNOWN, Behaviour
 from journeysim.market.projection.case_money import count_case_warm_up_months
 from journeysim.market.projection.churn_calibration import calibrate_segment_churn
-from journeysim.market.projection.first_day import (
+from journeysim.market.projection.month import REPUTATION_PER_SCORE, simulate_month
+from journeysim.market.projection.option_changes import (
     add_new_customers,
     compute_visit_ratio,
     update_prices_and_access,
 )
-from journeysim.market.projection.month import REPUTATION_PER_SCORE, simulate_month
 from journeysim.market.projection.records import MonthRecord, sum_metric
 from journeysim.market.settings import CALIBRATION_MONTHS, MONTHS_PER_YEAR, Market, MarketOption, Timeline
 from journeysim.market.word_of_mouth import MarketRules

@@ -10,15 +10,15 @@ from journeysim.journey import Journey
 from journeysim.language import _, gettext_noop, lazy_format
 from journeysim.report.drawing.formats import (
     ShownValue,
+    build_shown_value,
     format_display_name,
     format_duration,
     format_score,
     format_share,
     format_staff_count,
-    show_measurement,
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
-from journeysim.report.drawing.steps import Measurement
+from journeysim.report.drawing.steps import ReplicatedValue
 from journeysim.scenario import Option, Scenario
 
 _RESULT_TEXTS = (
@@ -69,7 +69,7 @@ class OptionFacts:
     journey: Journey
     planned: Mapping[str, PlannedTouchpoint]
     routes: tuple[DrawnRoute, ...]
-    results: Mapping[str, Mapping[str, Measurement]]  # by touchpoint and quantity; empty without a run
+    results: Mapping[str, Mapping[str, ReplicatedValue]]  # by touchpoint and quantity; empty without a run
 
 
 def list_changes(touchpoint: str, now: OptionFacts, before: OptionFacts) -> tuple[str, ...]:
@@ -81,7 +81,7 @@ def list_changes(touchpoint: str, now: OptionFacts, before: OptionFacts) -> tupl
         return (_("new touchpoint"),)
     effects = []
     for key, template, format_value in _RESULT_TEXTS if now.results else ():
-        shown = show_measurement([each.results[touchpoint][key] for each in (now, before)], format_value)
+        shown = build_shown_value([each.results[touchpoint][key] for each in (now, before)], format_value)
         if shown.is_changed:
             effects.append(_(template).format(change=shown))
     return (*_iter_map_changes(touchpoint, now, before), *effects)

@@ -11,9 +11,9 @@ import polars as pl
 
 from journeysim.answer import MetricKey, Run, group_values_by_metric
 from journeysim.language import _
-from journeysim.report.drawing.formats import ShownValue, show_measurement
+from journeysim.report.drawing.formats import ShownValue, build_shown_value
 from journeysim.report.drawing.persona_flow import WITHDRAWN, PersonaCases
-from journeysim.report.drawing.steps import Measurement, measure_mean
+from journeysim.report.drawing.steps import ReplicatedValue, measure_mean
 from journeysim.scenario import Option
 from journeysim.units import FloatArray
 
@@ -40,8 +40,8 @@ def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequen
     ``options`` holds the to-be option, followed by any as-is option.
     """
 
-    def show(values: Sequence[Measurement]) -> ShownValue:
-        return show_measurement(values, _format_people)
+    def show(values: Sequence[ReplicatedValue]) -> ShownValue:
+        return build_shown_value(values, _format_people)
 
     good, bad = (
         show([_estimate_people_told(run, each, word) for each in options]) for word in ("good", "bad")
@@ -60,7 +60,7 @@ def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequen
     return Consequences(good, bad, for_service, in_all, note)
 
 
-def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measurement:
+def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> ReplicatedValue:
     """Return how many people hear good or bad word of mouth, per 100 customers of one type.
 
     The expected number follows from the scores of the visits. In a market, the number is scaled so that all
@@ -74,7 +74,7 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measureme
     # Customers also talk about withdrawing, which they remember like a visit on which they gave up.
     withdrawals = cases.endings.with_columns(visit_score=pl.lit(option.behaviour.waiting.given_up))
     per_withdrawal = cases.measure(withdrawals, told * pl.col("cause").eq_missing(WITHDRAWN))
-    expected = Measurement(
+    expected = ReplicatedValue(
         100 * (per_visit.value * contacts + per_withdrawal.value),
         100 * (per_visit.by_replication * contacts + per_withdrawal.by_replication),
     )
@@ -94,7 +94,7 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Measureme
     with np.errstate(divide="ignore", invalid="ignore"):
         factors = (people / all_visits)[: cases.sample.replications] / assumed.by_replication
         by_replication = np.where(np.isfinite(factors), expected.by_replication * factors, np.nan)
-    return Measurement(
+    return ReplicatedValue(
         expected.value * float(people.sum() / all_visits.sum()) / assumed.value, by_replication
     )
 
@@ -111,7 +111,7 @@ def _build_audience_expression(option: Option, word: str) -> pl.Expr:
     return (score < rules.bad_below) * chance * rules.told_bad
 
 
-def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -> Measurement:
+def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -> ReplicatedValue:
     """Return the number of customers who leave the bank per simulated year.
 
     The counts that ``keys`` selects are added up.
@@ -121,7 +121,7 @@ def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -
     # Runs saved by early versions lack some of the reasons.
     counts = [values[key] for key in keys if key in values]
     lost: FloatArray = np.sum(counts, axis=0) * 12 / option.market.months
-    return Measurement(float(lost.mean()), lost)
+    return ReplicatedValue(float(lost.mean()), lost)
 
 
 def _format_people(count: float) -> str:

@@ -40,7 +40,7 @@ from journeysim.report.drawing.planned import (
     find_median_lost_visit,
 )
 from journeysim.report.drawing.results import BarScales, compute_bar_scales, measure_touchpoints
-from journeysim.report.drawing.steps import Measurement
+from journeysim.report.drawing.steps import ReplicatedValue
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import Estimate, estimate_mean, paired_difference
 from journeysim.units import FloatArray, format_time
@@ -390,7 +390,7 @@ def _describe_queue(journey: Journey, lines: Sequence[str]) -> str:
     return _(", ").join(filter(None, notes))
 
 
-def _summarise_results(results: Mapping[str, Measurement]) -> SimulatedTouchpoint:
+def _summarise_results(results: Mapping[str, ReplicatedValue]) -> SimulatedTouchpoint:
     return SimulatedTouchpoint(
         service_min=results["service_mean_min"].value,
         wait_mean_min=results["wait_mean_min"].value,

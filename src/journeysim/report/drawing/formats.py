@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from journeysim.journey import Journey
 from journeysim.language import _, capitalise, translate_name
-from journeysim.report.drawing.steps import Measurement
+from journeysim.report.drawing.steps import ReplicatedValue
 from journeysim.scenario import DEFAULT_OPTION_NAME
 
 MISSING_VALUE_TEXT = "–"
@@ -113,7 +113,7 @@ class ShownValue:
         return self.prefix + self.text
 
 
-def show_count(counts: Sequence[int], shares: Sequence[Measurement]) -> ShownValue:
+def build_shown_count(counts: Sequence[int], shares: Sequence[ReplicatedValue]) -> ShownValue:
     """Format a customer count, together with the count before a proposed change if there is one.
 
     A share that was rounded to 0 is shown as ``<1``.
@@ -131,7 +131,7 @@ def show_count(counts: Sequence[int], shares: Sequence[Measurement]) -> ShownVal
     )
 
 
-def show_measurement(values: Sequence[Measurement], format_value: Callable[[float], str]) -> ShownValue:
+def build_shown_value(values: Sequence[ReplicatedValue], format_value: Callable[[float], str]) -> ShownValue:
     """Format a simulated value, together with the value before a proposed change if there is one.
 
     ``values`` holds the to-be value, followed by any as-is value.

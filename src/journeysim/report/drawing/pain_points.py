@@ -10,15 +10,15 @@ import polars as pl
 
 from journeysim.language import _, gettext_noop, join_messages, translate_lazy
 from journeysim.report.drawing.formats import (
+    build_shown_count,
+    build_shown_value,
     format_display_name,
     format_duration,
     format_heading,
     format_share,
-    show_count,
-    show_measurement,
 )
 from journeysim.report.drawing.persona_flow import WITHDRAWN, ColumnCounts, PersonaCases
-from journeysim.report.drawing.steps import IS_UNHAPPY, Measurement
+from journeysim.report.drawing.steps import IS_UNHAPPY, ReplicatedValue
 from journeysim.units import format_duration as format_exact_duration, format_time
 
 MAX_PAIN_POINTS = 3
@@ -93,7 +93,7 @@ def _iter_losses(
     for cause in sorted(lost["cause"].unique()):
         is_cause = here & pl.col("cause").eq_missing(cause)
         shares = [each.measure(each.endings, is_cause) for each in options]
-        count = show_count([each.get((touchpoint, cause), 0) for each in losses], shares)
+        count = build_shown_count([each.get((touchpoint, cause), 0) for each in losses], shares)
         waited_min = lost.filter(is_cause).select(pl.col("queue_min").mean()).item()
         template = _LOSS_TEXTS.get(cause, gettext_noop("{n} in 100 end as “{outcome}”"))
         text = _(template).format(
@@ -102,7 +102,7 @@ def _iter_losses(
         if cause == WITHDRAWN:
             delays = [each.measure_delay(each.steps.filter(previous=touchpoint)) for each in options]
             if not any(math.isnan(delay.value) for delay in delays):
-                delay = show_measurement(delays, format_duration)
+                delay = build_shown_value(delays, format_duration)
                 text = _("{n} in 100 withdraw in the next {time}").format(n=count, time=delay)
         weight = _LOSS_WEIGHT if cause in _LOSS_TEXTS else _OUTCOME_WEIGHT
         yield _Finding(weight * max(share.value for share in shares), text, cause == WITHDRAWN)
@@ -115,11 +115,11 @@ def _iter_annoyances(
     steps = [each.steps.filter(touchpoint=touchpoint) for each in options]
     reach = [each.compute_reach(touchpoint) for each in options]
 
-    def measure(condition: pl.Expr) -> list[Measurement]:
+    def measure(condition: pl.Expr) -> list[ReplicatedValue]:
         return [each.measure(here, condition) for each, here in zip(options, steps, strict=True)]
 
-    def describe(shares: list[Measurement], template: str, **values: str) -> _Finding:
-        share = show_measurement(shares, format_share)
+    def describe(shares: list[ReplicatedValue], template: str, **values: str) -> _Finding:
+        share = build_shown_value(shares, format_share)
         affected = (each.value * part for each, part in zip(shares, reach, strict=True) if each.value > 0)
         return _Finding(max(affected, default=0.0), template.format(share=share, **values))
 

@@ -26,14 +26,14 @@ from journeysim.report.drawing.changes import choose_options
 from journeysim.report.drawing.consequences import Consequences, collect_consequences
 from journeysim.report.drawing.formats import (
     ShownValue,
+    build_shown_count,
+    build_shown_value,
     format_display_name,
     format_duration,
     format_heading,
     format_option_name,
     format_score,
     format_share,
-    show_count,
-    show_measurement,
 )
 from journeysim.report.drawing.pain_points import PainPoint, find_pain_points
 from journeysim.report.drawing.persona_flow import (
@@ -46,7 +46,7 @@ from journeysim.report.drawing.persona_flow import (
     count_personas,
     follow_cases,
 )
-from journeysim.report.drawing.steps import IS_UNHAPPY, Measurement, has_step_sample, sample_steps
+from journeysim.report.drawing.steps import IS_UNHAPPY, ReplicatedValue, has_step_sample, sample_steps
 
 _MIN_DELAYED_SHARE = 0.2
 """Share of a column's steps that must follow a delay for the delay to be shown as the column's wait."""
@@ -151,7 +151,7 @@ def build_persona_map(
         _build_step(column, options, [flow[number] for flow in flows])
         for number, column in enumerate(columns)
     )
-    lost = show_count(
+    lost = build_shown_count(
         [sum(counts.lost for counts in flow) for flow in flows],
         [each.measure(each.endings, IS_LOST) for each in options],
     )
@@ -242,7 +242,7 @@ def _build_step(
     )
     here = [each.steps.filter(touchpoint=column.main) for each in options]
 
-    def measure(value: pl.Expr) -> list[Measurement]:
+    def measure(value: pl.Expr) -> list[ReplicatedValue]:
         return [each.measure(steps, value) for each, steps in zip(options, here, strict=True)]
 
     waits = measure(pl.col("wait_min"))
@@ -260,14 +260,16 @@ def _build_step(
         channel=channel,
         action=translate_name(point.action),
         is_front=point.lane == "front",
-        wait=show_measurement(waits, format_duration),
-        score=show_measurement(measure(pl.col("score")), format_score),
-        unhappy=show_measurement(measure(IS_UNHAPPY), format_share),
-        reached=show_count([each.reached for each in counts], [each.reached_share for each in counts]),
+        wait=build_shown_value(waits, format_duration),
+        score=build_shown_value(measure(pl.col("score")), format_score),
+        unhappy=build_shown_value(measure(IS_UNHAPPY), format_share),
+        reached=build_shown_count([each.reached for each in counts], [each.reached_share for each in counts]),
         is_skipped=is_skipped,
-        finished=show_count([each.finished for each in counts], [each.finished_share for each in counts]),
-        lost=show_count([each.lost for each in counts], [each.lost_share for each in counts]),
-        continuing=show_count(
+        finished=build_shown_count(
+            [each.finished for each in counts], [each.finished_share for each in counts]
+        ),
+        lost=build_shown_count([each.lost for each in counts], [each.lost_share for each in counts]),
+        continuing=build_shown_count(
             [each.continuing for each in counts], [each.continuing_share for each in counts]
         ),
     )

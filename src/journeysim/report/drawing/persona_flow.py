@@ -17,7 +17,7 @@ import polars as pl
 
 from journeysim.branch import find_deciding_steps
 from journeysim.journey import Journey
-from journeysim.report.drawing.steps import IS_UNHAPPY, Measurement, StepSample, measure_mean
+from journeysim.report.drawing.steps import IS_UNHAPPY, ReplicatedValue, StepSample, measure_mean
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 MAX_COLUMNS = 6
@@ -47,11 +47,11 @@ class PersonaCases:
     # ``visit_score``, and ``cause``, which is the step outcome or case outcome of a loss and otherwise null.
     endings: pl.DataFrame
 
-    def measure(self, table: pl.DataFrame, value: pl.Expr, weight: pl.Expr | None = None) -> Measurement:
+    def measure(self, table: pl.DataFrame, value: pl.Expr, weight: pl.Expr | None = None) -> ReplicatedValue:
         """Return the mean of a polars expression over a table of data on one customer type."""
         return measure_mean(table, value, self.sample.replications, weight)
 
-    def measure_delay(self, steps: pl.DataFrame) -> Measurement:
+    def measure_delay(self, steps: pl.DataFrame) -> ReplicatedValue:
         """Return the mean time between a customer's successive contacts with the bank, in minutes.
 
         Only steps that begin a contact are counted.
@@ -223,10 +223,10 @@ class ColumnCounts:
     continuing: int
     losses: Mapping[tuple[str, str], int]  # the lost customers by touchpoint and cause
     # The same before rounding, as shares of all the persona's customers:
-    reached_share: Measurement
-    finished_share: Measurement
-    lost_share: Measurement
-    continuing_share: Measurement
+    reached_share: ReplicatedValue
+    finished_share: ReplicatedValue
+    lost_share: ReplicatedValue
+    continuing_share: ReplicatedValue
 
 
 def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[ColumnCounts]:
@@ -260,9 +260,9 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
         stopping = cases.measure(whole.filter(end >= number), pl.col("visited").list.contains(number))
         if math.isnan(stopping.value):
             is_used = float(paths["visited"].list.contains(number).any())
-            stopping = Measurement(is_used, np.full_like(stopping.by_replication, is_used))
+            stopping = ReplicatedValue(is_used, np.full_like(stopping.by_replication, is_used))
         this_far = cases.measure(endings, end >= number)
-        share = Measurement(
+        share = ReplicatedValue(
             this_far.value * stopping.value, this_far.by_replication * stopping.by_replication
         )
         ending = finished_counts[number] + lost_counts[number]

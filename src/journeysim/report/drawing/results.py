@@ -12,7 +12,7 @@ from journeysim.branch import format_exit_name
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.steps import (
     IS_UNHAPPY,
-    Measurement,
+    ReplicatedValue,
     has_step_sample,
     measure_mean,
     sample_steps,
@@ -23,7 +23,7 @@ from journeysim.units import FloatArray
 _METRICS = ("service_mean_min", "wait_mean_min", "wait_p90_min", "score_mean")
 
 
-def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, Measurement]]:
+def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedValue]]:
     """Return one what-if option's results by touchpoint and quantity, with NaN where nothing was observed.
 
     The quantities are the `_METRICS`, the steps ``per_hundred`` visits, and the shares of the customers who
@@ -38,13 +38,13 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, Measurement]
     def get(point: str, metric: str, scope: str = "touchpoint") -> FloatArray:
         return values.get(MetricKey(scope, point, metric), nothing)
 
-    def average(samples: FloatArray) -> Measurement:
-        return Measurement(estimate_mean(samples).mean, samples)
+    def average(samples: FloatArray) -> ReplicatedValue:
+        return ReplicatedValue(estimate_mean(samples).mean, samples)
 
-    def divide(part: FloatArray, whole: FloatArray) -> Measurement:
+    def divide(part: FloatArray, whole: FloatArray) -> ReplicatedValue:
         total = estimate_mean(whole).mean
         ratios = np.divide(part, whole, out=nothing.copy(), where=whole > 0)
-        return Measurement(estimate_mean(part).mean / total if total else math.nan, ratios)
+        return ReplicatedValue(estimate_mean(part).mean / total if total else math.nan, ratios)
 
     return {
         point: {metric: average(get(point, metric)) for metric in _METRICS}

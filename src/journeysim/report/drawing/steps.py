@@ -124,13 +124,13 @@ def _remove_market(
 
 
 @dataclass(frozen=True)
-class Measurement:
+class ReplicatedValue:
     """A simulated quantity, with its overall value and its value in each replication."""
 
     value: float  # over all replications; NaN if nothing was observed
     by_replication: FloatArray
 
-    def differs_from(self, other: Measurement) -> bool:
+    def differs_from(self, other: ReplicatedValue) -> bool:
         """Return whether this measurement differs significantly from another.
 
         The difference is significant if the 95% confidence interval of the paired difference excludes 0.
@@ -138,14 +138,14 @@ class Measurement:
         difference = paired_difference(self.by_replication, other.by_replication)
         return difference.low > 0 or difference.high < 0
 
-    def scale(self, factor: float) -> Measurement:
+    def scale(self, factor: float) -> ReplicatedValue:
         """Return this measurement multiplied by a constant factor."""
-        return Measurement(self.value * factor, self.by_replication * factor)
+        return ReplicatedValue(self.value * factor, self.by_replication * factor)
 
 
 def measure_mean(
     table: pl.DataFrame, value: pl.Expr, replications: int, weight: pl.Expr | None = None
-) -> Measurement:
+) -> ReplicatedValue:
     """Return the mean of an expression over the rows of a table, ignoring nulls.
 
     The mean of a condition is the share of rows that meet the condition.
@@ -157,7 +157,7 @@ def measure_mean(
     sums = np.bincount(numbers, rows["value"].to_numpy() * weights, replications)
     counts = np.bincount(numbers, weights, replications)
     means = np.divide(sums, counts, out=np.full(replications, np.nan), where=counts > 0)
-    return Measurement(float(sums.sum() / counts.sum()) if rows.height else math.nan, means)
+    return ReplicatedValue(float(sums.sum() / counts.sum()) if rows.height else math.nan, means)
 
 
 IS_UNHAPPY = pl.col("score") < SATISFIED_THRESHOLD
