@@ -146,4 +146,6 @@ def test_cited_sources_keep_their_words():
     cited = "in a 2007 survey, Chinese bank customers were irritated by waits above 10 min"
     with speak("en", **CLINIC):
         assert format_source(cited) == cited
-        assert format_source("assumption; the bank's own figure") == "assumption; the clinic's own figure"
+        assert format_source("the bank's own figure") == "the bank's own figure"  # a user's comment
+        shipped = "assumption; no study tracks customers through a price rise of known size"
+        assert format_source(shipped) == shipped.replace("customers", "outpatients")

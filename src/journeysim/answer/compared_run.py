@@ -29,7 +29,7 @@ from journeysim.answer.results import (
     summarise_options,
 )
 from journeysim.journey import Journey, get_nested, split_path
-from journeysim.language import get_translations
+from journeysim.language import get_translations, translate_name, use_language
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import finite_or_none, paired_difference
@@ -123,7 +123,13 @@ class ComparedRun(RunData):
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
-        """Return the simulation results with the baseline's default name, "Today", translated."""
+        """Return the simulation results with the baseline's default name, "Today", translated.
+
+        The name is kept if the scenario gives it a display label.
+        """
+        with use_language(self.scenario.spoken(language)):
+            if translate_name(DEFAULT_OPTION_NAME) != DEFAULT_OPTION_NAME:
+                return self
         name = get_translations(language).gettext(DEFAULT_OPTION_NAME)
         if name == DEFAULT_OPTION_NAME or [option.name for option in self.scenario.options] != [
             DEFAULT_OPTION_NAME

@@ -295,8 +295,12 @@ def render_message(language: str, text: str) -> str:
     """Translate a `lazy_format` message into the given language; return other strings unchanged."""
     if not isinstance(text, LazyMessage):
         return text
+    has_values = bool(text.args or text.kwargs)
+    if isinstance(language, MapLanguage) and not has_values and text.template not in _read_translations("zh"):
+        # Every message has a translation, so this text is already formatted and can contain users' names.
+        return text.template
     sentence = get_translations(language).gettext(text.template)
-    if not (text.args or text.kwargs):
+    if not has_values:
         return sentence
 
     def render(value: object) -> object:

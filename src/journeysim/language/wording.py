@@ -45,8 +45,11 @@ _PLURAL_ENDINGS = (
 _VOWEL_SOUND = re.compile(r"[AEFHILMNORSX](?![a-z])|(?i:(?!uni|u[rst][aeiou]|eu|one\b)[aeiou]|hour|heir)")
 """The start of a word that takes "an", including abbreviations such as "MRI" that are spelt out."""
 
-_CODE = r"\{[^{}]*\}|`[^`]*`|(?<![\w-])--[a-z-]+|[\w-]+(?:[./=][\w{]+)+|\w+(?:-\w+)*-(?:branch|teller)\b"
-"""The parts of a message that users type: placeholders, flags, paths of keys, files and example names."""
+_CODE = (
+    r"\{[^{}]*\}|`[^`]*`|(?<![\w-])--[a-z-]+|[\w-]+(?:[./=][\w{]+)+|\w+(?:-\w+)*-(?:branch|teller)\b|"
+    r"(?<=\bthe key )\w+|\w+: \d"
+)
+"""The parts of a message that users type: placeholders, flags, keys, files and example names."""
 _ENGLISH_TERMS = re.compile(
     rf"{_CODE}|\bbank holiday|"
     r"\b(?:(?P<article>an?)(?P<space>\s))?"

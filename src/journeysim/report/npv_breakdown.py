@@ -37,7 +37,8 @@ def explain_npv(adviser: Adviser, option: OptionResult) -> str:
     if cost is None:
         # Without costs, the NPV is the income.
         is_free = not (adviser.compute_extra_cost(option) or adviser.compute_one_off_cost(option))
-        return join_sentences([count, *(_explain_conflict(adviser, option, npv) if is_free else [])])
+        more = _explain_conflict(adviser, option, npv) if is_free else _describe_total_cost(adviser, option)
+        return join_sentences([count, *more])
     factor, _decimals, unit = adviser.npv_scale
     # Rounding both amounts like the NPV makes the printed numbers add up.
     decimals = len(adviser.format_npv(option).mean.partition(".")[2])
@@ -70,6 +71,20 @@ def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | Non
     discount = compute_discount_factors(adviser.run.scenario.behaviour.behaviour.money)
     monthly = adviser.compute_extra_cost(option) / MONTHS_PER_YEAR
     return float(monthly * discount.sum() + adviser.compute_one_off_cost(option) * discount[0])
+
+
+def _describe_total_cost(adviser: Adviser, option: OptionResult) -> list[str]:
+    """Return the total running cost of a temporary change, whose annual cost is only an average."""
+    _baseline, definition = adviser.get_definition_pair(option)
+    if definition.market is None or not definition.passes or not (cost := adviser.compute_extra_cost(option)):
+        return []
+    months = definition.market.months
+    sentence = (
+        _("The change is temporary, and adds {amount} in all to the running costs up to month {month}.")
+        if cost > 0
+        else _("The change is temporary, and saves {amount} in all in running costs up to month {month}.")
+    )
+    return [sentence.format(amount=adviser.format_amount(cost * months / MONTHS_PER_YEAR), month=months)]
 
 
 def _explain_conflict(adviser: Adviser, option: OptionResult, income: float) -> list[str]:

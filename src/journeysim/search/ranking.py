@@ -20,12 +20,13 @@ from journeysim.answer import (
     Comparison,
     MetricKey,
     Run,
+    TechnicalNote,
     group_values_by_metric,
     serialise_difference,
 )
 from journeysim.errors import Problem
 from journeysim.journey import MAX_NAME_LENGTH, has_outcome_values, has_outcomes, split_path
-from journeysim.language import Language, _, use_language
+from journeysim.language import Language, _, join_sentences, use_language
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, Scenario, format_saved_scenario, load_scenario, merge_option_changes
 from journeysim.statistics import (
@@ -93,12 +94,14 @@ def for_a_year(answer: str, scenario: Scenario, language: Language | None = None
     ):
         return answer
     with use_language(language):
-        condition = _(
+        finding = _(
             "Assuming that every open day is like the simulated days: {answer} If such days are rarer, the "
-            "costs and gains are smaller and another change may be best. In that case, add the days to the "
-            "map by date, such as {example}, and run the command again."
-        )
-    return condition.format(answer=answer, example="arrivals.day_factor: {15th: 1.6}")
+            "costs and gains are smaller and another change may be best."
+        ).format(answer=answer)
+        instruction = _(
+            "In that case, add the days to the map by date, such as {example}, and run the command again."
+        ).format(example="arrivals.day_factor: {15th: 1.6}")
+        return TechnicalNote(join_sentences([finding, instruction]), finding)
 
 
 def check_replications(replications: int) -> list[Problem]:

@@ -12,10 +12,12 @@ import pytest
 from python_calamine import CalamineWorkbook
 from tests.support.synthetic_runs import make_run
 
-from journeysim.answer import build_headline_table, describe_main_effects
+import journeysim
+from journeysim.answer import Recommendation, build_headline_table, describe_main_effects, save_answer
 from journeysim.language import get_translations, use_language
 from journeysim.report import page as page_module, report_html, write_report, write_workbook
 from journeysim.report.first_page import build_first_page
+from journeysim.search import for_a_year
 
 OPTIONS = """\
   Today: {}
@@ -290,3 +292,36 @@ def test_first_page_prints_on_one_sheet(chromium, tmp_path: Path, paper: str, mo
     assert "Before you decide" in first
     assert "Before you decide" not in second
     assert "Appendix" not in first
+
+
+@pytest.mark.parametrize("language", ["en", "zh"])
+def test_instructions_in_a_saved_search_answer_go_to_the_appendix(tmp_path, language):
+    scenario = journeysim.load_scenario("yanglaojin", replications=2)
+    run = journeysim.run(scenario, out=tmp_path, jobs=1)
+    save_answer(run, lambda: Recommendation(None, (for_a_year("The shifts cost less.", scenario),)))
+    with use_language(language):
+        page = build_first_page(journeysim.open_run(run.folder))
+    assert "The shifts cost less." in page.lead[0]
+    assert "day_factor" not in "".join(page.lead)
+    assert "day_factor" in page.full_answer
+
+
+@pytest.mark.slow
+def test_a_temporary_change_shows_its_total_cost(tmp_path):
+    file = tmp_path / "help.yaml"
+    file.write_text(
+        """\
+scenario: Help
+journey: city-branch
+first_day: 2027-01-04
+set: {arrivals.scale: 0.1, staff.tellers.count: 1, staff.tellers.cost_per_hour: 50}
+market: {months: 2, customers: 1200}
+options:
+  Today: {}
+  One week: {set: {staff.tellers.count: 2}, period: {from: 2027-01-04, until: 2027-01-08}}
+""",
+        encoding="utf-8",
+    )
+    (row,) = build_first_page(journeysim.run(file, replications=2, jobs=1)).changes.rows
+    # One teller works 5 days of 8 hours at 50 CNY.
+    assert "adds 2,000 CNY in all to the running costs up to month 2" in row.explanation

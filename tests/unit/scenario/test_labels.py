@@ -10,7 +10,7 @@ from journeysim.cli.printed_answer import format_answer, format_run_tables
 from journeysim.errors import InputError
 from journeysim.examples import SHIPPED_DIR
 from journeysim.journey import collect_map_texts, parse_journey
-from journeysim.language import translate_name, use_language
+from journeysim.language import lazy_format, render_message, translate_name, use_language
 from journeysim.scenario import compute_run_id
 from journeysim.scenario.labels import collect_scenario_texts
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -237,3 +237,17 @@ def test_every_text_of_an_example_scenario_has_a_chinese_label(file):
     assert set(find_unlabelled(scenario, collect_scenario_texts(scenario))) == assumed
     assert not [warning for warning in scenario.warnings if "labels" in warning.path]
     assert len(set(show(scenario, *(option.name for option in scenario.options)))) == len(scenario.options)
+
+
+def test_words_leave_keys_and_names_in_formatted_notes_unchanged(tmp_path):
+    language = load(tmp_path).spoken("en")
+    for text in ("my branch/map.yaml: nobody serves customer desk", "the key customers is missing"):
+        assert render_message(language, lazy_format("note: {}", lazy_format(text))) == f"note: {text}"
+    assert language.wording.reword("the key customers is missing", "en") == "the key customers is missing"
+    assert language.wording.reword("customers, as in customers: 12", "en") == "patients, as in customers: 12"
+
+
+def test_the_label_of_a_lone_baseline_outranks_its_translation(tmp_path):
+    alone = SCENARIO.partition("  More help:")[0] + "labels: {zh: {names: {Today: 现状}}}\n"
+    run = journeysim.run(load(tmp_path, alone), jobs=1)
+    assert "\n现状 " in print_answer(run.named_in("zh"), "zh")
