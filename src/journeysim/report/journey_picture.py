@@ -29,7 +29,7 @@ class JourneyPicture:
 def render_journey_picture(run: Run) -> JourneyPicture | None:
     """Render the report's picture of the most common customer type's journey in the baseline.
 
-    The result is None if the run has no single path to follow.
+    The result is None if the run has no visits to follow.
     """
     if not can_draw_persona(run):
         return None
@@ -46,10 +46,11 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         )
         for title, *values in rows
     )
+    sentence = _("The most common type of customer ({persona}): {headline}.")
+    if run.scenario.baseline_option.branches > 1:
+        sentence = _("The most common type of customer at the largest branch ({persona}): {headline}.")
     return JourneyPicture(
-        sentence=_("The most common type of customer ({persona}): {headline}.").format(
-            persona=content.persona, headline=content.headline
-        ),
+        sentence=sentence.format(persona=content.persona, headline=content.headline),
         source=_encode_figure(render_persona_map(content, with_heading=False)),
         alt=join_sentences([_(". ").join([content.context, *cells]) + _("."), *pains]),
         steps=DataTable(content.context, head, rows, pains),

@@ -24,6 +24,7 @@ from journeysim.report.drawing import (
 )
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.shapes import Panel, PanelKind, TextBlock, TextRole
+from journeysim.report.journey_picture import render_journey_picture
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 MINUTE = {"constant": "1 min"}
@@ -239,3 +240,30 @@ def test_market_supplies_the_stories_and_the_churn():
     )
     assert follows.churned_for_service.value == pytest.approx(4 * for_service["mean"].sum())
     check_layout(content)
+
+
+@pytest.mark.slow
+def test_the_largest_of_several_branches_is_drawn(tmp_path):
+    file = tmp_path / "town.yaml"
+    file.write_text(
+        """\
+scenario: Town
+journey: city-branch
+set: {arrivals.scale: 0.1, branches.Large.touchpoints.counter.action: Queues in the large hall}
+market:
+  months: 1
+  branches:
+    Small: {customers: 1000}
+    Large: {customers: 1500}
+options:
+  Today: {}
+""",
+        encoding="utf-8",
+    )
+    done = run(file, replications=2, jobs=1)
+    content = build_persona_map(done)
+    check_counts(content)
+    check_layout(content)
+    assert content.context.endswith("Large, the largest branch of 2")
+    assert "Queues in the large hall" in [step.action for step in content.steps]
+    assert "at the largest branch" in render_journey_picture(done).sentence

@@ -22,6 +22,7 @@ from journeysim.report.drawing.pictures import (
     render_sheets,
     save_drawing,
 )
+from journeysim.report.drawing.steps import select_largest_branch
 
 __all__ = [
     "PersonaMap",
@@ -37,4 +38,5 @@ __all__ = [
     "render_persona_map",
     "render_sheets",
     "save_drawing",
+    "select_largest_branch",
 ]

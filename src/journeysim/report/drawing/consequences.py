@@ -57,14 +57,16 @@ def collect_consequences(run: Run, options: Sequence[PersonaCases]) -> Consequen
         )
     )
     note = _("Stories and churn come from the simulated market and depend on its assumptions.")
+    if run.scenario.baseline_option.branches > 1:
+        note = _("Stories are estimated from assumed rates of telling. Churn is the total of all branches.")
     return Consequences(good, bad, for_service, in_all, note)
 
 
 def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> ReplicatedValue:
     """Return how many people hear good or bad word of mouth, per 100 customers of one type.
 
-    The expected number follows from the scores of the visits. In a market, the number is scaled so that all
-    personas together account for the people whom the market's customers told.
+    The expected number follows from the scores of the visits. In a market with one branch, the number is
+    scaled so that all personas together account for the people whom the market's customers told.
     """
     option, is_first = cases.sample.option, pl.col("step") == 1
     told = _build_audience_expression(option, word)
@@ -78,7 +80,7 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Replicate
         100 * (per_visit.value * contacts + per_withdrawal.value),
         100 * (per_visit.by_replication * contacts + per_withdrawal.by_replication),
     )
-    if option.market is None:
+    if option.market is None or option.branches > 1:  # a market counts the stories of all branches together
         return expected
     everybody = cases.sample.steps.filter(is_first)
     gave_up = everybody.filter(case_outcome=WITHDRAWN).with_columns(

@@ -46,7 +46,15 @@ from journeysim.report.drawing.persona_flow import (
     count_personas,
     follow_cases,
 )
-from journeysim.report.drawing.steps import IS_UNHAPPY, ReplicatedValue, has_step_sample, sample_steps
+from journeysim.report.drawing.steps import (
+    IS_UNHAPPY,
+    ReplicatedValue,
+    find_largest_branch,
+    has_step_sample,
+    sample_steps,
+    select_largest_branch,
+)
+from journeysim.scenario import Option, Scenario
 
 _MIN_DELAYED_SHARE = 0.2
 """Share of a column's steps that must follow a delay for the delay to be shown as the column's wait."""
@@ -114,10 +122,10 @@ class PersonaMap:
 def can_draw_persona(run: Run) -> bool:
     """Return whether a simulation run has the data needed to draw one customer type's journey.
 
-    The run must have visits at a single branch, and steps that are saved or can be simulated again.
+    The run must have visits, and steps that are saved or can be simulated again.
     """
     has_visits = run.baseline.metrics["visits_per_day"].mean > 0
-    return run.scenario.baseline_option.branches == 1 and has_step_sample(run) and has_visits
+    return has_step_sample(run) and has_visits
 
 
 def build_persona_map(
@@ -128,11 +136,11 @@ def build_persona_map(
     See `draw_persona` for parameters and errors.
     """
     to_be, as_is = choose_options(run.scenario, option, compare)
-    segment, need = parse_persona(persona, (as_is or to_be).journey)
+    segment, need = parse_persona(persona, select_largest_branch(run.scenario, as_is or to_be).journey)
     where = run.scenario.name if run.folder is None else str(run.folder)
-    if (branches := max(each.branches for each in (to_be, as_is or to_be))) > 1:
+    if run.has_own_rules and to_be.branches > 1:
         problem = "a run with a single branch is required"
-        raise InputError.at(where, problem, lazy_format("{} branches", branches))
+        raise InputError.at(where, problem, lazy_format("{} branches", to_be.branches))
     if not has_step_sample(run):
         problem = "the steps of a run with custom rules cannot be simulated again"
         raise InputError.at(where, problem, hint="run it again with steps=True")
@@ -167,7 +175,7 @@ def build_persona_map(
         need=need,
         other_needs=tuple(other for its_segment, other in common if its_segment == segment and other != need),
         persona=f"{format_heading(segment)} · {format_heading(need)}",
-        context=f"{shown_options} · {format_display_name(to_be.journey.name)}",
+        context=f"{shown_options} · {_describe_place(run.scenario, to_be)}",
         headline=_describe_change(names[-1], steps, lost) if as_is else _describe_result(lost, pain_points),
         options=names,
         steps=steps,
@@ -176,6 +184,14 @@ def build_persona_map(
         consequences=consequences,
         notes=(*_describe_basis(run, options[0]), *shared, consequences.note),
     )
+
+
+def _describe_place(scenario: Scenario, option: Option) -> str:
+    """Return the name of the pictured journey map, or of the pictured branch if there are several."""
+    if option.market is None or option.branches == 1:
+        return format_display_name(option.journey.name)
+    branch = option.market.banks[0].branches[find_largest_branch(scenario)]
+    return _("{name}, the largest branch of {n}").format(name=branch.name, n=option.branches)
 
 
 def parse_persona(text: str | None, journey: Journey) -> tuple[str | None, str | None]:

@@ -98,7 +98,8 @@ def draw_persona(
 
     Parameters
     ----------
-    run : a run at a single branch. If the run did not record its steps, they are simulated again.
+    run : a finished run. If the run did not record its steps, they are simulated again. Of several
+        branches, the largest is drawn.
     persona : ``SEGMENT`` or ``SEGMENT:NEED``. The default for a missing part is the most common one.
     option : the what-if option to draw. The default is the baseline.
     compare : a second option of the run, which is drawn as to-be with its clear differences highlighted.
@@ -112,7 +113,7 @@ def draw_persona(
     Raises
     ------
     InputError
-        If the run has no such option or persona, has several branches, or used custom rules without
+        If the run has no such option or persona, or used custom rules with several branches or without
         recording its steps.
     TypeError
         If ``run`` is not a run.

@@ -9,7 +9,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import Run
-from journeysim.branch import list_warm_up_days
+from journeysim.branch import list_open_days, list_warm_up_days
 from journeysim.experience import SATISFIED_THRESHOLD
 from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.running import replay_branch_steps
@@ -41,12 +41,33 @@ class StepSample:
     days: int  # open days in each replication
 
 
+def find_largest_branch(scenario: Scenario) -> int:
+    """Return the index of our bank's open branch with the most customers in the baseline."""
+    market = scenario.baseline_option.market
+    branches = () if market is None else market.banks[0].branches
+    sizes = [branch.customers if branch.journey.arrivals.scale else -1 for branch in branches]
+    return sizes.index(max(sizes)) if sizes else 0
+
+
+def select_largest_branch(scenario: Scenario, option: Option) -> Option:
+    """Return a what-if option with the journey map and the open days of our bank's largest branch."""
+    if option.market is None or not (index := find_largest_branch(scenario)):
+        return option
+    journey = option.market.banks[0].branches[index].journey
+    days = list_open_days(journey, option.market.first_day, len(option.days))
+    return replace(option, journey=journey, days=days or option.days)
+
+
 def has_step_sample(run: Run) -> bool:
     """Return whether a simulation run's visit steps were saved or can be simulated again.
 
     A saved run does not contain its custom rules in a form that can be executed.
     """
-    return run.has_steps or not run.has_own_rules
+    return _has_steps_of_one_branch(run) or not run.has_own_rules
+
+
+def _has_steps_of_one_branch(run: Run) -> bool:
+    return run.has_steps and run.scenario.baseline_option.branches == 1
 
 
 def sample_steps(run: Run, option: Option) -> StepSample:
@@ -55,7 +76,8 @@ def sample_steps(run: Run, option: Option) -> StepSample:
     The steps are simulated again if the run did not save them.
 
     Without a market, the simulated steps are those of the run. With a market, only the first weeks at the
-    branch are simulated, using the assumptions that the run sampled for each replication.
+    branch are simulated, using the assumptions that the run sampled for each replication. Of several
+    branches, only the largest is simulated.
     """
     # A report draws both pictures, so the sample is cached on the run, as its own tables are.
     cached: dict[str, StepSample] = vars(run).setdefault("_step_samples", {})
@@ -65,10 +87,14 @@ def sample_steps(run: Run, option: Option) -> StepSample:
 
 
 def _collect_steps(run: Run, option: Option) -> StepSample:
-    is_saved = run.has_steps and (run.has_own_rules or set(_COLUMNS) <= set(run.steps.columns))
-    days = len(option.days) if is_saved or option.market is None else _count_market_days(run.scenario)
+    options = tuple(select_largest_branch(run.scenario, each) for each in run.scenario.options)
+    scenario, option = replace(run.scenario, options=options), select_largest_branch(run.scenario, option)
+    is_saved = _has_steps_of_one_branch(run) and (
+        run.has_own_rules or set(_COLUMNS) <= set(run.steps.columns)
+    )
+    days = len(option.days) if is_saved or option.market is None else _count_market_days(scenario)
     visits = days * max(run.baseline.metrics["visits_per_day"].mean, 1.0)
-    baseline = run.scenario.baseline_option
+    baseline = scenario.baseline_option
     if not is_saved and list_warm_up_days(baseline.journey, baseline.days[0]):
         visits += days * _VISITS_PER_CASE_DAY
     count = min(run.scenario.replications, max(_MIN_REPLICATIONS, int(_MAX_VISITS / visits)))
@@ -78,7 +104,7 @@ def _collect_steps(run: Run, option: Option) -> StepSample:
             steps = steps.with_columns(case_outcome=pl.lit(None, pl.String))
     else:
         steps = pl.concat(
-            replay_branch_steps(*_remove_market(run.scenario, option, number, days), number).with_columns(
+            replay_branch_steps(*_remove_market(scenario, option, number, days), number).with_columns(
                 replication=pl.lit(number, pl.Int64)
             )
             for number in range(count)
@@ -113,7 +139,7 @@ def _remove_market(
     alone = tuple(
         replace(
             each,
-            journey=drawn.market.banks[0].branches[0].journey,
+            journey=drawn.market.banks[0].branches[find_largest_branch(scenario)].journey,
             behaviour=drawn.behaviour,
             days=tuple(day for day in each.days if day.date <= last_day) or each.days[:1],
             market=None,
