@@ -272,6 +272,12 @@ def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
     """
     for path, typed, recorded in renewal.apart:
         yield lazy_format("{}: you entered {}, but the records now show {}", path, typed, recorded)
+    for path in renewal.hurried:
+        yield lazy_format(
+            "{}: the map now has speeds_up, which shortens the service time that you entered; enter the time "
+            "that a service takes when the queue is short",
+            path,
+        )
     if not renewal.is_known and renewal.renewed:
         yield lazy_format(
             "these values were overwritten, so please re-enter any manual edits: {}",

@@ -33,7 +33,11 @@ from journeysim.calibration.maps.map_entries import (
     rename_in_map,
 )
 from journeysim.calibration.maps.map_values import round_shares
-from journeysim.calibration.maps.queue_entries import cover_added_customer_types, expand_flow_mapping
+from journeysim.calibration.maps.queue_entries import (
+    cover_added_customer_types,
+    expand_flow_mapping,
+    list_newly_hurried_touchpoints,
+)
 from journeysim.journey import get_nested, read_document
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
@@ -61,6 +65,8 @@ class MapMerge:
     left_out: list[str] = field(default_factory=list)
     # user edits whose fitted value has since changed, as (path, user's value, fitted value)
     apart: list[tuple[str, str, str]] = field(default_factory=list)
+    # service times that the user edited and that a newly fitted speed-up now shortens
+    hurried: list[str] = field(default_factory=list)
     renewed: list[str] = field(default_factory=list)  # values that the new fit changed
     gone: list[str] = field(default_factory=list)  # entries that are no longer in the records
     # by section, a mapping from the names in the records to the names in the map
@@ -129,6 +135,10 @@ def merge_map(
         if section in entries:
             entries[section] = _normalise_shares(entries[section], section, merge.kept)
     merge.text = format_map(_restore_referenced(entries, edited).values(), edited.below)
+    for name in list_newly_hurried_touchpoints(edited, parse_entries(merge.text)):
+        service = f"touchpoints.{name}.service"
+        if any(f"{path}.".startswith(f"{service}.") or path == f"touchpoints.{name}" for path in merge.kept):
+            merge.hurried.append(service)
     return merge
 
 

@@ -14,6 +14,7 @@ from journeysim.calibration.maps.map_entries import (
     YAML_LOADER,
     MapEntry,
     format_yaml_key,
+    get_served_lines,
     make_entry,
     node_to_data,
 )
@@ -121,3 +122,18 @@ def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntr
         if lines
         else fitted
     )
+
+
+def list_newly_hurried_touchpoints(edited: MapEntry, merged: MapEntry) -> list[str]:
+    """Return the touchpoints whose staff speed up in a refitted journey map, but did not before the refit.
+
+    The ``service`` of these touchpoints used to be the mean time, and now means the unhurried time.
+    """
+    former_staff = edited.data.get("staff", {})
+    queues = {
+        queue
+        for name, group in merged.data.get("staff", {}).items()
+        if "speeds_up" in group and "speeds_up" not in former_staff.get(name, {})
+        for queue in get_served_lines(group)
+    }
+    return [name for name, step in merged.data.get("touchpoints", {}).items() if step.get("queue") in queues]

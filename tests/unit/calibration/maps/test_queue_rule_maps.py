@@ -12,6 +12,7 @@ from tests.support.records.ruled_branch import RuledBranch, write_log
 import journeysim as js
 from journeysim.calibration import build_verdict, maps_from_log, predict_days
 from journeysim.calibration.maps.merge_edits import merge_map
+from journeysim.cli.month_text import describe_edit_conflicts
 from journeysim.cli.record_texts import format_fit
 from journeysim.language import use_language
 
@@ -69,6 +70,35 @@ def test_calling_ratio_follows_renamed_and_added_segments():
     assert merge_queue(PLAIN, PLAIN.replace("vip:", "gold:"), RULED)["calls"] == {"gold": 1, "regular": 3}
     added = PLAIN.replace("queues:", "  firm:\n    share: 0.1\nqueues:")
     assert merge_queue(PLAIN, added, RULED)["calls"] == {"vip": 1, "regular": 3, "other": 1}
+
+
+STAFFED = """\
+staff:
+  tellers:
+    serves: [calls]
+queues:
+  calls: {}
+touchpoints:
+  counter:
+    queue: calls
+    service: {constant: 5 min}
+"""
+
+
+def test_refit_that_adds_a_speed_up_warns_once_about_an_edited_service_time():
+    hurried = STAFFED.replace("[calls]", "[calls]\n    speeds_up: {from_length: 3, time_factor: 0.5}")
+    hurried, edited = hurried.replace("5 min", "6 min"), STAFFED.replace("5 min", "4 min")
+    merge = merge_map(STAFFED, edited, hurried)
+    assert "4 min" in merge.text
+    assert "touchpoints.counter.service: the map now has speeds_up" in [*describe_edit_conflicts(merge)][-1]
+    assert merge_map(STAFFED, STAFFED, hurried).hurried == []
+    assert merge_map(hurried, merge.text, hurried).hurried == []
+
+
+def test_refit_keeps_staff_who_help_after_a_wait():
+    helper = "  manager:\n    serves: [{calls: {from_wait: 5 min}}]\nqueues:"
+    edited = STAFFED.replace("queues:", helper)
+    assert merge_map(STAFFED, edited, STAFFED).text == edited
 
 
 BRANCHES = {
