@@ -87,7 +87,7 @@ def test_reneging_customer_served_elsewhere_is_not_lost():
     [
         ("reneged", IMPATIENT, "abandoned after"),
         ("balked", {"queues.line.balk": {"at_length": 2}}, "did not join the queue"),
-        ("rejected", {"queues.line.capacity": 2}, "found the queue full"),
+        ("rejected", {"queues.line.tickets_per_day": 20}, "was turned away"),
         ("closed", {"hours.at_close": "leave"}, "was sent home at closing"),
     ],
 )

@@ -79,7 +79,7 @@ class SimulatedTouchpoint:
     # Shares of the customers here:
     unhappy_share: float = NAN
     gave_up_share: float = NAN  # balked or reneged
-    turned_away_share: float = NAN  # found the queue full or were sent home at closing
+    turned_away_share: float = NAN  # found no ticket or no room, or were sent home at closing
     withdrawn_share: float = NAN  # withdrew during the delay that follows
 
 
@@ -490,7 +490,7 @@ def _choose_lost_visit(run: Run, option: str, unserved: Mapping[str, FloatArray]
 _OUTCOME_LABELS = {
     "balked": gettext_noop("did not join the queue"),
     "reneged": gettext_noop("abandoned after {time}"),
-    "rejected": gettext_noop("found the queue full"),
+    "rejected": gettext_noop("was turned away"),
     "closed": gettext_noop("was sent home at closing"),
 }
 

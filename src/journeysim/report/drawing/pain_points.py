@@ -35,7 +35,7 @@ _PEAK_SHARE, _PEAK_HOURS, _MIN_PEAK_CASES = 0.5, 2, 30
 _LOSS_TEXTS = {
     "balked": gettext_noop("{n} in 100 see the queue and go away"),
     "reneged": gettext_noop("{n} in 100 give up after about {time}"),
-    "rejected": gettext_noop("{n} in 100 find the queue full"),
+    "rejected": gettext_noop("{n} in 100 are turned away"),
     "closed": gettext_noop("{n} in 100 are sent home at closing"),
     "failed": gettext_noop("{n} in 100 are lost when the service fails"),
     WITHDRAWN: gettext_noop("{n} in 100 withdraw while they wait for the next step"),
