@@ -172,6 +172,9 @@ static int issue_ticket(Day *day, int32_t visit, const LineRules *rules) {
     int64_t last_ticket = rules->last_ticket;
     /* After midnight, in a branch that opened the day before. */
     if (last_ticket <= min_value(plan->day_start, plan->closes - ticks_per_day)) last_ticket += ticks_per_day;
+    if (rules->last_ticket_lead)
+        last_ticket =
+            min_value(plan->closes - number * ticks_per_day, plan->day_start + ticks_per_day) - rules->last_ticket_lead;
     int64_t *issued = &day->rules->issued[number * plan->queue_count + rules->ticket_line];
     if (day->now - number * ticks_per_day >= last_ticket || *issued >= rules->tickets_per_day) return 0;
     ++*issued;

@@ -299,6 +299,9 @@ class QueueRulesDay(BranchDay):
         last_ticket = rules.last_ticket
         if last_ticket <= min(day_start, closes - TICKS_PER_DAY):
             last_ticket += TICKS_PER_DAY  # after midnight, in a branch that opened the day before
+        if rules.last_ticket_lead:
+            day_end = min(closes - day * TICKS_PER_DAY, day_start + TICKS_PER_DAY)
+            last_ticket = day_end - rules.last_ticket_lead
         issue = day, rules.ticket_line
         if self.now - day * TICKS_PER_DAY >= last_ticket or self.issued[issue] >= rules.tickets_per_day:
             return False

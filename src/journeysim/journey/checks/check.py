@@ -15,7 +15,7 @@ from journeysim.errors import Problem, preview_value
 from journeysim.journey.checks.check_days import check_days, warn_of_unserved_queues
 from journeysim.journey.checks.day_texts import describe_dates
 from journeysim.journey.checks.outcomes import check_outcomes, check_working_days, warn_of_uncounted_outcomes
-from journeysim.journey.checks.queue_rules import check_queue_rules
+from journeysim.journey.checks.queue_rules import check_queue_rules, warn_of_idle_calling_ratios
 from journeysim.journey.checks.routes import (
     MAX_STEPS,
     MAX_TOUCHPOINTS_SHOWN,
@@ -364,6 +364,7 @@ def _check_routes(checker: MapChecker) -> None:
                 ("touchpoints", name),
                 gettext_noop("no customers reach this touchpoint, because its probability is 0"),
             )
+    warn_of_idle_calling_ratios(checker, routes.reached)
     for loop in routes.loops:
         problem = "customers on this route never leave"
         hint = (

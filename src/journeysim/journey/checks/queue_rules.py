@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from journeysim.errors import preview_value
 from journeysim.journey.schema.distributions import FALLBACK_KEY
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker
 from journeysim.journey.yaml.reader import Loc
+from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.units import MINUTES_PER_DAY, format_end_time
 
@@ -26,7 +27,7 @@ def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) ->
     thresholds = [threshold for group in groups for threshold in map(group.get_threshold, names) if threshold]
     is_used = {
         "extra_wait": any(any(line.extra_waits_min) for line in lines),
-        "last_ticket": any(line.last_ticket_min is not None for line in lines),
+        "last_ticket": any(line.last_ticket is not None for line in lines),
         "tickets_per_day": any(line.tickets_per_day for line in lines),
         "waiting_areas": any(map(journey.find_waiting_area, names)),
         "calls": any(line.calls for line in lines),
@@ -46,12 +47,13 @@ def check_queue_rules(checker: MapChecker) -> None:
     for name, queue in checker.journey.queues.items():
         if queue.calls is not None and checker.is_valid("queues", name, "calls"):
             _check_calls(checker, name, list(queue.calls))
-        if queue.last_ticket_min is not None and not checker.errors and not checker.invalid_locs:
-            _check_last_ticket(checker, name, queue.last_ticket_min)
+        if queue.last_ticket is not None and not checker.errors and not checker.invalid_locs:
+            _check_last_ticket(checker, name)
         if queue.no_show_time_min:
             _check_no_show_time(checker, name)
     _check_waiting_areas(checker)
     _check_thresholds(checker)
+    _check_speed_ups(checker)
     for lines in checker.journey.line_groups().values():
         _check_shared_rules(checker, lines)
 
@@ -86,22 +88,62 @@ def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
         )
 
 
-def _check_last_ticket(checker: MapChecker, queue: str, last_ticket: int) -> None:
+def warn_of_idle_calling_ratios(
+    checker: MapChecker, kinds_at: Mapping[str, Collection[tuple[str, str]]]
+) -> None:
+    """Warn if a ratio for calling customers has no effect, because only one of its entries uses the queue.
+
+    Parameters
+    ----------
+    kinds_at : by touchpoint, the (segment, need) pairs that can reach the touchpoint.
+    """
+    journey = checker.journey
+    if checker.errors or checker.invalid_locs:
+        return
+    for name, queue in journey.queues.items():
+        if queue.calls is None or len(queue.calls) == 1:
+            continue
+        turns = {
+            journey.find_call_turn(name, *kind)
+            for touchpoint, kinds in kinds_at.items()
+            if name in journey.lines_of(journey.touchpoints[touchpoint])
+            for kind in kinds
+        }
+        if len(turns) == 1:
+            problem = gettext_noop(
+                "the calling ratio has no effect, because only {} customers join this queue"
+            )
+            hint = gettext_noop(
+                "a ratio applies within one queue, so set queue: {} on the touchpoints of the other customers"
+            )
+            checker.warn(
+                ("queues", name, "calls"),
+                lazy_format(problem, list(queue.calls)[turns.pop()]),
+                hint=lazy_format(hint, queue.line_group or name),
+            )
+
+
+def _check_last_ticket(checker: MapChecker, queue: str) -> None:
     """Warn if a queue is set to stop issuing tickets at a time outside the opening hours."""
     journey, loc = checker.journey, ("queues", queue, "last_ticket")
+    last_ticket, lead = journey.queues[queue].last_ticket_min, journey.queues[queue].last_ticket_lead_min
+    found = format_map_duration(lead) if last_ticket is None else format_end_time(last_ticket)
     spans = []
     for hours in journey.hours_of(journey.open_dates).values():
+        if last_ticket is None:
+            spans.append((hours.open_min, hours.close_min - lead, hours.close_min))
+            continue
         is_after_midnight = last_ticket <= min(hours.open_min, hours.close_min - MINUTES_PER_DAY)
         spans.append((hours.open_min, last_ticket + is_after_midnight * MINUTES_PER_DAY, hours.close_min))
     hint = gettext_noop("choose a time within the opening hours")
     if any(last <= opens for opens, last, _ in spans):
         problem = gettext_noop("the last ticket is not after opening time, so all customers are turned away")
-        checker.warn(loc, problem, format_end_time(last_ticket), hint)
+        checker.warn(loc, problem, found, hint)
     elif all(last > closes for _, last, closes in spans):
         problem = gettext_noop(
             "the last ticket is after closing time, so no arriving customer is turned away"
         )
-        checker.warn(loc, problem, format_end_time(last_ticket), hint)
+        checker.warn(loc, problem, found, hint)
 
 
 def _check_no_show_time(checker: MapChecker, name: str) -> None:
@@ -143,7 +185,7 @@ def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
         line = journey.queues[name]
         is_same = {
             "extra_wait": line.extra_waits_min == first.extra_waits_min,
-            "last_ticket": line.last_ticket_min == first.last_ticket_min,
+            "last_ticket": line.last_ticket == first.last_ticket,
             "tickets_per_day": line.tickets_per_day == first.tickets_per_day,
             "callback": line.callback == first.callback,
         }
@@ -193,6 +235,28 @@ def _check_thresholds(checker: MapChecker) -> None:
                     "this window never opens, because the queue's capacity is only {n}", n=capacity
                 )
                 checker.warn(loc, message, f"{length}")
+
+
+def _check_speed_ups(checker: MapChecker) -> None:
+    """Warn if staff are set to work faster from a queue length that none of their queues can reach."""
+    journey = checker.journey
+    if checker.errors or checker.invalid_locs:
+        return
+    for name, group in journey.staff.items():
+        if group.speeds_up is None:
+            continue
+        length = group.speeds_up.from_length
+        rooms = [
+            _find_room(journey, (queue,)) for _, queue, _ in group.served_from() if queue in journey.queues
+        ]
+        # The customer whose service starts has already left the queue, so a full queue is one shorter.
+        if rooms and all(room is not None and room <= length for room in rooms):
+            checker.warn(
+                ("staff", name, "speeds_up", "from_length"),
+                gettext_noop("the staff never speed up, because their queues have too little room"),
+                f"{length}",
+                gettext_noop("choose a length below the capacity of the queue or its waiting area"),
+            )
 
 
 def _list_counted_lines(journey: Journey, queue: str) -> tuple[str, ...]:

@@ -414,7 +414,8 @@ class RouteAnalysis:
 
     Attributes
     ----------
-    reached : touchpoints that are reached with a probability above 0.
+    reached : for each touchpoint that is reached with a probability above 0, the (segment, need) pairs that
+        reach it.
     loops : loops in which a visit can exceed `MAX_STEPS` steps.
     endless_loops : the touchpoints of each loop over later contacts that no case leaves unless customers
         wait.
@@ -424,7 +425,7 @@ class RouteAnalysis:
         self._journey = journey
         self._names = list(journey.touchpoints)
         self._index = {name: number for number, name in enumerate(self._names)}
-        self.reached: set[str] = set()
+        self.reached: dict[str, set[tuple[str, str]]] = {}
         self.loops: list[RouteLoop] = []
         self.endless_loops: list[tuple[str, ...]] = []
         self._analyse(arriving_kinds)
@@ -438,7 +439,8 @@ class RouteAnalysis:
                 starts = [self._index[need.start], *at_opening]
                 reached = find_reachable_nodes(starts, partial(_find_successors, transitions))
                 if (segment_name, need_name) in arriving_kinds:
-                    self.reached.update(self._names[state % len(self._names)] for state in reached)
+                    for name in (self._names[state % len(self._names)] for state in reached):
+                        self.reached.setdefault(name, set()).add((segment_name, need_name))
                 key = (need.start, tuple(map(tuple, transitions)))
                 if key in seen:
                     continue

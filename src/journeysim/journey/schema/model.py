@@ -784,7 +784,7 @@ class Journey(StrictModel):
         """Return whether a queue can refuse customers because of a limit on space or on tickets."""
         line, area = self.queues[queue], self.find_waiting_area(queue)
         area_capacity = None if area is None else self.waiting_areas[area].capacity
-        limits = (line.capacity, line.last_ticket_min, line.tickets_per_day, area_capacity)
+        limits = (line.capacity, line.last_ticket, line.tickets_per_day, area_capacity)
         return any(limit is not None for limit in limits)
 
     def is_reserve_line(self, queue: str) -> bool:

@@ -1,4 +1,4 @@
-"""Optional queue rules of a journey map: extra waits, callbacks, speed-ups and shared waiting areas."""
+"""Optional queue rules of a journey map, such as extra waits, callbacks and shared waiting areas."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ from journeysim.journey.yaml.scalars import (
     FieldConstraint,
     Names,
     PositiveCount,
+    PositiveDuration,
     Share,
     StrictModel,
+    TimeOfDay,
     discriminate_by_shape,
     union_tag,
 )
@@ -51,6 +53,26 @@ ExtraWaitForm = Annotated[
     Annotated[Duration, union_tag("text")] | Annotated[ExtraWait, union_tag("mapping")],
     discriminate_by_shape(
         "a duration is required", "for example 5 min or {once_per_visit: 5 min}", numbers_as_text=True
+    ),
+]
+
+
+class LastTicket(StrictModel):
+    """The time of a queue's last ticket, measured back from each day's closing time."""
+
+    before_close_min: PositiveDuration = Field(
+        alias="before_close",
+        description="How long before the branch closes for the day this queue stops issuing tickets.",
+        examples=["30 min"],
+    )
+
+
+LastTicketForm = Annotated[
+    Annotated[TimeOfDay, union_tag("text")] | Annotated[LastTicket, union_tag("mapping")],
+    discriminate_by_shape(
+        "a time of day in the form HH:MM is required",
+        "for example 16:30 or {before_close: 30 min}",
+        numbers_as_text=True,
     ),
 ]
 

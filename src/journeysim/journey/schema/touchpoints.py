@@ -8,7 +8,13 @@ from typing import Annotated, Any, Literal, Self, TypeVar
 from pydantic import AfterValidator, Field, PrivateAttr, model_validator
 
 from journeysim.journey.schema.distributions import Distribution
-from journeysim.journey.schema.queue_rules import Callback, ExtraWait, ExtraWaitForm
+from journeysim.journey.schema.queue_rules import (
+    Callback,
+    ExtraWait,
+    ExtraWaitForm,
+    LastTicket,
+    LastTicketForm,
+)
 from journeysim.journey.yaml.scalars import (
     Boolean,
     Count,
@@ -24,7 +30,6 @@ from journeysim.journey.yaml.scalars import (
     Share,
     StrictModel,
     Text,
-    TimeOfDay,
     as_calendar_days,
     discriminate_by_shape,
     is_duration,
@@ -158,12 +163,12 @@ class Queue(StrictModel):
         "left.",
         examples=["2 min"],
     )
-    last_ticket_min: TimeOfDay | None = Field(
+    last_ticket: LastTicketForm | None = Field(
         None,
-        alias="last_ticket",
         description="Time of day from which new customers are turned away from this queue. Customers with "
-        "an appointment can still join a queue after its `last_ticket` time.",
-        examples=["16:30"],
+        "an appointment can still join a queue after its `last_ticket` time. If closing times differ "
+        "by day, write the time of the last ticket as `{before_close: 30 min}`.",
+        examples=["16:30", {"before_close": "30 min"}],
     )
     tickets_per_day: PositiveCount | None = Field(
         None,
@@ -186,6 +191,16 @@ class Queue(StrictModel):
         if isinstance(self.extra_wait, ExtraWait):
             return self.extra_wait.every_time_min, self.extra_wait.once_per_visit_min
         return self.extra_wait or 0.0, 0.0
+
+    @property
+    def last_ticket_min(self) -> int | None:
+        """The time of day of this queue's last ticket, in minutes after midnight, if that time is fixed."""
+        return None if isinstance(self.last_ticket, LastTicket) else self.last_ticket
+
+    @property
+    def last_ticket_lead_min(self) -> float:
+        """The minutes between this queue's last ticket and closing time, or 0 without ``before_close``."""
+        return self.last_ticket.before_close_min if isinstance(self.last_ticket, LastTicket) else 0.0
 
     @property
     def patience(self) -> Distribution | None:

@@ -133,6 +133,18 @@ class TestTickets:
         journey = make_journey(counter(queues__line={"last_ticket": "09:30"}, arrivals=arrivals), tmp_path)
         assert simulate_single_batch(journey, engine=engine).steps.outcome.tolist() == [StepOutcome.SERVED]
 
+    @pytest.mark.parametrize(
+        ("hours", "closes"),
+        [("09:00-10:00", 10), ("09:00-12:00", 12), ("22:00-02:00", 26), ("00:00-24:00", 24)],
+    )
+    def test_last_ticket_can_follow_the_closing_time(self, engine: str, hours: str, closes: int) -> None:
+        line = {"last_ticket": {"before_close": "30 min"}}
+        data = counter(hours=hours, arrivals__per_hour=10, queues__line=line)
+        steps = simulate_single_batch(make_journey(data), 3, engine=engine).steps
+        is_late = to_minutes(steps.joined) >= closes * 60 - 30
+        assert is_late.any()
+        assert np.array_equal(steps.outcome == StepOutcome.REJECTED, is_late)
+
     def test_last_ticket_after_midnight(self, engine: str) -> None:
         data = counter(hours="22:00-02:00", queues__line={"last_ticket": "01:00"})
         came = [minute - OPENS for minute in (23 * 60, 24 * 60 + 59, 25 * 60)]

@@ -8,6 +8,7 @@ import pytest
 from tests.support.branch.days import make_journey
 from tests.support.branch.worked_days import counter, with_desk
 
+import journeysim
 from journeysim.errors import InputError
 from journeysim.journey import list_queue_rules
 
@@ -34,6 +35,7 @@ ERRORS = [
     ({"queues__line__calls": {"a": 1, "cash": 3}}, "either segments or needs, not both"),
     ({"queues__line__calls": {"a": 0, "other": 3}}, "queues.line.calls.a: a number of 1 or more is required"),
     ({"queues__line__last_ticket": "4:30 pm"}, "hint: write 16:30"),
+    ({"queues__line__last_ticket": ["16:30"]}, "for example 16:30 or {before_close: 30 min}"),
     ({"queues__line__callback": {"acceptable_wait": {"constant": "0 s"}}}, "an acceptable wait above 0"),
     ({"staff__tellers__serves": [{"line": {}}]}, "from_length or from_wait is required"),
     ({"staff__tellers__speeds_up": {"from_length": 3}}, "the key time_factor is missing"),
@@ -59,6 +61,11 @@ def test_invalid_rule_gives_one_error(changes: dict[str, Any], message: str) -> 
 WARNINGS = [
     ({"queues__line__last_ticket": "08:00"}, "all customers are turned away"),
     ({"queues__line__last_ticket": "16:30"}, "the last ticket is after closing time"),
+    ({"queues__line__last_ticket": {"before_close": "1 h"}}, "all customers are turned away"),
+    (
+        {"queues__line__capacity": 3, "staff__tellers__speeds_up": {"from_length": 3, "time_factor": 0.8}},
+        "the staff never speed up",
+    ),
     ({"queues__line__no_show_time": "2 min"}, "customers never abandon this queue"),
     ({"staff__tellers__serves": [{"line": {"from_wait": "2 min"}}]}, "until a customer has waited this long"),
     (TILLS | {"waiting_areas": {"hall": hall("tills", capacity=3)}}, "this window never opens"),
@@ -94,3 +101,14 @@ def test_rules_are_listed_for_the_map_or_for_some_queues() -> None:
         ("callback",),
     )
     assert list_queue_rules(make_journey(counter())) == ()
+
+
+def test_calling_ratio_warns_until_the_listed_customers_share_the_queue() -> None:
+    ratio = journeysim.load_journey("city-branch").patched(
+        {"queues.counter_line.calls": {"vip": 1, "regular": 3}}
+    )
+    (warning,) = map(str, ratio.warnings)
+    assert "only regular customers join this queue" in warning
+    assert "set queue: counter_line" in warning
+    shared = ratio.patched({"touchpoints.vip_counter.queue": "counter_line"})
+    assert not any("calling ratio" in str(warning) for warning in shared.warnings)
