@@ -108,6 +108,18 @@ def outcomes(of_signed: str) -> tuple[str, str]:
     return HOURS, f"outcomes: {{signed: {{{of_signed}}}}}\n{HOURS}"
 
 
+def door(keys: str) -> tuple[str, str]:
+    return "door: {}", f"door: {{{keys}}}"
+
+
+def areas(text: str) -> tuple[str, str]:
+    return HOURS, f"waiting_areas: {{{text}}}\n{HOURS}"
+
+
+RATIO = ("discipline: priority,", "calls: {vip: 1, regular: 3},")
+HURRIES = "kind: machine, speeds_up: {from_length: %d, time_factor: 0.8}"
+ACTION = "stage: Advise\n    action: %s"
+
 FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] = {
     # Words and labels.
     "for example patient": (in_map, [("currency: CNY", "currency: CNY\nwords: {en: {customer: a/b}}")], [("currency: CNY", "currency: CNY\nwords: {en: {customer: patient}}")]),
@@ -251,6 +263,21 @@ FOLLOWED: dict[str, tuple[Callable[[Path, Any], Iterable[Problem]], Any, Any]] =
     "use calendar days, for example 7 days for 5 working days": (in_map, [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 5 working days}")], [(LEAVE, WAITS % "after: 2 days, acceptable_wait: {constant: 7 days}")]),
     "write all of its durations in working days": (in_map, [(LEAVE, WAITS % "after: {uniform: {low: 1 day, high: 3 working days}}")], [(LEAVE, WAITS % "after: {uniform: {low: 1 working day, high: 3 working days}}")]),
     "give the delay in calendar days instead": (in_map, [SATURDAYS, (LEAVE, WAITS % "after: 2 working days")], [SATURDAYS, (LEAVE, WAITS % "after: 2 days")]),
+    # Queue rules and actions.
+    "for example 5 min or {once_per_visit: 5 min}": (in_map, [door("extra_wait: [5 min]")], [door("extra_wait: {once_per_visit: 5 min}")]),
+    "for example 16:30 or {before_close: 30 min}": (in_map, [door("last_ticket: [16:30]")], [door("last_ticket: {before_close: 30 min}")]),
+    "choose a time within the opening hours": (in_map, [door("last_ticket: 18:00")], [door("last_ticket: 16:30")]),
+    "remove this entry, or use the key other for all that are not listed": (in_map, [door("calls: {vip: 1, cash: 3}")], [door("calls: {vip: 1, other: 3}")]),
+    "add a number of calls for each, or use the key other for all that are not listed": (in_map, [door("calls: {vip: 1}")], [door("calls: {vip: 1, other: 3}")]),
+    "a ratio applies within one queue, so set queue: {} on the touchpoints of the other customers": (in_map, [RATIO], [RATIO, ("queue: vip_line", "queue: counter_line")]),
+    "give the queue a patience, for example {exponential: {mean: 21 min}}": (in_map, [door("no_show_time: 1 min, patience: none")], [door("no_show_time: 1 min, patience: {exponential: {mean: 21 min}}")]),
+    "for example {from_length: 6} or {from_wait: 5 min}": (in_map, [("[adviser_line]", "[adviser_line, door: {}]")], [("[adviser_line]", "[adviser_line, door: {from_wait: 5 min}]")]),
+    "choose a length below the capacity of the queue or its waiting area": (in_map, [("kind: machine", HURRIES % 10)], [("kind: machine", HURRIES % 9)]),
+    "for example capacity: 30": (in_map, [areas("hall: {queues: [door]}")], [areas("hall: {queues: [door], capacity: 30}")]),
+    "raise capacity, which counts both seated and standing customers": (in_map, [areas("hall: {queues: [door], capacity: 3, seats: 4}")], [areas("hall: {queues: [door], capacity: 4, seats: 4}")]),
+    "remove the queue from this waiting area or from {}": (in_map, [areas("a: {queues: [door], seats: 4}, b: {queues: [door, vip_line], seats: 4}")], [areas("a: {queues: [door], seats: 4}, b: {queues: [vip_line], seats: 4}")]),
+    "list the line group {} instead of its queues": (in_map, [TILLS, TILL_2, areas("hall: {queues: [vip_line], seats: 4}")], [TILLS, TILL_2, areas("hall: {queues: [tills], seats: 4}")]),
+    "remove the line breaks": (in_map, [("stage: Advise", ACTION % '"Asks\\nfor advice"')], [("stage: Advise", ACTION % "Asks for advice")]),
     # Changes by path.
     "for example staff.tellers.count=5": (as_setting, "staff.tellers.count", "staff.tellers.count=5"),
     "add a value, or {} for an empty one": (as_setting, "queues.door=", "queues.door={}"),
