@@ -28,6 +28,8 @@ _MAX_MEAN_PATIENCE_S = math.exp(18)
 """Cap on the mean patience (about 2 years), which is reached only if almost nobody abandons the queue."""
 _MAX_LOG_PARAMETERS = np.array([[700.0, 18.0, 20.0], [18.0, 18.0, 20.0]])
 """Caps on the log mean and log shape of patience (estimate, low, high), to fit in floats and in maps."""
+_SHAPE_LIMITS = {"weibull": (0.1, 2000.0), "lognormal": (0.001, 5.0)}
+"""The range of each patience distribution's second parameter that a journey map accepts."""
 _MIN_SHAPE_EVIDENCE = 3.3
 """Gain in log-likelihood that justifies a shape parameter, in a likelihood ratio test at the 1% level."""
 _CONSTANT_TOLERANCE = 1e-6
@@ -342,8 +344,16 @@ def _maximise_likelihood(
     """Fit a probability distribution by numerical maximum likelihood estimation.
 
     The negative log-likelihood is minimised over the log of the mean and, optionally, the log of the shape.
+    If a journey map cannot hold the best parameters, the search is repeated within the map's limits.
     """
     best = optimize.minimize(cost, guess, method="Nelder-Mead", options={"xatol": 1e-4})
+    if family in _SHAPE_LIMITS:
+        low, high = np.log([(MIN_DURATION_S, _MAX_MEAN_PATIENCE_S), _SHAPE_LIMITS[family]]).T
+        if not np.array_equal(best.x, best.x.clip(low, high)):
+            start, bounds = np.clip(guess, low, high), optimize.Bounds(low, high)
+            best = optimize.minimize(
+                cost, start, method="Nelder-Mead", bounds=bounds, options={"xatol": 1e-4}
+            )
     errors = np.sqrt(np.maximum(np.diag(np.linalg.pinv(_compute_hessian(cost, best.x))), 0))
     ends = np.minimum(
         best.x[:, None] + Z_95 * errors[:, None] * [0, -1, 1], _MAX_LOG_PARAMETERS[: len(guess)]
