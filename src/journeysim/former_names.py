@@ -469,7 +469,10 @@ class FormerModuleFinder:
         """Use Python's default module object."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """Alias a former module name to the moved module, or set up forwarding of its former names."""
+        """Make an import of a module's former name lead to the code's current location.
+
+        A module that moved as a whole gets an alias. Otherwise, each former name is forwarded.
+        """
         name = module.__name__
         if moved := _find_moved_module(name):
             sys.modules[name] = importlib.import_module(_PREFIX + moved)

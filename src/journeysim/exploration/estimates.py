@@ -29,7 +29,10 @@ _MIN_WEIGHT = 0.1
 
 
 def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenario: Scenario) -> BranchFigures:
-    """Convert mean metrics to the figures for waiting and feelings, with a preview's queue lengths."""
+    """Build the summary of a branch's waits, queue lengths and customer satisfaction.
+
+    The queue lengths come from ``preview``, and everything else from the mean ``metrics``.
+    """
     visits = _nan_to_none(metrics["visits_per_day"]) or 0.0
     unserved = sum(_nan_to_none(metrics[name]) or 0.0 for name in _UNSERVED_METRICS)
     unhappy = 1 - metrics["good_visits_fraction"]
@@ -52,8 +55,9 @@ def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenari
 
 
 def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -> dict[str, float]:
-    """Estimate a what-if's branch metrics by adding the difference between two previews to today's metrics.
+    """Estimate a what-if option's metrics by adding its previewed effect to the baseline's.
 
+    The previewed effect is the difference between the two previews of the branch.
     The two rows of figures then differ only by the what-if's effect, although today's are already final.
     """
     shifted = {}
@@ -66,25 +70,28 @@ def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -
 
 
 def average_what_if(replications: Sequence[Mapping[str, float]], scenario: Scenario) -> dict[str, float]:
-    """Return the mean metrics of a scenario's last option, adjusted for a fair comparison as in `run`."""
+    """Return a what-if option's mean metrics, adjusted to be comparable with the baseline's.
+
+    The what-if option is the scenario's last option, and the adjustment is the same as in `run`.
+    """
     factors = compute_metric_factors(scenario).get(scenario.options[-1].name, {})
     return {name: mean * factors.get(name, 1.0) for name, mean in average_metrics(replications).items()}
 
 
 @dataclass(frozen=True)
 class MarketEstimator:
-    """A calculator of the word-of-mouth, churn and money figures of a warmed-up market."""
+    """An estimator of word of mouth, churn and financial results in a customer market."""
 
     warm_up: WarmUp
     customers: int  # our number of customers today
 
     @property
     def today(self) -> list[Measurement]:
-        """Today's results in every replication."""
+        """The baseline's results in every replication."""
         return [each.today for each in self.warm_up.replications]
 
     def estimate(self, finished: Sequence[Measurement], town: Town) -> tuple[MarketFigures, MarketEffect]:
-        """Return a what-if's figures and effects, given its results in some or all replications."""
+        """Estimate a what-if option's results and effects from the replications finished so far."""
         today = average_metrics([each.metrics for each in self.today])
 
         def predict(name: str) -> FloatArray:
@@ -132,7 +139,9 @@ class MarketEstimator:
         *,
         is_constant: bool = False,
     ) -> FloatArray:
-        """Return a what-if's difference from today in every replication, predicting the missing ones.
+        """Return a what-if option's effect in every replication, predicting the unfinished ones.
+
+        The effect is the difference from the baseline.
 
         Parameters
         ----------

@@ -26,7 +26,10 @@ _MIN_REPLICATIONS = 2
 
 @dataclass(frozen=True)
 class Evaluation:
-    """A what-if whose branch has been previewed, and whose replications remain to be simulated."""
+    """The simulation of one what-if option, from a quick preview to the final results.
+
+    The branch has already been previewed, and the replications remain to be simulated.
+    """
 
     first: Snapshot  # the figures of the two previews
     today: Preview
@@ -36,7 +39,10 @@ class Evaluation:
     checkpoint: Checkpoint
 
     def simulate_branch(self) -> Snapshot:
-        """Simulate all replications of a what-if without a market, and return the final results."""
+        """Simulate a what-if option at one branch, without word of mouth or churn.
+
+        All replications are simulated, and the final results are returned.
+        """
         scenario = self.load_scenario()
         by_option: list[list[dict[str, float]]] = [[] for _ in scenario.options]
         for task, replications in zip(build_branch_tasks(scenario), by_option, strict=True):
@@ -53,7 +59,10 @@ class Evaluation:
         )
 
     def simulate_market(self, pool: WarmPool) -> Iterator[Snapshot]:
-        """Yield the progress of a market's warm-up, and then a what-if's results as replications finish."""
+        """Simulate a what-if option in a customer market, and yield interim and final results.
+
+        The first results report the progress of the warm-up. The others follow as replications finish.
+        """
         for done in pool.follow_warm_up(self.checkpoint):
             yield replace(self.first, warm_up=done / pool.steps)
         market, warm_up = self.sketch.baseline_option.market, pool.warm_up
@@ -77,7 +86,7 @@ class Evaluation:
     def _estimate_year(
         self, warm: Snapshot, pool: WarmPool, estimator: MarketEstimator
     ) -> Iterator[Snapshot]:
-        """Simulate a what-if in every warmed-up replication, and yield an estimate as each one finishes."""
+        """Simulate a what-if option's year, and yield a new estimate as replications finish."""
         self.checkpoint()
         scenario, branch, town = self.load_scenario(), warm.what_if.branch, None
         finished: list[Measurement] = []

@@ -39,7 +39,7 @@ _REFERENCE_STEPS = {"service_time": 20, "attentive": -10}
 
 @dataclass(frozen=True)
 class _Request:
-    """One what-if to evaluate."""
+    """A request to simulate one what-if option."""
 
     baseline: Baseline
     values: dict[str, int]  # the slider values that differ from today
@@ -49,12 +49,14 @@ class _Request:
 
     @property
     def key(self) -> str:
-        """A text that identifies the what-if's results."""
+        """The cache key for the results of the requested what-if option."""
         return json.dumps([self.baseline.model, self.values, self.changes], default=repr)
 
 
 class Explorer:
-    """An interactive what-if analysis that keeps a market warmed up and evaluates one what-if at a time.
+    """An interactive session that quickly simulates one what-if option after another.
+
+    The session keeps a simulated customer market warmed up.
 
     The final figures of a what-if equal those of `run` for the scenario from `format_scenario`. Each further
     what-if takes about a third of the time of such a run, and preliminary figures are available much sooner.
@@ -136,7 +138,7 @@ class Explorer:
 
     @property
     def scenario(self) -> Scenario:
-        """The scenario that describes today, including the market."""
+        """The scenario that describes the bank and its customer market before any what-if change."""
         return self._baseline.scenario
 
     @property
@@ -166,7 +168,7 @@ class Explorer:
         }
 
     def check(self, values: Mapping[str, int] | None) -> dict[str, int]:
-        """Validate slider values, and return only the values that differ from today.
+        """Validate slider values, and return only those that differ from the baseline.
 
         Raises
         ------
@@ -178,7 +180,7 @@ class Explorer:
     def format_scenario(
         self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
     ) -> str:
-        """Return the YAML of a scenario for which ``journeysim run`` gives a what-if's final figures.
+        """Return the YAML scenario that reproduces a what-if option's results with ``journeysim run``.
 
         See `stream` for the parameters.
         """
@@ -187,7 +189,7 @@ class Explorer:
     def stream(
         self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
     ) -> Iterator[Snapshot]:
-        """Evaluate a what-if, and yield increasingly accurate results until they are final.
+        """Simulate a what-if option, and yield increasingly accurate results until they are final.
 
         The first result has only the figures for the branch. Further results report the progress of the
         warm-up, and then the estimate after each replication.
@@ -214,7 +216,9 @@ class Explorer:
     def evaluate(
         self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
     ) -> Snapshot:
-        """Evaluate a what-if and return the final results; see `stream` for the parameters.
+        """Simulate a what-if option and return its final results.
+
+        See `stream` for the parameters.
 
         Raises
         ------
@@ -229,7 +233,7 @@ class Explorer:
         raise StoppedEarly("the what-if was cancelled")
 
     def warm_up(self, progress: Callable[[int, int], object] | None = None) -> None:
-        """Warm up the market, and wait until the warm-up has finished.
+        """Simulate the warm-up period of the customer market, and wait until it has finished.
 
         Parameters
         ----------
@@ -252,7 +256,9 @@ class Explorer:
         report(pool.steps, pool.steps)
 
     def set_model(self, model: str) -> None:
-        """Switch to another word-of-mouth model, which cancels the current what-if and needs a new warm-up.
+        """Switch to another word-of-mouth model.
+
+        Switching cancels the current what-if option and requires a new warm-up.
 
         Raises
         ------
@@ -288,7 +294,10 @@ class Explorer:
         return convert_to_changes(self._sliders, values, self.scenario.baseline_option) | further
 
     def _open_pool(self, checkpoint: Checkpoint) -> WarmPool:
-        """Return the workers of the current word-of-mouth model, starting their warm-up if necessary."""
+        """Return the worker pool, starting a new pool and its warm-up if necessary.
+
+        The pool simulates the current word-of-mouth model.
+        """
         with self._lock:
             checkpoint()
             if self._pool is None or self._pool.error is not None:
@@ -302,7 +311,10 @@ class Explorer:
             return self._pool
 
     def _serve(self, request: _Request) -> Iterator[Snapshot]:
-        """Yield the cached or newly simulated results of a what-if, until they are final or cancelled."""
+        """Yield a what-if option's results from the cache, or else from a new simulation.
+
+        The iteration ends when the results are final or the request is cancelled.
+        """
         with self._lock:
             cached = self._results.get(request.key)
         with suppress(Cancelled):
@@ -337,7 +349,10 @@ class Explorer:
         yield from evaluation.simulate_market(self._open_pool(request.checkpoint))
 
     def _preview(self, request: _Request) -> Evaluation:
-        """Simulate a what-if's branch without a market, which gives the first figures."""
+        """Simulate a what-if option at one branch to give quick preliminary results.
+
+        The customer market is left out.
+        """
         request.checkpoint()
         baseline, today = request.baseline, self._today
         load_scenario = cache(partial(baseline.build_scenario, request.changes))

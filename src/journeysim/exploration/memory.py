@@ -28,7 +28,7 @@ def count_fitting_workers(people: int) -> int:
 
 
 def compute_storage_budget(people: int, workers: int) -> int:
-    """Return the bytes that each of several workers can use to keep warmed-up replications of a market."""
+    """Return how many bytes each worker process may use to cache replications."""
     return _WORKERS_BYTES // workers - _count_working_bytes(people)
 
 
@@ -53,11 +53,11 @@ class CacheSweeper:
     _uses: int = 0
 
     def count_use(self) -> None:
-        """Count one simulation of new journey maps."""
+        """Count one more simulation towards the next emptying of the caches."""
         self._uses += 1
 
     def sweep_if_due(self) -> None:
-        """Empty the caches of journey maps if enough simulations have been counted since the last time."""
+        """Empty the caches of journey maps if enough simulations have run since they were emptied."""
         if self._uses < self.interval:
             return
         self._uses = 0

@@ -37,7 +37,7 @@ _TYPICAL_QUANTILE = 0.4
 
 @dataclass(frozen=True)
 class WarmUp:
-    """Today's results in all replications of a warmed-up market."""
+    """The baseline's results in all replications, available once the warm-up has finished."""
 
     replications: tuple[PreparedReplication, ...]
     order: tuple[int, ...]  # the replications, starting with those that are quickest and most typical
@@ -74,7 +74,7 @@ class WarmPool:
         threading.Thread(target=self._run_warm_up, args=(task,), daemon=True).start()
 
     def follow_warm_up(self, checkpoint: Checkpoint) -> Iterator[int]:
-        """Yield the number of finished warm-up steps whenever it changes, until the market is warm."""
+        """Yield the number of finished warm-up steps whenever it changes, until the warm-up ends."""
         reported = -1
         while self.warm_up is None:
             checkpoint()
@@ -87,7 +87,7 @@ class WarmPool:
                 time.sleep(_POLL_SECONDS)
 
     def measure(self, scenario: Scenario, checkpoint: Checkpoint) -> Iterator[Measurement]:
-        """Simulate a scenario's what-if in every replication, and yield the results as they arrive."""
+        """Simulate a what-if option in every replication, and yield the results as they arrive."""
         assert self.warm_up is not None
         task, town = build_market_task(scenario), self.warm_up.town
         neighbours = range(town.first_person, town.first_person + town.people)

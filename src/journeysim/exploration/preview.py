@@ -33,7 +33,9 @@ class Preview:
 
 
 def preview_branch(scenario: Scenario, checkpoint: Checkpoint, today: Preview | None = None) -> Preview:
-    """Simulate the first weeks of a scenario's last option at one branch, without word of mouth or churn.
+    """Simulate a what-if option's first weeks at one branch, without word of mouth or churn.
+
+    The what-if option is the scenario's last option.
 
     Parameters
     ----------

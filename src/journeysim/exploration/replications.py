@@ -46,7 +46,7 @@ class Measurement:
 
 @dataclass(frozen=True)
 class PreparedReplication:
-    """Today's results in a warmed-up replication, and the results of a reference change."""
+    """One replication's results for the baseline and for a standard worsening of service."""
 
     today: Measurement
     reference: Measurement  # shows how strongly customers react to worse service in this replication
@@ -55,7 +55,7 @@ class PreparedReplication:
 
 @dataclass
 class ReplicationStore:
-    """A store of warmed-up replications, which simulates further what-if options from them.
+    """A cache of replications after their warm-up, from which what-if options are simulated.
 
     A replication that does not fit into the budget is warmed up again whenever it is needed.
     """
@@ -66,14 +66,20 @@ class ReplicationStore:
     _sweeper: CacheSweeper = field(default_factory=lambda: CacheSweeper(_SWEEP_INTERVAL))
 
     def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
-        """Warm up one replication of a market, then simulate today and the task's reference change."""
+        """Simulate one replication's warm-up, its baseline and a standard worsening of service.
+
+        The worsening is the task's last option, called the reference change.
+        """
         simulator = self._create_simulator(checkpoint, task, replication)
         today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
         is_stored = (replication, task.alternatives[0].market.months) in self._baselines
         return PreparedReplication(today, reference, is_stored)
 
     def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
-        """Return today's stories among neighbours who are typical, both today and in the task's what-if."""
+        """Return the baseline's word of mouth in a typical neighbourhood.
+
+        The neighbourhood is typical both in the baseline and in the task's what-if option.
+        """
         simulator = self._create_simulator(checkpoint, task, replication)
         projections = [simulator.project(task.alternatives, number, "stories") for number in (0, -1)]
         return build_town(projections[0], replication, choose_neighbourhood(projections))
@@ -81,7 +87,10 @@ class ReplicationStore:
     def measure(
         self, checkpoint: Checkpoint, task: MarketTask, replication: int, neighbours: range | None
     ) -> Measurement:
-        """Simulate a task's what-if in one replication, with the stories among any given neighbours."""
+        """Simulate a what-if option in one replication, and return its results.
+
+        If ``neighbours`` is given, the results include the word of mouth that reaches those people.
+        """
         simulator = self._create_simulator(checkpoint, task, replication)
         return simulator.measure(len(task.alternatives) - 1, neighbours)
 
@@ -93,7 +102,7 @@ class ReplicationStore:
         return _ReplicationSimulator(self, task, replication, checkpoint)
 
     def get_baseline(self, replication: int, months: int) -> StoredBaseline | None:
-        """Return a replication's stored baseline with the given number of months, or None."""
+        """Return the cached baseline simulation for a replication and duration, or None."""
         return self._baselines.get((replication, months))
 
     def add_baseline(self, replication: int, months: int, baseline: StoredBaseline) -> None:
@@ -104,7 +113,10 @@ class ReplicationStore:
 
 @dataclass
 class _ReplicationSimulator:
-    """A simulator of a task's options in one replication, which warms up at most once for each horizon."""
+    """A simulator of what-if options within one replication of a customer market.
+
+    The market is warmed up at most once for each number of simulated months.
+    """
 
     store: ReplicationStore
     task: MarketTask
@@ -113,7 +125,7 @@ class _ReplicationSimulator:
     _baselines: dict[int, StoredBaseline] = field(default_factory=dict)  # by number of months
 
     def measure(self, number: int, neighbours: range | None = None) -> Measurement:
-        """Return the results of the task's option with the given index."""
+        """Simulate the what-if option with the given index, and return its results."""
         options = self.task.alternatives
         projection = self.project(options, number, "" if neighbours is None else "stories")
         (rows,) = compute_metrics_with_long_npv(
@@ -128,7 +140,7 @@ class _ReplicationSimulator:
         return Measurement(self.replication, metrics, retained, town)
 
     def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
-        """Simulate one of the options with the replication's sample of the uncertain parameters."""
+        """Simulate one what-if option with the parameter values drawn for this replication."""
         task, months = self.task, options[0].market.months
         sampled, _ = apply_parameter_sample(options, 0, task.seed, self.replication, task.sampling)
         baseline = self._baselines.get(months) or self.store.get_baseline(self.replication, months)

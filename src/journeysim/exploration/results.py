@@ -42,7 +42,9 @@ class BranchFigures:
 
 @dataclass(frozen=True)
 class Town:
-    """The stories about our bank that reach one neighbourhood in one replication of a market.
+    """The word of mouth about our bank that reaches one simulated neighbourhood.
+
+    The neighbourhood belongs to one replication of a market.
 
     The stories are rows of ``run.trace(replication).stories``. Stories in the media are left out.
 
@@ -62,7 +64,7 @@ class Town:
 
 @dataclass(frozen=True)
 class MarketFigures:
-    """What the customers of a bank tell others, and how many of them leave during the simulated months.
+    """The word of mouth and churn of a bank's customers during the simulated months.
 
     Attributes
     ----------
@@ -85,7 +87,7 @@ class MarketFigures:
 
 @dataclass(frozen=True)
 class OptionFigures:
-    """The results for today or for a what-if.
+    """The simulation results for the baseline or for one what-if option.
 
     Attributes
     ----------
@@ -114,7 +116,7 @@ class EffectRange:
 
 @dataclass(frozen=True)
 class MarketEffect:
-    """The differences in customers and money between a what-if and today.
+    """The effect of a what-if option on customer numbers and money, relative to the baseline.
 
     Attributes
     ----------
@@ -140,7 +142,7 @@ class MarketEffect:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """The preliminary or final results of one what-if, next to today's results.
+    """The preliminary or final results of one what-if option, with those of the baseline.
 
     Attributes
     ----------

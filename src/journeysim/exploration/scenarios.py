@@ -48,7 +48,10 @@ _FILE_KEYS = ("journey", "behaviour", "file")
 
 @dataclass(frozen=True)
 class Baseline:
-    """Today's journey map and market, as a scenario to which a what-if option can be added."""
+    """The unchanged journey map and customer market, with which what-if options are compared.
+
+    They are held as a scenario to which an option can be added.
+    """
 
     data: Mapping[str, Any]  # the content of a scenario file, without the options
     scenario: Scenario  # the loaded scenario, whose only option is today
@@ -62,7 +65,9 @@ class Baseline:
         return None if market is None else market.word_of_mouth.model
 
     def build_scenario(self, changes: Mapping[str, Any]) -> Scenario:
-        """Return the scenario that compares a what-if with today, or today alone if nothing changes.
+        """Return a scenario that compares the given changes with the baseline.
+
+        Without changes, the scenario has only the baseline.
 
         Raises
         ------
@@ -81,7 +86,7 @@ class Baseline:
         return scenario
 
     def sketch_scenario(self, changes: Mapping[str, Any]) -> Scenario | None:
-        """Quickly build a scenario that is good enough to preview changes to a single branch's journey map.
+        """Quickly build an approximate scenario for previewing changes to one branch.
 
         The what-if's market is still today's, and the changes must not affect the opening days. The result
         is None if there are several branches.
@@ -93,11 +98,11 @@ class Baseline:
         return replace(self.scenario, options=(today, what_if))
 
     def format_scenario(self, changes: Mapping[str, Any]) -> str:
-        """Return the YAML of the scenario that compares a what-if with today."""
+        """Return the YAML of the scenario that compares a what-if option with the baseline."""
         return to_yaml({**self.data, "options": _build_options(changes)})
 
     def with_model(self, model: object) -> Baseline:
-        """Return today's scenario with another word-of-mouth model.
+        """Return a copy of the baseline that uses another word-of-mouth model.
 
         Raises
         ------
@@ -122,7 +127,9 @@ def _build_options(changes: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def load_baseline(source: Source, customers: int | None, replications: int | None) -> Baseline:
-    """Load a journey map or a scenario's baseline, with a market of one year if the map can have one.
+    """Load the baseline for what-if analysis from a journey map or a scenario.
+
+    The baseline gets a customer market of one year if the journey map can have one.
 
     Parameters
     ----------
@@ -168,7 +175,7 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
 
 
 def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any], Document]:
-    """Return the settings of a scenario's baseline as plain data, and the document that they come from.
+    """Return the settings of a scenario's baseline as plain data, with their source document.
 
     The baseline's own changes become changes for all options. ``file`` is the file that was loaded, if any.
     """
@@ -196,7 +203,9 @@ def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any
 
 
 def _move_market_changes(data: dict[str, Any], original: Scenario) -> dict[str, Any]:
-    """Return a scenario's market, after moving into it any changes to its size, length and word of mouth.
+    """Merge a scenario's overrides of market size, duration and word of mouth into its ``market``.
+
+    The merged market settings are returned.
 
     Left under ``set`` in ``data``, these changes would override the explorer's own settings.
     """
@@ -212,7 +221,10 @@ def _move_market_changes(data: dict[str, Any], original: Scenario) -> dict[str, 
 
 
 def _make_paths_absolute(data: Any, folder: Path, key: str = "") -> Any:
-    """Return scenario settings whose file names work in any folder. An example map keeps its short name."""
+    """Return scenario settings with absolute file paths.
+
+    An example journey map keeps its short name.
+    """
     if isinstance(data, dict):
         return {name: _make_paths_absolute(value, folder, name) for name, value in data.items()}
     if not isinstance(data, str) or key.rpartition(".")[2] not in _FILE_KEYS:

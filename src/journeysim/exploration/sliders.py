@@ -107,7 +107,7 @@ def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int
 
 
 def _find_people(journey: Journey) -> dict[str, StaffGroup]:
-    """Return the staff groups of a journey map that are not machines."""
+    """Return a journey map's groups of human staff, leaving out machines."""
     return {name: group for name, group in journey.staff.items() if group.kind != "machine"}
 
 
@@ -116,7 +116,7 @@ def _get_attentive_share(group: StaffGroup, today: Option) -> float:
 
 
 def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
-    """Validate slider values, and return the values that differ from today in the order of the sliders.
+    """Validate slider values, and return those that differ from the baseline, in slider order.
 
     Raises
     ------
@@ -145,7 +145,9 @@ def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
 
 
 def convert_to_changes(sliders: Sequence[Slider], values: Mapping[str, int], today: Option) -> dict[str, Any]:
-    """Convert valid slider values to the ``set`` entry of a what-if option in a scenario.
+    """Convert slider values to the journey map changes that define a what-if option.
+
+    The values must be valid. The result is the option's ``set`` entry in a scenario.
 
     The sliders apply to all our branches. If the branches need different changes, each path names its branch.
     """
@@ -171,7 +173,10 @@ def convert_to_changes(sliders: Sequence[Slider], values: Mapping[str, int], tod
 
 
 def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) -> Iterator[tuple[str, Any]]:
-    """Yield the paths and new values in a journey map when a slider moves by ``step`` from today's value."""
+    """Yield the journey map settings that change when a slider moves, with their new values.
+
+    Each setting is given by its path. The slider moves by ``step`` from today's value.
+    """
     match slider.kind:
         case "staff":
             if slider.group in journey.staff:

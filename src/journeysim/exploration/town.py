@@ -16,7 +16,7 @@ _MEDIA = -1
 
 
 def choose_neighbourhood(projections: Sequence[Projection]) -> range:
-    """Return the consecutive people whose stories are most like those of the whole market.
+    """Return the people of the neighbourhood whose word of mouth is most typical of the population.
 
     People with consecutive numbers are neighbours in a small-world network. A neighbourhood is judged by the
     shares of people who last heard a bad or a good story, and by the number of bad stories per person.
@@ -41,7 +41,10 @@ def choose_neighbourhood(projections: Sequence[Projection]) -> range:
 
 
 def build_town(projection: Projection, replication: int, neighbours: range) -> Town:
-    """Return the stories about our bank that reach the given people in a traced replication of a market."""
+    """Return the word of mouth about our bank that reaches a given group of neighbours.
+
+    ``projection`` must have been simulated with its stories traced.
+    """
     months = []
     for month in _list_our_stories(projection):
         sender, recipient = month["sender"] - neighbours.start, month["recipient"] - neighbours.start
@@ -52,7 +55,7 @@ def build_town(projection: Projection, replication: int, neighbours: range) -> T
 
 
 def _list_our_stories(projection: Projection) -> list[dict[str, Any]]:
-    """Return each month's columns of the word-of-mouth log, for what people say about our bank."""
+    """Return the word of mouth about our bank, as a dictionary of columns for each month."""
     trace = projection.option_state.trace
     assert trace is not None
     assert trace.stories is not None

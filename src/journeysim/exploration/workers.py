@@ -28,7 +28,10 @@ class Cancelled(Exception):
 
 
 class WorkerLost(JourneySimError):
-    """An error for a worker process that ended unexpectedly, with its warmed-up replications."""
+    """Raised when a worker process ends unexpectedly.
+
+    The worker's warmed-up replications are lost with it.
+    """
 
 
 def make_checkpoint(*cancellations: threading.Event) -> Checkpoint:
@@ -50,7 +53,7 @@ class LocalWorker:
         self._thread = ThreadPoolExecutor(1)
 
     def run(self, job: Job[T], checkpoint: Checkpoint) -> T:
-        """Run a job on the stored replications in the worker's thread, and return the job's result."""
+        """Call a function on the stored replications in the worker's thread, and return the result."""
 
         def run_unless_cancelled() -> T:
             checkpoint()
@@ -81,7 +84,7 @@ class ProcessWorker:
         self._closed = threading.Event()
 
     def run(self, job: Job[T], checkpoint: Checkpoint) -> T:
-        """Run a job on the stored replications in the worker process, and return the job's result."""
+        """Call a function on the stored replications in the worker process, and return the result."""
         with self._lock:
             checkpoint()
             self._call(_start_job, job)

@@ -98,7 +98,7 @@ def disable_legacy_demand_shift(scenario: Document, results: int) -> Document:
 
 
 def _is_removed_parameter(path: str) -> bool:
-    """Return whether a path refers to a behaviour parameter that no longer exists."""
+    """Return whether a dotted path names a customer behaviour parameter that no longer exists."""
     section, _, name = path.partition(".")
     known = list_parameters(default_behaviour())
     return section == BEHAVIOUR_KEY and not any(

@@ -79,7 +79,10 @@ def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey
 
 
 def _iter_roster_spans(journey: Journey, day: date) -> Iterator[tuple[str, str, float, float, int]]:
-    """Yield (staff group, kind, start minute, end minute, count) for each period of a day's roster."""
+    """Yield the number of staff on duty in each staff group and period of a day.
+
+    Each item is (staff group, kind, start minute, end minute, count).
+    """
     plan = plan_day(journey, day)
     if plan is None:
         return
@@ -136,7 +139,7 @@ class RunData:
 
     @cached_property
     def worlds(self) -> pl.DataFrame:
-        """The values of the uncertain parameters sampled in each replication of a market.
+        """The values drawn for the uncertain parameters in each replication of a market simulation.
 
         There is a row for each replication, from 0, and a column for each uncertain parameter, named as under
         ``worlds`` in the behaviour. The value is that of the entry's first parameter, or a factor on values
@@ -261,7 +264,7 @@ def build_run_data(
     steps: Callable[[], pl.DataFrame] | None = None,
     has_custom_rules: bool = False,
 ) -> RunDataT:
-    """Build the result of a run from its simulated metrics.
+    """Build the result object of a finished simulation from its metrics.
 
     Parameters
     ----------
@@ -310,7 +313,7 @@ def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[
 
 
 def _sort_by_option(frame: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
-    """Sort the rows of a table into the scenario's order of options."""
+    """Sort the rows of a table by what-if option, in the order that the scenario lists them."""
     if scenario.options[0].market is None:
         return frame
     return pl.concat([frame.filter(pl.col("option") == option.name) for option in scenario.options])

@@ -121,7 +121,10 @@ class StopResult:
 
     @staticmethod
     def from_document(document: Mapping[str, Any]) -> StopResult:
-        """Rebuild a stop result from the ``stop`` entry of a JSON document."""
+        """Parse the saved JSON that says why a simulation stopped adding replications.
+
+        ``document`` is the ``stop`` entry of the JSON output.
+        """
         precisions = tuple(
             MetricPrecision(
                 metric,
@@ -240,7 +243,7 @@ class StopRuleMonitor:
 
 
 def _format_half_width(half_width: float, asked: float) -> str:
-    """Format a half-width with enough digits to show whether it is above or below the target."""
+    """Format a confidence interval's half-width with enough digits to compare it with a target."""
     for digits in range(2, 17):
         text = f"{half_width:.{digits}g}"
         if (float(text) <= asked) == (half_width <= asked) and (half_width == asked or float(text) != asked):

@@ -79,7 +79,7 @@ _CHUNK_NAME = re.compile(r"(metrics|steps)-(\d+)-(\d+)-(\d+)\.parquet")
 
 @dataclass(frozen=True, order=True)
 class Chunk:
-    """A batch of consecutive replications of one task, which are saved together."""
+    """A batch of consecutive replications that are simulated and saved together."""
 
     task: int  # index of the option in the scenario; always 0 in a market, which has one task
     first: int  # first replication, from 0
@@ -146,7 +146,7 @@ class RunFolder:
 
     @contextlib.contextmanager
     def mended_by_resume(self) -> Iterator[None]:
-        """Re-raise an `InputError` about this run's files with the hint that resuming repairs them.
+        """Add the hint to use ``--resume`` to any `InputError` about this folder's files.
 
         If the run has no header or another `RESULTS` version, the error passes unchanged.
         """
@@ -248,7 +248,9 @@ class RunFolder:
         return header
 
     def is_of_earlier_version(self, scenario: str | None = None) -> bool:
-        """Return whether the folder holds a run of an earlier version, which cannot be extended.
+        """Return whether an earlier journeysim version saved the results in this folder.
+
+        Such a run cannot be extended.
 
         Parameters
         ----------
@@ -547,7 +549,9 @@ EARLIER_VERSION_NOTE = gettext_noop(
 def describe_earlier_version_runs(
     out: Path, scenario: Scenario, continued: Path | None = None
 ) -> Iterator[str]:
-    """Yield a note for each matching run that cannot be resumed because an earlier version started it.
+    """Yield a note for each saved run of a scenario that is too old to be resumed.
+
+    Such a run was started by an earlier version of journeysim.
 
     Parameters
     ----------
@@ -633,7 +637,7 @@ def _initialise_folder(folder: RunFolder, header: RunHeader, scenario: Scenario)
 
 
 def _update_labels(folder: RunFolder, saved: Mapping[str, Any], scenario: Scenario) -> None:
-    """Save the scenario's display labels and words with a finished run, if they have changed."""
+    """Update the display labels and custom wording saved with a finished simulation."""
     updated = {key: value for key, value in scenario.resolved.items() if key not in KEYS_EXCLUDED_FROM_ID}
     updated |= {key: value for key, value in saved.items() if key in KEYS_EXCLUDED_FROM_ID}
     if any(find_differences(dict(saved), updated)):
@@ -641,7 +645,7 @@ def _update_labels(folder: RunFolder, saved: Mapping[str, Any], scenario: Scenar
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
-    """Reopen a finished run if the scenario asks for more replications or other comparisons.
+    """Reopen a finished simulation if more replications or other comparisons are requested.
 
     The comparisons are the scenario's contrasts.
     """

@@ -35,7 +35,7 @@ _FORMAT = 1
 
 @dataclass(frozen=True)
 class SavedVariant:
-    """One variant's entry in ``variants.json``."""
+    """The entry in ``variants.json`` that describes one set of model assumptions."""
 
     folder: str  # name of its run folder, inside that of the whole run
     written: dict[str, Any]  # its entry in the resolved scenario

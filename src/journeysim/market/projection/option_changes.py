@@ -21,9 +21,9 @@ OTHER_BRANCH_DISTANCE = 0.4
 
 
 def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -> None:
-    """Move the customers that an option wins from rivals to our bank at the start of a month.
+    """Move the new customers that a what-if option wins from rival banks to our bank.
 
-    The option's ``new_customers`` setting specifies them.
+    The customers move at the start of a month. The option's ``new_customers`` setting specifies them.
 
     Every rival customer within reach is equally likely to be chosen. Because of common random numbers, an
     option with more new customers includes the people who join in an option with fewer.
@@ -47,7 +47,7 @@ def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -
 
 
 def update_prices_and_access(option: OptionState, streams: RandomStreams, month: int, elapsed: int) -> None:
-    """Apply an option's prices and branch availability for the coming month.
+    """Apply a what-if option's prices and branch availability for the coming month.
 
     ``option`` is updated with the prices and with which customers can still use our branches.
 
@@ -66,9 +66,9 @@ def update_prices_and_access(option: OptionState, streams: RandomStreams, month:
 
 
 def _update_distances(option: OptionState, streams: RandomStreams, month: int, *, is_permanent: bool) -> None:
-    """Mark the people for whom an option's branches and hours become more or less convenient.
+    """Mark the people for whom a change of branches or opening hours alters access to our bank.
 
-    Customers for whom they are no longer convenient stop visiting.
+    Customers for whom our branches are no longer convenient stop visiting.
 
     Parameters
     ----------
@@ -140,7 +140,7 @@ def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) 
 
 
 def compute_visit_ratio(option: OptionState) -> FloatArray:
-    """Return an option's visits per customer relative to the baseline.
+    """Return the ratio of visits per customer in a what-if option to those in the baseline.
 
     The shape is (segments,) or (months, segments).
     """

@@ -61,7 +61,7 @@ _CASE_SETTLING_MONTHS = 3
 
 @dataclass(frozen=True)
 class Projection:
-    """The results of one option in one replication of a market."""
+    """The results of one what-if option in one replication of a customer market."""
 
     option_state: OptionState  # the state at the end of the horizon
     months: tuple[MonthRecord, ...]  # the record of each month of the horizon
@@ -96,7 +96,7 @@ def project_options(
     threads: int = 1,
     trace: str = "",
 ) -> list[Projection]:
-    """Simulate one replication of every option, starting from the same warmed-up population.
+    """Simulate one replication of every what-if option, starting from a shared warm-up.
 
     Parameters
     ----------
@@ -135,7 +135,10 @@ def project_options(
 
 @dataclass(frozen=True)
 class WarmMarket:
-    """One replication of a market at the end of the warm-up, from which every what-if option continues."""
+    """The state of a customer market after its warm-up, from which every what-if option starts.
+
+    The state belongs to one replication.
+    """
 
     option_state: OptionState  # the baseline's state, which later simulations never modify
     streams: RandomStreams
@@ -144,11 +147,14 @@ class WarmMarket:
 
     @property
     def horizon_months(self) -> range:
-        """The months after the warm-up, counted from the start of the warm-up."""
+        """The indices of the simulated months that follow the warm-up period.
+
+        Month 0 is the first month of the warm-up.
+        """
         return range(self.timeline.horizon, len(self.timeline.months))
 
     def fork(self, option: MarketOption, *, keep_steps: bool = False, trace: str = "") -> OptionState:
-        """Return a copy of the warmed-up market that continues under a what-if option.
+        """Copy the customer market after its warm-up, to simulate a what-if option on the copy.
 
         See `project_options` for the parameters.
         """
@@ -215,7 +221,7 @@ def _set_warm_up(option: MarketOption, months: int) -> MarketOption:
 def _calibrate_churn_level(
     baseline: MarketOption, streams: RandomStreams, target_wait_min: float
 ) -> MarketOption:
-    """Estimate the baseline's churn rate with a trial simulation if the scenario omits the rate.
+    """Estimate the baseline's churn rate with a trial simulation if the scenario gives no rate.
 
     This is needed only if churn propensities have a spread.
 
@@ -242,7 +248,9 @@ def _calibrate_churn_level(
 
 
 def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomStreams) -> FloatArray:
-    """Simulate the baseline's warm-up period and freeze the calibrated constants.
+    """Simulate the baseline's warm-up period, which calibrates the customer market model.
+
+    The calibrated constants are then frozen.
 
     The return value becomes `Projection.baseline_cases`.
 

@@ -23,7 +23,10 @@ Checkpoint = Callable[[], None]
 
 @dataclass(frozen=True)
 class StoredBaseline:
-    """One replication of a market's baseline, with everything that a further what-if option needs."""
+    """The stored simulation of a baseline, reused when further what-if options are simulated.
+
+    It covers one replication of a customer market.
+    """
 
     warm: WarmMarket
     projection: Projection  # the baseline's results, without the final state of each person
@@ -32,7 +35,7 @@ class StoredBaseline:
 
     @classmethod
     def simulate(cls, warm: WarmMarket, baseline: MarketOption, checkpoint: Checkpoint) -> StoredBaseline:
-        """Simulate the baseline's months after the warm-up of a market, and store the results."""
+        """Simulate the baseline from the end of the warm-up period, and store the results."""
         option_state, records, snapshots = warm.fork(baseline), [], []
         take_snapshot = partial(ReputationSnapshot.from_option, option_state)
         for month in warm.horizon_months:
@@ -45,7 +48,10 @@ class StoredBaseline:
         return cls(warm, warm.build_projection(option_state, records), tuple(snapshots))
 
     def project(self, option: MarketOption, checkpoint: Checkpoint, trace: str = "") -> Projection:
-        """Simulate one more what-if option from the stored warm-up; see `project_options` for ``trace``."""
+        """Simulate one more what-if option, starting from the stored end of the warm-up period.
+
+        See `project_options` for ``trace``.
+        """
         option_state, records = self.warm.fork(self._share_rival_maps(option), trace=trace), []
         for month, snapshot in zip(self.warm.horizon_months, self.snapshots, strict=True):
             checkpoint()
@@ -55,8 +61,9 @@ class StoredBaseline:
         return self.warm.build_projection(option_state, records, self.projection)
 
     def _share_rival_maps(self, option: MarketOption) -> MarketOption:
-        """Return a what-if option whose rivals use the baseline's own map objects, as in a single run.
+        """Return a what-if option whose rival banks share the baseline's journey map objects.
 
+        The options of a single run share these objects too.
         No option can change a rival's map, and the projection recognises an unchanged map by its identity.
         """
         ours, *rivals = option.market.banks
@@ -76,7 +83,7 @@ class StoredBaseline:
 
 
 def _convert_switches(snapshot: ReputationSnapshot, dtype: type[np.integer]) -> ReputationSnapshot:
-    """Return a reputation snapshot whose bank and month numbers have another integer type.
+    """Convert the record of customers who switched banks to another integer type.
 
     The simulation needs 64 bits, but 16 bits hold every value and save 30% of a snapshot's memory.
     """
