@@ -184,6 +184,7 @@ def test_invalid_input_gives_exit_code_2(cli, arguments):
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arguments", [("run", "map.yaml", *FEW), ("--help",)])
 def test_full_disk_gives_exit_code_3(cli, arguments):
     if not Path("/dev/full").exists():
@@ -237,6 +238,7 @@ def test_chinese_names_with_an_ascii_file_system_encoding(cli):
     assert (refused.returncode, "set PYTHONUTF8=1" in refused.stderr) == (2, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("output", ["--details", "--json"])
 def test_characters_missing_from_the_output_encoding_are_replaced(cli, output):
     fewer = SCENARIO + "  One teller fewer: {set: {staff.tellers.count: 2}}\n"

@@ -96,6 +96,7 @@ def test_log_without_service_times_is_rejected_with_a_hint(cli, columns, words):
     assert words in cli("fit", "log.csv").stderr
 
 
+@pytest.mark.slow
 def test_utc_times_without_a_zone_are_reported_as_an_assumption(cli, log):
     table = tickets(2, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")
     table.write_csv(cli.folder / "utc.csv", datetime_format="%Y-%m-%dT%H:%M:%SZ")
@@ -126,6 +127,7 @@ def test_column_flag_supports_every_role():
     assert COLUMN_ROLES == TICKET_ROLES
 
 
+@pytest.mark.slow
 def test_ambiguous_dates_prompt_on_a_terminal_and_fail_otherwise(cli):
     few = tickets(2, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")
     few.write_csv(cli.folder / "few.csv", datetime_format="%d/%m/%Y %H:%M:%S")
@@ -165,6 +167,7 @@ def test_pay_days_are_fitted_as_named_day_factors(cli):
     assert "10th or before" in details
 
 
+@pytest.mark.slow
 def test_fit_and_validate_detect_earlier_closing(cli):
     table = tickets(60, 12, ((9, 3),))
     table = table.filter((pl.col("date") < date(2027, 4, 26)) | (pl.col("arrived").dt.hour() < 15))

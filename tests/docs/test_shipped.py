@@ -95,6 +95,7 @@ def short_run(file: Path) -> Run:
     return run(small(file), replications=1, jobs=1, steps=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", runs_of_all())
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_front_of_the_report_has_no_commands_and_one_language(file: Path, language: Language) -> None:
@@ -237,6 +238,7 @@ def test_call_centre_data_is_credited() -> None:
         assert word in text
 
 
+@pytest.mark.slow
 def test_lunch_hour_options_have_the_expected_effect_on_waits() -> None:
     scenario = load_scenario(ROOT / "scenarios/lunch-hour.yaml")
     names = ["Today", "Fifth teller at lunch", "VIP window opened to all", "One more machine"]

@@ -58,6 +58,7 @@ def test_readme_results_match_the_simulation() -> None:
         assert found[1] == pytest.approx(documented[1], abs=0.3)
 
 
+@pytest.mark.slow
 def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> None:
     few = ("--details", "--replications", "1", "--jobs", "1")
     table = journeysim("run", str(ROOT / "journeys/six-calls.yaml"), *few, folder=tmp_path).stdout
@@ -81,6 +82,7 @@ def test_more_staff_changes_neither_contacts_nor_days() -> None:
     assert checker.versus_baseline["wait_mean_min"].difference.difference < -1
 
 
+@pytest.mark.slow
 def test_share_of_incomplete_files_matches_the_log(steps: pl.DataFrame) -> None:
     assert compute_transition_share(steps, "file_check", "missing_call") == pytest.approx(0.646, abs=0.02)
     assert compute_transition_share(steps, "recheck", "missing_call") == pytest.approx(0.415, abs=0.02)
@@ -97,6 +99,7 @@ def contacts_of_cases(steps: pl.DataFrame) -> pl.DataFrame:
     )
 
 
+@pytest.mark.slow
 def test_document_delay_matches_the_log(steps: pl.DataFrame) -> None:
     contacts = contacts_of_cases(steps).filter(pl.col("date") < pl.col("date").max())
     straight = contacts.filter(pl.col("touchpoint") == "file_check", pl.col("before") == "application")

@@ -54,6 +54,7 @@ def mangled_texts(draw: st.DrawFn) -> str:
     return text
 
 
+@pytest.mark.slow
 @given(mangled_texts())
 def test_mangled_file_is_accepted_or_rejected(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
     folder = tmp_path_factory.getbasetemp()

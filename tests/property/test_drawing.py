@@ -48,6 +48,7 @@ def test_nothing_overlaps_when_rendered(content):
     assert painted_clashes(content) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file", MAPS, ids=lambda file: file.stem)
 def test_shipped_maps_have_no_overlaps_with_or_without_results(file):
     journey = load_journey(file)

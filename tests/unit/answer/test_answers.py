@@ -25,6 +25,7 @@ def scenario(tmp_path):
     return path
 
 
+@pytest.mark.slow
 def test_small_runs_agree_across_sizes_and_option_orders(scenario, tmp_path, capsys):
     arguments = [str(scenario), "--seeds", "1", "--runs", str(tmp_path / "runs")]
     assert main(arguments) == 0

@@ -235,6 +235,7 @@ def test_vidigi_resource_ids_match_servers_without_overlap(kept, tmp_path):
             assert (begins, also, who) == (True, False, other)
 
 
+@pytest.mark.slow
 def test_vidigi_reads_the_log(kept, tmp_path):
     reason = "vidigi is a development dependency and is not installed"
     prep = pytest.importorskip("vidigi.prep", reason=reason)

@@ -133,6 +133,7 @@ def test_open_ended_change_is_tried_from_day_one_and_temporary_one_is_not():
     assert (tried["half_life_months"], "period" in tried) == (6, False)
 
 
+@pytest.mark.slow
 def test_compare_only_rival_does_not_block_the_search():
     opens = {"market.rivals.New bank": {"score": {"mean": 0.3, "sd": 0.4}, "opens": "2027-01-05"}}
     options = {

@@ -37,6 +37,7 @@ def index_by_improvement(result, key):
     return {f"{row['lever']} {row['place']}": row[key] for row in rows}
 
 
+@pytest.mark.slow
 def test_each_improvement_is_one_small_step(golden_search):
     desk = [{"constant": "3.6 min"}, {"erlang": {"mean": "8.1 min", "k": 2}}]
     assert index_by_improvement(golden_search[0], "set") == {

@@ -308,6 +308,7 @@ def test_winner_is_re_estimated_with_a_new_seed(scenario):
     assert get_values(again, result.best).mean() == pytest.approx(result.estimate.mean, rel=1e-12)
 
 
+@pytest.mark.slow
 def test_options_within_the_lead_are_named(scenario):
     result = select(scenario, WAIT, RULE, execution=SINGLE_PROCESS)
     plain = run(scenario, replications=RULE.at_most, jobs=1, steps=False)
@@ -328,6 +329,7 @@ def test_a_baseline_that_wins_is_estimated_alone(scenario):
     assert result.document["fresh"]["versus_baseline"] is None
 
 
+@pytest.mark.slow
 def test_saved_replications_are_reused_by_other_selections(scenario, tmp_path):
     plain = select(scenario, WAIT, RULE, execution=SINGLE_PROCESS)
     first = select(
@@ -345,6 +347,7 @@ def test_saved_replications_are_reused_by_other_selections(scenario, tmp_path):
     assert {path: path.stat().st_mtime_ns for path in again.folder.glob("chunks/*")} == chunks
 
 
+@pytest.mark.slow
 def test_eliminated_options_are_not_simulated_further(scenario, tmp_path):
     result = select(scenario, WAIT, RULE, execution=build_saving_execution(tmp_path))
     kept = count_saved_replications(result)
@@ -374,6 +377,7 @@ def test_interrupted_selection_resumes_to_the_same_answer(scenario, tmp_path):
     assert list_outcomes(result) == list_outcomes(select(scenario, WAIT, RULE, execution=SINGLE_PROCESS))
 
 
+@pytest.mark.slow
 def test_unknown_metric_fails_early_and_leaves_no_unfinished_run(scenario, tmp_path):
     with pytest.raises(InputError, match="did you mean wait_mean_min"):
         select(scenario, "wait_mean", RULE, execution=build_saving_execution(tmp_path))
@@ -405,6 +409,7 @@ def test_invalid_rule_is_rejected(scenario, rule, message):
         select(scenario, WAIT, rule)
 
 
+@pytest.mark.slow
 def test_stages_grow_to_the_limit_and_no_guarantee_is_given(scenario):
     stages = []
     execution = replace(SINGLE_PROCESS, watchers=Watchers(stage=stages.append))
@@ -420,6 +425,7 @@ def test_stages_grow_to_the_limit_and_no_guarantee_is_given(scenario):
     assert result.document["equals"] == []
 
 
+@pytest.mark.slow
 def test_guarantee_sentence(scenario):
     rule = SelectionRule(5, alpha=0.025, smallest=True)
     sentence = select(scenario, WAIT, rule, execution=SINGLE_PROCESS).guarantee
@@ -477,6 +483,7 @@ class Quick(OwnRules):
         return 2.0
 
 
+@pytest.mark.slow
 def test_custom_rules_apply_to_selection_and_re_estimation(scenario, tmp_path):
     result = select(scenario, WAIT, RULE, rules=Quick(), execution=build_saving_execution(tmp_path))
     full = run(scenario, replications=20, jobs=1, steps=False, rules=Quick())
@@ -498,6 +505,7 @@ def test_market_without_margins_has_a_default_lead(tmp_path):
     assert usual_lead(loaded, usual_metric(loaded)) == 1
 
 
+@pytest.mark.slow
 def test_option_that_turns_customers_away_is_not_selected():
     scenario = parse_scenario(small_scenario(f"days: 6\n{ADVISERS}", ADVICE_MAP))
     rule = SelectionRule(0.01, first=20, at_most=20)

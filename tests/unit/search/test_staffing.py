@@ -70,6 +70,7 @@ def staffing(folder: Path) -> Staffing:
     return staffing
 
 
+@pytest.mark.slow
 def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     """The keys of the service levels stay in English for programs."""
     execution = Execution(replications=2, jobs=1)
@@ -80,6 +81,7 @@ def test_a_chinese_report_names_todays_roster_in_chinese(folder: Path) -> None:
     assert staffing.cost_per_week(PROPOSED) < staffing.cost_per_week(TODAY)
 
 
+@pytest.mark.slow
 def test_day_types_follow_opening_hours_and_busy_named_days(staffing: Staffing) -> None:
     assert [(kind.name, len(kind.dates), kind.beside) for kind in staffing.kinds] == [
         ("mon-fri", 9, ()),
@@ -89,6 +91,7 @@ def test_day_types_follow_opening_hours_and_busy_named_days(staffing: Staffing) 
     assert staffing.kinds[2].dates == (date(2027, 2, 10),)
 
 
+@pytest.mark.slow
 def test_current_roster_is_retained_if_adequate_and_cheaper(staffing: Staffing) -> None:
     assert not staffing.keeps_today
     today, found = staffing.run.scenario.options
@@ -105,6 +108,7 @@ def test_current_roster_is_retained_if_adequate_and_cheaper(staffing: Staffing) 
         assert changed.keeps_today is keeps
 
 
+@pytest.mark.slow
 def test_proposed_shifts_meet_every_target_at_lower_cost(staffing: Staffing) -> None:
     assert staffing.missed == ()
     assert {target.touchpoint: target.limit_min for target in staffing.targets} == {"till": 10, "desk": 5}
@@ -117,6 +121,7 @@ def test_proposed_shifts_meet_every_target_at_lower_cost(staffing: Staffing) -> 
     assert staffing.cost_per_week(PROPOSED) < staffing.cost_per_week(TODAY) / 2
 
 
+@pytest.mark.slow
 def test_headcount_limit_reports_missed_targets(folder: Path) -> None:
     rule = ShiftRule((240,), 0, most_of={"clerks": 1, "": 2})
     execution = Execution(replications=3, jobs=1)
@@ -135,6 +140,7 @@ def test_headcount_limit_reports_missed_targets(folder: Path) -> None:
     )
 
 
+@pytest.mark.slow
 def test_minimum_staffing_holds_at_all_times(staffing: Staffing) -> None:
     for day in (MONDAY, date(2027, 2, 6), date(2027, 2, 10)):
         rosters = [staffing.journey.roster_on(name, day) for name in ("clerks", "advisers")]
@@ -146,6 +152,7 @@ def test_minimum_staffing_holds_at_all_times(staffing: Staffing) -> None:
         assert all(sum(both) >= 2 and both[1] >= 1 for both in on_duty)
 
 
+@pytest.mark.slow
 def test_writing_changes_only_the_rosters(staffing: Staffing, tmp_path: Path) -> None:
     path = tmp_path / "map.yaml"
     path.write_text(MAP, encoding="utf-8")
@@ -161,6 +168,7 @@ def test_writing_changes_only_the_rosters(staffing: Staffing, tmp_path: Path) ->
     assert path.read_text(encoding="utf-8") == written
 
 
+@pytest.mark.slow
 def test_inline_map_is_written_to_a_separate_file(staffing: Staffing, tmp_path: Path) -> None:
     path = tmp_path / "all-in-one.yaml"
     inside = "".join(f"  {line}\n" for line in MAP.splitlines())
@@ -183,6 +191,7 @@ def test_a_run_without_some_weekday_is_refused(folder: Path) -> None:
         staff(short)
 
 
+@pytest.mark.slow
 def test_higher_cost_is_explained_by_missed_targets(tmp_path: Path) -> None:
     """Two clerks are too few, but today's service level needs fewer than 5 advisers."""
     text = MAP.replace("count: 6 ", "count: 2 ").replace("advisers: {count: 1", "advisers: {count: 5")
@@ -203,6 +212,7 @@ def test_higher_cost_is_explained_by_missed_targets(tmp_path: Path) -> None:
     ) in " ".join(done.stdout.split())
 
 
+@pytest.mark.slow
 def test_break_during_closure_is_not_reported_as_new(staffing: Staffing) -> None:
     """Clerks work from 9:00 to 17:00, and the branch closes from 12:00 to 13:00."""
     kind = replace(staffing.kinds[0], spans=((540, 720), (780, 1020)))
@@ -216,6 +226,7 @@ def test_break_during_closure_is_not_reported_as_new(staffing: Staffing) -> None
     assert "can be misleading" not in format_staffing(replace(staffing, replications=10))
 
 
+@pytest.mark.slow
 def test_staff_with_appointments_keep_their_hours(tmp_path: Path) -> None:
     """More advisers would attract more customers, and no other shifts depend on them."""
     slots = "  appointments: {every: 1 h, taken: 0.8, need: loan}\nstaff:\n"
@@ -229,6 +240,7 @@ def test_staff_with_appointments_keep_their_hours(tmp_path: Path) -> None:
     assert "advisers keep their current shifts" in " ".join(format_staffing(staffing).split())
 
 
+@pytest.mark.slow
 def test_no_staff_are_planned_for_hours_without_customers(tmp_path: Path) -> None:
     text = MAP.replace("  per_hour: 20", "  per_hour: {09:00: 0, 11:00: 30}")
     (tmp_path / "map.yaml").write_text(text.replace(", sat: 09:00-11:00", ""), encoding="utf-8")
@@ -239,6 +251,7 @@ def test_no_staff_are_planned_for_hours_without_customers(tmp_path: Path) -> Non
     assert sum(staffing.people_needed(38).values()) == sum(staffing.usual_week()["mon"].values())
 
 
+@pytest.mark.slow
 def test_unreachable_target_is_reported_without_a_long_search(tmp_path: Path) -> None:
     text = MAP.replace("    serves: [till_line]", "    absent: {sat: 1000}\n    serves: [till_line]")
     text = text.replace("cost_per_hour: 30", "absent: {sat: 1000}, cost_per_hour: 30")

@@ -141,6 +141,7 @@ def test_late_sunday_shift_delays_monday_start(path: Path) -> None:
     assert max(shift.end for shift in workers["Ben"].shifts_on["2027-02-01"]) == 900
 
 
+@pytest.mark.slow
 def test_batched_weeks_match_separately_simulated_weeks(path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Arrival counts and service levels agree."""
     loaded = Execution(jobs=1, replications=100).prepared(path)
@@ -189,6 +190,7 @@ def test_roster_violations_are_reported_by_day_and_time(staffing: Staffing) -> N
     assert "Hours short of contract: Anna 4, Ben 4." in text
 
 
+@pytest.mark.slow
 def test_existing_week_changes_as_little_as_possible(staffing: Staffing, tmp_path: Path) -> None:
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     write_shifts(tmp_path / "map.yaml", staffing.patches)
@@ -311,6 +313,7 @@ def test_sickness_changes_few_other_shifts(path: Path) -> None:
     assert staffing.kinds[0].dates == (tuesday,)
 
 
+@pytest.mark.slow
 def test_printable_roster_highlights_changes_after_sickness(tmp_path: Path) -> None:
     (tmp_path / "map.yaml").write_text(MAP, encoding="utf-8")
     quick = ("--replications", "2", "--fresh", "2", "--jobs", "1")
@@ -326,6 +329,7 @@ def test_printable_roster_highlights_changes_after_sickness(tmp_path: Path) -> N
     assert "absent: {2027-02-02: [Farah]}" in (tmp_path / "map.yaml").read_text(encoding="utf-8")
 
 
+@pytest.mark.slow
 def test_staff_with_appointments_are_not_replanned(tmp_path: Path) -> None:
     slots = "  appointments: {every: 1 h, taken: 0.8, need: loan}\nstaff:\n"
     text = MAP.replace("staff:\n", slots).replace("share: 0.8", "share: 1").replace("share: 0.2", "share: 0")
@@ -346,6 +350,7 @@ def test_invalid_sickness_is_rejected(path: Path, asked: dict[str, Illness], mes
         staff(path, **asked)
 
 
+@pytest.mark.slow
 def test_leave_changes_its_own_day_only(tmp_path: Path) -> None:
     text = MAP[: MAP.index("  clerks:")] + NUMBERS + MAP[MAP.index("queues") + len("queues") :]
     rosters = []

@@ -71,6 +71,7 @@ LONG = {
 }
 
 
+@pytest.mark.slow
 def test_npv_of_events_and_programmes_uses_36_months_with_a_note():
     short, long = (simulate(town(LONG, months=months)) for months in (12, 36))
     for option in ("Video", "Late call"):
