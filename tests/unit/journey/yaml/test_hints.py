@@ -116,7 +116,8 @@ def test_mistake_is_reported_on_its_line_with_correction(text: str, name: str) -
 @pytest.mark.parametrize("name", ["no space", "full-width colon"])
 @pytest.mark.parametrize("file", [*SHIPPED, ROOT / "scenarios/lunch-hour.yaml"], ids=lambda file: file.stem)
 def test_all_mistakes_in_file_are_reported_together(file: Path, name: str) -> None:
-    lines = file.read_text("utf-8").splitlines()
+    # A block of Chinese sentences is valid as prose, so the schema rejects it later and the parser does not.
+    lines = file.read_text("utf-8").replace("。", "").splitlines()
     wrong_lines = damaged(lines, name)
     with pytest.raises(InputError) as caught:
         parse_document("\n".join(wrong_lines.get(number, line) for number, line in enumerate(lines, 1)), "m")
