@@ -112,7 +112,9 @@ def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: s
         ("bare", ["journey", "waits", "feelings"]),
         ("market", ["journey", "waits", "feelings", "stories", "retention", "money"]),
         pytest.param(
-            "branches", ["waits", "feelings", "stories", "retention", "money"], marks=pytest.mark.slow
+            "branches",
+            ["journey", "waits", "feelings", "stories", "retention", "money"],
+            marks=pytest.mark.slow,
         ),
     ],
 )
