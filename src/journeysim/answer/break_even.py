@@ -77,7 +77,7 @@ class BreakEven:
 
     @property
     def _fraction(self) -> float:
-        """The break-even point of retention programmes, as a fraction of their assumed effects.
+        """The share of their assumed effect that retention programmes need to cover their cost.
 
         All effects are scaled together.
         """

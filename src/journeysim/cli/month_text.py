@@ -241,7 +241,7 @@ def _describe_changes(month: BankMonth) -> Iterator[str]:
 
 
 def format_dated_change(change: ChangePoint) -> str:
-    """Return a message that describes a detected change in a branch and its start date."""
+    """Return a message that says what changed at a bank branch, and on which date."""
     return lazy_format("since {}, {}", format_date_range(change.since, change.since), change.text)
 
 

@@ -61,7 +61,7 @@ class MarketNetwork:
         return 1 - sum(self.shares.values())
 
     def update_rivals(self, rivals: dict[str, RivalFile]) -> dict[str, RivalFile]:
-        """Return the rival banks with market shares counted from a social network file.
+        """Set each rival bank's market share from its number of customers in a network file.
 
         The shares are counted only if the network defines them.
         """

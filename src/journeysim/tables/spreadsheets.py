@@ -83,7 +83,10 @@ def detect_file_kind(path: Path) -> Literal["text", "workbook", "web page", "par
 
 
 class SheetTitle(NamedTuple):
-    """The sheet name and title of a block of spreadsheet rows, which may contain the rows' date."""
+    """The sheet name and the title above a block of spreadsheet rows.
+
+    Either text may contain the date of the rows.
+    """
 
     sheet: str
     above: str

@@ -269,7 +269,7 @@ class Shift(StrictModel):
         )
 
     def times(self, hours: OpeningHours) -> Span:
-        """Return the shift's start and end on a day with the given opening hours, in minutes."""
+        """Return the shift's start and end in minutes after midnight, given the day's opening hours."""
         if self.hours is None:
             return hours.open_min, hours.close_min
         start = hours.minute(self.hours[0])

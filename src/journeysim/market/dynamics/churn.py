@@ -339,7 +339,7 @@ def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatA
 
 
 def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
-    """Return the multiplier on a customer group's churn hazards that achieves a target churn rate.
+    """Return the factor on each customer's risk of leaving that gives a target churn rate.
 
     The target is the churn that a uniform target hazard gives.
 

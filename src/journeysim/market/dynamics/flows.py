@@ -90,7 +90,7 @@ class CustomerFlows:
         return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
 
     def rescale(self, customers: FloatArray) -> CustomerFlows:
-        """Apply a month's probabilities of switching banks to a different set of customer counts.
+        """Recompute a month's customer flows for other customer counts, at the same probabilities.
 
         The shape is (cohorts, segments).
 

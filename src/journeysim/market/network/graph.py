@@ -76,7 +76,9 @@ class Network:
 
     @property
     def onward_ties(self) -> float:
-        """Mean number of other friends that a person's friend has (the mean excess degree).
+        """The mean number of people to whom a listener could pass on a story.
+
+        This is the network's mean excess degree: a friend's ties, excluding the tie by which the story came.
 
         The value is 0 for a network without ties.
 

@@ -183,7 +183,7 @@ class WarmMarket:
 def warm_up_market(
     baseline: MarketOption, streams: RandomStreams, target_wait_min: float, threads: int = 1
 ) -> WarmMarket:
-    """Simulate the history and the warm-up period of one replication of a market.
+    """Simulate the months before any what-if option starts, for one replication of a market.
 
     See `project_options` for the parameters.
     """
