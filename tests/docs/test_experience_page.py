@@ -38,13 +38,13 @@ def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
     metrics = (root / "docs/reference/metrics.md").read_text(encoding="utf-8")
     combined_text = " ".join((text + metrics).split())
     for value, phrase in (
-        (found.waiting.overestimation, "wait × {}"),
-        (found.waiting.conditions.seated, "(seated {},"),
+        (found.waiting.overestimation, "feels {} times as long"),
+        (found.waiting.conditions.seated, "such as {} for having a seat"),
         (found.waiting.power, "tanh(x^{})"),
         (found.waiting.loss_aversion, "tanh(−{} (−x)"),
         (-found.waiting.given_up, "at most −{}."),
         (found.encounters.machine, "a machine that works has {}."),
-        (found.encounters.nobody, "adds harm of {}, which is attributed to the staff"),
+        (found.encounters.nobody, "adds {} to the customer's dissatisfaction with the staff"),
         (found.encounters.linear.best, "`linear` from −0.8 to {};"),
         (found.encounters.attractive.best, "`attractive` from 0 to {},"),
         (found.encounters.must_be.best, "`must_be` from −0.9 to {},"),
