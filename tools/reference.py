@@ -115,6 +115,21 @@ on this page without a source is an assumption. The `evidence` preset treats a f
 only source is the customer-service training given to bank staff. Customers' ratings (scores) and their
 satisfaction range from −1 to 1.
 """
+_SOURCE_REWRITES = {
+    "service training teaches": "customer-service courses for bank staff teach",
+    "service training": "customer-service courses",
+    "the city branch example": "the example simulation of a city branch",
+    "to replace it with an estimate": "to estimate it",
+}
+"""Shorthand in the presets' source comments, and the wording that replaces it in the manual."""
+_MEANING_REWRITES = {
+    "encounters.attentive": ("in this frame of mind (attentive or indifferent)", "attentive to the customer"),
+    "encounters.indifferent": ("in this frame of mind (attentive or indifferent)", "acting indifferently"),
+    "encounters.linear": ("service", "quality of an ordinary service"),
+    "encounters.attractive": ("service", "quality of a service that is an unexpected extra"),
+    "encounters.must_be": ("service", "quality of a service that is taken for granted"),
+}
+"""For groups of parameters that share descriptions, a general phrase and the group's own wording."""
 
 
 def render_behaviour_reference() -> str:
@@ -139,7 +154,9 @@ def render_behaviour_reference() -> str:
 def _format_parameter(by_preset: Mapping[str, Any]) -> str:
     """Return the Markdown list item for a behaviour parameter, with its value and source in each preset."""
     first = next(iter(by_preset.values()))
-    shown, sentences = f"`{first.path}: {first.text}`", [first.meaning]
+    rewrite = _MEANING_REWRITES.get(first.path.rpartition(".")[0])
+    meaning = first.meaning.replace(*rewrite) if rewrite else first.meaning
+    shown, sentences = f"`{first.path}: {first.text}`", [meaning]
     sources = {preset: parameter.source for preset, parameter in by_preset.items()}
     if len({parameter.text for parameter in by_preset.values()}) > 1:
         shown = f"**{shown}**"
@@ -149,17 +166,22 @@ def _format_parameter(by_preset: Mapping[str, Any]) -> str:
         assumed = {"assumption", *(f"assumption; {source}" for source in sources.values())}
         sources = {preset: source for preset, source in sources.items() if source not in assumed}
     if len(set(sources.values())) == 1:
-        sentences.append(_format_source(first.path, next(iter(sources.values()))))
+        source = next(iter(sources.values()))
+        sentences.append(_format_source(first.path, source, is_unknown=first.text == "unknown"))
     else:
         sentences += [_format_source(first.path, source, preset) for preset, source in sources.items()]
     return f"- {shown}: {' '.join(sentences)}"
 
 
-def _format_source(path: str, source: str, preset: str = "") -> str:
+def _format_source(path: str, source: str, preset: str = "", *, is_unknown: bool = False) -> str:
     """Return a sentence that gives the source of a parameter's value, naming the preset if one is given."""
     subject = f"`{path}` in the `{preset}` preset" if preset else f"`{path}`"
+    for shorthand, wording in _SOURCE_REWRITES.items():
+        source = source.replace(shorthand, wording)
     if assumed := re.fullmatch(r"assumption(?:[;:,] (.*))?", source):
         reason = f": {assumed[1].rstrip('.')}" if assumed[1] else ""
+        if is_unknown:
+            return f"The parameter {subject} has no value by default{reason}."
         return f"The value of {subject} is an assumption{reason}."
     return f"Source for {subject}: {source.rstrip('.')}."
 
@@ -177,8 +199,8 @@ _METRIC_GROUP_INTROS = {
     "visits": "The wait of a visit is the total time that the customer spends in all queues. A metric that "
     "is reported for one touchpoint, such as the counter, covers only the part of each visit spent there.",
     "customers": "The customer metrics are reported only if the scenario simulates a customer `market`. The "
-    "metrics `lost` and `acquired` exclude customers who leave or join all at once [on the first day of a "
-    "what-if option](../explanation/market.md#who-comes-in-an-option).",
+    "metrics `lost` and `acquired` do not count customers that a what-if option [removes or adds at the "
+    "start of the simulation](../explanation/market.md#who-comes-in-an-option).",
     "money": "The financial metrics are reported only if the scenario simulates a customer `market`. "
     "Amounts of money are in the currency of the journey map.",
 }

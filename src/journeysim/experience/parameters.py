@@ -113,9 +113,10 @@ class KanoScores(StrictModel):
 class EncounterRules(StrictModel):
     """Parameters for how customers rate the service that they get from an employee or a machine.
 
-    The Kano model of customer satisfaction divides services into three categories. Customers like a `linear`
-    service in proportion to its quality. An `attractive` service delights customers but is not missed when
-    absent. Customers take a `must_be` service for granted but are upset when it is poor.
+    The Kano model of customer satisfaction divides services into three categories. For a service in the
+    `linear` category, customer satisfaction rises in proportion to quality. A service in the `attractive`
+    category delights customers but is not missed when absent. Customers take a service in the `must_be`
+    category for granted but are upset when it is poor.
     """
 
     attentive: Quality = Field(description="Quality range of an encounter with attentive staff.")
@@ -131,7 +132,8 @@ class EncounterRules(StrictModel):
     nobody: Share = Field(
         0.0,
         description="Dissatisfaction (0 to 1) that a customer feels at a self-service machine because there "
-        "is nobody to talk to. Customers blame the staff for the lack of personal contact at a machine.",
+        "is nobody to talk to. Dissatisfaction with the lack of personal contact at a self-service machine "
+        "is counted as dissatisfaction with the staff.",
     )
     linear: KanoScores = Field(
         description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."

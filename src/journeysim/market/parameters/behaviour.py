@@ -172,8 +172,8 @@ class StoryRules(StrictModel):
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
         description="How much more often customers talk about very good or very bad visits than about mild "
-        "ones (0 means equally often). The probability of talking about a visit is multiplied by "
-        "`(abs(visit score) / 0.5) ^ intensity`.",
+        "ones (0 means equally often). The probability that a customer talks about a visit is multiplied by "
+        "`(abs(r) / 0.5) ^ intensity`, where `r` is their rating of the visit (-1 to 1).",
     )
     told_bad: NonNegative = Field(
         description="Mean number of people told by a customer who talks about a bad visit."
@@ -183,8 +183,8 @@ class StoryRules(StrictModel):
     )
     dispersion: Positive = Field(
         description="How evenly word of mouth is spread over customers: with a smaller value, a few "
-        "customers do most of the talking. The number of people that a customer tells has a negative "
-        "binomial distribution with `telling.dispersion` as its parameter k."
+        "customers do most of the talking. The number of people that a customer tells about a visit follows "
+        "a negative binomial distribution whose shape parameter is `telling.dispersion`."
     )
     relay: NonNegative = Field(
         description="Mean number of further people told by someone who has heard about another customer's "
@@ -251,8 +251,9 @@ class ComplaintRules(StrictModel):
         "complaint."
     )
     lessons: Share = Field(
-        description="How much the bank improves its service by learning from complaints. Resolving one "
-        "complaint per 100 customers raises the score of every later visit by `complaints.lessons`."
+        description="How much the bank improves its service by learning from complaints. Each time the bank "
+        "has resolved one complaint per 100 customers, all later visits are rated higher by the amount "
+        "`complaints.lessons`."
     )
     lessons_most: Share = Field(
         description="Largest total increase in visit scores that the bank can achieve by learning from "
@@ -263,13 +264,13 @@ class ComplaintRules(StrictModel):
 class ChurnRules(StrictModel):
     """Parameters for how often customers leave the bank (churn), and for what reasons.
 
-    The churn rates of the individual reasons for leaving are annual hazard rates.
+    Each reason for leaving the bank has its own annual churn rate (a hazard rate).
     """
 
     per_year: ShareIfKnown = Field(
-        description="Share of customers who leave the bank each year if nothing is changed. If you enter "
-        "`leaving.per_year`, the simulated churn is scaled to match, without changing how many customers "
-        "die or move away."
+        description="Share of customers who leave the bank each year if nothing is changed. If you enter an "
+        "annual churn rate as `leaving.per_year`, the simulated churn is scaled to match that rate. Scaling "
+        "the churn does not change how many customers die or move away."
     )
     for_service: ShareIfKnown = Field(
         UNKNOWN,
@@ -288,23 +289,24 @@ class ChurnRules(StrictModel):
         "competitors have their usual reputation."
     )
     product: NonNegative = Field(
-        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
-        "the bank's products. Churn caused by products is proportional to the customer's dissatisfaction "
-        "with them (0 to 1)."
+        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with the "
+        "bank's products. A customer who is half as dissatisfied with the bank's products has half the risk "
+        "of leaving because of those products."
     )
     indifferent_staff: NonNegative = Field(
         description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
-        "indifferent staff. Churn caused by staff is proportional to the customer's dissatisfaction with "
-        "them (0 to 1)."
+        "indifferent staff. A customer who is half as dissatisfied with the staff has half the risk of "
+        "leaving because of the staff."
     )
     waiting: NonNegative = Field(
         description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
-        "waiting times. Churn caused by waiting is proportional to the customer's dissatisfaction with the "
-        "waits (0 to 1)."
+        "waiting times. A customer who is half as dissatisfied with waiting times has half the risk of "
+        "leaving the bank because of waiting."
     )
     heard: NonNegative = Field(
-        description="How strongly a good reputation keeps customers from leaving. When a bank's reputation "
-        "rises by 1, the logarithm of its churn rate falls by `leaving.heard`."
+        description="How strongly a good reputation keeps customers from leaving (a coefficient of the log "
+        "churn rate). If `leaving.heard` is 0.3, raising a bank's reputation (-1 to 1) by 0.1 lowers its "
+        "churn rate by about 3%."
     )
     usual_heard: Score = Field(
         description="The level of a bank's reputation (-1 to 1) that neither raises nor lowers customer "
@@ -312,8 +314,9 @@ class ChurnRules(StrictModel):
     )
     satisfied: NonNegative = Field(
         0.0,
-        description="How strongly satisfaction keeps customers from leaving. When a customer's satisfaction "
-        "rises by 1, the logarithm of their churn rate falls by `leaving.satisfied`.",
+        description="How strongly satisfaction keeps customers from leaving (a coefficient of the log churn "
+        "rate). If `leaving.satisfied` is 0.8, raising a customer's satisfaction (-1 to 1) by 0.1 lowers "
+        "their risk of leaving by about 8%.",
     )
     usual_satisfied: Score = Field(
         0.0, description="The level of customer satisfaction (-1 to 1) that neither raises nor lowers churn."
@@ -325,9 +328,9 @@ class ChurnRules(StrictModel):
     )
     branch: NonNegative = Field(
         0.0,
-        description="How strongly an inconvenient branch or inconvenient opening hours drive customers "
-        "away. When a customer's branch is no longer convenient, the logarithm of their churn rate rises by "
-        "`leaving.branch`.",
+        description="How strongly an inconvenient branch or inconvenient opening hours drive customers away "
+        "(added to the log churn rate). If `leaving.branch` is 1.2, customers whose branch is no longer "
+        "convenient leave the bank at 3.3 times the usual rate.",
     )
     contagion: NonNegative = Field(
         description="Relative increase in a customer's risk of leaving the bank for each friend or relative "
@@ -336,8 +339,8 @@ class ChurnRules(StrictModel):
     contagion_strong: Positive = Field(
         1.0,
         description="How many times more a customer is influenced when a close friend leaves the bank than "
-        "when an acquaintance does (1 means equally). The average influence of a friend or acquaintance who "
-        "leaves is set by `leaving.contagion`.",
+        "when an acquaintance does (1 means equally). `leaving.contagion` sets how much a customer's risk of "
+        "leaving the bank rises, on average, when a friend or acquaintance leaves.",
     )
     contagion_months: Positive = Field(
         description="How long a friend's departure from the bank keeps influencing a customer, in months "
@@ -360,14 +363,15 @@ class ChurnRules(StrictModel):
     )
     pull: NonNegative = Field(
         description=(
-            "How strongly competitors with a better reputation draw customers away. When the competitors' "
-            "reputation rises by 1, the logarithm of the rate of switching to them rises by `leaving.pull`."
+            "How strongly competitors with a better reputation draw customers away (a coefficient of the log "
+            "switching rate). If `leaving.pull` is 0.5, competing banks win over about 5% more customers "
+            "when their reputation (-1 to 1) rises by 0.1."
         )
     )
     pull_if_satisfied: NonNegative = Field(
         description="How much more strongly a better competitor attracts satisfied customers than other "
-        "customers. A better competitor's effect on a customer is multiplied by `1 + pull_if_satisfied × "
-        "satisfaction`."
+        "customers. The attraction of a better competing bank is multiplied by `1 + pull_if_satisfied × s`, "
+        "where `s` is the customer's satisfaction with their own bank (-1 to 1)."
     )
 
 
@@ -389,8 +393,9 @@ class BankChoiceRules(StrictModel):
     another_time: Share = Field(
         0.8,
         description="Share of customers who come at another time if a what-if option closes the branch or a "
-        "counter at their usual time. Customers who do not switch to another time stay away. "
-        "`choosing.another_time` also applies to scenarios that do not simulate a customer market.",
+        "counter at their usual time. Customers who cannot come at their usual time and do not choose "
+        "another time stop visiting. `choosing.another_time` also applies to scenarios that do not "
+        "simulate a customer market.",
     )
 
 
@@ -421,7 +426,8 @@ class MoneyRules(StrictModel):
     )
     served_share: Share = Field(
         description="Share of the profit margin from customers that the bank earns only if it serves their "
-        "requests. The bank earns the rest of its margin whether or not customers are served."
+        "requests. If `money.served_share` is 0.2, the bank earns 80% of its profit margin whether or not "
+        "customers are served."
     )
     discount: NonNegative = Field(
         description="Annual discount rate used to calculate the net present value (NPV)."
