@@ -13,7 +13,7 @@ PAGE = (ROOT / "docs" / "explanation" / "market.md").read_text(encoding="utf-8")
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"η = (\S+), and later visits at the rate (\S+)\. ", "satisfaction",
+    (r"\(η = (\S+)\)\. Each later visit [^.]+ \(η = (\S+)\)\. ", "satisfaction",
      ("first_visit", "later_visit")),
     ((r"\(a score below (−\S+)\), a customer grumbles privately with probability (\S+), "
      r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
