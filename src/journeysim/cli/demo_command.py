@@ -42,8 +42,8 @@ def demo(
         typer.Option(
             "--set",
             metavar="PATH=VALUE",
-            help="A change to present as a lesson, applied to a journey map (default: city-branch) or to "
-            "every what-if option of a scenario; repeatable.",
+            help="Change a value in the journey map (default: city-branch) and present the effect as a "
+            "lesson; repeatable. If you give a scenario, --set changes every one of its what-if options.",
         ),
     ] = None,
 ) -> None:

@@ -35,13 +35,13 @@ The log must have one row per ticket, call or service step, or be an XES event l
 columns that show when a customer arrived, was served or left, what they came for, and who served them.
 Instead of a log, you can supply readings of a take-a-number display, taken every few minutes.
 
-The fitted journey map contains the days in the log and a typical day derived from them. Comments in the
-journey map give the source of each value. A second journey map, my-branch-recorded.yaml, contains only the
-days in the log.
+The fitted journey map describes both the real days recorded in the ticket log and a typical day derived from
+them. Comments in the journey map give the source of each value. `journeysim fit` also writes a second journey
+map, my-branch-recorded.yaml, with only the recorded days.
 
-To fit all of a bank's branches at once, give a folder that has their logs in a sub-folder named records.
-`journeysim fit` then writes one journey map per branch and summarises the latest month. You can repeat
-`journeysim fit` every month without losing your manual edits to the journey maps.
+To fit all of a bank's branches at once, give a folder that has their logs in a sub-folder named records. For
+a whole bank, `journeysim fit` writes one journey map per branch and summarises the latest month's records.
+You can repeat `journeysim fit` every month without losing your manual edits to the journey maps.
 
 \b
 Examples, with your own records:
@@ -87,7 +87,8 @@ point").
 `journeysim golden` tries four types of improvement: faster service, more attentive staff, better waiting
 conditions and fewer service failures. Each improvement is tried separately at every touchpoint, staff group
 or queue, with the same simulated customers. Improvements are ranked by their 3-year net present value (NPV)
-relative to their cost. The two best improvements are then tested again in new, independent simulations.
+relative to their cost. Finally, `journeysim golden` retests the two best service improvements in new,
+independent simulations.
 
 \b
 Examples:
@@ -102,9 +103,9 @@ Examples:
 correctly.
 
 `journeysim select` simulates all what-if options with the same customers and drops those that fall clearly
-behind (Kim and Nelson's KN procedure). If one what-if option beats all others by at least --lead, the risk of
-selecting a different one is at most --alpha. The selected what-if option is then tested again in new,
-independent simulations.
+behind (Kim and Nelson's KN procedure). The risk of missing the best what-if option is at most --alpha,
+provided that the best option beats all others by the margin given with --lead. The selected what-if option is
+then tested again in new, independent simulations.
 
 \b
 Examples:
@@ -135,8 +136,8 @@ Examples:
         """Vary each assumption in turn and rank the assumptions by their effect on a metric.
 
 `journeysim sensitivity` raises and lowers each value in the journey map by 20%, and each staff count by 1.
-Every changed value is simulated with the same customers. A tornado chart of the most influential assumptions
-is saved with the simulation results.
+All simulations in the sensitivity analysis use the same customers. A tornado chart of the most influential
+assumptions is saved with the simulation results.
 
 \b
 Examples:
@@ -150,7 +151,7 @@ Examples:
         """Test how accurate a journey map is by simulating the days in a ticket log and comparing the results
 with the log.
 
-The test simulation takes only the arrivals and the staff on duty from the ticket log, and everything else
+`journeysim validate` takes only the arrivals and the staff on duty from the ticket log, and everything else
 from the journey map. For a fair test, use days that were not used to fit the journey map. `journeysim
 validate` reports whether the journey map predicts waits and queue abandonment reliably, and where it is
 inaccurate.
@@ -201,9 +202,10 @@ Examples:
 
 A few weeks of customer counts are enough to estimate arrival rates. `journeysim counts` prints the arrival
 rates for each weekday and their random day-to-day variation (`day_cv`). Special days named in the journey
-map, such as pay days, get their own multipliers on the arrival rate. The business day after a special day
-also gets its own multiplier on the arrival rate. All remaining days are treated as ordinary days of the week.
-Paste the output of `journeysim counts` into the journey map to replace its arrivals.
+map, such as pay days, get their own multipliers on the arrival rate. The arrival rate is also estimated
+separately for the business day after a special day, such as a pay day. On ordinary days, the estimated
+arrival rates depend only on the weekday and the time of day. Paste the output of `journeysim counts` into the
+journey map to replace its arrivals.
 
 \b
 Example, with your own table:

@@ -128,10 +128,10 @@ def fit(
         typer.Option(
             metavar="FILE",
             help="Estimate customer churn from this file and write the estimates to behaviour.yaml; "
-            "repeatable. The customer file can have one row per month, per cohort or per customer. A "
-            "monthly customer file can list customers at the start and end, accounts closed and opened, or "
-            "the share of satisfied customers. A file with one row per customer needs the columns "
-            "tenure_months and churned.",
+            "repeatable. The file of churn data can have one row per month, per cohort or per customer. "
+            "Monthly churn data can give each month's opening and closing number of customers, its closed "
+            "and opened accounts, or its share of satisfied customers. Churn data with one row per customer "
+            "needs the columns tenure_months and churned.",
         ),
     ] = None,
 ) -> None:
@@ -238,8 +238,9 @@ def validate(
         typer.Option(
             "--from",
             metavar="DATE",
-            help="First day of the log to use for the test; default: the start of the log's last month, or "
-            "of the last 20% of its customer requests.",
+            help="First day of the log to use for the test; default: the start of the log's last month. For "
+            "requests that take several visits, such as loan applications, the test uses the last 20% of "
+            "the requests by default.",
         ),
     ] = None,
     column: ColumnOption = None,
@@ -262,8 +263,8 @@ def validate(
         bool,
         typer.Option(
             "--write",
-            help="Record in the journey map how reliable it proved to be, so that later simulation results "
-            "mention its reliability.",
+            help="Save the result of the accuracy test in the journey map, so that later simulation results "
+            "say how reliable the map is.",
         ),
     ] = False,
     out: Annotated[

@@ -65,9 +65,9 @@ def golden(
         typer.Option(
             metavar="LEVER=VALUE",
             help="Annual cost of one type of improvement (service, attentive, conditions or fails); "
-            "repeatable. To set an improvement's cost at one place only, add the place's name, as in "
-            "service.counter=20000. An improvement's cost can be an amount, or a percentage of the cost of "
-            "the staff who work at that place. --details prints the default costs.",
+            "repeatable. To set the cost for a single touchpoint, staff group or queue, add its name, as in "
+            "service.counter=20000. The cost of an improvement can be an amount of money, or a percentage "
+            "of the cost of the staff involved. --details prints the default costs.",
         ),
     ] = None,
     budget: Annotated[
@@ -75,24 +75,26 @@ def golden(
         typer.Option(
             metavar="SUM",
             help="Find the best combination of changes that fits this annual budget, instead of the best "
-            "single improvement. The budget search also considers extra shifts and the scenario's own "
-            "what-if options. The budget search works without a simulated customer market.",
+            "single improvement. With --budget, the candidate changes also include extra shifts and the "
+            "scenario's own what-if options. You can use --budget even if the scenario does not simulate a "
+            "customer market.",
         ),
     ] = None,
     replications: Annotated[
         int | None,
         make_replications_option(
             2,
-            "Number of simulations of each candidate improvement; default: 4, or 10 for a --budget search "
-            "without a simulated customer market.",
+            "Number of simulations of each candidate improvement; default: 4. With --budget, each candidate "
+            "is simulated 10 times by default if the scenario has no customer market.",
         ),
     ] = None,
     fresh: Annotated[
         int | None,
         make_replications_option(
             2,
-            "Number of new, independent simulations that confirm the best improvement; default: 10, or the "
-            "scenario's number of replications for a --budget search.",
+            "Number of new, independent simulations that confirm the best improvement; default: 10. With "
+            "--budget, the number of confirming simulations defaults to the scenario's number of "
+            "replications.",
         ),
     ] = None,
     seed: SeedOption = None,

@@ -103,8 +103,8 @@ class OptionFile(StrictModel):
     cost_once: Number = Field(
         0.0,
         description="One-off cost of a what-if option, such as a machine, a training course or a campaign. "
-        "The one-off cost is paid on the first simulated day, or at the start of the what-if option's "
-        "`period`.",
+        "A what-if option's one-off cost is normally paid on the first simulated day. If a what-if option "
+        "has a `period`, its one-off cost is paid at the start of that period.",
         examples=[40000],
     )
     new_customers: Count = Field(
@@ -125,21 +125,23 @@ class OptionFile(StrictModel):
         None,
         description="Number of months after which the effect of staff training has faded by half. "
         "`half_life_months` applies to a what-if option's changes to staff attentiveness (`attentive`) and "
-        "speed (`time_factor`). Fading training effects work only in a scenario that simulates a customer "
-        "market.",
+        "speed (`time_factor`). The effect of staff training can fade over time only in a scenario that "
+        "simulates a customer market.",
         examples=[12],
     )
     since: DateText | None = Field(
         None,
-        description="Date on which a what-if option was put into practice at the real branch. For a what-if "
-        "option with a `since` date, `journeysim fit BANK` reports the real effect every month.",
+        description="Date on which a what-if option was put into practice at the real branch. Once a "
+        "what-if option has been put into practice (`since`), `journeysim fit BANK` reports its real effect "
+        "from each month's branch records.",
         examples=["2027-01-04"],
     )
     compare_only: Boolean = Field(
         False,
         description="Include this what-if option in the comparison, but never recommend it. Use "
         "`compare_only` for events outside the bank's control, or for extreme examples that nobody would "
-        "choose. A change that will happen whatever you decide belongs in the scenario's `baseline`.",
+        "choose. If a change at the branch is certain to happen, include it in the scenario's baseline "
+        "option.",
         examples=[True],
     )
 
@@ -287,10 +289,11 @@ class ScenarioFile(StrictModel):
     )
     days: Days | None = Field(
         None,
-        description="Number of business days to simulate in each replication, counted by the baseline's "
-        "opening days. All what-if options are simulated over the same dates. By default, a simulation "
-        "covers 4 whole weeks, or more if the branch opens on fewer than 20 days in that time. A journey "
-        "map that replays recorded days is simulated over all of those days by default.",
+        description="Number of business days to simulate in each replication. A business day is a day on "
+        "which the branch is open in the baseline option. All what-if options are simulated over the same "
+        "dates. By default, a simulation covers 4 whole weeks, or more if the branch opens on fewer than 20 "
+        "days in that time. A journey map that replays recorded days is simulated over all of those days by "
+        "default.",
         examples=[20],
     )
     closed: tuple[DateText, ...] = Field(
@@ -307,8 +310,9 @@ class ScenarioFile(StrictModel):
         "spread",
         description="How values of the uncertain parameters are chosen for each simulation of a customer "
         "market. With `spread` (the default), the values of each uncertain parameter cover its range evenly "
-        "(Latin hypercube sampling). With `random`, the uncertain parameters are drawn independently for "
-        "each simulation. With `none`, every simulation uses the fixed values of the behaviour preset.",
+        "(Latin hypercube sampling). With `worlds: random`, the uncertain parameters are drawn "
+        "independently for each simulation. With `worlds: none`, every simulation uses the same preset "
+        "values for the parameters of customer behaviour.",
         examples=["none"],
     )
     seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
@@ -349,9 +353,9 @@ class ScenarioFile(StrictModel):
     )
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
-        description="Named comparisons between the effects of two changes, computed from four what-if "
-        "options as (A − B) − (C − D). To compute (A − B) − (C − D), list options A and B under `of`, and "
-        "options C and D under `less`.",
+        description="Named comparisons between the effects of two changes (a difference in differences). "
+        "The effect of each change is the first what-if option of a pair minus the second. The effect for "
+        "the pair of what-if options under `less` is subtracted from the effect for the pair under `of`.",
         examples=[{"Echo": {"of": ["Bad month", "Today"], "less": ["Bad month, silent", "Silent"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(

@@ -168,15 +168,16 @@ class ArrivalLogFile(StrictModel):
     service: dict[Name, Text] | None = Field(
         None,
         description="For each touchpoint, the column that says how long each customer's first service there "
-        "took. Recorded service times are given as quantiles of the touchpoint's service-time distribution, "
-        "so 0.5 means the median. A service time that is left blank in the file of arrivals is drawn at "
-        "random.",
+        "took. In a file of arrivals, each service time is written as a quantile of the touchpoint's "
+        "service-time distribution (0.5 for the median). A service time that is left blank in the file of "
+        "arrivals is drawn at random.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
-        description="Shares of the recorded customers whose type of request is replaced by another type. "
-        "journeysim sets `instead` automatically when a what-if option changes the mix of request types.",
+        description="Changes the type of request for a share of the recorded customers, such as 30% of cash "
+        "requests to coin requests. journeysim fills in the `instead` key automatically when a what-if "
+        "option changes the mix of request types.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
@@ -220,17 +221,18 @@ class Appointments(StrictModel):
     )
     need: Text | None = Field(
         None,
-        description="Column with each customer's type of request. If appointments come from regular slots "
-        "(`every`) instead of a file, `need` names the type of request directly. Without `need`, each "
-        "appointment gets a random type of request, using the shares in the journey map.",
+        description="Column with each customer's type of request. For regular appointment slots (`every`), "
+        "set `need` to a type of request instead of a column name. Without `need`, each appointment gets a "
+        "random type of request, using the shares in the journey map.",
         examples=["need"],
     )
     every_min: Annotated[PositiveDuration, Field(ge=1)] | None = Field(
         None,
         alias="every",
         description="Interval between regular appointment slots, as an alternative to a file of "
-        "appointments. Regular appointment slots start at opening time. Each interval has one appointment "
-        "slot per employee on duty at the first queue that booked customers join after any greeting.",
+        "appointments. Regular appointment slots start at opening time. At each appointment time, there is "
+        "one slot for every employee on duty who serves booked customers. Appointment slots are counted at "
+        "the first queue that booked customers join after being greeted.",
         examples=["1 h"],
     )
     taken: Share = Field(
@@ -340,8 +342,8 @@ class Arrivals(StrictModel):
     per_hour: PerHour | None = Field(
         None,
         description="Number of customers who arrive per hour, over all customer segments. The arrival rate "
-        "can vary by time of day and by day. An arrival rate for a time when the branch is closed says how "
-        "many customers would come if it were open.",
+        "can vary by time of day and by day. You can also give arrival rates outside opening hours, to say "
+        "how many customers would come if the branch were open.",
         examples=[40, {"09:00": 24, "12:00": 55, "14:00": 30}, {"mon-fri": {"09:00": 24}, "sat": 12}],
     )
     counts: CountsFile | None = Field(

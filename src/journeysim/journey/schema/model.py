@@ -111,9 +111,9 @@ class Segment(StrictModel):
     )
     sold_if_satisfied: Positive = Field(
         1.0,
-        description="Sales to a satisfied customer, as a multiple of sales to other customers. With "
-        "`sold_if_satisfied`, the stated `margin_per_year` is today's average over satisfied and other "
-        "customers.",
+        description="Sales to a satisfied customer, as a multiple of sales to other customers. Even if "
+        "satisfied customers buy more (`sold_if_satisfied`), enter `margin_per_year` as today's average "
+        "over both satisfied and other customers.",
         examples=[1.2],
     )
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
@@ -178,8 +178,8 @@ class RecordedRosterSection(StrictModel):
     usual: Roster | None = Field(
         None,
         description="The typical number of staff on duty, as estimated from the branch's records. If you "
-        "change a staff group's `count` so that it differs from `usual`, your new count also replaces the "
-        "recorded roster.",
+        "change a staff group's `count` from its typical value (`usual`), the simulation uses your count "
+        "instead of the recorded roster.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
@@ -202,8 +202,8 @@ class RecordedDays(StrictModel):
     )
     staff: dict[Id, RecordedRosterSection] = Field(
         {},
-        description="The real roster of each staff group on the days that were recorded. A staff group "
-        "without a recorded roster works its usual roster from `staff`.",
+        description="The real roster of each staff group on the days that were recorded. If no real roster "
+        "was recorded for a staff group, the simulation uses the group's usual roster.",
         examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
     )
 
@@ -336,23 +336,23 @@ class Journey(StrictModel):
     recorded: RecordedDays | None = Field(
         None,
         description="The real arrivals and staff rosters from which the journey map was built. A simulation "
-        "replays the real days under `recorded`, unless the scenario makes a change that those days cannot "
-        "show, such as longer opening hours.",
+        "normally replays the branch's recorded days. The recorded days are not replayed if the scenario "
+        "makes a change that they cannot represent, such as longer opening hours.",
         examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
     )
     assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
         ("arrivals", "service"),
         description="The inputs of the journey map that are guesses rather than known values. When a "
         "customer market is simulated, each replication varies the `assumed` inputs at random around their "
-        "stated values. By default, service times count as guesses, and so do arrival rates that were not "
-        "counted.",
+        "stated values. By default, service times are treated as guesses. Arrival rates are also treated as "
+        "guesses unless they come from real customer counts.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(
         None,
         description="How reliable the journey map proved when it was tested against real records. "
-        "`journeysim fit` writes the `trust` key, and all simulation results mention the journey map's "
-        "reliability.",
+        "`journeysim fit` records the journey map's reliability under `trust`. All simulation results then "
+        "say how reliable the journey map is.",
         examples=["today"],
     )
     limitations: tuple[Limitation, ...] = Field(

@@ -43,8 +43,8 @@ class ExtraWait(StrictModel):
         0.0,
         alias="once_per_visit",
         description="Fixed delay added only once per visit, at the first queue that has this setting. If a "
-        "later queue in the same visit also has a `once_per_visit` delay, the delay already spent is "
-        "subtracted from it.",
+        "customer joins several queues with a `once_per_visit` delay in one visit, the delays add up to no "
+        "more than the longest one.",
         examples=["5 min"],
     )
 

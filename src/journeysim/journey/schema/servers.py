@@ -155,8 +155,9 @@ class RosterFile(StrictModel):
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The regular shifts that the roster file replaces. If you later change a staff group's "
-        "`shifts`, only their difference from `instead_of` is added to the roster in the file.",
+        description="The regular shifts that the roster file replaces. If you later edit a staff group's "
+        "`shifts`, the simulation applies only your changes (the difference from `instead_of`) on top of "
+        "the roster file.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)
@@ -324,9 +325,9 @@ class StaffGroup(StrictModel):
         | None
     ) = Field(
         None,
-        description="Number of extra staff on particular days (negative for fewer staff). Extra staff added "
-        "with `more` work the most common shift of that day, including its break. If several entries of "
-        "`more` match a date, they are added together.",
+        description="Number of extra staff on particular days (negative for fewer staff). Extra employees "
+        "(`more`) work the same hours as the day's most common shift, including its break. If several "
+        "entries for extra staff (`more`) apply to the same date, their numbers are added together.",
         examples=[{"mon": 1}],
     )
     absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
@@ -343,10 +344,10 @@ class StaffGroup(StrictModel):
     )
     served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
         alias="serves",
-        description="The queues that a staff group serves, in order of preference. With `from_length`, a "
-        "staff group starts helping at a queue when it reaches that length, and continues until the queue "
-        "is empty. With `from_wait`, a staff group helps at a queue only by serving customers who have "
-        "waited at least that long.",
+        description="The queues that a staff group serves, in order of preference. With `from_length: 6`, a "
+        "staff group starts helping at a queue once 6 customers are waiting, and continues until the queue "
+        "is empty. With `from_wait: 10 min`, a staff group helps at a queue only by serving customers who "
+        "have waited at least 10 minutes.",
         examples=[["vip_line", "counter_line"], ["advice_line", {"counter_line": {"from_length": 6}}]],
     )
     takes: Literal["by_preference", "longest_wait"] = Field(

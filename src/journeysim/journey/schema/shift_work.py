@@ -108,8 +108,8 @@ class WorkRules(StrictModel):
     keys: PositiveCount | None = Field(
         None,
         description="Number of employees with keys to the safe who must be present when the branch opens "
-        "and closes. By default, 2 keyholders must be present if the staff can cover that every day, and "
-        "otherwise 1.",
+        "and closes. By default, 2 employees with keys to the safe must be present at opening and closing. "
+        "If 2 keyholders cannot be scheduled on every day, the roster requires only 1.",
         examples=[1],
     )
 

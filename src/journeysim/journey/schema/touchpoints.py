@@ -151,9 +151,9 @@ class Queue(StrictModel):
     calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
         None,
         description="The ratio in which customer segments (or types of request) are called from a shared "
-        "queue, such as 1 VIP for every 3 regular customers. A customer segment loses its turn to be called "
-        "if none of its customers is waiting. Under `calls`, the name `other` stands for all customer "
-        "segments or types of request that are not listed.",
+        "queue, such as 1 VIP for every 3 regular customers. When customer segments are called from a queue "
+        "in turn, a segment with nobody waiting is skipped. Under `calls`, the name `other` stands for all "
+        "customer segments or types of request that are not listed.",
         examples=[{"vip": 1, "regular": 3}],
     )
     no_show_time_min: Duration = Field(
@@ -298,14 +298,15 @@ class CaseOutcome(StrictModel):
     kind: Literal["success", "loss"] | None = Field(
         None,
         description="Whether a customer's case, such as a loan application, ends as a `success` or a `loss` "
-        "for the bank. A case ending without a `kind` counts as neither a success nor a loss.",
+        "for the bank. If you omit `kind`, a customer's case that ends with this outcome counts as neither "
+        "a success nor a loss for the bank.",
         examples=["success"],
     )
     value: Annotated[Number, Field(ge=-1e12, le=1e12)] = Field(
         0.0,
         description="One-off amount (a present value) that the bank earns when a customer's case ends this "
-        "way, or a negative amount for a cost. To avoid double counting, do not include income in "
-        "`margin_per_year` that is already entered as a `value` under `outcomes`.",
+        "way, or a negative amount for a cost. To avoid counting income twice, enter it either as the "
+        "one-off `value` of a customer's case or in the annual margin (`margin_per_year`).",
         examples=[1800],
     )
 

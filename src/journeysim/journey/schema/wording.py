@@ -62,8 +62,8 @@ class Words(StrictModel):
     )
     organisation: WordForms | None = Field(
         None,
-        description='The word to display instead of "bank". By default, "bank" is replaced by the word '
-        "given under `place`.",
+        description='The word to display instead of "bank". If you set `place: clinic` but not '
+        '`organisation`, results also say "clinic" instead of "bank".',
         examples=["hospital"],
     )
     customer: WordForms | None = Field(
@@ -91,8 +91,8 @@ class Labels(StrictModel):
         {},
         description="The text to display in place of each name used in the file. You can give display "
         "labels to a file's title and to its what-if options, touchpoints, stages, channels, queues, staff "
-        "groups, shifts, customer segments, banks and branches. Names listed under `needs`, `outcomes`, "
-        "`variants` and `contrasts` can also have display labels.",
+        "groups, shifts, customer segments, banks and branches. You can also give a display label to any "
+        "name that you define under the YAML keys `needs`, `outcomes`, `variants` and `contrasts`.",
         examples=[{"counter": "柜台"}],
     )
     descriptions: dict[Name, Label] = Field(

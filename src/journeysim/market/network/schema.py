@@ -65,8 +65,8 @@ class SmallWorldForm(GeneratedNetworkForm):
     )
     weak: Literal["rewired"] | None = Field(
         None,
-        description="Set `weak` to `rewired` to treat the social ties between randomly linked people as "
-        "weak ties (acquaintances).",
+        description="With `weak: rewired`, people who are linked at random in the social network are "
+        "acquaintances (weak ties) rather than close friends.",
         examples=["rewired"],
     )
     weak_share: Share = _WEAK_SHARE
@@ -82,8 +82,9 @@ class BlocksForm(GeneratedNetworkForm):
     """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
-        description="Share of a person's social ties that are chosen from their own customer segment. A "
-        "person's remaining social ties are chosen from all simulated people.",
+        description="Share of a person's social ties that are chosen from their own customer segment. With "
+        "`within: 0.8`, 20% of a person's social ties are chosen from the whole population, regardless of "
+        "customer segment.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -103,7 +104,8 @@ class NodesForm(StrictModel):
     bank: Text | None = Field(
         None,
         description="Column with each person's bank at the start of the simulation: `ours` or the name of a "
-        "rival bank. A person whose bank is left blank is assigned to a bank at random.",
+        "rival bank. If the file of people does not name a person's bank, that person is assigned to a bank "
+        "at random.",
         examples=["bank"],
     )
     segment: Text | None = Field(

@@ -28,15 +28,16 @@ class ThresholdForm(StrictModel):
     contacts: PositiveCount = Field(
         2,
         description="Number of different people who must say the same thing about a bank before a listener "
-        'believes it. The default of 2 people is the smallest threshold that counts as "complex contagion" '
-        "in research on social networks (Centola & Macy 2007).",
+        "believes it. By default, a listener must hear the same opinion from 2 people, the minimum for "
+        '"complex contagion" in research on social networks (Centola & Macy 2007).',
         examples=[2],
     )
     share: Share = Field(
         0.0,
         description="Share of a listener's friends and acquaintances who must say the same thing about a "
-        "bank before the listener believes it. A listener is convinced only when both `share` and "
-        "`contacts` are reached. The default for `share` is an assumption.",
+        "bank before the listener believes it. Word of mouth convinces a listener only if it comes from "
+        "enough people, both as a number (`contacts`) and as a share of the people whom the listener knows "
+        "(`share`). The default for `share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
@@ -48,7 +49,8 @@ class ThresholdForm(StrictModel):
     retold: Share = Field(
         0.05,
         description="Probability that a person who has just been convinced by word of mouth passes it on "
-        "the next month. Unless you enter `retold`, each replication draws its value from an assumed range.",
+        "the next month. By default, the probability of passing on word of mouth (`retold`) is drawn from "
+        "an assumed range in each replication.",
         examples=[0.05],
     )
 
@@ -65,14 +67,15 @@ class ReviewsForm(StrictModel):
     count: PositiveCount | None = Field(
         None,
         description="Number of online reviews on which our bank's current rating is based. The more online "
-        "reviews a bank has, the more slowly its rating changes. By default, the number of existing reviews "
-        "is derived from the share of visits that get a review (`posted`).",
+        "reviews a bank has, the more slowly its rating changes. By default, our bank's initial number of "
+        "online reviews is estimated from how often customers post one (`posted`).",
         examples=[150],
     )
     posted: Share = Field(
         0.01,
-        description="Share of good or bad visits after which the customer posts an online review. Unless "
-        "you enter `posted`, each replication draws its value from an assumed range.",
+        description="Share of good or bad visits after which the customer posts an online review. By "
+        "default, the share of visits that get an online review (`posted`) is drawn from an assumed range "
+        "in each replication.",
         examples=[0.01],
     )
     half_life_months: Annotated[Positive, Field(le=_MAX_MONTHS)] = Field(
@@ -85,8 +88,9 @@ class ReviewsForm(StrictModel):
     per_star: NonNegative = Field(
         0.25,
         description="How strongly a bank's online rating attracts people who choose a bank by reputation. "
-        "Each extra star in a bank's online rating raises the log odds that the bank is chosen by "
-        "`per_star`. Unless you enter `per_star`, each replication draws its value from an assumed range.",
+        "With `per_star: 0.25`, each extra star in a bank's online rating adds 0.25 to the log odds that a "
+        "person chooses that bank. By default, the effect of an extra star (`per_star`) is drawn from an "
+        "assumed range in each replication.",
         examples=[0.25],
     )
 
@@ -205,7 +209,8 @@ class Programme(StrictModel):
     after_months: Count = Field(
         0,
         description="Number of months after a customer leaves at which the bank tries to win them back "
-        "(`win_back`). With `after_months: 0`, the bank contacts customers just before they leave.",
+        "(`win_back`). With `after_months: 0`, the bank tries to win customers back just before they switch "
+        "to another bank.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
@@ -230,8 +235,8 @@ class Programme(StrictModel):
     first_months: PositiveCount | None = Field(
         None,
         description="Limits a retention or marketing programme to customers who joined the bank within this "
-        "many months. A win-back programme with both `first_months` and `after_months` covers customers who "
-        "left within `first_months` of joining.",
+        "many months. With `first_months: 6`, a programme that wins back former customers (`after_months`) "
+        "covers only those who left within 6 months of joining the bank.",
         examples=[6],
     )
     from_: DateText | None = Field(
@@ -247,9 +252,10 @@ class Programme(StrictModel):
     )
     cost_each: NonNegative = Field(
         0.0,
-        description="Unit cost of a retention or marketing programme. `cost_each` is charged per customer "
-        "per month for `churn` programmes, per customer contacted for `win_back`, per referred customer for "
-        "`referral`, and per review for `stars`.",
+        description="Unit cost of a retention or marketing programme. A programme that reduces churn costs "
+        "`cost_each` per customer per month. A programme that wins customers back costs `cost_each` per "
+        "customer contacted. A referral programme costs `cost_each` per referred customer. A programme that "
+        "improves online reviews (`stars`) costs `cost_each` per review.",
         examples=[50],
     )
 
