@@ -114,6 +114,7 @@ class Explorer:
             ):
                 raise InputError.at(name, "a whole number of 1 or more is required", preview_value(count))
         baseline = load_baseline(source, customers, convert_value(replications))
+        self._original = baseline  # keeps the settings that only the scenario's own model accepts
         self._baseline = baseline if model is None else baseline.with_model(model)
         self._jobs = jobs
         self._today = preview_branch(baseline.scenario, make_checkpoint())
@@ -267,7 +268,7 @@ class Explorer:
         """
         with self._lock:
             if model != self._baseline.model:
-                self._baseline = self._baseline.with_model(model)
+                self._baseline = self._original.with_model(model)
                 self.close()
 
     def cancel(self) -> None:
@@ -319,6 +320,7 @@ class Explorer:
             cached = self._results.get(request.key)
         with suppress(Cancelled):
             if cached is not None:
+                request.checkpoint()
                 yield cached
                 if request.baseline.model is not None:
                     self._open_pool(request.checkpoint)

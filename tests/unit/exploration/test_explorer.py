@@ -351,3 +351,23 @@ def test_final_churn_is_monotone_along_the_sliders_of_the_city_branch(city_branc
         assert worse.lost > better.lost
         assert worse.retained[-1] < better.retained[-1]
         assert worse.customers_end < better.customers_end
+
+
+def test_cancelled_what_if_yields_nothing_even_if_its_result_is_cached(explorer, snapshots):
+    stale, current = explorer.stream(WORSE), explorer.stream(WORSE)
+    assert list(stale) == []
+    assert list(current) == snapshots[-1:]
+
+
+def test_switching_the_model_and_back_restores_the_threshold_of_the_scenario(branch):
+    settings = {"model": "threshold", "threshold": {"contacts": 3}}
+    scenario = {
+        "scenario": "Hard to convince",
+        "journey": str(branch),
+        "market": {"customers": 400, "word_of_mouth": settings},
+        "options": {"Today": {}},
+    }
+    with Explorer(scenario, replications=2, jobs=1) as explorer:
+        explorer.set_model("cascade")
+        explorer.set_model("threshold")
+        assert yaml.safe_load(explorer.format_scenario())["market"]["word_of_mouth"] == settings
