@@ -7,10 +7,12 @@ import base64
 import re
 import struct
 import sys
+import time
 
 import nbformat
 import pytest
 from tests.conftest import ROOT
+from tests.support.pages.explore_page import create_explorer
 
 import journeysim
 
@@ -134,3 +136,23 @@ def test_notebook_is_listed_in_the_docs(path):
 
 def test_notebooks_are_numbered_consecutively():
     assert [int(path.name.partition("-")[0]) for path in NOTEBOOKS] == list(range(1, len(NOTEBOOKS) + 1))
+
+
+@pytest.mark.slow
+def test_moving_the_notebook_sliders_shows_the_final_figures_of_the_last_position(tmp_path):
+    cells = [cell.source for cell in code_cells(stored(ROOT / "notebooks" / "10-sliders.ipynb"))]
+    imports = cells[0].partition("explorer =")[0]
+    wanted = [source for source in cells if "def describe(" in source or ".observe(" in source]
+    with create_explorer(tmp_path) as explorer:
+        names = {"explorer": explorer}
+        exec("\n".join([imports, *wanted]), names)
+        values = {"staff.tellers": 1, "extra_wait": 15}
+        for name, value in values.items():
+            names["controls"][name].value = value
+        # A second explorer supplies the expected text, because `evaluate` would cancel the sliders' what-if.
+        with create_explorer(tmp_path) as other:
+            expected = f"<pre>{names['describe'](other.evaluate(values))}</pre>"
+        deadline = time.monotonic() + 60
+        while names["text"].value != expected and time.monotonic() < deadline:
+            time.sleep(0.05)
+        assert names["text"].value == expected

@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import re
 import threading
+import traceback
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
 from journeysim.demo.explore.document import render_explore_page, translate_error
 from journeysim.errors import InputError, JourneySimError
+from journeysim.language import gettext_noop
 
 if TYPE_CHECKING:
     from journeysim.exploration import Explorer
@@ -114,3 +116,7 @@ def _format_lines(snapshots: Iterator[Snapshot]) -> Iterator[bytes]:
             yield format_line(snapshot.to_dict())
     except JourneySimError as error:
         yield format_line({"error": translate_error(error)})
+    except Exception:  # noqa: BLE001 -- without a last line, the page would blame another window
+        traceback.print_exc()
+        message = gettext_noop("The simulation failed unexpectedly. The journeysim terminal shows the error.")
+        yield format_line({"error": translate_error(JourneySimError(message))})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import threading
 
 import pytest
 from tests.support.pages.explore_page import TINY_MAP, create_explorer, serve
@@ -11,6 +12,9 @@ from tests.support.pages.explore_page import TINY_MAP, create_explorer, serve
 from journeysim.demo import PageServer
 from journeysim.demo.explore import InvalidQueryError, LivePage
 from journeysim.errors import InputError
+from journeysim.exploration import Explorer
+from journeysim.exploration.replications import ReplicationStore
+from journeysim.exploration.workers import Cancelled
 
 
 @pytest.fixture(scope="module")
@@ -87,6 +91,49 @@ def test_failed_simulation_is_explained_in_both_languages(explorer, monkeypatch)
     messages = json.loads(line)["error"]
     assert messages["en"] == "map.yaml: this key requires a market"
     assert messages["zh"] == "map.yaml: 只在有 market 时使用"
+
+
+def test_unexpected_failure_is_reported_on_the_page_and_in_the_terminal(explorer, monkeypatch, capsys):
+    def fail(_values):
+        raise ZeroDivisionError
+        yield
+
+    monkeypatch.setattr(explorer, "stream", fail)
+    (line,) = LivePage(lambda: explorer, "en").stream_results("")
+    messages = json.loads(line)["error"]
+    assert messages["en"].startswith("The simulation failed unexpectedly.")
+    assert messages["zh"].startswith("模拟意外出错")
+    assert "ZeroDivisionError" in capsys.readouterr().err
+
+
+@pytest.mark.slow
+def test_what_if_is_cancelled_when_the_browser_disconnects(tmp_path, monkeypatch):
+    disconnected, cancelled, pause = threading.Event(), threading.Event(), threading.Event()
+    measure, started = ReplicationStore.measure, []
+
+    def measure_all_but_the_last(store, checkpoint, **arguments):
+        disconnected.wait(60)
+        started.append(arguments["replication"])
+        try:
+            for _ in range(3000 if len(started) == 6 else 1):
+                pause.wait(0.02)
+                checkpoint()
+            return measure(store, checkpoint, **arguments)
+        except Cancelled:
+            cancelled.set()
+            raise
+
+    monkeypatch.setattr(ReplicationStore, "measure", measure_all_but_the_last)
+    file = tmp_path / "map.yaml"
+    file.write_text(TINY_MAP, encoding="utf-8")
+    with Explorer(file, replications=6, jobs=1) as explorer, serve(explorer) as server:
+        explorer.warm_up()
+        connection = http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=60)
+        connection.request("GET", "/explore/results?visits=10")
+        with connection.getresponse() as response:
+            assert not json.loads(response.readline())["final"]
+        disconnected.set()
+        assert cancelled.wait(60)
 
 
 def test_linked_page_loads_nothing_until_it_is_requested(tmp_path):
