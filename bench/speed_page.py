@@ -76,7 +76,8 @@ changes nothing.
 {runs}
 
 The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. Its times are
-wall-clock times on two cores, from the faster of 2 runs. The other times are CPU times in one process. A cold
+wall-clock times on two cores, from the faster of 2 runs. The times of all other runs are CPU times in one
+process. A cold
 start is a run for which Python has no cached bytecode; its extra time compares the best of 5 cold runs of a
 small map with the best of 5 warm runs.
 
