@@ -410,7 +410,8 @@ def _join_call_legs(rows: pl.DataFrame, folder: Path) -> pl.DataFrame | None:
         arrived=pl.col("arrived").filter(waits).first(),
         left=(pl.col("started") + pl.duration(seconds="service")).filter(waits).last(),
         started=pl.col("started").filter(answered).first(),
-        server=pl.col("server").filter(answered).sort_by(talked, descending=True).first(),
+        # Polars 2.1 can return corrupt strings from a sort_by within groups.
+        server=pl.col("server").filter(answered & (pl.col("service") == talked.max())).first(),
         service=talked.sum(),
         came=~pl.col("lost").filter(waits).last(),
     )
