@@ -30,7 +30,7 @@ from journeysim.scenario import Scenario
 from journeysim.scenario.options import count_our_customers
 from journeysim.scenario.python_values import convert_value
 
-_MAX_CACHED_RESULTS = 64
+_MAX_CACHED_RESULTS = 24
 _SWEEP_INTERVAL = 12
 """Number of what-ifs after which the engine's caches in the main process are emptied."""
 _REFERENCE_STEPS = {"service_time": 20, "attentive": -10}
@@ -346,8 +346,6 @@ class Explorer:
             yield evaluation.first
             yield evaluation.simulate_branch()
             return
-        if self._pool is None:
-            yield evaluation.first  # before the workers start, which would delay it
         yield from evaluation.simulate_market(self._open_pool(request.checkpoint))
 
     def _preview(self, request: _Request) -> Evaluation:

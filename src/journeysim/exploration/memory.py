@@ -5,6 +5,7 @@ The sizes are resident memory as measured on Linux; ``python -m bench.explore`` 
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import sys
 from dataclasses import dataclass
@@ -67,3 +68,10 @@ class CacheSweeper:
             if hasattr(type(value), "cache_clear") and value.cache_info().maxsize is not None:
                 value.cache_clear()
         gc.collect()  # the command and its workers rarely run the garbage collector by themselves
+        _release_free_memory()
+
+
+def _release_free_memory() -> None:
+    """Return freed memory to the operating system, where the C library would otherwise keep it."""
+    if sys.platform == "linux" and (trim := getattr(ctypes.CDLL(None), "malloc_trim", None)) is not None:
+        trim(0)

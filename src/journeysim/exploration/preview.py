@@ -17,8 +17,8 @@ from journeysim.units import MINUTES_PER_DAY, TICKS_PER_MINUTE, FloatArray
 
 QUEUE_STEP_MIN = 15
 _MAX_REPLICATIONS = 5
-_TARGET_VISITS = 25_000
-"""Number of visits in a preview, which takes about 0.1 s and gives the service level to about 1 point."""
+_TARGET_VISITS = 18_000
+"""Number of visits in a preview, which trades the precision of the first figures against their speed."""
 
 
 @dataclass(frozen=True)

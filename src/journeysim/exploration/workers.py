@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import os
+import gc
 import threading
 from collections.abc import Callable
 from concurrent.futures import BrokenExecutor, Future, ThreadPoolExecutor, wait
@@ -19,8 +19,6 @@ Job = Callable[[ReplicationStore, Checkpoint], T]
 """A piece of work on the stored replications, which must call its checkpoint regularly."""
 
 _POLL_SECONDS = 0.02
-_NICENESS = 4
-"""Worker processes run at a lower priority, so that they do not delay the quick figures of a new what-if."""
 
 
 class Cancelled(Exception):
@@ -78,7 +76,8 @@ class ProcessWorker:
     """
 
     def __init__(self, budget_bytes: int) -> None:
-        self._process = WorkerExecutor(1)
+        # A low priority keeps the workers from delaying the first figures of a new what-if.
+        self._process = WorkerExecutor(1, low_priority=True)
         self._process.submit(_set_up_process, budget_bytes)
         self._lock = threading.Lock()
         self._closed = threading.Event()
@@ -125,8 +124,7 @@ class _Process:
 
 
 def _set_up_process(budget_bytes: int) -> None:
-    if hasattr(os, "nice"):
-        os.nice(_NICENESS)
+    gc.freeze()  # later garbage collections need not scan the imported modules
     _Process.store, _Process.thread = ReplicationStore(budget_bytes), ThreadPoolExecutor(1)
 
 

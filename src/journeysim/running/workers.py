@@ -31,6 +31,7 @@ T = TypeVar("T")
 CAN_FORK = sys.platform == "linux"
 """Forking is limited to Linux, because system libraries on other platforms are not fork-safe."""
 _PARENT_POLL_SECONDS = 0.5
+_LOW_PRIORITY_NICENESS = 15
 _BOOTSTRAP_CODE = """
 import pickle, sys
 try:
@@ -74,6 +75,7 @@ class WorkerExecutor(Executor):
     ----------
     number : the number of processes.
     forked : whether to fork the workers. Forked workers must never call polars, whose threads they lack.
+    low_priority : whether spawned workers yield the processor to other programs, from their very start.
 
     Raises
     ------
@@ -81,14 +83,14 @@ class WorkerExecutor(Executor):
         The system cannot create more processes or open more files.
     """
 
-    def __init__(self, number: int, *, forked: bool = False) -> None:
+    def __init__(self, number: int, *, forked: bool = False, low_priority: bool = False) -> None:
         self._calls: SimpleQueue[tuple[Future[Any], bytes] | None] = SimpleQueue()
         self._workers: list[_WorkerProcess] = []
         self._is_broken = False
         try:
             with _defer_sigint():
                 for _ in range(number):
-                    self._workers.append(_fork_worker() if forked else _spawn_worker())
+                    self._workers.append(_fork_worker() if forked else _spawn_worker(low_priority))
             for worker in self._workers:
                 threading.Thread(target=self._dispatch_calls, args=(worker,), daemon=True).start()
         except BaseException:
@@ -168,7 +170,8 @@ def _fork_worker() -> _WorkerProcess:
     return _WorkerProcess(terminate, os.fdopen(request_write, "wb"), os.fdopen(response_read, "rb"))
 
 
-def _spawn_worker() -> _WorkerProcess:
+def _spawn_worker(low_priority: bool) -> _WorkerProcess:
+    priority_flag = getattr(subprocess, "BELOW_NORMAL_PRIORITY_CLASS", 0) if low_priority else 0
     process = subprocess.Popen(  # noqa: S603
         # Without -P, a user's types.py in the working folder would shadow the standard library.
         [sys.executable, "-P", "-c", _BOOTSTRAP_CODE.format(parent=os.getpid())],
@@ -176,8 +179,11 @@ def _spawn_worker() -> _WorkerProcess:
         stdout=subprocess.PIPE,
         env=os.environ | _ENVIRONMENT,
         # Windows does not send Ctrl-C to a new process group.
-        creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0),
+        creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0) | priority_flag,
     )
+    if low_priority and sys.platform != "win32":
+        with contextlib.suppress(PermissionError):  # this process already has an even lower priority
+            os.setpriority(os.PRIO_PROCESS, process.pid, _LOW_PRIORITY_NICENESS)
     assert process.stdin is not None
     assert process.stdout is not None
 

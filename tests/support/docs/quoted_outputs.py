@@ -37,7 +37,8 @@ def select_lines(shown: list[str], lines: list[str]) -> list[str]:
     """Return the printed lines that correspond to an excerpt, with new lines wherever it had changed ones."""
 
     def mask(texts: list[str]) -> list[str]:
-        return [re.sub(r"[\d.,]+|\s+|-{3,}", "", text) for text in texts]
+        # Numbers and rules leave a placeholder, so that a line of them does not match an empty line.
+        return [re.sub(r"\s+", "", re.sub(r"[\d.,]+|-{3,}", "#", text)) for text in texts]
 
     selected: list[str] = []
     matcher = difflib.SequenceMatcher(None, mask(shown), mask(lines), autojunk=False)
