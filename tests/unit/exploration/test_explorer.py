@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import signal
@@ -16,6 +17,7 @@ from tests.support.mortgage import mortgage
 
 import journeysim
 from journeysim import Explorer, InputError, JourneySimError, StoppedEarly
+from journeysim.branch import OpenDay
 from journeysim.exploration import memory
 from journeysim.market.projection.replication import WarmMarket
 
@@ -371,3 +373,16 @@ def test_switching_the_model_and_back_restores_the_threshold_of_the_scenario(bra
         explorer.set_model("cascade")
         explorer.set_model("threshold")
         assert yaml.safe_load(explorer.format_scenario())["market"]["word_of_mouth"] == settings
+
+
+@pytest.mark.slow
+def test_earlier_what_ifs_do_not_accumulate_in_memory(monkeypatch):
+    monkeypatch.setattr("journeysim.exploration.explorer._SWEEP_INTERVAL", 1)
+    monkeypatch.setattr("journeysim.exploration.replications._SWEEP_INTERVAL", 1)
+    counts = []
+    with Explorer("four-tellers", customers=300, replications=2, jobs=1) as explorer:
+        for visits in (10, 20, 30, 40):
+            explorer.evaluate({"visits": visits})
+            gc.collect()
+            counts.append(sum(type(each) is OpenDay for each in gc.get_objects()))
+    assert counts[3] <= counts[1]
