@@ -224,7 +224,7 @@ NAMES = r"""(?xm)
     | \S+/\S+ | [\w-]+\.(yaml|svg|html|csv|xlsx)\b | \w+_\w+(\.\w+)* | [a-z]+(\.\w+)+     # files, keys
     | ^[ ]*\w+[:：] | \b(none|unresolved|slow|fast|min|days?|unknown|market|set|map|balk)\b      # and values
     | CNY | MB | UTF | [a-z]+=[\d%.]+ | [A-Z][\w.&,\ ]*(\ 等\ )?\d{4}                         # and sources
-    | Holm | Erlang | TARP | Power | Reinders | （journeysim）  # after its Chinese name
+    | Holm | Erlang | TARP | Power | Reinders | Nitzan | Libai | （journeysim）  # names, which may be wrapped
 """
 LESSON = """\
 lesson: L1

@@ -102,6 +102,7 @@ def test_json_is_the_only_thing_on_stdout(cli):
     assert {entry["p"] for entry in differences.values()} <= {1.0, None}
 
 
+@pytest.mark.slow
 def test_results_do_not_depend_on_jobs_or_hash_seed(cli):
     runs = [
         cli("run", "scenario.yaml", "--json", "--steps", "--out", out, "--jobs", jobs, PYTHONHASHSEED=seed)

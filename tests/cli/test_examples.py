@@ -38,6 +38,7 @@ def test_local_file_takes_precedence_over_built_in_example(name: str, tmp_path: 
     assert journeysim("check", name, folder=tmp_path).stdout.startswith(f"{name}: ok, My own: ")
 
 
+@pytest.mark.slow
 def test_each_loader_prefers_its_own_kind_of_example(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.chdir(tmp_path)
     assert len(load_scenario("six-calls").options) == 2

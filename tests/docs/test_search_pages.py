@@ -48,7 +48,7 @@ def test_documented_flags_exist(command: str, page: str) -> None:
 
 def test_documented_defaults_match_the_program() -> None:
     select, varied = (defaults(command) for command in ("select", "sensitivity"))
-    assert f"`--replications`, {DEFAULT_SCREENING} by default" in GOLDEN
+    assert f"`--replications`, {DEFAULT_SCREENING} by default" in " ".join(GOLDEN.split())
     assert f"`--fresh`, {DEFAULT_FRESH} by default" in GOLDEN
     assert f"`--alpha` is {select['alpha']} by default" in SELECTION
     assert f"`--first`, {select['first']} by default" in SELECTION

@@ -55,6 +55,7 @@ def test_readme_lists_the_bundled_maps_and_scenarios() -> None:
     assert {file.stem for file in SCENARIOS} >= {"lunch-hour", "vip-window", "kiosks", "greeter"}
 
 
+@pytest.mark.slow
 def test_check_accepts_all_bundled_files() -> None:
     files = [str(file.relative_to(ROOT)) for file in [*MAPS, *SCENARIOS]]
     done = journeysim("check", *files, folder=ROOT)

@@ -110,6 +110,7 @@ def check_figure(heading, quoted, cell, baseline_cell):
         assert quoted[0] in (cell.rstrip("?"), cell.rstrip("?")[1:])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("with_outcomes", [False, True])
 @pytest.mark.parametrize("months", [0, 12])
 def test_sentences_quote_the_table(months, with_outcomes):

@@ -52,6 +52,7 @@ def expected_by_slot(rates: dict[int, float]) -> tuple[np.ndarray, np.ndarray]:
     return edges, rate_of_slot * SLOT_MIN / 60
 
 
+@pytest.mark.slow
 def test_slot_counts_match_the_integrated_rate(
     profile: tuple[ArrivalArrays, dict[int, float]],
 ) -> None:

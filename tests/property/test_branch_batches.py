@@ -71,6 +71,7 @@ def test_initial_buffer_sizes_do_not_affect_results(monkeypatch: pytest.MonkeyPa
     assert_equal(usual, run(RETURNS))
 
 
+@pytest.mark.slow
 @every_kind
 @pytest.mark.parametrize("steps", [1, 500, 10**9])
 def test_batch_size_does_not_affect_results(

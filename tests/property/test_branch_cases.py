@@ -79,12 +79,14 @@ def assert_contacts_are_conserved(journey: Journey, days: int) -> tuple[int, int
     return later.height, int(is_open.sum())
 
 
+@pytest.mark.slow
 def test_contacts_are_conserved_with_all_features() -> None:
     later, still_open = assert_contacts_are_conserved(make_journey(EVERYTHING), 8)
     assert later > 20
     assert still_open > 5
 
 
+@pytest.mark.slow
 @settings(max_examples=15)
 @given(journey_maps(per_hour=20, files=True))
 def test_contacts_are_conserved(data: dict[str, Any]) -> None:

@@ -254,6 +254,7 @@ def assert_among(before: SimulatedDays, after: SimulatedDays) -> None:
             assert np.array_equal(getattr(a, f.name), getattr(b, f.name)[..., rows])
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(branch_maps(), st.sampled_from([1.1, 2.0, 3.7]), st.integers(0, 99))
 def test_scaling_demand_preserves_existing_arrivals(data: dict[str, Any], factor: float, seed: int) -> None:

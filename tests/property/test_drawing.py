@@ -42,6 +42,7 @@ def test_nothing_overlaps_on_many_more_maps(content):
     assert find_overlaps(lay_out_drawing(content)) == []
 
 
+@pytest.mark.slow
 @given(contents(st.sampled_from([4, 40])))
 @settings(max_examples=2, phases=[Phase.generate])
 def test_nothing_overlaps_when_rendered(content):

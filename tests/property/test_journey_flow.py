@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+import pytest
 from hypothesis import given, strategies as st
 from tests.support.strategies import FILES, Data, journey_maps, to_text
 
@@ -51,6 +52,7 @@ def steps_by_hand(
     return steps
 
 
+@pytest.mark.slow
 @given(journey_maps())
 def test_expected_steps_match_mass_propagation(data: Data) -> None:
     journey = parse_journey(to_text(data), "x")
@@ -76,6 +78,7 @@ def test_expected_case_steps_include_follow_ups(data: Data, place: int) -> None:
             assert np.allclose(visits[:, column], [by_hand[name] for name in names], atol=1e-9)
 
 
+@pytest.mark.slow
 @given(journey_maps(files=True))
 def test_visited_touchpoints_have_no_unreachable_warning(data: Data) -> None:
     journey = parse_journey(to_text(data), "x", FILES)
@@ -87,6 +90,7 @@ def test_visited_touchpoints_have_no_unreachable_warning(data: Data) -> None:
     assert not {f"touchpoints.{name}" for name in names} & set(doubtful)
 
 
+@pytest.mark.slow
 @given(journey_maps(), st.randoms(use_true_random=False))
 def test_order_of_sections_does_not_matter(data: Data, random) -> None:  # type: ignore[no-untyped-def]
     keys = list(data)

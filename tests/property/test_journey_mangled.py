@@ -149,6 +149,7 @@ def test_mangled_shipped_map_is_accepted_or_rejected(text: str) -> None:
     parse_or_reject(text)
 
 
+@pytest.mark.slow
 @given(mangled_maps())
 def test_mangled_values_are_accepted_or_rejected(data: Data) -> None:
     parse_or_reject(to_text(data), FILES)

@@ -16,6 +16,7 @@ from journeysim.branch import RandomStreams
 from journeysim.market.network.graph import small_world
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("probability", "expected"), [(0.05, 1.909), (0.1, 11.0)])
 def test_independent_cascade_on_a_random_10_regular_graph(probability, expected):
     """The mean cascade size is 1 + d p / (1 - p (d - 1))."""

@@ -94,6 +94,7 @@ def reason(cause, number, folder):
     return verdict.cause or next(iter(verdict.test.usual.told), "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cause", CHANGES)
 def test_known_cause_is_diagnosed(cause, tmp_path):
     assert cause in reason(cause, 1, tmp_path)

@@ -54,6 +54,7 @@ def tables() -> dict[str, pl.DataFrame]:
     return {name: peer.run(bank, 15, 1) for name, peer in peers.items()}
 
 
+@pytest.mark.slow
 def test_engines_agree_on_model_b(tables):
     by_engine = {name: estimate_metrics(table) for name, table in tables.items()}
     assert len(by_engine["simpy"]) == 16

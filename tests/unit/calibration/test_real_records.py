@@ -36,6 +36,7 @@ def test_loan_log_keeps_its_activities_and_reports_that_routes_depend_on_history
     assert made.journey.limitations == ("route-history",)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("office", ["UD_Bemowo", "UD_Praga_Polnoc"])
 def test_warsaw_office_gets_a_valid_map(office, tmp_path):
     made = maps_from_log(find_real_file(WARSAW), tmp_path / "map.yaml", place=office)

@@ -210,6 +210,7 @@ def test_keys_set_lunch_hours_and_plans_survive_reload(shipped: Path, opened: Op
     assert planned(page)[1] == [[None] * 4]
 
 
+@pytest.mark.slow
 def test_dragging_a_bowl_sets_the_lunch_hour(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 2)
@@ -324,6 +325,7 @@ def test_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
     assert played.lost == {}
 
 
+@pytest.mark.slow
 def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> None:
     made = LessonPage([game(tmp_path), small_lesson()])
     with PageServer(

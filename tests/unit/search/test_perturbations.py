@@ -155,6 +155,7 @@ def test_contrasts_of_dropped_options_are_dropped(tmp_path):
     ).contrasts
 
 
+@pytest.mark.slow
 def test_each_branch_has_its_own_improvements(tmp_path):
     branches = (
         "branches: {East: {customers: 200, journey: map.yaml}, West: {customers: 100, journey: map.yaml}},"

@@ -359,6 +359,7 @@ def test_eliminated_options_are_not_simulated_further(scenario, tmp_path):
     assert all(kept[candidate.name] >= candidate.replications for candidate in late)
 
 
+@pytest.mark.slow
 def test_interrupted_selection_resumes_to_the_same_answer(scenario, tmp_path):
     def stop(done, total):
         if done > 44:  # of 60, of which 40 were saved by the coarse selection

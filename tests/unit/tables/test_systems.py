@@ -329,6 +329,7 @@ PHONES: dict[str, tuple[str, Row]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", [*MACHINES, *PHONES])
 def test_all_export_formats_give_the_same_statistics(tmp_path: Path, form: str) -> None:
     head, row = (MACHINES | PHONES)[form]

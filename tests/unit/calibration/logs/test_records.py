@@ -94,6 +94,7 @@ def _epoch(moment: datetime) -> str:
     return str(int((moment - datetime(1970, 1, 1)).total_seconds()))  # noqa: DTZ001
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("form", "more", "said"),
     [
