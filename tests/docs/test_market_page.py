@@ -13,18 +13,18 @@ PAGE = (ROOT / "docs" / "explanation" / "market.md").read_text(encoding="utf-8")
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"\(η = (\S+)\)\. Each later visit [^.]+ \(η = (\S+)\)\. ", "satisfaction",
+    (r"first visit closes (\d+%) [^.]+\. Each later visit closes (\d+%)", "satisfaction",
      ("first_visit", "later_visit")),
     ((r"\(a score below (−\S+)\), a customer grumbles privately with probability (\S+), "
      r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
     ((r"visit with probability (\S+)\. On average, a customer who talks about a visit "
      r"tells (\d+) people if it was bad and (\S+)"), "telling",
      ("probability", "told_bad", "told_good")),
-    (r"exp\(−(\S+) \(R − (\S+)\)\)", "leaving", ("heard", "usual_heard")),
-    (r"exp\(−(\S+) \(A − (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
-    (r"exp\((\S+) · max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
+    (r"exp\(-(\S+) \(R - (\S+)\)\)", "leaving", ("heard", "usual_heard")),
+    (r"exp\(-(\S+) \(A - (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
+    (r"exp\((\S+) \\cdot \\max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
     (r"falls (\S+) times as fast as it rises", "satisfaction", ("downwards",)),
-    (r"utility is (\d+) times the reputation", "choosing", ("reputation",)),
+    (r"\(utility\) is (\d+) times its reputation", "choosing", ("reputation",)),
 ]  # fmt: skip
 
 
@@ -36,7 +36,8 @@ def test_quoted_parameters_match_the_default_preset(
     assert found, pattern
     for text, key in zip(found.groups(), keys, strict=True):
         if key is not None:
-            assert float(text.replace("−", "-")) == getattr(getattr(BEHAVIOUR, section), key), key
+            value = float(text[:-1]) / 100 if text.endswith("%") else float(text)
+            assert value == getattr(getattr(BEHAVIOUR, section), key), key
 
 
 def test_churn_reasons_table_matches_the_default_preset() -> None:
