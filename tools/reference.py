@@ -32,7 +32,7 @@ RANGE_REWRITES = {
     r" +\[required\]": "",
     r" +\[(?:0<=x<=9223372036854775807|x>=0)\]": "",
     r" +\[(?:x>=1|1<=x<=1000000)\]": "",
-    r" +\[(?:x>=(\d+)|(\d+)<=x<=1000000)\]": r" At least \1\2.",
+    r" +\[(?:x>=(\d+)|(\d+)<=x<=1000000)\]": r" `{name}` must be at least \1\2.",
     r" +\[(\d+)<=x<=(\d+)\]": r" `{name}` can range from \1 to \2.",
     r"; default: \S+ +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r". Default: \1.",
     r" +\[default: (.*?)(?:; [^;]*x[<>]=\d+)?\]": r" Default: \1.",
@@ -43,6 +43,11 @@ SELF_EXPLANATORY_KEYS = {
     "column", "file", "high", "low", "mean", "median", "mode", "of", "sd", "share", "values",
 }  # fmt: skip
 """Keys of alternative forms that need no line of their own, because the forms' examples explain them."""
+EXPLAINED_CHOICES = {
+    "trust": "records.md#how-far-to-trust-a-map",
+    "limitations": "records.md#what-a-map-cannot-represent",
+}
+"""Keys whose allowed values mean little by themselves, and the section of the manual that explains them."""
 
 Schema = dict[str, Any]
 
@@ -56,6 +61,7 @@ def render_schema_reference(schema: Schema) -> str:
         f"# {schema['title'].removeprefix('journeysim ').capitalize()} keys",
         "",
         "Each YAML key on this page is shown with an example value. Keys in **bold** are required.",
+        "If a key accepts only certain words or a range of numbers, these are given in brackets.",
         "Click a linked YAML key to see the keys that can be nested under it.",
         "",
     ]
@@ -109,27 +115,37 @@ value in a comment at the end of its line. `journeysim assumptions our-customers
 every parameter in that file. `journeysim check` counts the behaviour parameters that have no stated source.
 
 To change a behaviour parameter with `--set`, or under `set` or `grid` in a scenario, put `behaviour.` in
-front of its name. A parameter is shown in **bold** if its value [differs between the two built-in
-presets](../explanation/training-and-evidence.md), `rules-of-thumb` and `evidence`. A parameter that is listed
-on this page without a source is an assumption. The `evidence` preset treats a figure as an assumption if its
-only source is the customer-service training given to bank staff. Customers' ratings (scores) and their
-satisfaction range from −1 to 1.
+front of its name.
+
+Each parameter on this page is shown with its value in the default preset, `rules-of-thumb`. A parameter is in
+**bold** if the `evidence` preset has [a different value](../explanation/training-and-evidence.md). A value
+that is listed without a source is an assumption. The value `unknown` means that you can enter your own bank's
+figure. Customers' ratings (scores) and their satisfaction range from −1 to 1.
+
+Some values come only from the customer-service courses that bank staff attend. Because nobody has measured
+those values, the `evidence` preset labels them as assumptions.
 """
 _SOURCE_REWRITES = {
     "service training teaches": "customer-service courses for bank staff teach",
     "service training": "customer-service courses",
-    "the city branch example": "the example simulation of a city branch",
-    "to replace it with an estimate": "to estimate it",
+    "the city branch example": "the example city branch",
 }
 """Shorthand in the presets' source comments, and the wording that replaces it in the manual."""
-_MEANING_REWRITES = {
-    "encounters.attentive": ("in this frame of mind (attentive or indifferent)", "attentive to the customer"),
-    "encounters.indifferent": ("in this frame of mind (attentive or indifferent)", "acting indifferently"),
-    "encounters.linear": ("service", "quality of an ordinary service"),
-    "encounters.attractive": ("service", "quality of a service that is an unexpected extra"),
-    "encounters.must_be": ("service", "quality of a service that is taken for granted"),
+_QUALITY_MEANING = "{} quality of service (0 to 1) that a customer can get from {} employee."
+_RATING_MEANING = "Rating (-1 to 1) that a customer gives when {}."
+_OWN_MEANINGS = {
+    "encounters.attentive.low": _QUALITY_MEANING.format("Lowest", "a friendly, attentive"),
+    "encounters.attentive.high": _QUALITY_MEANING.format("Highest", "a friendly, attentive"),
+    "encounters.indifferent.low": _QUALITY_MEANING.format("Lowest", "an indifferent"),
+    "encounters.indifferent.high": _QUALITY_MEANING.format("Highest", "an indifferent"),
+    "encounters.linear.best": _RATING_MEANING.format("an ordinary service is performed perfectly"),
+    "encounters.linear.worst": _RATING_MEANING.format("an ordinary service is performed very badly"),
+    "encounters.attractive.best": _RATING_MEANING.format("a pleasant extra, such as a greeting, is perfect"),
+    "encounters.attractive.worst": _RATING_MEANING.format("a pleasant extra, such as a greeting, is poor"),
+    "encounters.must_be.best": _RATING_MEANING.format("a basic, essential service is performed perfectly"),
+    "encounters.must_be.worst": _RATING_MEANING.format("a basic, essential service is performed very badly"),
 }
-"""For groups of parameters that share descriptions, a general phrase and the group's own wording."""
+"""Descriptions of the parameters that share one general description in the schema."""
 
 
 def render_behaviour_reference() -> str:
@@ -153,37 +169,41 @@ def render_behaviour_reference() -> str:
 
 def _format_parameter(by_preset: Mapping[str, Any]) -> str:
     """Return the Markdown list item for a behaviour parameter, with its value and source in each preset."""
-    first = next(iter(by_preset.values()))
-    rewrite = _MEANING_REWRITES.get(first.path.rpartition(".")[0])
-    meaning = first.meaning.replace(*rewrite) if rewrite else first.meaning
-    shown, sentences = f"`{first.path}: {first.text}`", [meaning]
+    (_, first), *others = by_preset.items()
+    shown = f"`{first.path}: {first.text}`"
+    different = [
+        f"`{other.text}` in the `{name}` preset" for name, other in others if other.text != first.text
+    ]
     sources = {preset: parameter.source for preset, parameter in by_preset.items()}
-    if len({parameter.text for parameter in by_preset.values()}) > 1:
-        shown = f"**{shown}**"
-        values = (f"`{parameter.text}` in the `{preset}` preset" for preset, parameter in by_preset.items())
-        sentences.append(f"The parameter `{first.path}` is {' and '.join(values)}.")
+    if different:
+        shown = f"**{shown}** ({', '.join(different)})"
     else:
         assumed = {"assumption", *(f"assumption; {source}" for source in sources.values())}
         sources = {preset: source for preset, source in sources.items() if source not in assumed}
     if len(set(sources.values())) == 1:
-        source = next(iter(sources.values()))
-        sentences.append(_format_source(first.path, source, is_unknown=first.text == "unknown"))
+        notes = [_format_source(next(iter(sources.values())), is_unknown=first.text == "unknown")]
     else:
-        sentences += [_format_source(first.path, source, preset) for preset, source in sources.items()]
-    return f"- {shown}: {' '.join(sentences)}"
+        notes = [_format_source(source, preset) for preset, source in sources.items()]
+    meaning = _OWN_MEANINGS.get(first.path, first.meaning)
+    return "\n".join([f"- {shown}: {meaning}", *(f"  - {note}" for note in notes if note)])
 
 
-def _format_source(path: str, source: str, preset: str = "", *, is_unknown: bool = False) -> str:
-    """Return a sentence that gives the source of a parameter's value, naming the preset if one is given."""
-    subject = f"`{path}` in the `{preset}` preset" if preset else f"`{path}`"
+def _format_source(source: str, preset: str = "", *, is_unknown: bool = False) -> str:
+    """Return a note on where a parameter's value comes from, naming the preset if one is given.
+
+    The note is empty for an assumption that states no reason.
+    """
     for shorthand, wording in _SOURCE_REWRITES.items():
         source = source.replace(shorthand, wording)
-    if assumed := re.fullmatch(r"assumption(?:[;:,] (.*))?", source):
-        reason = f": {assumed[1].rstrip('.')}" if assumed[1] else ""
-        if is_unknown:
-            return f"The parameter {subject} has no value by default{reason}."
-        return f"The value of {subject} is an assumption{reason}."
-    return f"Source for {subject}: {source.rstrip('.')}."
+    assumed = re.fullmatch(r"assumption(?:[;:,] (.*))?", source)
+    if not assumed:
+        return f"Source for the `{preset}` preset: {source}." if preset else f"Source: {source}."
+    if not (reason := assumed[1]):
+        return ""
+    if is_unknown:
+        return f"{reason[0].upper()}{reason[1:]}."
+    subject = f"value assumed in the `{preset}` preset" if preset else "assumed value"
+    return f"Basis of the {subject}: {reason}."
 
 
 _METRICS_INTRO = """\
@@ -258,8 +278,8 @@ def _iter_leaves(node: Any) -> Iterator[Schema]:
 def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict[str, str]:
     """Return a Markdown list item for each key of a model, indexed by the key and its description.
 
-    Each item shows the key as it appears in a file, with an example of each form. The description is followed
-    by any allowed values and limits. Keys with nested keys link to their section.
+    Each item shows the key as it appears in a file, with an example of each form and any allowed values or
+    limits, followed by the description. Keys with nested keys link to their section.
     """
     required = set(part.get("required", ()))
     lines = {}
@@ -273,40 +293,51 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
             examples = []
         first, *others = [_format_flow_yaml(example) for example in examples] or [""]
         shown = " or ".join(f"`{text}`" for text in [f"{key}: {first}".removesuffix(": "), *others])
-        notes = [] if examples or f"`{words[0]}`" in description else [_format_choices(key, words)]
-        notes += dict.fromkeys(filter(None, (_format_limits(key, leaf) for leaf in leaves)))
+        allowed = [
+            limits for leaf in leaves if (limits := _format_limits(leaf)) and limits not in description
+        ]
+        if key in EXPLAINED_CHOICES:
+            description += f" The page on [records]({EXPLAINED_CHOICES[key]}) explains each possible value."
+        elif not examples and f"`{words[0]}`" not in description:
+            allowed.append(_format_choices(words, is_list=_accepts_list(value)))
         for name in _iter_references(value):
             if name in titles or name in SEPARATE_PAGES:
                 anchor = titles.get(name, "").lower().replace(" ", "-")
                 shown = f"[{shown}]({SEPARATE_PAGES.get(name, f'#{anchor}')})"
                 break
         mark = "**" if key in required else ""
-        lines[f"{key}: {description}"] = " ".join([f"- {mark}{shown}{mark}:", description, *notes])
+        brackets = f" ({'; '.join(dict.fromkeys(allowed))})" if allowed else ""
+        lines[f"{key}: {description}"] = f"- {mark}{shown}{mark}{brackets}: {description}"
     return lines
 
 
-def _format_choices(key: str, words: list[str]) -> str:
-    """Return a sentence that lists the words allowed as a key's value."""
+def _accepts_list(value: Schema) -> bool:
+    return any(form.get("type") == "array" for form in value.get("anyOf", [value]))
+
+
+def _format_choices(words: list[str], *, is_list: bool) -> str:
+    """Format the words that are allowed as a key's value, or as the items of its list."""
     *others, last = (f"`{word}`" for word in words)
     if not others:
-        return f"The only allowed value of `{key}` is {last}."
-    return f"The allowed values of `{key}` are {', '.join(others)} and {last}."
+        return last
+    return f"any of {', '.join(others)} and {last}" if is_list else f"{', '.join(others)} or {last}"
 
 
-def _format_limits(key: str, leaf: Schema) -> str:
+def _format_limits(leaf: Schema) -> str:
     """Format a number's allowed range, or return an empty string if the range is unremarkable."""
     low, high = leaf.get("minimum", leaf.get("exclusiveMinimum")), leaf.get("maximum")
     if high is None or high > 10_000 or (low, high) == (0, 1):
         return ""
-    if "exclusiveMinimum" in leaf:
-        return f"The value of `{key}` must be above {low:g} and at most {high:g}."
-    return f"The value of `{key}` can range from {low:g} to {high:g}."
+    return f"above {low:g}, at most {high:g}" if "exclusiveMinimum" in leaf else f"{low:g} to {high:g}"
 
 
 def _format_flow_yaml(example: Any) -> str:
     """Format an example as a YAML flow-style value."""
     if isinstance(example, dict):
-        return "{" + ", ".join(f"{key}: {_format_flow_yaml(inner)}" for key, inner in example.items()) + "}"
+        entries = (
+            f"{_format_flow_yaml(str(key))}: {_format_flow_yaml(inner)}" for key, inner in example.items()
+        )
+        return "{" + ", ".join(entries) + "}"
     if isinstance(example, list):
         return "[" + ", ".join(_format_flow_yaml(inner) for inner in example) + "]"
     plain = isinstance(example, str) and not set(example) & set(",[]{}")
@@ -321,6 +352,13 @@ page. **Bold** arguments are required. Command-line options that several command
 [Shared options](#shared-options). All commands print their results to stdout, and their progress and other
 messages to stderr.
 """
+_CAPTION_REWRITES = {
+    r"^Examples?:$": "",
+    r"^Examples?, with your own (.*):$": r"To try this command, you need your own \1.",
+    r"^Formats:$": "You can export results in the following formats.",
+    r":$": ".",
+}
+"""Regular expressions that rewrite the captions of blocks in ``--help``, applied in order."""
 
 
 def render_command_reference() -> str:
@@ -354,10 +392,20 @@ def _format_help(command: Any) -> Iterator[str]:
             yield ""
         lines = paragraph.removeprefix("\b\n").splitlines()
         shown = [line.strip() for line in lines if line.startswith("  ")]
-        yield from (_escape_markdown(line) for line in lines if not line.startswith(("  ", "Examples:")))
+        prose = [line for line in lines if not line.startswith("  ")]
+        yield from filter(
+            None, (_escape_markdown(_reword_caption(line) if shown else line) for line in prose)
+        )
         if shown:
             kinds = {"#": "yaml", "journeysim": "sh"}
             yield from [f"```{kinds.get(shown[0].split()[0], 'text')}", *shown, "```"]
+
+
+def _reword_caption(caption: str) -> str:
+    """Turn the caption of a block in ``--help`` into a sentence, or drop it if it says only "Examples"."""
+    for pattern, sentence in _CAPTION_REWRITES.items():
+        caption = re.sub(pattern, sentence, caption)
+    return caption
 
 
 def _escape_markdown(text: str) -> str:

@@ -127,6 +127,11 @@ def test_column_flag_supports_every_role():
     assert COLUMN_ROLES == TICKET_ROLES
 
 
+def test_column_help_names_every_role(cli):
+    words = cli("fit", "--help").stdout.replace(",", " ").replace("(", " ").replace(")", " ").split()
+    assert {role for role in COLUMN_ROLES if not role.endswith(("_s", "_ms"))} <= set(words)
+
+
 @pytest.mark.slow
 def test_ambiguous_dates_prompt_on_a_terminal_and_fail_otherwise(cli):
     few = tickets(2, 25, ((9, 2),)).select("arrived", "started", "ended", "left", "server")

@@ -163,10 +163,6 @@ TYPER_MESSAGES = (
     gettext_noop("default: {}"),
     gettext_noop("{}<=x<={}"),
     gettext_noop("x>={}"),
-    gettext_noop(
-        "Say what a column of the log contains; repeatable. In --column MEANING=NAME, NAME is the column's "
-        "heading and MEANING is one of these words: {}."
-    ),
 )
 """Templates of Typer's built-in messages, in the order in which they are matched.
 

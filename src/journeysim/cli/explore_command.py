@@ -52,7 +52,12 @@ def explore(
     ] = None,
     jobs: Annotated[
         int | None,
-        typer.Option(metavar="N", min=1, max=1000, help="Number of worker processes; default: at most 2."),
+        typer.Option(
+            metavar="N",
+            min=1,
+            max=1000,
+            help="Number of worker processes; default: 2, or 1 on a computer with a single CPU core.",
+        ),
     ] = None,
     lang: PageLanguageOption = None,
 ) -> None:

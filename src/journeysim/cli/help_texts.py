@@ -37,7 +37,7 @@ Instead of a log, you can supply readings of a take-a-number display, taken ever
 
 The fitted journey map describes both the real days recorded in the ticket log and a typical day derived from
 them. Comments in the journey map give the source of each value. `journeysim fit` also writes a second journey
-map, my-branch-recorded.yaml, with only the recorded days.
+map, my-branch-recorded.yaml, which always replays the real days instead of simulating a typical one.
 
 To fit all of a bank's branches at once, give a folder that has their logs in a sub-folder named records. For
 a whole bank, `journeysim fit` writes one journey map per branch and summarises the latest month's records.
@@ -286,7 +286,7 @@ Example:
   journeysim schema journey > journey.json
 
 \b
-Then add this line at the top of the YAML file:
+To use the schema in your editor, add this line at the top of your YAML file:
   # yaml-language-server: $schema=journey.json
 """,
     ),

@@ -65,8 +65,13 @@ ColumnOption = Annotated[
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help="Say what a column of the log contains; repeatable. In --column MEANING=NAME, NAME is the "
-        f"column's heading and MEANING is one of these words: {', '.join(COLUMN_ROLES)}, case_outcome.",
+        help="Say what a column of the log contains; repeatable. For example, --column arrived=Issued says "
+        "that the column headed Issued has the arrival times. For a column of times or dates, MEANING is "
+        "arrived, called, started, ended, left or day. For a column of durations, MEANING is wait_min, "
+        "service_min, total_min, ring_min (phone ringing), hold_min (on hold) or after_min (follow-up work). "
+        "If the durations are in seconds or milliseconds, write wait_s or wait_ms, and so on. Other columns "
+        "can give the type of request (need), customer segment (segment), employee (server), branch (place) "
+        "or direction of a call (direction). MEANING can also be id, rating, outcome or case_outcome.",
     ),
 ]
 ZoneOption = Annotated[
@@ -128,10 +133,10 @@ def fit(
         typer.Option(
             metavar="FILE",
             help="Estimate customer churn from this file and write the estimates to behaviour.yaml; "
-            "repeatable. The file of churn data can have one row per month, per cohort or per customer. "
-            "Monthly churn data can give each month's opening and closing number of customers, its closed "
-            "and opened accounts, or its share of satisfied customers. Churn data with one row per customer "
-            "needs the columns tenure_months and churned.",
+            "repeatable. The file of churn data can have one row per month, per cohort or per customer. A "
+            "monthly file can give the number of customers at the start and end of each month. Monthly data "
+            "can also give the numbers of accounts closed and opened, or the share of satisfied customers. "
+            "Churn data with one row per customer needs the columns tenure_months and churned.",
         ),
     ] = None,
 ) -> None:
@@ -238,9 +243,9 @@ def validate(
         typer.Option(
             "--from",
             metavar="DATE",
-            help="First day of the log to use for the test; default: the start of the log's last month. For "
-            "requests that take several visits, such as loan applications, the test uses the last 20% of "
-            "the requests by default.",
+            help="First day of the log to use for the test; default: the start of the log's last month. If "
+            "requests take several visits, as loan applications do, the journey map is tested by default on "
+            "the latest 20% of the requests.",
         ),
     ] = None,
     column: ColumnOption = None,

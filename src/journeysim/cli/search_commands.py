@@ -64,10 +64,11 @@ def golden(
         list[str] | None,
         typer.Option(
             metavar="LEVER=VALUE",
-            help="Annual cost of one type of improvement (service, attentive, conditions or fails); "
-            "repeatable. To set the cost for a single touchpoint, staff group or queue, add its name, as in "
-            "service.counter=20000. The cost of an improvement can be an amount of money, or a percentage "
-            "of the cost of the staff involved. --details prints the default costs.",
+            help="Annual cost of one type of improvement; repeatable. The types are service (faster "
+            "service), attentive (more attentive staff), conditions (a more pleasant wait) and fails (fewer "
+            "failures). To set the cost for a single touchpoint, staff group or queue, add its name, as in "
+            "service.counter=20000. The cost of an improvement can be an amount of money, or a percentage of "
+            "the cost of the staff involved. --details prints the default costs.",
         ),
     ] = None,
     budget: Annotated[
@@ -93,8 +94,8 @@ def golden(
         make_replications_option(
             2,
             "Number of new, independent simulations that confirm the best improvement; default: 10. With "
-            "--budget, the number of confirming simulations defaults to the scenario's number of "
-            "replications.",
+            "--budget, the best combination is retested by default with as many replications as the scenario "
+            "specifies.",
         ),
     ] = None,
     seed: SeedOption = None,
@@ -173,8 +174,9 @@ def select(
         typer.Option(
             metavar="X",
             help="Smallest difference between two what-if options that is worth detecting, in the metric's "
-            "units (the indifference zone); default: 0.01 for shares, 0.5 min for times, 1% of all "
-            "customers for customer counts, and 1% of the annual staff cost for money.",
+            "units (the indifference zone). By default, a difference is worth detecting if it is at least 1 "
+            "percentage point for a rate, or 0.5 min for a time. For other metrics, the default is 1% of all "
+            "customers or, for money, 1% of the annual staff cost.",
         ),
     ] = None,
     alpha: Annotated[

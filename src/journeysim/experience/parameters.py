@@ -81,8 +81,9 @@ class WaitingRules(StrictModel):
         "wait (the value function of prospect theory)."
     )
     loss_aversion: Positive = Field(
-        description="How many times more customers mind an extra minute beyond their acceptable wait than "
-        "they value a minute saved (loss aversion)."
+        description="How much a long wait annoys customers, compared with how much a short wait pleases them "
+        "(loss aversion). With a value of 2, waiting longer than is acceptable has twice the effect of "
+        "saving the same time."
     )
     given_up: Score = Field(
         description="Highest rating (-1 to 1) that a customer can give to a wait that ends without service, "
@@ -113,10 +114,10 @@ class KanoScores(StrictModel):
 class EncounterRules(StrictModel):
     """Parameters for how customers rate the service that they get from an employee or a machine.
 
-    The Kano model of customer satisfaction divides services into three categories. For a service in the
-    `linear` category, customer satisfaction rises in proportion to quality. A service in the `attractive`
-    category delights customers but is not missed when absent. Customers take a service in the `must_be`
-    category for granted but are upset when it is poor.
+    The Kano model of customer satisfaction distinguishes ordinary services, pleasant extras and basic
+    services. The better an ordinary service (`linear`) is performed, the more it satisfies customers. A
+    pleasant extra (`attractive`) delights customers, but they do not expect it. Customers take a basic
+    service (`must_be`) for granted, and are upset when it is poor.
     """
 
     attentive: Quality = Field(description="Quality range of an encounter with attentive staff.")
@@ -132,8 +133,7 @@ class EncounterRules(StrictModel):
     nobody: Share = Field(
         0.0,
         description="Dissatisfaction (0 to 1) that a customer feels at a self-service machine because there "
-        "is nobody to talk to. Dissatisfaction with the lack of personal contact at a self-service machine "
-        "is counted as dissatisfaction with the staff.",
+        "is nobody to talk to. Customers who miss personal contact blame the bank's staff.",
     )
     linear: KanoScores = Field(
         description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."
@@ -147,22 +147,22 @@ class EncounterRules(StrictModel):
 
 
 class EffortRules(StrictModel):
-    """Penalties that lower a customer's rating of a visit when getting served takes extra effort."""
+    """Customers rate a visit lower if they have to make an extra effort to be served."""
 
     contact: NonNegative = Field(
         description="Amount subtracted from a customer's rating of a visit for each repeat contact with the "
         "bank about the same request."
     )
     handover: NonNegative = Field(
-        description="Amount subtracted from a customer's rating of a visit each time they are passed on to "
-        "other staff, from the third time onwards."
+        description="How much a customer's rating of a visit falls when staff pass the customer on to a "
+        "colleague. The first two handovers in a visit do not lower the rating."
     )
     failure: NonNegative = Field(
         description="Amount subtracted from a customer's rating of a visit for each service that fails."
     )
     most: NonNegative = Field(
-        description="Largest total amount subtracted from a customer's rating of a visit for repeat "
-        "contacts, handovers and failed services."
+        description="The most that repeat contacts, handovers and failed services together can lower a "
+        "customer's rating of a visit."
     )
 
 
@@ -181,16 +181,15 @@ class VisitRules(StrictModel):
         "visit."
     )
     bad_weight: Positive = Field(
-        description="How many times more a bad experience counts than a good one when finding the most "
-        "strongly felt part of a visit."
+        description="How strongly customers feel a bad experience, compared with an equally good one. This "
+        "weight decides which part of a visit a customer remembers as its peak."
     )
     moment_of_truth: Positive = Field(
-        description='How many times more a critical step (a "moment of truth") counts than other steps in a '
-        "customer's rating of a visit."
+        description='Weight of a critical step (a "moment of truth") in a customer\'s rating of a visit, '
+        "where a normal step has a weight of 1."
     )
     disposition_sd: NonNegative = Field(
-        description="How much customers differ in how generously they rate all their visits (a standard "
-        "deviation)."
+        description="How much ratings differ between generous and critical customers (a standard deviation)."
     )
     mood_sd: NonNegative = Field(
         description="How much a customer's mood on the day changes their rating of a visit (a standard "

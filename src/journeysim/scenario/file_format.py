@@ -123,17 +123,17 @@ class OptionFile(StrictModel):
     )
     half_life_months: Positive | None = Field(
         None,
-        description="Number of months after which the effect of staff training has faded by half. "
-        "`half_life_months` applies to a what-if option's changes to staff attentiveness (`attentive`) and "
-        "speed (`time_factor`). The effect of staff training can fade over time only in a scenario that "
+        description="Number of months after which the effect of staff training has faded by half. Staff who "
+        "became more attentive (`attentive`) or faster (`time_factor`) in a what-if option gradually return "
+        "to their old habits. The effect of staff training can fade over time only in a scenario that "
         "simulates a customer market.",
         examples=[12],
     )
     since: DateText | None = Field(
         None,
-        description="Date on which a what-if option was put into practice at the real branch. Once a "
-        "what-if option has been put into practice (`since`), `journeysim fit BANK` reports its real effect "
-        "from each month's branch records.",
+        description="Date on which a what-if option was put into practice at the real branch. If you enter "
+        "the date of a real change, `journeysim fit BANK` measures the effect of the change in each month's "
+        "branch records.",
         examples=["2027-01-04"],
     )
     compare_only: Boolean = Field(
@@ -159,14 +159,13 @@ class VariantFile(StrictModel):
     )
     set: Patches = Field(
         {},
-        description="The alternative assumptions, written as changes that apply to every what-if option. "
-        "Alternative assumptions can change the social network and the word-of-mouth model, among other "
-        "settings.",
+        description="The settings in which this variant of the model differs from the scenario, such as the "
+        "social network or the word-of-mouth model. A variant's settings apply to every what-if option.",
         examples=[{"market.word_of_mouth.model": "threshold"}],
     )
     remove: tuple[PatchPath, ...] = Field(
         (),
-        description="Keys to delete in every what-if option when these alternative assumptions are used.",
+        description="Keys that this variant of the model deletes from every what-if option.",
         examples=[["market.word_of_mouth.reviews"]],
     )
 
@@ -308,11 +307,11 @@ class ScenarioFile(StrictModel):
     )
     worlds: SamplingMethod = Field(
         "spread",
-        description="How values of the uncertain parameters are chosen for each simulation of a customer "
-        "market. With `spread` (the default), the values of each uncertain parameter cover its range evenly "
-        "(Latin hypercube sampling). With `worlds: random`, the uncertain parameters are drawn "
-        "independently for each simulation. With `worlds: none`, every simulation uses the same preset "
-        "values for the parameters of customer behaviour.",
+        description="How journeysim varies uncertain assumptions, such as the churn rate, between the "
+        "replications of a customer market. With `spread` (the default), the replications cover the "
+        "plausible range of each assumption evenly (Latin hypercube sampling). With `worlds: random`, each "
+        "replication draws its assumptions independently of the other replications. With `worlds: none`, "
+        "every replication uses the preset's values for customer behaviour.",
         examples=["none"],
     )
     seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
@@ -353,10 +352,11 @@ class ScenarioFile(StrictModel):
     )
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
-        description="Named comparisons between the effects of two changes (a difference in differences). "
-        "The effect of each change is the first what-if option of a pair minus the second. The effect for "
-        "the pair of what-if options under `less` is subtracted from the effect for the pair under `of`.",
-        examples=[{"Echo": {"of": ["Bad month", "Today"], "less": ["Bad month, silent", "Silent"]}}],
+        description="Named comparisons that show whether one change has a larger effect than another (a "
+        "difference in differences). Each comparison names four what-if options, in the form `{of: [A, B], "
+        "less: [C, D]}`. journeysim subtracts the difference between options C and D from the difference "
+        "between options A and B.",
+        examples=[{"Teller or kiosk": {"of": ["Fifth teller", "Today"], "less": ["Kiosk", "Today"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(
         {},

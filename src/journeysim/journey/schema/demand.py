@@ -155,8 +155,8 @@ class ArrivalLogFile(StrictModel):
     )
     segment: Text | None = Field(
         None,
-        description="Column with each customer's segment. Without a `segment` column, customers are "
-        "assigned to segments at random, using the shares in the journey map.",
+        description="Heading of the file's column that gives each customer's segment. Without a `segment` "
+        "column, customers are assigned to segments at random, using the shares in the journey map.",
         examples=["segment"],
     )
     need: Text | None = Field(
@@ -168,16 +168,16 @@ class ArrivalLogFile(StrictModel):
     service: dict[Name, Text] | None = Field(
         None,
         description="For each touchpoint, the column that says how long each customer's first service there "
-        "took. In a file of arrivals, each service time is written as a quantile of the touchpoint's "
-        "service-time distribution (0.5 for the median). A service time that is left blank in the file of "
-        "arrivals is drawn at random.",
+        "took. The file of arrivals gives each service time as a rank from 0 to 1, not in minutes. For "
+        "example, 0.9 stands for a service that is longer than 90% of the services at that touchpoint. A "
+        "service time that is left blank in the file of arrivals is drawn at random.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
         description="Changes the type of request for a share of the recorded customers, such as 30% of cash "
-        "requests to coin requests. journeysim fills in the `instead` key automatically when a what-if "
-        "option changes the mix of request types.",
+        "requests to coin requests. You need not write this setting yourself: journeysim adds it when a "
+        "what-if option changes the mix of request types.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
@@ -215,24 +215,24 @@ class Appointments(StrictModel):
     )
     segment: Text | None = Field(
         None,
-        description="Column with each customer's segment. Without a `segment` column, customers are "
-        "assigned to segments at random, using the shares in the journey map.",
+        description="Heading of the file's column that gives each customer's segment. Without a `segment` "
+        "column, customers are assigned to segments at random, using the shares in the journey map.",
         examples=["segment"],
     )
     need: Text | None = Field(
         None,
-        description="Column with each customer's type of request. For regular appointment slots (`every`), "
-        "set `need` to a type of request instead of a column name. Without `need`, each appointment gets a "
-        "random type of request, using the shares in the journey map.",
+        description="Column with each customer's type of request. If appointments come from regular time "
+        "slots rather than from a file, give the type of request itself, as in `need: advice`. Without "
+        "`need`, each appointment gets a random type of request, using the shares in the journey map.",
         examples=["need"],
     )
     every_min: Annotated[PositiveDuration, Field(ge=1)] | None = Field(
         None,
         alias="every",
         description="Interval between regular appointment slots, as an alternative to a file of "
-        "appointments. Regular appointment slots start at opening time. At each appointment time, there is "
-        "one slot for every employee on duty who serves booked customers. Appointment slots are counted at "
-        "the first queue that booked customers join after being greeted.",
+        "appointments. Regular appointment slots start at opening time. At each appointment time, one "
+        "customer can book with each employee on duty. Only employees who serve the booked customers' first "
+        "queue offer appointments, and a greeter at the door does not count.",
         examples=["1 h"],
     )
     taken: Share = Field(
@@ -355,22 +355,24 @@ class Arrivals(StrictModel):
     )
     scale: NonNegative = Field(
         1.0,
-        description="Multiplier on the number of arriving customers. When recorded arrivals are replayed, "
-        "`scale: 1.1` adds one extra customer within a few minutes of every 10th recorded customer.",
+        description="Multiplier on the number of arriving customers. If the arrivals come from a real log, a "
+        "multiplier of 1.1 adds one extra customer for every 10 real ones. Each extra customer arrives a few "
+        "minutes before or after a real one.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
-        description="Multiplier on how often each customer visits without an appointment. In a simulated "
-        "customer market, lowering `visit_frequency` makes all customers visit less often, whereas lowering "
-        "`scale` makes some customers stop visiting.",
+        description="Multiplier on how often each customer visits without an appointment. With "
+        "`visit_frequency: 0.8`, every customer of the bank visits 20% less often. With `scale: 0.8`, by "
+        "contrast, 20% of the bank's customers stop visiting altogether. The difference between visiting "
+        "less often and not visiting matters only if the scenario simulates a customer market.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(
         None,
-        description="Multipliers on the arrival rate for particular days. If several entries of "
-        "`day_factor` match a date, they are multiplied together. A `day_factor` of 0 closes the branch on "
-        "that day.",
+        description="Multipliers on the arrival rate for particular days, such as weekdays or dates in the "
+        "month. If several entries of `day_factor` match a date, they are multiplied together. A "
+        "`day_factor` of 0 closes the branch on that day.",
         examples=[{"mon": 1.2, "sat, sun": 0.6, "10th or before": 2}],
     )
     day_of_week: DayFactors | None = Field(
@@ -405,9 +407,10 @@ class Arrivals(StrictModel):
     )
     population: Population | None = Field(
         None,
-        description="A fixed group of customers who keep returning, such as machines that need repair, in "
-        "addition to other arrivals. `back_after` is the time until a member of the `population` returns, "
-        "counting only opening hours.",
+        description="A fixed group of regular customers who keep coming back, in addition to all other "
+        "arrivals. The `back_after` setting is the time between the end of one visit and the next, counting "
+        "only opening hours. In a model of a repair shop, the regular customers can be machines that keep "
+        "breaking down.",
         examples=[{"count": 10, "back_after": {"exponential": {"mean": "5 h"}}}],
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)

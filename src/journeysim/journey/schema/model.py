@@ -105,21 +105,21 @@ class Segment(StrictModel):
     )
     sold: Positive = Field(
         1.0,
-        description="How much each customer buys, as a multiple of today's sales. To model a higher price "
-        "rather than higher sales, raise `margin_per_year` instead of `sold`.",
+        description="Multiplier on how much each customer buys: 1.1 means 10% more than today. To model "
+        "higher prices rather than higher sales, raise the annual margin per customer (`margin_per_year`).",
         examples=[1.1],
     )
     sold_if_satisfied: Positive = Field(
         1.0,
-        description="Sales to a satisfied customer, as a multiple of sales to other customers. Even if "
-        "satisfied customers buy more (`sold_if_satisfied`), enter `margin_per_year` as today's average "
-        "over both satisfied and other customers.",
+        description="Sales to a satisfied customer, as a multiple of sales to other customers. Always enter "
+        "the annual margin per customer (`margin_per_year`) as an average over all customers, whether "
+        "satisfied or not.",
         examples=[1.2],
     )
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
         1.0,
         description="How much the quality of service counts, relative to waiting, when a customer rates a "
-        "visit. Set `encounter_weight` above 1 for customers who value personal service.",
+        "visit. Use a value above 1 for customers who care more about personal service than about waiting.",
         examples=[1.5],
     )
     head_start: Duration | None = Field(
@@ -168,24 +168,24 @@ class RecordedArrivalsSection(StrictModel):
 
 
 class RecordedRosterSection(StrictModel):
-    """The real roster of one staff group on the days covered by the branch's records."""
+    """These keys say how many employees of one staff group were really on duty on the recorded days."""
 
     count: Roster = Field(
-        description="The number of staff who were really on duty, in the same format as `count` under "
-        "`staff`.",
+        description="The number of staff who were really on duty, given as a number, by time of day or in a "
+        "roster file.",
         examples=[{"file": "data/agents.csv", "day": "date", "time": "from", "count": "agents"}],
     )
     usual: Roster | None = Field(
         None,
-        description="The typical number of staff on duty, as estimated from the branch's records. If you "
-        "change a staff group's `count` from its typical value (`usual`), the simulation uses your count "
-        "instead of the recorded roster.",
+        description="The typical number of staff on duty, as estimated from the branch's records. The "
+        "recorded roster is used only as long as the journey map keeps the typical number of staff. If you "
+        "enter a different number of staff, the simulation uses your number instead.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The typical shifts, as estimated from the branch's records (an alternative to the "
-        "staff counts in `usual`).",
+        description="The typical shifts, as estimated from the branch's records. Give either the typical "
+        "shifts or the typical number of staff (`usual`).",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
 
@@ -267,15 +267,16 @@ class Journey(StrictModel):
         "",
         description="Country or region whose public holidays apply, as a code such as `CN` or `DE-BY`. Once "
         "`country` is set, you can write `holiday` in place of a weekday to mean public holidays and any "
-        "known bank holidays. Once `country` is set, you can also write `working weekend` for weekend days "
-        "that are worked in exchange for a holiday.",
+        "known bank holidays. Some countries, such as China, make up for a holiday by working on a Saturday "
+        "or Sunday. To refer to these make-up days, write `working weekend` in place of a weekday.",
         examples=["CN", "DE-BY"],
     )
     days: dict[DayName, DayKeys] = Field(
         {},
         max_length=200,
-        description="Your own names for special days, such as pay days. You can use the name of a special "
-        "day in any setting that can vary by day.",
+        description="Your own names for special days, such as pay days. A pay day on the `10th or before` "
+        "falls on the 10th of the month, or on the preceding bank day if the 10th is not a bank day. You can "
+        "use the name of a special day in any setting that can vary by day.",
         examples=[{"pay day": ["10th or before", "25th or before"], "holiday": ["2027-01-01"]}],
     )
     hours: HoursByDay = Field(
@@ -335,38 +336,39 @@ class Journey(StrictModel):
     )
     recorded: RecordedDays | None = Field(
         None,
-        description="The real arrivals and staff rosters from which the journey map was built. A simulation "
-        "normally replays the branch's recorded days. The recorded days are not replayed if the scenario "
-        "makes a change that they cannot represent, such as longer opening hours.",
+        description="The real arrivals and staff rosters from which the journey map was built. If a journey "
+        "map has recorded days, simulated customers normally arrive exactly when the real customers did. If "
+        "the scenario makes a change for which there are no records, such as longer opening hours, arrivals "
+        "are drawn at random instead.",
         examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
     )
     assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
         ("arrivals", "service"),
-        description="The inputs of the journey map that are guesses rather than known values. When a "
-        "customer market is simulated, each replication varies the `assumed` inputs at random around their "
-        "stated values. By default, service times are treated as guesses. Arrival rates are also treated as "
-        "guesses unless they come from real customer counts.",
+        description="The inputs of the journey map that you have guessed rather than measured: customer "
+        "margins, arrival rates or service times. When a customer market is simulated, each replication "
+        "varies the guessed inputs at random to show how much they matter. If you omit the `assumed` key, "
+        "service times count as guessed, and so do arrival rates that do not come from real counts.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(
         None,
         description="How reliable the journey map proved when it was tested against real records. "
-        "`journeysim fit` records the journey map's reliability under `trust`. All simulation results then "
-        "say how reliable the journey map is.",
+        "`journeysim fit` stores the result of its accuracy test in the journey map, and every simulation of "
+        "the map reports it.",
         examples=["today"],
     )
     limitations: tuple[Limitation, ...] = Field(
         (),
-        description="Patterns in the branch's real records that the journey map cannot reproduce. "
-        "`journeysim fit` writes the `limitations` key, and the simulation's summary says which results the "
-        "limitations affect.",
+        description="Patterns in the branch's real records that the journey map cannot reproduce, such as "
+        "one employee serving several customers at once. `journeysim fit` lists any patterns that it cannot "
+        "reproduce, and the simulation's summary warns which results may be wrong.",
         examples=[["shared-servers"]],
     )
     rating: Share | None = Field(
         None,
         description="Share of satisfied customers according to the real branch's own customer ratings. "
-        "`journeysim fit` writes the `rating` key, so that results can compare real and simulated "
-        "satisfaction.",
+        "`journeysim fit` copies the real share of satisfied customers into the journey map, for comparison "
+        "with the simulated share.",
         examples=[0.96],
     )
     measured: dict[Id, TouchpointMeasurements] = Field(

@@ -42,9 +42,9 @@ class ExtraWait(StrictModel):
     once_per_visit_min: Duration = Field(
         0.0,
         alias="once_per_visit",
-        description="Fixed delay added only once per visit, at the first queue that has this setting. If a "
-        "customer joins several queues with a `once_per_visit` delay in one visit, the delays add up to no "
-        "more than the longest one.",
+        description="Extra waiting time that a customer has only once per visit, however many queues they "
+        "join. If a customer joins queues with delays of 3 min and 5 min in one visit, the total extra wait "
+        "is 5 min.",
         examples=["5 min"],
     )
 
@@ -134,9 +134,9 @@ class WaitingArea(StrictModel):
     )
     seats: Count | None = Field(
         None,
-        description="Number of seats in the waiting area. In a waiting area with `seats`, a wait feels "
-        "shorter (the condition `seated`) only while the customer has a seat. A seat that becomes free goes "
-        "to the customer who has been standing longest.",
+        description="Number of seats in the waiting area. If the number of seats is limited, a wait feels "
+        "shorter only while the customer is sitting down. When a seat becomes free, it goes to the standing "
+        "customer who has waited longest.",
         examples=[12],
     )
 

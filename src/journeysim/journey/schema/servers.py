@@ -126,7 +126,7 @@ class RosterFile(StrictModel):
     team: Names | None = Field(
         None,
         description="The teams in the roster file that make up this staff group. By default, a staff group "
-        "uses the roster rows of the team that has the same name.",
+        "called tellers uses the rows in which the team is also called tellers.",
         examples=[["Counter", "Trainees"]],
     )
     day: Text | None = Field(
@@ -155,9 +155,9 @@ class RosterFile(StrictModel):
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The regular shifts that the roster file replaces. If you later edit a staff group's "
-        "`shifts`, the simulation applies only your changes (the difference from `instead_of`) on top of "
-        "the roster file.",
+        description="The staff group's regular shifts as they were before you started to use a roster file. "
+        "If you later add a shift or remove one, the simulation makes the same change to the roster from the "
+        "file.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)
@@ -326,8 +326,8 @@ class StaffGroup(StrictModel):
     ) = Field(
         None,
         description="Number of extra staff on particular days (negative for fewer staff). Extra employees "
-        "(`more`) work the same hours as the day's most common shift, including its break. If several "
-        "entries for extra staff (`more`) apply to the same date, their numbers are added together.",
+        "work the same hours as the day's most common shift, including its break. If several entries for "
+        "extra staff apply to the same date, their numbers are added together.",
         examples=[{"mon": 1}],
     )
     absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(

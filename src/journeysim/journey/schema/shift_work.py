@@ -107,9 +107,9 @@ class WorkRules(StrictModel):
     )
     keys: PositiveCount | None = Field(
         None,
-        description="Number of employees with keys to the safe who must be present when the branch opens "
-        "and closes. By default, 2 employees with keys to the safe must be present at opening and closing. "
-        "If 2 keyholders cannot be scheduled on every day, the roster requires only 1.",
+        description="Number of employees with keys to the safe who must be present when the branch opens and "
+        "closes. By default, 2 employees with keys to the safe must be present at opening and closing. If "
+        "too few employees have keys to cover every day in pairs, the roster requires only 1 of them.",
         examples=[1],
     )
 

@@ -151,9 +151,9 @@ class Queue(StrictModel):
     calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
         None,
         description="The ratio in which customer segments (or types of request) are called from a shared "
-        "queue, such as 1 VIP for every 3 regular customers. When customer segments are called from a queue "
-        "in turn, a segment with nobody waiting is skipped. Under `calls`, the name `other` stands for all "
-        "customer segments or types of request that are not listed.",
+        "queue, such as 1 VIP for every 3 regular customers. If it is the turn of the VIPs but no VIP is "
+        "waiting, the employee calls a customer from the next segment. Under `calls`, the name `other` "
+        "stands for all customer segments or types of request that are not listed.",
         examples=[{"vip": 1, "regular": 3}],
     )
     no_show_time_min: Duration = Field(
@@ -341,8 +341,8 @@ class RoutingRule(StrictModel):
     )
     probability: Share = Field(
         1.0,
-        description="Probability that this routing rule is used for a customer to whom no earlier rule "
-        "applied.",
+        description="Probability that a customer follows this routing rule, unless a rule higher in the list "
+        "has already sent them elsewhere.",
         examples=[0.5],
     )
     name: Id | None = Field(
@@ -372,15 +372,15 @@ class RoutingRule(StrictModel):
     patience: Distribution | None = Field(
         None,
         description="How long a customer will wait for the next contact with the bank before withdrawing "
-        "their request, in calendar time. A routing rule can have `patience` only if it has a delay "
-        "(`after`) and the journey map defines `outcomes`.",
+        "their request, in calendar time. Customers can withdraw a request only if the routing rule has a "
+        "delay (`after`) and the journey map defines `outcomes`.",
         examples=[{"exponential": {"mean": "60 days"}}],
     )
     acceptable_wait: Distribution | None = Field(
         None,
-        description="The delay between two contacts with the bank (`after`) that customers find acceptable, "
-        "in calendar time. If the delay between two contacts is longer than a customer finds acceptable, "
-        "the customer rates the next contact lower.",
+        description="How long customers find it acceptable to wait for their next contact with the bank, in "
+        "calendar time. If the delay between two contacts is longer than a customer finds acceptable, the "
+        "customer rates the next contact lower.",
         examples=[{"lognormal": {"median": "10 days", "sigma": 0.5}}],
     )
     _in_working_days: bool = PrivateAttr(False)

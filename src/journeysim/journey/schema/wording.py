@@ -73,8 +73,8 @@ class Words(StrictModel):
     )
     staff: WordForms | None = Field(
         None,
-        description='The word to display instead of "teller". If you set `place` but not `staff`, "teller" '
-        'is replaced by "employee".',
+        description='The word to display instead of "teller". If you rename the branch (`place`) but give no '
+        'word for its staff, the results say "employee" instead of "teller".',
         examples=["nurse"],
     )
 
@@ -84,15 +84,16 @@ class Labels(StrictModel):
 
     description: Label | None = Field(
         None,
-        description="The text to display in place of the file's own `description`.",
+        description="A translation of the description at the top of the journey map or scenario.",
         examples=["一家市区网点。"],
     )
     names: dict[Name, Label] = Field(
         {},
-        description="The text to display in place of each name used in the file. You can give display "
-        "labels to a file's title and to its what-if options, touchpoints, stages, channels, queues, staff "
-        "groups, shifts, customer segments, banks and branches. You can also give a display label to any "
-        "name that you define under the YAML keys `needs`, `outcomes`, `variants` and `contrasts`.",
+        description="The text to display in place of each name used in the file. You can translate the "
+        "title, and the names of what-if options, customer segments, banks and branches. You can also "
+        "translate the names of touchpoints, stages, channels, queues, staff groups and shifts. Names that "
+        "you define under the YAML keys `needs`, `outcomes`, `variants` and `contrasts` can be translated "
+        "too.",
         examples=[{"counter": "柜台"}],
     )
     descriptions: dict[Name, Label] = Field(

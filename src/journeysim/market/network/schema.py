@@ -65,8 +65,8 @@ class SmallWorldForm(GeneratedNetworkForm):
     )
     weak: Literal["rewired"] | None = Field(
         None,
-        description="With `weak: rewired`, people who are linked at random in the social network are "
-        "acquaintances (weak ties) rather than close friends.",
+        description="The value `rewired` turns the random ties of a small-world network into acquaintances "
+        "(weak ties) rather than close friends.",
         examples=["rewired"],
     )
     weak_share: Share = _WEAK_SHARE
@@ -82,9 +82,8 @@ class BlocksForm(GeneratedNetworkForm):
     """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
-        description="Share of a person's social ties that are chosen from their own customer segment. With "
-        "`within: 0.8`, 20% of a person's social ties are chosen from the whole population, regardless of "
-        "customer segment.",
+        description="Share of a person's social ties that are chosen from their own customer segment. The "
+        "rest of a person's social ties are chosen from the whole population.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -132,7 +131,8 @@ class NetworkForm(StrictModel):
     )
     blocks: BlocksForm | None = Field(
         None,
-        description="A social network in which people mostly know others in their own customer segment.",
+        description="A social network made of blocks, one per customer segment, in which people mostly know "
+        "others in their own segment.",
         examples=[{"ties": 16, "within": 0.8}],
     )
     file: Text | None = Field(
@@ -144,14 +144,14 @@ class NetworkForm(StrictModel):
     from_: Text | None = Field(
         None,
         alias="from",
-        description="Column that identifies the first person of each social tie, by a number (from 0) or "
-        "any id. By default, the first person of each social tie is read from the column `from`.",
+        description="Heading of the column that names one of the two people who know each other (`from` by "
+        "default). People can be numbered from 0 or identified by any id.",
         examples=["from"],
     )
     to: Text | None = Field(
         None,
-        description="Column that identifies the second person of each social tie. By default, the second "
-        "person of each social tie is read from the column `to`.",
+        description="Heading of the column that names the other of the two people who know each other (`to` "
+        "by default).",
         examples=["to"],
     )
     strength: Text | None = Field(

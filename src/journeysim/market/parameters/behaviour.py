@@ -115,17 +115,17 @@ class SatisfactionRules(StrictModel):
     """Parameters for how the score of a visit changes the customer's satisfaction."""
 
     first_visit: Share = Field(
-        description="How far a customer's long-term satisfaction moves towards their rating of the first "
-        "visit to a bank (0 is not at all, 1 is all the way)."
+        description="Weight of a customer's first visit in their overall satisfaction with the bank, from 0 "
+        "(no effect) to 1 (only this visit counts)."
     )
     later_visit: Share = Field(
-        description="How far a customer's long-term satisfaction moves towards their rating of each repeat "
-        "visit (0 is not at all, 1 is all the way)."
+        description="Weight of each repeat visit in a customer's overall satisfaction with the bank, from 0 "
+        "(no effect) to 1 (only the latest visit counts)."
     )
     downwards: Positive = Field(
         description="How many times faster a customer's satisfaction falls after a disappointing visit than "
-        "it rises after a pleasing one. A visit never lowers satisfaction below the customer's rating of "
-        "that visit."
+        "it rises after a pleasing one. After a visit that the customer rates -0.2, for example, their "
+        "overall satisfaction cannot fall below -0.2."
     )
 
 
@@ -146,12 +146,12 @@ class LoyaltyTierRules(StrictModel):
     )
     indifferent: Score = Field(
         description="Minimum satisfaction (-1 to 1) for a customer to be in the loyalty tier called "
-        '"indifferent". Customers whose satisfaction is below `ladder.indifferent` are classed as at risk '
-        "of leaving."
+        '"indifferent". Customers who are less satisfied than this minimum are classed as at risk of leaving '
+        "the bank."
     )
     freezing_gaps: Positive = Field(
-        description="How long a customer must stay away to count as dormant, as a multiple of the usual "
-        "time between visits."
+        description="How long a customer must stay away from the bank to count as dormant. If customers "
+        "usually come once a month, a value of 2 makes them dormant after 2 months without a visit."
     )
 
 
@@ -172,14 +172,15 @@ class StoryRules(StrictModel):
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
         description="How much more often customers talk about very good or very bad visits than about mild "
-        "ones (0 means equally often). The probability that a customer talks about a visit is multiplied by "
-        "`(abs(r) / 0.5) ^ intensity`, where `r` is their rating of the visit (-1 to 1).",
+        "ones (0 means equally often). With a value of 1, customers are twice as likely to talk about a "
+        "visit that they rate 1 as about one that they rate 0.5. To get the multiplier on the probability of "
+        "talking, journeysim doubles the rating, drops its sign and raises it to this power.",
     )
     told_bad: NonNegative = Field(
-        description="Mean number of people told by a customer who talks about a bad visit."
+        description="How many people hear about a bad visit, on average, if the customer talks about it."
     )
     told_good: NonNegative = Field(
-        description="Mean number of people told by a customer who talks about a good visit."
+        description="How many people hear about a good visit, on average, if the customer talks about it."
     )
     dispersion: Positive = Field(
         description="How evenly word of mouth is spread over customers: with a smaller value, a few "
@@ -187,8 +188,7 @@ class StoryRules(StrictModel):
         "a negative binomial distribution whose shape parameter is `telling.dispersion`."
     )
     relay: NonNegative = Field(
-        description="Mean number of further people told by someone who has heard about another customer's "
-        "visit."
+        description="How many people, on average, a listener passes a customer's story on to."
     )
 
 
@@ -251,26 +251,27 @@ class ComplaintRules(StrictModel):
         "complaint."
     )
     lessons: Share = Field(
-        description="How much the bank improves its service by learning from complaints. Each time the bank "
-        "has resolved one complaint per 100 customers, all later visits are rated higher by the amount "
-        "`complaints.lessons`."
+        description="How much the bank improves its service by learning from complaints. A value of 0.0005 "
+        "means that visit ratings rise by 0.0005 whenever a bank with 10,000 customers resolves 100 "
+        "complaints. A bank with 20,000 customers must resolve 200 complaints to improve as much."
     )
     lessons_most: Share = Field(
-        description="Largest total increase in visit scores that the bank can achieve by learning from "
-        "complaints."
+        description="The most that learning from complaints can ever add to a customer's rating of a visit "
+        "(-1 to 1)."
     )
 
 
 class ChurnRules(StrictModel):
     """Parameters for how often customers leave the bank (churn), and for what reasons.
 
-    Each reason for leaving the bank has its own annual churn rate (a hazard rate).
+    Each reason for leaving the bank has its own annual churn rate (a hazard rate). Reputation and
+    satisfaction multiply the rate at which customers switch banks, as in a proportional hazards model.
     """
 
     per_year: ShareIfKnown = Field(
-        description="Share of customers who leave the bank each year if nothing is changed. If you enter an "
-        "annual churn rate as `leaving.per_year`, the simulated churn is scaled to match that rate. Scaling "
-        "the churn does not change how many customers die or move away."
+        description="Share of customers who leave the bank each year if nothing is changed. If you enter "
+        "your bank's annual churn rate, journeysim adjusts how often customers switch banks until the "
+        "simulation matches it. The numbers of customers who die or move away stay the same."
     )
     for_service: ShareIfKnown = Field(
         UNKNOWN,
@@ -285,41 +286,41 @@ class ChurnRules(StrictModel):
         "a contract elsewhere."
     )
     rival: NonNegative = Field(
-        description="Annual rate at which competing banks win over a bank's customers, when those "
-        "competitors have their usual reputation."
+        description="Annual rate at which customers are won over by a rival bank, as long as the rivals' "
+        "reputation stays at its normal level."
     )
     product: NonNegative = Field(
-        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with the "
-        "bank's products. A customer who is half as dissatisfied with the bank's products has half the risk "
-        "of leaving because of those products."
+        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
+        "the bank's products. The risk of leaving because of the products is proportional to the customer's "
+        "dissatisfaction."
     )
     indifferent_staff: NonNegative = Field(
-        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
-        "indifferent staff. A customer who is half as dissatisfied with the staff has half the risk of "
-        "leaving because of the staff."
+        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
+        "the attitude of the staff. The risk of leaving because of the staff is proportional to the "
+        "customer's dissatisfaction."
     )
     waiting: NonNegative = Field(
-        description="Annual churn rate (a hazard rate) of a customer who is completely dissatisfied with "
-        "waiting times. A customer who is half as dissatisfied with waiting times has half the risk of "
-        "leaving the bank because of waiting."
+        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
+        "waiting times. The risk of leaving because of waiting is proportional to the customer's "
+        "dissatisfaction."
     )
     heard: NonNegative = Field(
-        description="How strongly a good reputation keeps customers from leaving (a coefficient of the log "
-        "churn rate). If `leaving.heard` is 0.3, raising a bank's reputation (-1 to 1) by 0.1 lowers its "
-        "churn rate by about 3%."
+        description="How strongly a good reputation (what people have heard about the bank) keeps customers "
+        "from leaving. With a value of 0.3, churn falls by about 3% when the bank's reputation rises by 0.1."
     )
     usual_heard: Score = Field(
-        description="The level of a bank's reputation (-1 to 1) that neither raises nor lowers customer "
-        "churn."
+        description="The normal level of a bank's reputation (-1 to 1). A bank loses fewer customers if its "
+        "reputation is above the normal level, and more if it is below."
     )
     satisfied: NonNegative = Field(
         0.0,
-        description="How strongly satisfaction keeps customers from leaving (a coefficient of the log churn "
-        "rate). If `leaving.satisfied` is 0.8, raising a customer's satisfaction (-1 to 1) by 0.1 lowers "
-        "their risk of leaving by about 8%.",
+        description="How strongly satisfaction keeps customers from leaving. With a value of 0.8, a "
+        "customer's risk of leaving falls by about 8% when their satisfaction rises by 0.1.",
     )
     usual_satisfied: Score = Field(
-        0.0, description="The level of customer satisfaction (-1 to 1) that neither raises nor lowers churn."
+        0.0,
+        description="The normal level of customer satisfaction (-1 to 1). Customers leave less often if "
+        "their satisfaction is above the normal level, and more often if it is below.",
     )
     price: NonNegative = Field(
         0.0,
@@ -328,9 +329,9 @@ class ChurnRules(StrictModel):
     )
     branch: NonNegative = Field(
         0.0,
-        description="How strongly an inconvenient branch or inconvenient opening hours drive customers away "
-        "(added to the log churn rate). If `leaving.branch` is 1.2, customers whose branch is no longer "
-        "convenient leave the bank at 3.3 times the usual rate.",
+        description="How strongly an inconvenient branch or inconvenient opening hours drive customers away. "
+        "With a value of 1.2, customers who lose their convenient branch leave 3.3 times as often, because "
+        "exp(1.2) = 3.3.",
     )
     contagion: NonNegative = Field(
         description="Relative increase in a customer's risk of leaving the bank for each friend or relative "
@@ -338,9 +339,9 @@ class ChurnRules(StrictModel):
     )
     contagion_strong: Positive = Field(
         1.0,
-        description="How many times more a customer is influenced when a close friend leaves the bank than "
-        "when an acquaintance does (1 means equally). `leaving.contagion` sets how much a customer's risk of "
-        "leaving the bank rises, on average, when a friend or acquaintance leaves.",
+        description="Influence of a close friend who leaves the bank, compared with that of an acquaintance "
+        "(2 means twice as strong). The average influence of friends and acquaintances on churn is set by "
+        "`leaving.contagion`.",
     )
     contagion_months: Positive = Field(
         description="How long a friend's departure from the bank keeps influencing a customer, in months "
@@ -356,22 +357,21 @@ class ChurnRules(StrictModel):
     )
     spread: SpreadIfKnown = Field(
         UNKNOWN,
-        description="How much new customers differ in their tendency to leave the bank (standard deviation "
-        "÷ mean). If you enter `leaving.spread`, a customer's churn rate depends on how long they have been "
-        "with the bank. `fit --customers` estimates `leaving.spread`, `leaving.per_year` and "
+        description="How much new customers differ in their tendency to leave the bank (standard deviation ÷ "
+        "mean). If customers differ in loyalty, the least loyal leave first, so churn is lower among "
+        "long-standing customers. `fit --customers` estimates `leaving.spread`, `leaving.per_year` and "
         "`leaving.newcomer` from your customer records.",
     )
     pull: NonNegative = Field(
         description=(
-            "How strongly competitors with a better reputation draw customers away (a coefficient of the log "
-            "switching rate). If `leaving.pull` is 0.5, competing banks win over about 5% more customers "
-            "when their reputation (-1 to 1) rises by 0.1."
+            "How strongly a rival bank's good reputation draws customers away. With a value of 0.5, rivals "
+            "win about 5% more customers when their reputation rises by 0.1."
         )
     )
     pull_if_satisfied: NonNegative = Field(
-        description="How much more strongly a better competitor attracts satisfied customers than other "
-        "customers. The attraction of a better competing bank is multiplied by `1 + pull_if_satisfied × s`, "
-        "where `s` is the customer's satisfaction with their own bank (-1 to 1)."
+        description="How much more a rival bank's reputation matters to customers who are used to good "
+        "service. With a value of 2, a rival's reputation counts twice as much for a customer with a "
+        "satisfaction of 0.5 as for a neutral customer (1 + 2 × 0.5)."
     )
 
 
@@ -379,7 +379,10 @@ class BankChoiceRules(StrictModel):
     """Parameters for how people choose a new bank."""
 
     by_reputation: Share = Field(description="Share of people who choose the bank with the best reputation.")
-    by_strength: Share = Field(description="Share of people who choose a bank for its size.")
+    by_strength: Share = Field(
+        description="Share of people who choose a bank for its strength, which the simulation measures by "
+        "its size."
+    )
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
         description="How strongly a good reputation attracts people who are choosing a bank (the "
@@ -393,9 +396,8 @@ class BankChoiceRules(StrictModel):
     another_time: Share = Field(
         0.8,
         description="Share of customers who come at another time if a what-if option closes the branch or a "
-        "counter at their usual time. Customers who cannot come at their usual time and do not choose "
-        "another time stop visiting. `choosing.another_time` also applies to scenarios that do not "
-        "simulate a customer market.",
+        "counter at their usual time. If customers cannot switch to another time, they stop visiting the "
+        "branch. `choosing.another_time` also applies to scenarios that do not simulate a customer market.",
     )
 
 
@@ -408,8 +410,9 @@ class SurveyRules(StrictModel):
     )
     promoter_score: ScoreIfKnown = Field(
         UNKNOWN,
-        description="The bank's surveyed Net Promoter Score (NPS), on a scale of -1 to 1 instead of -100 to "
-        "100. The NPS is the share of customers who are promoters minus the share who are detractors.",
+        description="The Net Promoter Score (NPS) from the bank's own survey, divided by 100: enter 0.33 for "
+        "an NPS of 33. The NPS is the share of customers who are promoters minus the share who are "
+        "detractors.",
     )
 
 
@@ -425,9 +428,8 @@ class MoneyRules(StrictModel):
         "from that customer."
     )
     served_share: Share = Field(
-        description="Share of the profit margin from customers that the bank earns only if it serves their "
-        "requests. If `money.served_share` is 0.2, the bank earns 80% of its profit margin whether or not "
-        "customers are served."
+        description="Share of the bank's income from customers that depends on serving them when they visit. "
+        "With a value of 0.2, the bank earns 80% of its margin whether or not customers are served."
     )
     discount: NonNegative = Field(
         description="Annual discount rate used to calculate the net present value (NPV)."

@@ -35,9 +35,9 @@ class ThresholdForm(StrictModel):
     share: Share = Field(
         0.0,
         description="Share of a listener's friends and acquaintances who must say the same thing about a "
-        "bank before the listener believes it. Word of mouth convinces a listener only if it comes from "
-        "enough people, both as a number (`contacts`) and as a share of the people whom the listener knows "
-        "(`share`). The default for `share` is an assumption.",
+        "bank before the listener believes it. With `share: 0.2` and `contacts: 2`, a listener who knows 20 "
+        "people must hear the same opinion from 4 of them, because both minimums apply. The default for "
+        "`share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
@@ -48,9 +48,9 @@ class ThresholdForm(StrictModel):
     )
     retold: Share = Field(
         0.05,
-        description="Probability that a person who has just been convinced by word of mouth passes it on "
-        "the next month. By default, the probability of passing on word of mouth (`retold`) is drawn from "
-        "an assumed range in each replication.",
+        description="Probability that a person who has just been convinced by word of mouth passes it on the "
+        "next month. By default, each replication draws this probability at random from a plausible range, "
+        "which `journeysim assumptions` prints.",
         examples=[0.05],
     )
 
@@ -208,9 +208,8 @@ class Programme(StrictModel):
     )
     after_months: Count = Field(
         0,
-        description="Number of months after a customer leaves at which the bank tries to win them back "
-        "(`win_back`). With `after_months: 0`, the bank tries to win customers back just before they switch "
-        "to another bank.",
+        description="How many months the bank waits before it tries to win back a customer who has left. "
+        "With a value of 0, the bank contacts customers when they are about to leave.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
@@ -235,8 +234,8 @@ class Programme(StrictModel):
     first_months: PositiveCount | None = Field(
         None,
         description="Limits a retention or marketing programme to customers who joined the bank within this "
-        "many months. With `first_months: 6`, a programme that wins back former customers (`after_months`) "
-        "covers only those who left within 6 months of joining the bank.",
+        "many months. With a value of 6, a programme to win back former customers contacts only those who "
+        "left within 6 months of joining.",
         examples=[6],
     )
     from_: DateText | None = Field(
@@ -252,10 +251,10 @@ class Programme(StrictModel):
     )
     cost_each: NonNegative = Field(
         0.0,
-        description="Unit cost of a retention or marketing programme. A programme that reduces churn costs "
-        "`cost_each` per customer per month. A programme that wins customers back costs `cost_each` per "
-        "customer contacted. A referral programme costs `cost_each` per referred customer. A programme that "
-        "improves online reviews (`stars`) costs `cost_each` per review.",
+        description="Unit cost of a retention or marketing programme. A programme that reduces churn is "
+        "charged per customer per month, and one that wins customers back is charged per customer contacted. "
+        "A referral programme is charged per referred customer, and a programme that improves online reviews "
+        "is charged per review.",
         examples=[50],
     )
 

@@ -78,7 +78,7 @@ def test_values_set_by_the_scenario_are_marked(folder: Path) -> None:
     assert by_path["telling.told_good"].source.startswith("set by the scenario")
     assert by_path["waiting.unnoticed"].value == "1.5 min"
     assert by_path["waiting.unnoticed"].source == "set by the scenario, in place of 1 min"
-    assert by_path["waiting.power"].source == "Tversky & Kahneman 1992"
+    assert by_path["waiting.power"].source.endswith("(Tversky & Kahneman 1992)")
     (change,) = assumptions.changes
     assert (change.option, change.after.path) == ("B", "complaints.recovery")
     assert (change.before.value, change.after.value) == ("unresolved", "fast")
