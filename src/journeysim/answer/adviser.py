@@ -102,10 +102,7 @@ class Adviser(OptionDescriber):
         )
 
     def suggest_event_baseline(self) -> list[str]:
-        """Suggest comparing a response to an external event with a baseline that includes the event.
-
-        The hint applies when an option includes an event that the baseline does not include.
-        """
+        """Suggest adding an external event to the baseline if a what-if option includes that event."""
         for event in self.others:
             if not self.definitions[event.name].compare_only or self.includes_event(self.baseline, event):
                 continue
@@ -339,10 +336,7 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Return whether a what-if option's effect relies on assumptions meant for training courses.
-
-        It does if it changes staff attentiveness under the service-training preset.
-        """
+        """Return whether an option changes staff attentiveness under the service-training preset."""
         before, after = (defined.journey.staff for defined in self.get_definition_pair(option))
         if all(group.attentive == before[name].attentive for name, group in after.items() if name in before):
             return False

@@ -115,9 +115,9 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _eligible_options(self) -> list[OptionResult]:
-        """The what-if options that may be recommended because they do not sacrifice customers.
+        """The what-if options that neither turn customers away nor save money by serving fewer.
 
-        These options neither turn customers away nor save money by serving fewer customers.
+        Only these options can be recommended.
         """
         return [
             option
@@ -127,7 +127,7 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _harmless_options(self) -> list[OptionResult]:
-        """The eligible what-if options that do not serve customers clearly worse than the baseline.
+        """The eligible options that cause no clear drop in service.
 
         The metrics are the service level and the share of visits served.
         """
@@ -138,7 +138,7 @@ class BranchChooser(Adviser):
         ]
 
     def _shifts_no_burden(self, option: OptionResult) -> bool:
-        """Return whether a what-if option raises the service level at no harm to other customers.
+        """Return whether an option's gain in service level comes without harmful side effects.
 
         Harm means a longer mean wait, or a loss in the share served or satisfied that exceeds the gain.
         """
@@ -152,10 +152,9 @@ class BranchChooser(Adviser):
         return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
-        """Return whether a what-if option is shown to serve customers no worse than the baseline.
+        """Return whether the confidence intervals rule out a drop in service under an option.
 
-        The metrics are the service level and the share of visits served. Confidence intervals must rule out a
-        fall in both.
+        The metrics are the service level and the share of visits served.
         """
         return (
             min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))

@@ -77,7 +77,7 @@ class BreakEven:
 
     @property
     def _fraction(self) -> float:
-        """The share of their assumed effect that retention programmes need to cover their cost.
+        """The break-even point of the retention programmes, as a share of their assumed effect.
 
         All effects are scaled together.
         """
@@ -87,9 +87,8 @@ class BreakEven:
     def _max_fraction(self) -> float:
         """The largest factor by which the assumed effects of retention programmes can be scaled up.
 
-        At this factor, one of the effects reaches its limit.
-
-        Negative if a programme is harmful.
+        At this factor, one of the effects reaches its limit. The factor is negative if a programme is
+        harmful.
         """
         fractions = (
             (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _compute_effect_size(each)
@@ -102,9 +101,8 @@ class BreakEven:
     def _fraction_range(self) -> tuple[float, float] | None:
         """The range of a retention programme's break-even point across simulations.
 
-        The break-even point is expressed as a share of the assumed effect.
-
-        It is None if too many simulations have no break-even.
+        The break-even point is expressed as a share of the assumed effect. The range is None if too many
+        simulations have no break-even.
         """
         gain, unreachable = self.npv - self.npv_without_effect, 1000 * self._max_fraction
         fractions = np.divide(

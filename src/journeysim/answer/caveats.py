@@ -159,7 +159,7 @@ class _CaveatWriter(Adviser):
     """Writes the caveats shown below a recommendation, without repeating the recommendation."""
 
     def describe_late_touchpoints(self) -> list[str]:
-        """Describe the touchpoints at which the most customers wait longer than the target."""
+        """Describe the baseline's worst bottlenecks, ranked by the number of customers not served in time."""
         late_places = []
         for name, metrics in self.baseline.by("touchpoint").items():
             visits, service_level = metrics.get("visits_per_day"), metrics.get(SERVICE_LEVEL)
@@ -212,7 +212,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def describe_turned_away(self, option: OptionResult) -> list[str]:
-        """Return a line if clearly more customers get no ticket or find no room with a what-if option."""
+        """Return a line of text if an option turns away significantly more customers than the baseline."""
         results = self.get_unadjusted_result(option), self.get_unadjusted_result(self.baseline)
         change = results[0].versus_baseline.get(_TURNED_AWAY)
         if change is None or not change.real:
@@ -553,13 +553,13 @@ class _CaveatWriter(Adviser):
         return _("so few recorded days may not be typical: even a clear difference could be due to chance")
 
     def warn_midnight_reset(self) -> str:
-        """Return a warning if an option empties its queues at midnight, which understates waits."""
+        """Return a warning if waits are understated because the simulated queues are reset at midnight."""
         if not any(option.journey.empties_at_midnight for option in self.run.scenario.options):
             return ""
         return _("each day starts with an empty branch, so waits after midnight are understated")
 
     def note_unplanned_paid_hours(self) -> str:
-        """Return a note if the what-if options differ in their paid but unscheduled staff hours."""
+        """Return a note if the options differ in how many contracted staff hours are left off the roster."""
         hours = {
             option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
@@ -592,7 +592,7 @@ class _CaveatWriter(Adviser):
         return line.format(months=market.months, all=NPV_MONTHS)
 
     def describe_realised_effect(self, option: OptionResult) -> str:
-        """Return a line on how much of the long-term change in satisfaction the simulation captures."""
+        """Describe how much of an option's long-term effect on satisfaction is reached during the run."""
         market = self.run.scenario.baseline_option.market
         realised = None if market is None else estimate_realised_effect(option, market.months)
         if market is None or realised is None:
@@ -644,7 +644,10 @@ def _describe_pay_cuts(before: Journey, after: Journey) -> Iterator[str]:
 
 
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
-    """Return each staff group's weekly rostered hours within opening hours, including absent staff."""
+    """Return the hours per week that each staff group is rostered while the branch is open.
+
+    Absent staff are included.
+    """
     minutes = dict.fromkeys(_list_human_groups(journey), 0.0)
     for day in (first + timedelta(days=number) for number in range(7 * _ROSTER_WEEKS)):
         hours = journey.hours_on(day)

@@ -103,9 +103,9 @@ class ComparedRun(RunData):
 
     @cached_property
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
-        """Jackknife samples of the metrics measured from a branch's log of queue tickets.
+        """The observed metrics, recomputed with each group of days left out in turn.
 
-        Each sample leaves out one group of days. See `assign_jackknife_parts`.
+        These are jackknife samples. See `assign_jackknife_parts`.
         """
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
@@ -116,7 +116,7 @@ class ComparedRun(RunData):
 
     @cached_property
     def contrasted(self) -> tuple[ContrastResult, ...]:
-        """Estimates of how much a change's effect differs between two situations.
+        """The difference-in-differences estimates that the scenario requests.
 
         There is one for each of the scenario's contrasts, in the order of the scenario.
         """
@@ -263,7 +263,7 @@ class ObservedMetrics:
         return (self.by_segment.get(segment, {}) if segment else self.metrics).get(metric, math.nan)
 
     def document(self) -> dict[str, Any]:
-        """The metrics measured from a bank's real records, as JSON-compatible data.
+        """The observed metrics as a JSON-compatible dictionary.
 
         This is the ``observed`` entry of the JSON document.
         """
@@ -276,7 +276,7 @@ class ObservedMetrics:
 
 
 def compute_observed_metrics(option: Option, excluded_days: Collection[date] = ()) -> ObservedMetrics | None:
-    """Compute metrics from the ticket log for the days that an option simulates.
+    """Compute the observed metrics from the ticket log, using only the days that are simulated.
 
     Return None without a suitable log.
 

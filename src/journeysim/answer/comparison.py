@@ -77,7 +77,7 @@ def get_programme_cost(option: OptionResult) -> float:
 
 
 class OptionComparer:
-    """Comparison of a run's options with the baseline, with helpers that format amounts.
+    """Helper for comparing what-if options with the baseline and formatting the differences.
 
     Parameters
     ----------
@@ -108,9 +108,8 @@ class OptionComparer:
     def uses_npv(self) -> bool:
         """Whether the scenario has the revenue data needed to rank options by net present value.
 
-        The NPV requires margins or outcome values.
-
-        Without these, every change would show only its cost. Runs saved by earlier versions have no NPV.
+        The NPV requires margins or outcome values. Without these, every change would show only its cost. Runs
+        saved by earlier versions have no NPV.
         """
         margin = self.baseline.metrics.get("margin_per_year")
         has_money = (margin is not None and margin.mean > 0) or self.has_outcome_values
@@ -207,7 +206,7 @@ class OptionComparer:
 
     @property
     def market_metric(self) -> str:
-        """The metric by which what-if options are ranked when a customer market is simulated.
+        """The metric that ranks what-if options in a market simulation.
 
         It is the NPV, or the number of customers if there are no margins.
         """
@@ -319,7 +318,7 @@ class OptionComparer:
         return before != after
 
     def get_expected_visits(self, option: OptionResult) -> ExpectedVisits:
-        """Return how many weekly visits a what-if option is expected to keep, shift in time or lose."""
+        """Return the expected weekly visits in a what-if option and in the baseline."""
         before, after = self.get_definition_pair(option)
         return after.expected_beside(before)
 
@@ -389,14 +388,11 @@ class OptionComparer:
         return option if differs else self.baseline
 
     def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
-        """Return a what-if option's results before adjustment for customers who stayed away.
-
-        These raw metrics cover only customers who arrived.
-        """
+        """Return an option's raw results, which cover only the customers who came to the branch."""
         return next(result for result in self.run.options if result.name == option.name)
 
     def count_unserved(self, option: OptionResult) -> float:
-        """Return how many customers leave unserved per reporting period, such as a day or a week.
+        """Return the number of unserved customers per reporting period, such as a day or a week.
 
         The period is `cost_period`. Only customers who arrive are counted.
         """

@@ -159,7 +159,7 @@ class OptionDescriber(SideEffectDescriber):
         return bool(losses) and (not gains or get_importance_key(losses[0]) <= get_importance_key(gains[0]))
 
     def list_small_effects(self, option: OptionResult) -> list[MetricEffect]:
-        """Return an option's significant effects that are too small to matter, most important first."""
+        """Return an option's effects that are statistically significant but small, in order of priority."""
         return [effect for effect in self.list_key_effects(option) if effect.size is EffectSize.SMALL]
 
     def _describe_small_effects(self, option: OptionResult) -> str:
@@ -212,7 +212,7 @@ class OptionDescriber(SideEffectDescriber):
         return [clause.format(n=f"{more:,}", a_day=self.period_label)] if more else []
 
     def _format_day_clause(self, option: OptionResult, day: MetricEffect) -> str:
-        """Describe a what-if option's effect on queueing, on only the days that the option affects.
+        """Describe how an option changes queueing on the days that it affects.
 
         The result is one clause on the service level and abandonment.
         """

@@ -209,7 +209,7 @@ class MetricEffect:
 
     @property
     def is_significant(self) -> bool:
-        """Whether a change from the baseline is statistically significant and large enough to display."""
+        """Whether the change from the baseline is statistically significant and not negligible."""
         return self.size >= EffectSize.SMALL
 
     def format(self, value: float) -> str:

@@ -347,7 +347,7 @@ def choose_money_unit(largest: float, currency: str) -> tuple[float, str]:
 
 
 def format_currency(currency: str) -> str:
-    """Return the display name of a map's currency, which can be empty."""
+    """Return the display name of a currency, or an empty string if no currency is set."""
     return choose_money_unit(0.0, currency)[1]
 
 

@@ -25,7 +25,7 @@ class TechnicalNote(str):
     finding: str
 
     def __new__(cls, text: str, finding: str = "") -> Self:
-        """Create a string that is flagged as a technical note for analysts."""
+        """Create a technical note from its full text and an optional short finding."""
         note = super().__new__(cls, text)
         note.finding = finding
         return note

@@ -11,7 +11,7 @@ from journeysim.scenario import Scenario
 
 
 def list_long_horizon_options(scenario: Scenario) -> list[str]:
-    """List the what-if options that must be simulated for 36 months to get their net present value."""
+    """List the options that need a longer simulation to compute their 3-year net present value."""
     baseline_market = scenario.baseline_option.market
     return [
         option.name

@@ -207,7 +207,7 @@ def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
 
 
 def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
-    """Estimate how much of the long-term change in satisfaction occurs within the simulated period.
+    """Estimate the fraction of an option's long-term effect on satisfaction that the run reaches.
 
     The result is None if the fraction is unknown or practically 1.
     """

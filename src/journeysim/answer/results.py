@@ -47,7 +47,7 @@ _MARKET_SCOPE_KEYS = {
 
 
 class MetricKey(NamedTuple):
-    """An identifier of one simulation result, made of a metric, a subgroup and a month."""
+    """A key that identifies one result by its subgroup, metric and month."""
 
     # ``all``, ``touchpoint``, ``segment``, ``staff``, ``half_hour``, ``day`` (a day type) or
     # ``changed_days``. A market also has ``rung`` (loyalty tier), ``reason``, ``complaint``, ``bank``,
@@ -347,7 +347,7 @@ def _build_frame(
 
 @dataclass(frozen=True)
 class ContrastResult:
-    """An estimate of how much a change's effect differs between two situations."""
+    """A difference-in-differences estimate, which compares the effects in two pairs of options."""
 
     contrast: Contrast  # the definition from the scenario
     # by metric, with the unadjusted confidence interval and p-value
@@ -355,7 +355,7 @@ class ContrastResult:
 
     @property
     def metrics(self) -> dict[str, Difference]:
-        """How much a change's effect on each overall metric differs between two situations.
+        """The difference in differences for each overall metric.
 
         The differences cover all visits or customers and whole replications, and are keyed by metric name.
         """

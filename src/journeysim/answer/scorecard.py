@@ -97,10 +97,10 @@ class Scorecard(OptionComparer):
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Return whether a what-if option can fairly be judged by how often customers contact staff.
+        """Return whether the number of contacts per request is a fair measure of an option.
 
-        The measure is the number of contacts per customer request. The measure is unfair if the success rate
-        changes, because a lost case needs fewer contacts than a successful one.
+        The measure is unfair if the success rate changes, because a lost case needs fewer contacts than a
+        successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
@@ -141,13 +141,16 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def ranked_options(self) -> list[OptionResult]:
-        """The options that can be recommended, sorted by name so that file order never breaks a tie."""
+        """The options that take part in the ranking, in alphabetical order.
+
+        The order ensures that ties do not depend on the order in the scenario file.
+        """
         ranked = [option for option in self.proposals if option.name not in self.exclusions]
         return sorted(ranked, key=lambda option: option.name)
 
     @cached_property
     def proposals(self) -> list[OptionResult]:
-        """The what-if options that a planner could choose, excluding external events.
+        """The what-if options that represent a planner's decisions rather than external events.
 
         The options are in scenario order.
         """
@@ -179,9 +182,7 @@ class Scorecard(OptionComparer):
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return why a what-if option cannot be ranked, judging by outcomes such as loan approvals.
-
-        Return None if the option is not disqualified.
+        """Return the reason why an option's case outcomes exclude it from the ranking, or None.
 
         Searches apply the same test.
         """
@@ -219,9 +220,7 @@ class Scorecard(OptionComparer):
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return an option's losses in the number or value of successful outcomes, such as loans.
-
-        The result is empty if there are none.
+        """Return the metrics of successful outcomes, such as approved loans, that an option makes worse.
 
         The unadjusted confidence interval decides, so that adding options cannot hide a loss.
         """
@@ -256,7 +255,7 @@ class Scorecard(OptionComparer):
         return self.get_effect(option, SUCCESS_RATE).is_gain and not is_counted
 
     def _earns_more(self, option: OptionResult) -> bool:
-        """Return whether a what-if option pays off despite fewer successes, such as approved loans.
+        """Return whether an option earns more even though fewer cases, such as loan applications, succeed.
 
         The values of the outcomes decide this.
         """
@@ -295,7 +294,7 @@ class Scorecard(OptionComparer):
         return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
 
     def compute_acquisition_cost(self, option: OptionResult) -> float:
-        """Return the cost of acquiring the customers that an option adds during the simulated period.
+        """Return the extra cost of customer acquisition in a what-if option over the simulated period.
 
         The result is 0 unless the option sets ``new_customers`` or the cost is large compared with its NPV.
         """

@@ -36,7 +36,7 @@ _MAX_BRIEF_CLOSURE_DAYS = 92
 
 
 class SideEffectDescriber(Scorecard):
-    """Writer of sentences on an option's clear side effects."""
+    """Helper that describes the side effects of a what-if option in words."""
 
     def describe_displaced_demand(self, option: OptionResult) -> list[str]:
         """Return sentences on the customers whom an option shifts to another time or turns away."""
@@ -152,7 +152,7 @@ class SideEffectDescriber(Scorecard):
         ]
 
     def describe_side_effects(self, option: OptionResult) -> list[str]:
-        """Return sentences on an option's price changes and on the customers that it displaces."""
+        """Describe an option's price changes and the visits that it reschedules or loses."""
         return [*self.describe_price_change(option), *self.describe_displaced_demand(option)]
 
     def _describe_appointments(self, option: OptionResult) -> list[str]:
@@ -350,7 +350,7 @@ def _compute_unpaid_wages(
     begin: date,
     end: date,
 ) -> float:
-    """Return the wages saved by closing branches between ``begin`` and ``end``.
+    """Return the wages saved by branch closures over a range of dates.
 
     These are the extra wages that would be due if the branches kept their usual hours.
     """

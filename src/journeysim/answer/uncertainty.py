@@ -53,7 +53,7 @@ class ParameterGuide:
 
     @property
     def setting(self) -> str:
-        """The command-line text with which a user can set or measure an uncertain parameter.
+        """A command-line hint for replacing an uncertain parameter with a known value.
 
         This is a ``--set`` argument, or the command that measures the parameter.
         """
@@ -113,7 +113,7 @@ def get_parameter_guide(scenario: Scenario, name: str) -> ParameterGuide:
 
 
 def affects_only_money(paths: Iterable[str]) -> bool:
-    """Return whether all parameter paths affect only money and not the behaviour of customers."""
+    """Return whether the given parameters are all financial, with no effect on customer behaviour."""
     return all(path.startswith(("money.", "map.margin")) for path in paths)
 
 
@@ -187,7 +187,7 @@ class GainDistribution:
 
     @property
     def verdict(self) -> PayoffVerdict | None:
-        """A rating for the JSON output of how likely a what-if option is to pay off.
+        """A rating of how likely a what-if option is to pay off, as reported in the JSON output.
 
         It is None with less than a full Latin hypercube of replications.
         """

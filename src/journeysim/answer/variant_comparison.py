@@ -227,7 +227,7 @@ class VariantComparison:
         return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
-        """Return sentences on the sample size and on the maps' limitations, in the current language."""
+        """Describe the method, sample sizes and limitations of the comparison in the current language."""
         sizes = {name: f"{describe_sampling(run)}{_('.')}" for name, run in self.runs.items()}
         lines = [*{*sizes.values()}]
         if len(lines) > 1:
@@ -299,7 +299,7 @@ class VariantComparison:
         return [self._name_target_wait(each) for each in columns if has_values_to_show(each, rows)]
 
     def _name_target_wait(self, column: MetricColumn) -> MetricColumn:
-        """Add the target waiting time to the service level heading, if all model variants share it."""
+        """Add the target wait to the service level heading, unless the variants have different targets."""
         target, *other_targets = {run.scenario.target_wait_min for run in self.runs.values()}
         if column.metric != _SERVICE_LEVEL or other_targets:
             return column

@@ -1,10 +1,8 @@
 """Comparison of simulated and measured queue statistics, with possible explanations of any gap.
 
 Each explanation changes a single parameter of the map: the service time, the number of customers or the
-number
-of staff on duty. It is found by simulating the map again with common random numbers, because a formula would
-be
-a second model that had to reproduce every rule.
+number of staff on duty. It is found by simulating the map again with common random numbers, because a formula
+would be a second model that had to reproduce every rule.
 """
 
 from __future__ import annotations
@@ -86,7 +84,7 @@ class MeasurementComparison:
 
     @property
     def is_consistent(self) -> bool:
-        """Whether the measured value is within the simulation's 95% prediction interval for a month."""
+        """Whether the measured value is within the 95% prediction interval of a simulated month."""
         return self.low <= self.measurement.value <= self.high
 
 
@@ -225,7 +223,7 @@ def _scale_arrivals(journey: Journey, factor: float) -> Journey:
 def _explain_by_staffing(
     journey: Journey, touchpoint: str, evaluate: Callable[[Journey], float], baseline: float, measured: float
 ) -> GapExplanation | None:
-    """Find the staffing change that best reproduces a measured queue statistic, or return None.
+    """Find how many staff to add or remove to reproduce a measured queue statistic, or return None.
 
     Only the first staff group that serves the touchpoint is changed.
     """

@@ -1,12 +1,10 @@
 """Python wrappers for the C library: random numbers, durations, branch days and visit scores.
 
 ``market_loops`` wraps the market kernels, ``binding`` passes checked arguments through ctypes,
-``declarations``
-reads the structs and signatures from the C sources, and ``build`` compiles the library.
+``declarations`` reads the structs and signatures from the C sources, and ``build`` compiles the library.
 
 The functions operate on arrays, keep no state between calls and release the GIL. This package must not depend
-on
-maps, markets or other parts of the model. Its constants mirror those in the C sources, and a test compares
+on maps, markets or other parts of the model. Its constants mirror those in the C sources, and a test compares
 them.
 """
 
@@ -147,9 +145,8 @@ def draw_minutes(
 ) -> FloatArray:
     """Draw random durations, in minutes, from a table of distributions.
 
-    One duration is drawn per draw id, from the distribution with index ``number``.
-
-    The result is NaN where the index is -1.
+    One duration is drawn per draw id, from the distribution with index ``number``. The result is NaN where
+    the index is -1.
     """
     out = np.empty(number.size)
     indices = np.ascontiguousarray(number, dtype=np.int64)
@@ -178,9 +175,9 @@ def normal_deviates(p: FloatArray) -> FloatArray:
 
 
 def tabulate_gamma(shape: float, pieces: int, low: float, width: float) -> FloatArray:
-    """Tabulate the log quantile of a unit-scale gamma distribution as a cubic spline.
+    """Approximate the quantile function of a gamma distribution with a cubic spline.
 
-    The spline's argument is the standard normal deviate of the probability.
+    The spline maps the standard normal deviate of a probability to the log of the quantile, at scale 1.
 
     Parameters
     ----------
@@ -245,8 +242,7 @@ def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, Wo
     Returns
     -------
     An array of shape (4, arrivals) with the day's position, the tick, the id within the day and the segment,
-    and
-    an array of shape (3, arrivals) with the words of the draw ids.
+    and an array of shape (3, arrivals) with the words of the draw ids.
     """
     out, id_words = np.empty((4, buffer_size), dtype=np.int64), np.empty((3, buffer_size), dtype=np.uint32)
     arrivals = call("draw_arrivals", strips, out, id_words, buffer_size)
@@ -287,7 +283,7 @@ def find_bookers(
     replication: int,
     keys: StructArray,
 ) -> IntArray:
-    """Assign each appointment to a randomly drawn person who is a customer.
+    """Assign each appointment to a random customer.
 
     The first customer among the people drawn is chosen, or -1 if there is none.
 
@@ -295,8 +291,7 @@ def find_bookers(
     ----------
     bookings : the segment and the draw id of each booking.
     catchment : the people grouped by segment, the offset of each segment, and the members per initial
-        customer.
-        If a segment has lost customers since the start, the same share of its bookings stays empty.
+        customer. If a segment has lost customers since the start, the same share of its bookings stays empty.
     is_customer : by person.
     keys : the stream that decides whether a booking is taken, then one stream per attempt to find a customer.
     """
@@ -308,7 +303,7 @@ def find_bookers(
 
 
 def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) -> IntArray:
-    """Return the indices of the potential visits that are made by customers of the branch.
+    """Return the indices of the visits that belong to current customers of the branch.
 
     These are the indices in ``place`` at which ``person`` is a customer.
     """

@@ -2,8 +2,8 @@
 
 The perceived wait is compared with the acceptable wait, and losses weigh more than gains. An encounter has a
 quality, whose effect depends on the touchpoint's Kano category. The calculations are those of
-compiled/scoring.c,
-which scores whole visits. `compile_experience` converts the relevant parts of a map to flat arrays.
+compiled/scoring.c, which scores whole visits. `compile_experience` converts the relevant parts of a map to
+flat arrays.
 """
 
 from __future__ import annotations
@@ -79,8 +79,8 @@ def wait_score(perceived_min: FloatArray, acceptable_min: FloatArray, rules: Wai
     References
     ----------
     Maister (1985): satisfaction is perception minus expectation. Tversky & Kahneman (1992) for the value
-    function.
-    Assumption: the gap is relative to the acceptable wait, and the hyperbolic tangent limits scores to -1..1.
+    function. Assumption: the gap is relative to the acceptable wait, and the hyperbolic tangent limits scores
+    to -1..1.
     """
     return compiled.score_waits(perceived_min, acceptable_min, flatten_parameters(rules))
 
@@ -90,7 +90,7 @@ KANO_CATEGORIES: tuple[Kano, ...] = ("linear", "attractive", "must_be")
 
 
 def encounter_score(quality: FloatArray, kano: Kano, rules: EncounterRules) -> FloatArray:
-    """Score customers' successful contacts with staff or machines.
+    """Compute customers' ratings of the service that they received from staff or machines.
 
     The score depends on the quality of the service and on its Kano category.
 
@@ -147,7 +147,7 @@ class ExperiencePlan:
 
 
 def compile_experience(journey: Journey, plan: BranchPlan, rules: ExperienceRules) -> ExperiencePlan:
-    """Compile the parts of a journey map on which visit scores depend.
+    """Convert a journey map to the arrays needed to score customer experience.
 
     Parameters
     ----------

@@ -188,7 +188,7 @@ def _adapt_message(language: str, message: str) -> str:
 
 
 class LocalisedText(dict[str, str]):
-    """A text with a translation for each language, adapted to a journey map's custom terminology."""
+    """A mapping from language to text that applies a journey map's own terms on look-up."""
 
     def __getitem__(self, language: str) -> str:
         return _adapt_message(language, super().__getitem__(language))
@@ -255,7 +255,7 @@ def lazy_format(sentence: str, *args: object, **kwargs: object) -> str:
 
 
 def contains_message(text: str, sentence: str) -> bool:
-    """Return whether a `lazy_format` message uses a given template, directly or in a nested value."""
+    """Return whether a message, or any message nested in it, was built from the given template."""
     if not isinstance(text, LazyMessage):
         return False
     values = (*text.args, *text.kwargs.values())
@@ -270,7 +270,10 @@ def gettext_noop(sentence: str) -> str:
 
 
 def join_messages(texts: Iterable[str], joiner: str = gettext_noop("{}; {}")) -> str:
-    """Join several messages into one, using the translatable two-part template ``joiner``."""
+    """Join several messages into one, with punctuation that can be translated.
+
+    ``joiner`` is a template with two placeholders.
+    """
     parts = tuple(texts)
     return functools.reduce(functools.partial(lazy_format, joiner), parts) if parts else ""
 

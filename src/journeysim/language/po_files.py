@@ -26,7 +26,7 @@ class CatalogueError(ValueError):
 
 
 def parse_po(text: str, file: str = "<text>") -> dict[str, str]:
-    """Parse the text of a ``.po`` file into translations by English message.
+    """Parse the text of a ``.po`` file into a mapping from English messages to translations.
 
     Only the subset of the format that a language without plural forms needs is supported. An entry with a
     plural is keyed by its singular. Comments, obsolete entries (``#~``) and the header are skipped.
@@ -45,7 +45,7 @@ def parse_po(text: str, file: str = "<text>") -> dict[str, str]:
 
 
 def read_po_folder(folder: Path) -> dict[str, str]:
-    """Read all ``.po`` files in a folder into translations by English message.
+    """Read a folder of ``.po`` files into a mapping from English messages to translations.
 
     Raises
     ------

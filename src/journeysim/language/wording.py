@@ -26,7 +26,7 @@ class Noun(NamedTuple):
 
     @classmethod
     def from_singular(cls, singular: str) -> Noun:
-        """Create a noun by the usual rules for English plurals."""
+        """Create a `Noun` from its singular form, deriving the plural by the usual English rules."""
         head, separator, rest = singular.partition(" of ")  # as in "member of staff"
         for ending, replacement in _PLURAL_ENDINGS:
             plural, count = re.subn(f"{ending}$", replacement, head, count=1)

@@ -24,7 +24,7 @@ WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
 
 @dataclass(frozen=True)
 class CaseEndings:
-    """Outcomes of multi-visit cases, such as loan applications, with one row per visit."""
+    """A record of which visits ended their case (such as a loan application), and how."""
 
     outcome: IntArray  # shape (visits,), index of the outcome; `NONE` if the case continues
     step: IntArray  # shape (visits,), row of the step at which the case ends, if it does
@@ -53,7 +53,7 @@ class CaseTracker:
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
     ) -> tuple[StepArrays, CaseEndings | None]:
-        """Schedule follow-up visits after a batch of days, and record which customers need no more.
+        """Schedule the follow-up visits after a batch of days, and record the cases that have ended.
 
         The engines record both follow-ups and named outcomes in ``steps.follow_up``. This method separates
         the two.
@@ -100,7 +100,7 @@ class CaseTracker:
     def _find_outcomes(
         self, plan: BranchPlan, steps: StepArrays, last: IntArray
     ) -> tuple[IntArray, IntArray]:
-        """Return the result, such as an approved loan, that each customer has if no further visit follows.
+        """Return the outcome, such as an approved loan, that each case would have if it ended now.
 
         The row of the step that decides the outcome is also returned.
         """

@@ -54,7 +54,7 @@ class PendingContacts:
         return day + days + skipped, skipped
 
     def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
-        """Count the days from a given day until the branch next opens, allowing for a minimum delay.
+        """Count the days from ``day`` to the first open day that is at least ``days`` later.
 
         The result is `NONE` if that day is after the end of the run.
         """
@@ -79,8 +79,7 @@ class PendingContacts:
         origin : the visits that lead to a follow-up.
         follow_up : shape (visits,), each visit's index into ``plan.follow_ups``.
         days, delay_ratio : shape (visits,), as in `FollowUpDelays`. A contact that is due on a closed day
-            moves
-            to the next open day.
+            moves to the next open day.
         """
         due, skipped = self._compute_due_days(origin.draw_id.day_number, days)
         low, high = streams.words("follow-up", origin.draw_id)
@@ -125,8 +124,7 @@ class PendingContacts:
         """Remove the follow-up contacts due on a day from the schedule, and return them as arrivals.
 
         Arrival times follow that day's arrival profile. The day's map can differ from the map that scheduled
-        a
-        contact, and contacts whose need or touchpoint no longer exists are dropped.
+        a contact, and contacts whose need or touchpoint no longer exists are dropped.
         """
         parts = [_renumber_contacts(part, origin, plan) for origin, part in self._pending.pop(day.number, [])]
         if not parts:
@@ -192,9 +190,8 @@ class PendingContacts:
 class _ContactRows(NamedTuple):
     """Scheduled follow-up contacts, stored as one array per attribute.
 
-    Each array has shape (contacts,) and is defined as in `ArrivalArrays`.
-
-    ``low`` and ``high`` are the two words of each contact's draw id.
+    Each array has shape (contacts,) and is defined as in `ArrivalArrays`. ``low`` and ``high`` are the two
+    words of each contact's draw id.
     """
 
     person: IntArray
@@ -210,9 +207,9 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Renumber the request types and touchpoints of follow-up visits to match another journey map.
+    """Convert the indices in scheduled follow-up contacts from plan ``origin`` to ``plan``.
 
-    The indices are converted from plan ``origin`` to ``plan``.
+    The indices are those of request types and touchpoints.
     """
     if (origin.touchpoints, origin.needs) == (plan.touchpoints, plan.needs):
         return contacts

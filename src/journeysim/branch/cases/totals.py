@@ -27,8 +27,7 @@ class CaseTotals:
     """Integer totals for multi-visit cases, such as loan applications, over a set of days.
 
     ``a + b`` gives the totals over the days of both, even if their maps differ. A case counts on the day of
-    its
-    last contact, with all the touchpoints that it has reached.
+    its last contact, with all the touchpoints that it has reached.
     """
 
     # Everything that the maps can report, even if it never occurs:
@@ -64,7 +63,7 @@ class CaseTotals:
 
     @property
     def value_days(self) -> float:
-        """Sum over finished cases, such as loan applications, of monetary value times duration in days.
+        """Total value of the finished cases, weighted by their duration in days.
 
         Divided by the calendar days, this is the mean value of the open cases (Little's law).
         """
@@ -77,7 +76,7 @@ class CaseTotals:
 
     @property
     def step_cost_days(self) -> float:
-        """Sum of service costs, each multiplied by the days since the customer's first visit.
+        """Total service cost, weighted by the age of the case in days when each cost arose.
 
         Divided by the calendar days, this is the mean remaining cost of the open cases.
         """

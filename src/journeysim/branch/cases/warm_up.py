@@ -63,9 +63,9 @@ def list_warm_up_days(journey: Journey, first: OpenDay) -> tuple[OpenDay, ...]:
 
 
 def count_warm_up_days(journey: Journey) -> int:
-    """Return the calendar days of warm-up that the slowest type of customer request requires.
+    """Return the length of the warm-up period in calendar days.
 
-    The result is 0 if the map has no delays.
+    The slowest type of request determines the length, which is 0 if the map has no delays.
     """
     return _count_warm_up_days(IdentityKey(journey))
 
@@ -97,9 +97,8 @@ class ShortLog(NamedTuple):
 def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
     """Detect an arrival log that is too short for multi-visit cases to finish.
 
-    The result is a `ShortLog` if outcomes cannot be compared, otherwise None.
-
-    Losses occur early in a case and successes late, so a short log favours the faster option.
+    The result is a `ShortLog` if outcomes cannot be compared, otherwise None. Losses occur early in a case
+    and successes late, so a short log favours the faster option.
     """
     if journey.arrivals.recorded is None or not has_outcomes(journey) or not days:
         return None
@@ -108,11 +107,10 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Select the days of an arrival log from which to measure multi-visit cases, such as loans.
+    """Select the range of start days for the cases that count in the metrics of an arrival log.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
-    None
-    means that every case counts, because arrivals are generated, there are no delays, or the log is too
+    None means that every case counts, because arrivals are generated, there are no delays, or the log is too
     short.
     """
     if journey.arrivals.recorded is None or not journey.outcomes:
@@ -136,7 +134,7 @@ def _count_closed_weekdays(journey: Journey) -> int:
 
 
 def _estimate_geometric_warm_up(journey: Journey) -> int:
-    """Estimate the warm-up days, assuming a geometrically distributed number of visits per request.
+    """Estimate the length of the warm-up in days from a geometric model of repeat visits.
 
     The need with the most contacts determines the estimate.
     """
@@ -214,11 +212,10 @@ def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: i
 def _solve_renewal_quantile(
     first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
 ) -> int:
-    """Compute the days after a first visit by which nearly all follow-ups of each type have occurred.
+    """Compute how many days it takes for nearly all follow-up contacts of each type to occur.
 
-    ``shortfall`` is the share of the contacts that can occur later.
-
-    The renewal equation is solved day by day.
+    ``shortfall`` is the share of the contacts that can occur later. The renewal equation is solved day by
+    day.
     """
     total = np.linalg.solve(np.eye(first.size) - onward.T * (1 - 1e-11), first)
     due, seen = first[:, None] * delays, np.zeros_like(first)

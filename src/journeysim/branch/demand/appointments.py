@@ -41,7 +41,7 @@ class AppointmentSlots:
         return max(sum(self.demand) - sum(self.supply), 0.0)
 
     def compute_lead_days(self) -> float:
-        """Return the mean days from a booking request to the first free slot, assuming no shortfall."""
+        """Return the mean wait for an appointment in days, assuming that there are enough slots overall."""
         backlog, days_waited, free = 0.0, 0.0, sum(self.supply)
         # The backlog is periodic from the second pass onwards.
         for _ in range(2):

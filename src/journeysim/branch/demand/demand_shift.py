@@ -99,7 +99,7 @@ class ExpectedVisits:
 
     @property
     def ratio(self) -> FloatArray:
-        """Ratio of a what-if option's expected visits to the baseline's, by customer segment.
+        """Expected visits in a what-if option divided by those in the baseline, for each segment.
 
         The shape is (segments,). A segment without visits has a ratio of 1.
         """
@@ -134,14 +134,14 @@ class ExpectedVisits:
         return bool(self.usual.any()) and not self.walk_ins.any()
 
     def beside_another_branch(self, share: float) -> ExpectedVisits:
-        """Return a copy of the expected visit counts, with some lost visits moved to another branch.
+        """Return a copy in which some customers who would stay away visit another branch instead.
 
         ``share`` is the fraction of the lost visits that move.
         """
         return replace(self, moved=self.moved + share * self.lost, lost=(1 - share) * self.lost)
 
     def with_part_at_another_time(self, part: float) -> ExpectedVisits:
-        """Return a copy of the expected visit counts in which fewer customers come at another time.
+        """Return a copy in which only some of the rescheduled visits take place and the rest are lost.
 
         ``part`` is the fraction of the rescheduled visits that take place.
         """
@@ -151,7 +151,7 @@ class ExpectedVisits:
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Return the factor that scales the walk-in arrival rate to match the expected number of visits.
+        """Return the factor by which to scale the arrival rate of the remaining walk-in customers.
 
         With this factor, the customers who still come do so as often as expected, rescheduled visits
         included.
@@ -283,13 +283,10 @@ def _compute_expected_visits(
 class _DayComparison:
     """Expected walk-in visits on one date in the baseline and in a what-if option.
 
-    The visits are summed over all segments.
-
-    ``baseline_walk_ins`` and ``walk_ins`` are the totals of the baseline and the option. ``baseline_overlap``
-    and
-    ``option_overlap`` count only the hours in which the other map is open too. ``served_share`` is the share
-    of
-    each segment whose route avoids the ``unstaffed`` touchpoints.
+    The visits are summed over all segments. ``baseline_walk_ins`` and ``walk_ins`` are the totals of the
+    baseline and the option. ``baseline_overlap`` and ``option_overlap`` count only the hours in which the
+    other map is open too. ``served_share`` is the share of each segment whose route avoids the ``unstaffed``
+    touchpoints.
     """
 
     is_open: bool
@@ -319,9 +316,10 @@ def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
 def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
-    """Group the dates that share one schedule in the baseline and one schedule in a what-if option.
+    """Group the dates that are equivalent for comparing a what-if option with the baseline.
 
-    One date and the number of dates are returned for each group.
+    Equivalent dates have the same weekday and the same pair of day plans. One date and the number of dates
+    are returned for each group.
     """
     cached = get_calendar_cache(IdentityKey(baseline.calendar, option.calendar))
     if days not in cached:
@@ -358,7 +356,7 @@ def _get_open_spans(journey: Journey, day: date) -> tuple[Span, ...]:
 
 
 def _count_overlap_arrivals(journey: Journey, other: Journey, day: date) -> float:
-    """Return a date's expected walk-ins during the opening hours of another journey map.
+    """Return the expected walk-ins on a date during the hours in which both journey maps are open.
 
     Opening hours that continue past midnight count as part of the date.
     """

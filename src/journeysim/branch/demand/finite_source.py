@@ -39,13 +39,10 @@ def draw_population_arrivals(
     journey: Journey,
     population: Population,
 ) -> ArrivalArrays:
-    """Draw the arrivals of a fixed population of returning customers on a batch of days.
+    """Draw the arrivals from a finite population of returning customers.
 
-    Time spent in the branch is ignored.
-
-    Each member's clock continues from one day to the next. The population is split by the segments' shares,
-    and
-    ``person`` is the zero-based index of the member.
+    Time spent in the branch is ignored. Each member's clock continues from one day to the next. The
+    population is split by the segments' shares, and ``person`` is the zero-based index of the member.
     """
     begins = np.array([count_prior_open_ticks(journey, day) for day in days], dtype=np.int64)
     opened = plan.day.closes - plan.day.opens
@@ -88,11 +85,10 @@ def draw_population_arrivals(
 def iter_realised_visits(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], steps: Iterable[StepArrays]
 ) -> Iterator[tuple[Draws, StepArrays]]:
-    """Yield the simulation results of each batch of days, keeping only visits that took place.
+    """Yield the random draws and the simulated steps of each batch of days.
 
-    The results are the random draws and the steps.
-
-    The visits of a finite population are moved to their actual day and time.
+    Only visits that took place are kept. The visits of a finite population are moved to their actual day and
+    time.
 
     Parameters
     ----------

@@ -19,7 +19,10 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 def mask_visits_avoiding(
     plan: BranchPlan, arrivals: ArrivalArrays, streams: RandomStreams, touchpoints: frozenset[str]
 ) -> BoolArray:
-    """Return a mask of the visits that reach none of the given touchpoints if no service fails."""
+    """Return a mask of the visits whose route avoids all the given touchpoints.
+
+    Every service is assumed to succeed.
+    """
     draws, avoided = Draws(plan, arrivals, (), streams), _find_touchpoint_indices(plan, touchpoints)
     onward = [draws.get_step_draws(number, 0).destination[0] for number in range(len(plan.touchpoints))]
     # The last row represents having left the branch, which is an absorbing state.
@@ -33,7 +36,10 @@ def mask_visits_avoiding(
 
 
 def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatArray:
-    """Return each segment's share of visits that reach any of ``touchpoints``, assuming no failures."""
+    """Return the probability, by segment, that a visit reaches any of the given touchpoints.
+
+    Every service is assumed to succeed.
+    """
     if not touchpoints:
         return np.zeros(len(journey.segments))
     shares = np.diff(compile_map(journey).need_shares, axis=1, prepend=0.0)
@@ -41,7 +47,7 @@ def compute_reach_share(journey: Journey, touchpoints: frozenset[str]) -> FloatA
 
 
 def compute_queueing_share(journey: Journey) -> float:
-    """Return the share of all visits that reach a queue, assuming no failures."""
+    """Return the share of visits that reach a queue, assuming that every service succeeds."""
     plan, log = compile_map(journey), journey.arrivals.recorded
     segments, needs = plan.segment_share, np.diff(plan.need_shares, axis=1, prepend=0.0)
     if log is not None and log.segment is not None:

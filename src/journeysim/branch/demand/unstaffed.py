@@ -1,8 +1,7 @@
 """Touchpoints that are staffed in the baseline but unstaffed all day in an option.
 
 Customers learn about the change and stop coming for these touchpoints. A customer who is routed to one after
-a
-failed service is turned away.
+a failed service is turned away.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) ->
 
 
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
-    """Return whether a what-if option leaves a touchpoint without its usual staff on any given date."""
+    """Return whether an option leaves a normally staffed touchpoint unstaffed on at least one date."""
     # Parameter sampling changes only a map's numbers, so its rosters and document identify the result.
     cached = _get_result_cache(
         IdentityKey(baseline.document, baseline.staff, option.document, option.staff), days

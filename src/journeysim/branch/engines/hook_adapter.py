@@ -90,7 +90,7 @@ class RuleAdapter:
 
     @cached_property
     def needs(self) -> list[str]:
-        """Name of each visit's type of request."""
+        """The name of the request type for each visit."""
         return [self.draws.plan.needs[number] for number in self.draws.arrivals.need.tolist()]
 
     def get_arrival_tick(self, inputs: Sequence[int]) -> int:
@@ -100,7 +100,7 @@ class RuleAdapter:
         return inputs[1 - VALUES_PER_STEP] if len(inputs) > self.steps_offset else inputs[JOINED]
 
     def get_midnight_tick(self, inputs: Sequence[int]) -> int:
-        """Return the tick of the midnight that is time zero for the current visit."""
+        """Return the time, in ticks, of the midnight at the start of the current visit's day."""
         if self.draws.midnight is None:
             return 0
         if not self._is_population_member(inputs[VISIT]):

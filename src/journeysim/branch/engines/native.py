@@ -68,9 +68,8 @@ class _RuleBridge:
     """Callback through which the C engine evaluates custom rules.
 
     C writes the inputs to `rule_inputs` and then calls `call_rule`. If a day has to be repeated because
-    stream keys
-    or buffer space ran out, the earlier results are replayed, so each rule is evaluated only once per
-    decision.
+    stream keys or buffer space ran out, the earlier results are replayed, so each rule is evaluated only once
+    per decision.
     """
 
     def __init__(self, adapter: RuleAdapter) -> None:
@@ -87,10 +86,8 @@ class _RuleBridge:
     def _serve_calls(self, adapter: RuleAdapter) -> Generator[int, int, None]:
         """Run a generator that evaluates custom Python rules whenever the C engine asks for one.
 
-        For each call, the generator receives the number of inputs and yields the rule's result.
-
-        A pending interrupt is raised as soon as C calls Python. A generator resumes inside the ``try`` block
-        and
+        For each call, the generator receives the number of inputs and yields the rule's result. A pending
+        interrupt is raised as soon as C calls Python. A generator resumes inside the ``try`` block and
         catches it, whereas a function would receive it before the ``try`` and lose it.
         """
         result, inputs = USE_DEFAULT, self._inputs
@@ -177,7 +174,7 @@ def _build_engine_inputs(
 
 
 def _pack_service_quantiles(draws: Draws) -> dict[str, Any]:
-    """Pack the percentile ranks of recorded service times into one array for the C engine.
+    """Pack the quantile levels (0 to 1) of recorded service times into one array for the C engine.
 
     The offset of each touchpoint in the array is also returned.
     """

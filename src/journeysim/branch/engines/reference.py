@@ -1,10 +1,9 @@
 """The SimPy reference engine, which simulates branch days by event scheduling.
 
 The engine is a deterministic function ``(plan, draws) -> steps``, and all times are integer ticks. It is
-written
-for readability and follows the numbered rules in docs/explanation/branch-day.md. The C engine,
-compiled/branch_day.c, mirrors its functions and produces the same steps many times faster. The optional
-queue rules are in ``reference_queue_rules``, and ``reference_hooks`` runs the engine.
+written for readability and follows the numbered rules in docs/explanation/branch-day.md. The C engine,
+compiled/branch_day.c, mirrors its functions and produces the same steps many times faster. The optional queue
+rules are in ``reference_queue_rules``, and ``reference_hooks`` runs the engine.
 
 Notes
 -----
@@ -14,9 +13,8 @@ reasons:
 - Both engines must break ties identically. Simultaneous events are ordered by type and then by visit id
   (rule 11), whereas SimPy processes resume in the order in which their events happened to be scheduled.
 - ``simpy.Resource`` has a fixed capacity and a single queue. Here a staff group serves several queues and
-  changes
-  size with its roster, customers jockey between the lines of a line group, and a server who is held for one
-  customer can help another in the meantime.
+  changes size with its roster, customers jockey between the lines of a line group, and a server who is held
+  for one customer can help another in the meantime.
 
 bench/textbook_simpy.py shows the conventional style, with processes and resources, for simpler models.
 """
@@ -66,8 +64,7 @@ class StepState:
 
     ``draws`` holds the step's random inputs. A server who is held for one customer can serve another in the
     meantime, and ``lending_step`` is then the step that holds the server. On the lending step, ``is_lent`` is
-    true
-    while its server helps elsewhere, and ``departed_visit`` is its customer if they have left in the
+    true while its server helps elsewhere, and ``departed_visit`` is its customer if they have left in the
     meantime.
     """
 
@@ -158,10 +155,8 @@ class QueueState:
     """Mutable state of a queue: the waiting customers in service order, and the groups serving them.
 
     ``peak_length`` is the greatest length since the queue was last empty with a server free. It never drops
-    below
-    ``peak_floor``, which is raised so that overflow staff cover the queue if its regular staff are away all
-    day.
-    ``is_closed`` is true once all of the queue's staff have left for the day.
+    below ``peak_floor``, which is raised so that overflow staff cover the queue if its regular staff are away
+    all day. ``is_closed`` is true once all of the queue's staff have left for the day.
     """
 
     number: int
@@ -208,7 +203,7 @@ class ScheduledCall(Event):
         self.day, self.tick, self.action, self.args = day, tick, action, args
 
     def fire(self, _: Event) -> None:
-        """Advance the day's clock to the event's tick and call the scheduled function."""
+        """Advance the simulation clock to the time of this event and call its function."""
         self.day.now = self.tick
         self.action(*self.args)
 
@@ -348,7 +343,7 @@ class BranchDay:
         self.schedule_return(visit)
 
     def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Start a customer's service or wait at a queue, or else return REJECTED or BALKED."""
+        """Serve an arriving customer, add them to the queue, or return REJECTED or BALKED."""
         for group in queue.groups:
             if group.free > 0 and group.is_serving(queue):
                 self.start_service(visit, group)
@@ -531,7 +526,7 @@ class BranchDay:
         return visit.steps[-1].draws.patience.item(visit.number)
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
-        """Insert a customer into a queue, ordered by rank and joining time."""
+        """Insert a customer into a queue at the position given by their priority and joining time."""
         rank = self.get_rank(visit, queue)
         visit.position = rank.level, visit.entered - rank.head_start, visit.entered
         insort(queue.waiting, visit, key=attrgetter("position"))
@@ -544,7 +539,7 @@ class BranchDay:
             self.schedule(visit.reneges_at, END_OF_PATIENCE + visit.order, self.renege, visit)
 
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Add a customer to a queue, and open an extra service window if the queue is now long enough."""
+        """Add a customer to a queue, and open an overflow window if the queue reaches its threshold."""
         self.start_patience(visit)
         self.enqueue(visit, queue)
         length = len(queue.waiting)
@@ -579,7 +574,7 @@ class BranchDay:
     # -- 6. lines ------------------------------------------------------------------------------------------
 
     def choose_line(self, visit: VisitState, point: TouchpointPlan) -> QueueState:
-        """Return the least loaded line of a touchpoint, breaking ties in map order.
+        """Return the least busy queue at a touchpoint, or the first one listed if there is a tie.
 
         A customer who was already in a line at opening switches only to a free server, or if their line is
         unstaffed.
@@ -597,8 +592,7 @@ class BranchDay:
         """Return the sort key by which customers choose a waiting line (lowest is best).
 
         Lines with a free server come first, then lines by customers per server, then unstaffed lines by the
-        time
-        at which they open.
+        time at which they open.
         """
         people = len(line.waiting) + line.in_service
         if line.on_duty == 0:
@@ -637,7 +631,7 @@ class BranchDay:
                 self.jockey(visit, other)
 
     def find_open_line(self, group: GroupState, queue: QueueState) -> QueueState | None:
-        """Return the parallel queue that a staff group is currently serving, or None.
+        """Return the queue that a staff group is serving among a set of side-by-side queues, or None.
 
         Only the line group of the given queue is searched.
         """
@@ -682,7 +676,7 @@ class BranchDay:
     def start_service(
         self, visit: VisitState, group: GroupState, lending_step: StepState | None = None
     ) -> None:
-        """Start serving a customer, without any later interruption.
+        """Start a non-preemptive service for a customer.
 
         The server is either a free one or the one held by ``lending_step``.
         """
@@ -803,11 +797,10 @@ class BranchDay:
         self.dispatch_held_servers(step.group)
 
     def find_held_server(self, visit: VisitState, group: GroupState) -> StepState | None:
-        """Find a server who is reserved for a customer and free to do back-office work.
+        """Find a server who can do back-office work while waiting for their own customer.
 
-        Return the step that holds the server, or None.
-
-        The customer's own server is eligible only if no other server is on duty.
+        Return the step that holds the server, or None. The customer's own server is eligible only if no other
+        server is on duty.
         """
         step = visit.steps[-1]
         if not self.plan.touchpoint_plans[step.touchpoint].is_back:
@@ -816,7 +809,7 @@ class BranchDay:
         return next((held for held in group.held if is_alone or held is not visit.held), None)
 
     def dispatch_held_servers(self, group: GroupState) -> None:
-        """Assign waiting back-office work to idle servers who are reserved for a customer."""
+        """Assign back-office work to servers who are idle while they wait for their own customer."""
         if not group.held:
             return
 

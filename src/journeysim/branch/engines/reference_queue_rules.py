@@ -33,7 +33,7 @@ _TURNED_AWAY = (StepOutcome.BALKED, StepOutcome.REJECTED)
 
 @dataclass(slots=True, eq=False)
 class Ticket:
-    """A place in a queue's calling order, which can remain after its customer has abandoned the queue."""
+    """A customer's queue ticket, which can still be called after the customer has left."""
 
     visit: VisitState
     step: StepState
@@ -45,7 +45,7 @@ class Ticket:
 
 @dataclass(slots=True, eq=False)
 class WaitState:
-    """Mutable state of a customer between reaching a queue and the end of that wait."""
+    """Mutable state of a waiting customer."""
 
     ticket: Ticket | None = None
     issue: tuple[int, int] | None = None  # the day and queue from whose quota a ticket was taken
@@ -166,7 +166,7 @@ class QueueRulesDay(BranchDay):
         line.callbacks -= wait.hung_up_at != NEVER
 
     def dequeue(self, visit: VisitState) -> None:
-        """End a customer's wait in or before a queue, and update the customer's total waiting time.
+        """End a customer's current wait and add it to their total waiting time.
 
         Time spent waiting for a callback is not added to the total.
         """
@@ -178,7 +178,7 @@ class QueueRulesDay(BranchDay):
         visit.waited -= max(self.now - wait.hung_up_at, 0)
 
     def end_wait(self, visit: VisitState) -> WaitState:
-        """Record how long a customer stood or waited for a callback.
+        """End a wait, and record the time spent standing and the time spent waiting for a callback.
 
         The final state of the wait is returned.
         """
@@ -201,7 +201,7 @@ class QueueRulesDay(BranchDay):
         super().start_service(visit, group, lending_step)
 
     def end_unserved(self, visit: VisitState, outcome: StepOutcome) -> None:
-        """End a step of a visit in which the customer was not served.
+        """End the current step of a visit without serving the customer.
 
         A customer who does not join the queue uses up no ticket.
         """
@@ -219,7 +219,7 @@ class QueueRulesDay(BranchDay):
         return super().skip_courtesy(visit)
 
     def send_home(self) -> None:
-        """End the visits of all customers who are still waiting, whether in a queue or before one."""
+        """End the visits of all waiting customers, including those who have not yet joined a queue."""
         super().send_home()
         for visit in self.visits:
             if visit in self.waits and self.waits[visit].ready_at != NEVER:
@@ -249,7 +249,7 @@ class QueueRulesDay(BranchDay):
     # -- 13. extra waits -----------------------------------------------------------------------------------
 
     def end_extra_wait(self, visit: VisitState) -> None:
-        """End a customer's preliminary wait before a queue, such as a recorded announcement.
+        """End the delay that precedes a queue, such as the time taken by a recorded announcement.
 
         The time is added to the customer's total wait.
         """
@@ -324,7 +324,7 @@ class QueueRulesDay(BranchDay):
     # -- 15. waiting areas ---------------------------------------------------------------------------------
 
     def is_area_full(self, visit: VisitState, rules: LineRules) -> bool:
-        """Return whether a queue's waiting area has no room for a customer who is not yet inside."""
+        """Return whether a customer cannot enter a queue's waiting area because it is full."""
         is_outside = rules.area != NONE and self.waits[visit].area == NONE
         return is_outside and self.areas[rules.area].present >= rules.area_capacity
 
@@ -357,7 +357,7 @@ class QueueRulesDay(BranchDay):
     # -- 16. calling ratios and no-shows -------------------------------------------------------------------
 
     def get_turn(self, visit: VisitState, line: LineState) -> int:
-        """Return the position of a customer's segment in the cycle in which a queue calls segments.
+        """Return the position of a customer's segment in a queue's calling cycle.
 
         The position is 0 if the queue has no calling ratio.
         """
@@ -365,7 +365,7 @@ class QueueRulesDay(BranchDay):
         return turns[self.draws.customer_class.item(visit.number)] if turns else 0
 
     def count_call(self, line: LineState, turn: int) -> None:
-        """Count one called customer towards a queue's ratio of calls, such as 1 VIP to 3 others."""
+        """Update a queue's position in its calling cycle, such as one VIP and then three others."""
         line.calls_in_turn = line.calls_in_turn + 1 if turn == line.turn else 1
         line.turn = turn
 
@@ -468,9 +468,9 @@ class QueueRulesDay(BranchDay):
         )
 
     def list_reserve_lines(self, queue: QueueState) -> list[QueueState]:
-        """Return the parallel queues that open only when many customers are waiting at a touchpoint.
+        """Return the reserve queues, which open only when many customers are waiting.
 
-        These reserve lines belong to the same line group as the given queue.
+        Only the line group of the given queue is searched.
         """
         return [line for line in self.list_line_group(queue) if self.lines[line.number].rules.is_reserve]
 

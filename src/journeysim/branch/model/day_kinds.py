@@ -21,8 +21,7 @@ def classify_dates(
     """Return the day type of each open date, such as ``pay day``, ``10th`` or ``mon-fri``.
 
     The types use the map's own terms, and the last matching term wins. Other dates are grouped by weekdays
-    that
-    have the same hours, arrivals and rosters. A change on a single date does not create a type.
+    that have the same hours, arrivals and rosters. A change on a single date does not create a type.
 
     Parameters
     ----------
@@ -61,7 +60,7 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Append extra tags to each date's label, such as pay day."""
+    """Return the day type of each date, with any tags appended."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 

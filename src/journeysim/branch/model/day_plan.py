@@ -38,7 +38,7 @@ class CapacityChange(NamedTuple):
 
 @dataclass(frozen=True)
 class ServerSchedule:
-    """Number of servers on duty over one day, as a step function that allows for any breakdowns."""
+    """Number of available servers over one day, as a step function of time."""
 
     # ticks, counts: equal in length; each count applies from its tick onwards, the first from opening
     ticks: tuple[int, ...]
@@ -55,13 +55,13 @@ class ServerSchedule:
 
     @property
     def rostered(self) -> tuple[int, ...]:
-        """Number of rostered servers at each tick, including broken machines."""
+        """Number of servers on the roster in each interval, including machines that are out of order."""
         broken = self.down or (frozenset(),) * len(self.counts)
         return tuple(count + len(down) for count, down in zip(self.counts, broken, strict=True))
 
     @property
     def is_off_roster(self) -> tuple[bool, ...]:
-        """Whether the staff group's last shift is over, for each interval of the day's schedule."""
+        """One flag per interval of the schedule, true once the last shift of the day has ended."""
         last = max((index for index, servers in enumerate(self.rostered) if servers), default=-1)
         return tuple(index > last for index in range(len(self.counts)))
 
@@ -186,7 +186,7 @@ def _get_plan_cache(key: IdentityKey) -> dict[Hashable, DayPlan | None]:  # noqa
 
 
 def group_dates_by_plan(journey: Journey, days: Collection[date]) -> tuple[tuple[date, int], ...]:
-    """Group open dates by day plan, and return the first date and the size of each group."""
+    """Group the open dates that have the same schedule, and return each group's first date and size."""
     cached, key = get_calendar_cache(IdentityKey(journey.calendar)), tuple(days)
     if key not in cached:
         plans = {day: plan for day in key if (plan := plan_day(journey, day)) is not None}
@@ -286,7 +286,7 @@ away.
 
 
 def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int) -> StepFunction:
-    """Extend staff shifts to cover daytime closures and any short gap before closing time."""
+    """Remove the gaps in a roster that fall within a daytime closure or just before closing time."""
     inside = [step for step in steps if step[0] < closes]
     if inside and inside[-1][1] == 0 and inside[-1][0] >= closes - _CLOSING_GRACE_MIN:
         steps = tuple(inside[:-1])

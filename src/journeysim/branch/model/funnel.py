@@ -22,9 +22,9 @@ def format_exit_name(touchpoint: str, cause: str) -> str:
 
 
 def list_possible_exits(journey: Journey) -> tuple[tuple[str, str], ...]:
-    """List every touchpoint and reason with which a customer journey can end.
+    """List the possible ends of a customer journey as (touchpoint, cause) pairs.
 
-    The (touchpoint, cause) pairs are in the order of the journey map.
+    The pairs are in the order of the journey map.
 
     A cause is an outcome of the map, ``withdrawn``, ``other`` or a result of `format_unserved_cause`. Every
     replication reports all pairs, so a cause that does not occur in a replication counts as 0 in the mean.

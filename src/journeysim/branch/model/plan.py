@@ -1,8 +1,7 @@
 """The branch plan: a journey map compiled to the flat arrays that sampling and the engines use.
 
 Segments, needs, touchpoints, queues and staff groups are numbered in map order. A customer *class* combines
-one
-segment with one need and has the index ``segment * needs + need``.
+one segment with one need and has the index ``segment * needs + need``.
 """
 
 from __future__ import annotations
@@ -90,7 +89,7 @@ class QueuePlan:
 
 @dataclass(frozen=True)
 class GroupPlan:
-    """Compiled queue assignments, speed and cost of one staff group."""
+    """The queues, speed and cost of one staff group, in the form that the engines use."""
 
     serves: tuple[int, ...]  # queues in order of preference
     # by queue, the length at which the group starts to serve it until it is empty; 0 means always, and
@@ -191,7 +190,7 @@ class BranchPlan:
 
     @cached_property
     def candidates_key(self) -> Hashable:
-        """Cache key shared by all compiled journey maps that generate the same potential arrivals."""
+        """Cache key for the inputs that determine the candidate walk-in arrivals."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
@@ -199,7 +198,7 @@ class BranchPlan:
 
     @cached_property
     def arrivals_key(self) -> Hashable:
-        """Cache key shared by all compiled journey maps that generate the same arrivals.
+        """Cache key for the inputs that determine all arrivals.
 
         The arrivals include walk-ins, appointments and the queues at opening time.
         """
@@ -346,7 +345,7 @@ def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ..
 
 
 def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
-    """Return a queue's priority values for one customer segment and type of request."""
+    """Return the priority level and head start in a queue for one segment and request type."""
     match queue.discipline:
         case "fifo":
             level = 0
@@ -358,7 +357,7 @@ def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: st
 
 
 def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
-    """Return the indices of a touchpoint's queue, or of all lines in its line group."""
+    """Return the indices of all queues at a touchpoint."""
     return tuple(
         number
         for number, (name, queue) in enumerate(journey.queues.items())
@@ -370,8 +369,7 @@ def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected
     """Return a queue's mean service time in ticks, weighted by the expected visits.
 
     ``expected`` is indexed by touchpoint and class, and ``uses_queue`` by touchpoint. If no visits are
-    expected,
-    because only customers turned away elsewhere come, all services have equal weight.
+    expected, because only customers turned away elsewhere come, all services have equal weight.
     """
     points = list(journey.touchpoints.values())
     sharing = np.flatnonzero(uses_queue).tolist()

@@ -1,10 +1,8 @@
 """Routing tables compiled from each touchpoint's ``next`` rules.
 
 A route depends on the customer's class and *situation*: whether a service has already failed in this visit,
-and
-which of the touchpoint's ``waited_over`` limits the visit has exceeded. For each class and situation, the
-rules
-become a partition of the unit interval, so one random number per step selects the target.
+and which of the touchpoint's ``waited_over`` limits the visit has exceeded. For each class and situation, the
+rules become a partition of the unit interval, so one random number per step selects the target.
 """
 
 from __future__ import annotations
@@ -49,9 +47,9 @@ class FollowUp:
 
     @staticmethod
     def decode_target(target: int) -> int:
-        """Decode a routing destination code to the index of a follow-up contact.
+        """Return the index of the follow-up contact that a routing target encodes.
 
-        The code must be less than `LEAVE`.
+        ``target`` must be less than `LEAVE`.
         """
         return LEAVE - 1 - target
 
@@ -71,19 +69,22 @@ class RouteTable:
 
     @property
     def situations(self) -> int:
-        """Number of combinations of earlier failure and total wait that the routing rules distinguish."""
+        """Number of distinct visit histories that the routing rules can tell apart.
+
+        A history consists of whether a service has failed and which wait limits have been exceeded.
+        """
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Return the routing table index for a visit's earlier failures and total wait.
+        """Return the index into the routing table that matches a visit's history.
 
-        The total wait is in ticks.
+        ``has_failed`` is whether a service has failed, and ``waited`` is the total wait in ticks.
         """
         passed = bisect_left(self.waited_limits, waited)
         return (len(self.waited_limits) + 1) * (self.checks_failure and has_failed) + passed
 
     def choose(self, u: FloatArray, classes: IntArray, situation: int) -> IntArray:
-        """Return where each customer goes next, given the state of their visit.
+        """Choose each customer's next destination according to the routing probabilities.
 
         Parameters
         ----------

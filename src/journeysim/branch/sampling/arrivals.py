@@ -1,11 +1,9 @@
 """Sampling of generated, recorded and booked arrivals, and of the queues at opening time.
 
 Generated arrivals use thinning (Lewis & Shedler 1979). A *strip* is one segment, one clock hour and one layer
-of
-10 arrivals per hour. It holds Poisson(10) candidate points, each with a time in the hour and a rate mark in
-the
-layer. A point arrives if its mark is below the arrival rate at its time. This gives a Poisson process with
-exactly the map's rate, and higher demand adds customers without changing the existing ones.
+of 10 arrivals per hour. It holds Poisson(10) candidate points, each with a time in the hour and a rate mark
+in the layer. A point arrives if its mark is below the arrival rate at its time. This gives a Poisson process
+with exactly the map's rate, and higher demand adds customers without changing the existing ones.
 """
 
 from __future__ import annotations
@@ -33,7 +31,7 @@ ANONYMOUS = -1
 
 @dataclass(frozen=True)
 class ArrivalArrays(ColumnArrays):
-    """The visits of a batch of days as column arrays, ordered by day, arrival time and id."""
+    """A table of arriving visits, ordered by day, arrival time and id."""
 
     day: IntArray  # shape (visits,), position of the day in the batch
     tick: IntArray  # shape (visits,), ticks after midnight
@@ -173,8 +171,7 @@ def generate_arrivals(
     """Draw the walk-in arrivals of a batch of days, ordered by day and time.
 
     With a ``steadiness`` of k, `generate_candidates` draws k times as many points and every k-th point
-    arrives,
-    which gives Erlang interarrival times. An arbitrary coefficient of variation would need a second
+    arrives, which gives Erlang interarrival times. An arbitrary coefficient of variation would need a second
     generator.
     """
     points = generate_candidates(plan, days, streams, rate_factor=rate_factor * plan.steadiness)
@@ -193,7 +190,9 @@ def generate_candidates(
     branch: str = "",
     rate_factor: FloatArray | float = 1.0,
 ) -> CandidateArrivals:
-    """Draw Poisson candidate arrivals for a batch of days that share a plan, in time order.
+    """Draw walk-in arrivals from a Poisson process, in time order.
+
+    The result holds candidates, which the caller can thin further. All days must share one plan.
 
     Parameters
     ----------
@@ -310,9 +309,8 @@ def replay_candidates(
 ) -> CandidateArrivals:
     """Read the arrivals of a batch of days from a log of real visits.
 
-    A customer's segment is drawn at random if the log does not give one.
-
-    Arrivals outside the opening hours are dropped. The id of a recorded visit is its row in the log.
+    A customer's segment is drawn at random if the log does not give one. Arrivals outside the opening hours
+    are dropped. The id of a recorded visit is its row in the log.
 
     Parameters
     ----------
@@ -353,9 +351,7 @@ def replay_candidates(
 def find_log_rows(case: IntArray, rows: int) -> IntArray:
     """Return the row of the arrival log that records each customer's first visit, or -1 if none.
 
-    The log has ``rows`` rows.
-
-    Copies that were added by scaling count as not recorded.
+    The log has ``rows`` rows. Copies that were added by scaling count as not recorded.
     """
     draw_index = case & ((1 << 42) - 1)
     return np.where(draw_index < rows, draw_index, -1)
@@ -459,7 +455,10 @@ def _draw_opening_queue(
 
 
 def is_booked_visit(visit_id: IntArray) -> BoolArray:
-    """Return a mask of the visits that are booked appointments, excluding follow-ups."""
+    """Return a mask of the visits that are booked appointments.
+
+    Their follow-up visits do not count.
+    """
     booked: BoolArray = (visit_id & ((1 << 42) - 1)) >> 32 == _BOOKED_ID_BASE >> 32
     return booked
 

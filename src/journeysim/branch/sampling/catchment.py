@@ -72,7 +72,7 @@ class Catchment:
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
-        """Return a copy of the local population that marks who was a customer when visits were logged.
+        """Return a copy of the catchment that records who was a customer at the time of the arrival log.
 
         ``is_customer`` has shape (people in the market,).
         """
@@ -106,13 +106,11 @@ class Catchment:
     def _replay_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, log: RecordedArrivals
     ) -> CandidateArrivals:
-        """Build possible arrivals from a recorded arrival log.
+        """Extend a recorded arrival log to everyone in the catchment area.
 
         The log is replayed for the bank's customers, and proportional arrivals are added for other people.
-
         The market therefore starts with exactly the recorded days. Sampling all visits from the whole
-        catchment
-        would add random variation to that already in the log, which would inflate the waits.
+        catchment would add random variation to that already in the log, which would inflate the waits.
         """
         scale = plan.scale * self.members_per_customer
         points = replay_candidates(plan, days, streams, log, self.branch_name, scale)
@@ -127,7 +125,10 @@ class Catchment:
     def draw_potential_visits(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> PotentialVisits:
-        """Draw all potential visits on a batch of days, both scheduled visits and walk-ins."""
+        """Draw the visits that would occur if everyone in the catchment area were a customer.
+
+        The result includes both scheduled visits and walk-ins.
+        """
 
         def draw() -> PotentialVisits:
             scheduled = draw_scheduled_arrivals(plan, days, streams, self.branch_name)
@@ -175,7 +176,7 @@ class BranchCustomers:
     is_customer: BoolArray  # shape (people in the market,), true for customers of the branch's bank
 
     def select_arrivals(self, potential: PotentialVisits, streams: RandomStreams) -> ArrivalArrays:
-        """Keep only the potential visits that are made by current customers of the branch.
+        """Select the drawn visits that belong to current customers of the branch.
 
         The visits are ordered by day and time.
         """
@@ -203,9 +204,8 @@ class BranchCustomers:
         """Draw a random customer for each appointment slot, or `ANONYMOUS` if the slot stays empty.
 
         The list of slots is fixed at the start. With fewer customers some slots stay empty, and with more the
-        list
-        does not grow. Each slot is offered to random people in turn and goes to the first customer, so other
-        bookings are unaffected when one customer leaves.
+        list does not grow. Each slot is offered to random people in turn and goes to the first customer, so
+        other bookings are unaffected when one customer leaves.
         """
         return compiled.find_bookers(
             (segment, draw_id.low, draw_id.high, draw_id.day),

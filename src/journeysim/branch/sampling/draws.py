@@ -2,8 +2,7 @@
 
 The engines draw no random numbers. For a visit's k-th step at a touchpoint they look up the service time, the
 patience, whether the service fails, whether the customer balks, and the next target. The draws are
-counter-based,
-so they depend neither on the order of these look-ups nor on other draws.
+counter-based, so they depend neither on the order of these look-ups nor on other draws.
 """
 
 from __future__ import annotations
@@ -141,10 +140,11 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """Percentile rank (0 to 1) of each visit's first recorded service time, by touchpoint.
+        """The recorded service times as quantile levels (0 to 1), by touchpoint and visit.
 
-        The rank is the share of recorded services that are shorter, or NaN if the log has no duration.
-        A service therefore keeps its rank among the others, whatever distribution the map specifies.
+        The level is the share of recorded services that are shorter, or NaN if the log has no duration. A
+        service therefore keeps its rank among the others, whatever distribution the map specifies. Only the
+        first visit of a case has a level.
         """
         log = self.plan.recorded
         if log is None:
@@ -167,7 +167,7 @@ class Draws:
         return self._step_cache[touchpoint, occurrence]
 
     def get_named_uniforms(self, name: str) -> FloatArray:
-        """Return one uniform number in (0, 1) per visit from a stream named by a custom rule."""
+        """Return one uniform random number in (0, 1) per visit, for use in a custom rule."""
         if name not in self._named_cache:
             self._named_cache[name] = self.streams.uniforms(f"own rule\0{name}", self.arrivals.draw_id)
         return self._named_cache[name]
@@ -251,9 +251,7 @@ def draw_acceptable_callback_min(
 ) -> FloatArray:
     """Draw how many minutes each given customer is willing to wait for a callback.
 
-    Every result is above 0.
-
-    ``queue`` holds the queue in which each customer accepted the callback.
+    Every result is above 0. ``queue`` holds the queue in which each customer accepted the callback.
     """
     table, by_queue = _compile_callback_waits(IdentityKey(plan.queue_rules))
     number = by_queue[queue, callers.segment * len(plan.needs) + callers.need]
@@ -294,11 +292,10 @@ def _compile_durations(names_and_plans: IdentityKey) -> tuple[DurationTable, tup
 def draw_capacities(
     plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, journey: Journey
 ) -> tuple[tuple[ServerSchedule, ...], ...]:
-    """Draw each staff group's server schedule for a batch of days, with sickness and breakdowns.
+    """Sample the daily availability of staff and machines, allowing for sickness and breakdowns.
 
     Machines run and are repaired in opening time, which continues from one day to the next. If a group's
-    roster
-    has n machines, its first n machines are on duty.
+    roster has n machines, its first n machines are on duty.
 
     Returns
     -------
@@ -335,7 +332,7 @@ def _draw_machine_capacities(
     begins: Sequence[int],
     streams: RandomStreams,
 ) -> list[ServerSchedule]:
-    """Draw the daily server schedules of a group of machines that can break down.
+    """Draw how many machines in a group are working over the course of each day.
 
     ``begins`` is the cumulative opening time, in ticks, at the start of each day.
     """
@@ -368,7 +365,7 @@ _WARM_UP_CYCLES = 20
 def draw_machine_transitions(
     name: str, breakdown: tuple[Distribution, Distribution], machines: int, until: int, streams: RandomStreams
 ) -> list[IntArray]:
-    """Draw each machine's alternating breakdown and repair times, in ticks of opening time.
+    """Draw the times at which each machine breaks down and is repaired.
 
     The run starts in the steady state, because each machine starts at a random phase many cycles earlier.
 
@@ -379,7 +376,7 @@ def draw_machine_transitions(
 
     Returns
     -------
-    One ascending array per machine.
+    One ascending array per machine, with alternating breakdowns and repairs in ticks of opening time.
     """
     uptime, repair = breakdown
     cycle = (uptime.mean_min() + repair.mean_min()) * TICKS_PER_MINUTE

@@ -1,9 +1,8 @@
 """Duration distributions encoded for the C library, and sampling from them by inversion.
 
 Each duration is the distribution's quantile at the customer's own uniform number. A customer who is slow
-under one
-service-time distribution is therefore slow under any other. Rejection sampling would lose this correlation as
-soon as a parameter changed.
+under one service-time distribution is therefore slow under any other. Rejection sampling would lose this
+correlation as soon as a parameter changed.
 """
 
 from __future__ import annotations
@@ -29,8 +28,7 @@ class DurationTable:
     """Indexed table of duration distributions and their random streams.
 
     A stream's name has a prefix and a suffix. The number of earlier steps at the same touchpoint, if
-    relevant,
-    is inserted between them.
+    relevant, is inserted between them.
     """
 
     def __init__(self) -> None:
@@ -76,7 +74,7 @@ class DurationTable:
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Return the random number generator keys used to draw durations.
+        """Return the keys of the random streams from which durations are drawn.
 
         Each repetition of a step within a visit has its own keys.
         """
@@ -120,7 +118,7 @@ FamilyParameters = tuple[float, float, float]
 
 
 def _encode_distribution(distribution: Distribution) -> tuple[Family, FamilyParameters, FloatArray]:
-    """Encode a non-mixture distribution as the family, parameters and values used by durations.c."""
+    """Encode a single distribution (not a mixture) for the C library."""
     d = distribution
     if d.exponential is not None:
         return Family.EXPONENTIAL, (d.exponential.mean_min, 0.0, 0.0), _NO_VALUES
@@ -159,10 +157,8 @@ def encode_gamma(mean: float, shape: float) -> tuple[Family, FamilyParameters, F
     """Encode a gamma distribution with the given mean and shape (1 / cv**2) for the C library.
 
     The log quantile is a smooth function of the normal deviate and is tabulated as a cubic spline. The
-    relative
-    error is below 1e-9 for shapes from 0.05 to 1,000, tested against SciPy's inverse incomplete gamma
-    function,
-    which is 100 times slower.
+    relative error is below 1e-9 for shapes from 0.05 to 1,000, tested against SciPy's inverse incomplete
+    gamma function, which is 100 times slower.
     """
     width = 2 * _GRID_MAX_Z / _GRID_PIECES
     table = _gamma_table(shape, _GRID_PIECES, -_GRID_MAX_Z, width)
@@ -191,9 +187,7 @@ def draw_table_minutes(
 ) -> FloatArray:
     """Draw durations in minutes from selected distributions in a table.
 
-    ``number`` holds the indices of the distributions.
-
-    The result is NaN where the index is `NO_DURATION`.
+    ``number`` holds the indices of the distributions. The result is NaN where the index is `NO_DURATION`.
     """
     return compiled.draw_minutes(
         *table.arrays, keys, number, (draw_id.low, draw_id.high, draw_id.day), streams.replication

@@ -300,9 +300,8 @@ def erlang_a(
 
     References
     ----------
-    Palm (1957); Mandelbaum & Zeltyn (2007), "Service engineering in action: the Palm/Erlang-A queue".
-    A customer with j others ahead is served with probability c m / (c m + (j+1) t), where m is the service
-    rate
+    Palm (1957); Mandelbaum & Zeltyn (2007), "Service engineering in action: the Palm/Erlang-A queue". A
+    customer with j others ahead is served with probability c m / (c m + (j+1) t), where m is the service rate
     and t the abandonment rate. The mean wait follows from the same first-step argument.
     """
     if not patience_mean_min > 0.0:
@@ -385,7 +384,10 @@ def _solve_birth_death(ratios: FloatArray) -> FloatArray:
 
 
 def _find_truncation_length(arrivals_per_min: float, served_per_min: float, reneging_per_min: float) -> int:
-    """Return the queue length beyond which an Erlang A queue has a probability of about 1e-20."""
+    """Return the length at which an Erlang A queue can be truncated with negligible error.
+
+    Longer queues have a probability of about 1e-20.
+    """
     places, logarithm, peak = 0, 0.0, 0.0
     while logarithm > peak - 46.0:
         places += 1
@@ -470,7 +472,7 @@ def many_server_priorities(
 def _compute_priority_waits(
     arrivals_per_hour: Sequence[float], loads: Sequence[float], servers: int, until_free_min: float
 ) -> PriorityWaiting:
-    """Apply Cobham's formula to the class loads and the mean time until a server becomes free."""
+    """Compute the mean waits in a non-preemptive priority queue with Cobham's formula."""
     require_integer("servers", servers, 1)
     cumulative_load = np.concatenate(([0.0], np.cumsum(loads))) / servers
     if cumulative_load[-1] >= 1.0:

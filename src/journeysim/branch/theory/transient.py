@@ -2,8 +2,7 @@
 
 Erlang's steady-state formulas are inaccurate for an 8-hour day. This module follows the state probabilities
 through the day by uniformisation (Jensen 1953, Grassmann 1977), and the simulation is tested against the
-results.
-The public names are available from `journeysim.formulas`.
+results. The public names are available from `journeysim.formulas`.
 """
 
 from __future__ import annotations
@@ -44,7 +43,7 @@ class ChainTransitions:
 
 @dataclass(frozen=True)
 class TransientSolution:
-    """Solution of a Markov chain's equations at the end of a period, and its integral over time."""
+    """The final value and time integral of a Markov chain's state vector over one period."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes
@@ -81,10 +80,8 @@ def evolve(
     """Solve the linear system y' = matrix y over ``minutes`` by uniformisation.
 
     The matrix exponential is written as a Poisson mixture of powers of I + matrix / r, where r is the largest
-    exit
-    rate. No negative terms are added, so small probabilities keep their relative accuracy. The series is
-    truncated
-    when the remainder is below 1e-18, or below 1e-9 with 6 ``deviations``.
+    exit rate. No negative terms are added, so small probabilities keep their relative accuracy. The series is
+    truncated when the remainder is below 1e-18, or below 1e-9 with 6 ``deviations``.
 
     Parameters
     ----------
@@ -137,9 +134,8 @@ class QueueChain:
     """Markov chain of a queue during one period, with states (busy servers, customers waiting).
 
     No customer waits while a server on duty is free. After the roster drops, more servers can be busy than
-    are on
-    duty, because service is not interrupted. A server who finishes in that state leaves without taking a
-    customer.
+    are on duty, because service is not interrupted. A server who finishes in that state leaves without taking
+    a customer.
 
     Parameters
     ----------
@@ -152,8 +148,8 @@ class QueueChain:
     Notes
     -----
     The same states also describe a tagged customer at the back of the queue, who is unaffected by later
-    arrivals.
-    The number waiting then counts that customer and those ahead, and 0 means that their service has started.
+    arrivals. The number waiting then counts that customer and those ahead, and 0 means that their service has
+    started.
     """
 
     def __init__(
@@ -186,7 +182,7 @@ class QueueChain:
         return np.where(busy < self.servers, busy, full)
 
     def map_to_next_period(self, following: QueueChain) -> IntArray:
-        """Return the state that each queue state becomes when staffing changes for the next period.
+        """Map each state of the queue to its new state after a change in staffing.
 
         Any new servers take waiting customers immediately.
         """
@@ -248,8 +244,7 @@ def solve_after_closing(chain: QueueChain) -> FloatArray:
     Returns
     -------
     shape (3, states): the expected wait in minutes, the probability of service, and the expectation of the
-    wait
-    times the indicator of service.
+    wait times the indicator of service.
     """
     values = np.zeros((3, chain.states))
     values[1, ~chain.has_waiting] = 1.0
@@ -269,9 +264,8 @@ def build_backward_matrix(chain: QueueChain) -> sparse.csr_array:
     Returns
     -------
     shape (6 states + 1, 6 states + 1). For each state, the variables are the 3 values of
-    `solve_after_closing`
-    summed over the period's remaining arrivals, then the 3 values themselves. The last variable is the
-    constant 1.
+    `solve_after_closing` summed over the period's remaining arrivals, then the 3 values themselves. The last
+    variable is the constant 1.
     """
     queue, line = chain.build_queue_generator(), chain.build_tagged_generator()
     waits = sparse.diags_array(chain.has_waiting.astype(np.float64))
@@ -315,8 +309,7 @@ class ArrivalWaits:
     """Expected queueing statistics for the customers who arrive during part of a day.
 
     Waits are followed until service or abandonment, even after that part of the day or after closing. Each
-    share
-    is a ratio of expectations, and is NaN if its denominator is 0.
+    share is a ratio of expectations, and is NaN if its denominator is 0.
 
     Parameters
     ----------
@@ -359,7 +352,7 @@ class QueueDay:
 
 @dataclass(frozen=True)
 class SingleServerDay:
-    """Expected results of an M/G/1 queue over a day that starts empty.
+    """Expected daily results of an M/G/1 queue that is empty at opening time.
 
     Parameters
     ----------
@@ -375,7 +368,7 @@ class SingleServerDay:
 
 @dataclass(frozen=True)
 class _PeriodSums:
-    """Expected totals of one period, summed over its customers or integrated over its duration."""
+    """Expected customer counts, waiting times and server times for one period."""
 
     minutes: float = 0.0
     arrivals: float = 0.0
@@ -419,13 +412,12 @@ def queue_day(
     Customers are served first come, first served, including those inside at closing. A finite patience gives
     Erlang A, and a limit on waiting places gives M/M/c/K. When the roster drops, services in progress finish
     first, and the last period's servers stay until the branch is empty. If the roster ends before closing,
-    one
-    server stays for the waiting customers and no further customers join.
+    one server stays for the waiting customers and no further customers join.
 
     The states (busy, waiting) are solved exactly by uniformisation. An unlimited queue is truncated so that
-    less
-    than 1e-13 of the arrivals are lost. A customer's wait is the expected time from arrival until service or
-    abandonment, given the state on arrival and all later rosters. Results are accurate to about 1e-9.
+    less than 1e-13 of the arrivals are lost. A customer's wait is the expected time from arrival until
+    service or abandonment, given the state on arrival and all later rosters. Results are accurate to about
+    1e-9.
 
     Parameters
     ----------
@@ -505,7 +497,7 @@ def _build_chains(
 def _solve_forward(
     periods: Sequence[Period], chains: Sequence[QueueChain]
 ) -> tuple[list[FloatArray], list[_PeriodSums]]:
-    """Return the state distribution at the start of each period, and each period's time integrals."""
+    """Solve the queue forwards in time, and return each period's initial distribution and totals."""
     probabilities: FloatArray = np.eye(1, chains[0].states)[0]
     initial, sums = [], []
     for number, (period, chain) in enumerate(zip(periods, chains, strict=True)):
@@ -544,11 +536,9 @@ def _solve_backward(
     The result holds the expected waiting and service totals, by period of arrival.
 
     Three values for the last customer in the queue are propagated backwards from closing: the expected wait,
-    the
-    probability of service, and the expected wait times the indicator of service. Within a period, these
-    values and
-    their sums over arrivals satisfy linear equations with constant coefficients, so one exponential gives
-    both.
+    the probability of service, and the expected wait times the indicator of service. Within a period, these
+    values and their sums over arrivals satisfy linear equations with constant coefficients, so one
+    exponential gives both.
     """
     sums: list[_PeriodSums] = []
     values = solve_after_closing(chains[-1])
@@ -567,7 +557,7 @@ def _solve_backward(
 def single_server_day(
     hours: float, arrivals_per_hour: float, service_mean_min: float, service_cv: float
 ) -> SingleServerDay:
-    """Solve an M/G/1 queue with gamma service times over a day that starts empty.
+    """Solve one day of an M/G/1 queue that starts empty and has gamma service times.
 
     All arrivals are served. An arrival's wait equals the work in the system, whose mean is the work that has
     arrived minus the server's busy time. The system is empty at minute t with probability E[max(0, 1 - S/t)],
@@ -585,8 +575,8 @@ def single_server_day(
     References
     ----------
     Takacs (1962), Introduction to the Theory of Queues, chapter 3; Benes (1963). Assumption: gamma service
-    times
-    (constant for cv 0). Unlike in the steady state, the mean and cv alone do not determine a day's mean wait.
+    times (constant for cv 0). Unlike in the steady state, the mean and cv alone do not determine a day's mean
+    wait.
     """
     require_positive("hours", hours)
     require_non_negative("service_cv", service_cv)
