@@ -114,9 +114,8 @@ def _find_effect(options: IdentityKey) -> OptionEffect:
 def allow_custom_spread(scenario: Scenario) -> Scenario:
     """Return a copy of the scenario flagged as using a user-written word-of-mouth model.
 
-    Such a model is a ``spread`` rule.
-
-    Stories then spread even with ``model: none``, so the warnings about missing word of mouth are removed.
+    Such a model is a ``spread`` rule. Stories then spread even with ``model: none``, so the warnings about
+    missing word of mouth are removed.
     """
     return replace(
         scenario,
@@ -153,7 +152,7 @@ def _compare(before: Any, after: Any, path: Loc) -> Iterator[_KeyDifference]:
 
 
 def _list_private_values(model: BaseModel) -> list[Any]:
-    """Return a pydantic model's private scalar attributes, such as the parsed unit of a delay."""
+    """Return the values of a pydantic model's private scalar attributes."""
     return [
         value for value in (model.__pydantic_private__ or {}).values() if isinstance(value, int | float | str)
     ]
@@ -327,9 +326,8 @@ def _get_parts(patch: Patch) -> list[str]:
 def _covers_path(patch: Patch, path: Loc) -> bool:
     """Return whether a change made by a what-if option affects a given setting.
 
-    The patch can set the key itself, a section that contains the key, or a part of its value.
-
-    Patches refer to rules by name, so an index in the path matches any name.
+    The patch can set the key itself, a section that contains the key, or a part of its value. Patches refer
+    to rules by name, so an index in the path matches any name.
     """
     pairs = zip(_get_parts(patch), path, strict=False)
     return all(written == part or isinstance(part, int) for written, part in pairs)

@@ -216,7 +216,7 @@ PresetName = Annotated[str, Strict(), WithJsonSchema({"type": "string", "enum": 
 
 
 def _add_parameter_paths(schema: dict[str, Any]) -> None:
-    """Add the behaviour parameter paths to a JSON Schema, so that editors can complete them.
+    """Add the names of the behaviour parameters to a JSON Schema, for autocompletion.
 
     The values are validated by `check`, not by the schema.
     """

@@ -110,9 +110,9 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a function that tests a condition on the customer retention programme being changed.
+    """Return a function that applies a test to the retention programme that a change refers to.
 
-    The programme can satisfy it in either the option or the baseline.
+    The programme can pass the test in either the option or the baseline.
     """
 
     def is_met(change: KeyChange) -> bool:
@@ -123,7 +123,7 @@ def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyC
 
 
 def _count_relevant_months(market: Market) -> int:
-    """Return how many months of publicity or customer retention measures can affect the results.
+    """Return the number of months that can affect the results.
 
     This includes the months that the NPV covers.
     """
@@ -396,8 +396,5 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
 
 
 def find_unmet_requirement(change: KeyChange) -> Requirement | None:
-    """Return the first missing prerequisite that stops a changed setting from affecting the simulation.
-
-    The result is None if the change can have an effect.
-    """
+    """Return the first unmet condition for a change to have an effect, or None if all are met."""
     return next((each for each in find_requirements(change.path) or () if not each.is_met(change)), None)

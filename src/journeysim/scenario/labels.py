@@ -74,7 +74,7 @@ def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
 
 
 def _label_extended_title(wording: Wording, title: str, written: Iterable[str]) -> str:
-    """Return the display label for a generated title that contains a user-defined name.
+    """Return the display label for a title that was derived from an option's name.
 
     Variants and searches build such titles from one of the ``written`` names.
     """

@@ -66,10 +66,7 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
 
 
 def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that customers still share opinions when the social network is switched off.
-
-    The network is switched off with ``network: none``.
-    """
+    """Warn that ``network: none`` does not switch off word of mouth."""
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
             scenario,
@@ -123,7 +120,7 @@ def _check_demand_change(
 
 
 def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if churn or word of mouth would spread among customers almost like an epidemic."""
+    """Warn if churn or word of mouth is close to spreading on its own without limit."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
         network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
@@ -137,7 +134,7 @@ def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour
 
 
 def _check_dominant_bank(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if a bank is too large to replace its lost customers with customers won from rivals.
+    """Warn if a bank's market share is too large to be sustained.
 
     Let L be the total churn, of which a share v is voluntary. A bank with market share s loses ``s L``
     customers and gains at most ``(1 - s) v L + (1 - v) L``.
@@ -280,7 +277,7 @@ def _find_assumed_demand(
 def _find_assumed_rates(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> dict[int, tuple[str, str]]:
-    """Return a warning and an example fix for each added opening period that lacks an arrival rate.
+    """Return a warning and an example fix wherever extended opening hours have no arrival rate.
 
     Such a period gets either no arrivals or the preceding rate. The result is keyed by the start minute, so
     that a time that recurs on several weekdays is reported once.
@@ -311,7 +308,7 @@ def _find_assumed_rates(
 
 
 def _format_rate_example(journey: Journey, day: date, start: int, end: int) -> str:
-    """Return an example setting that gives the arrival rate from a given time of day."""
+    """Return an example of how to set the arrival rate for a period of the day."""
     per_hour, hours = journey.arrivals.per_hour, journey.hours_on(day)
     line = [key for key in get_day_keys(per_hour) if journey.calendar.holds(key, day)][-1:]
     written = get_value_for_date(per_hour, journey.calendar, day)

@@ -34,7 +34,7 @@ _SHARE_TOLERANCE = 0.02
 
 @dataclass(frozen=True)
 class MarketNetwork:
-    """A user's social network, with the market size and bank shares that follow from it."""
+    """A social network supplied by the user, together with the market size and market shares."""
 
     scenario: Document
     edges: EdgeList  # with our bank named "", as in `Bank`
@@ -44,7 +44,7 @@ class MarketNetwork:
 
     @property
     def people(self) -> int:
-        """Total number of customers of all banks."""
+        """The total number of customers in the market."""
         return round(self.customers / self._our_share)
 
     @cached_property
@@ -86,9 +86,9 @@ class MarketNetwork:
                 yield self._build_problem("a node has an unknown segment", name, suggest_name(name, known))
 
     def _check_size(self) -> Iterator[Problem]:
-        """Yield an error if a social network file is inconsistent with the simulated banks.
+        """Yield an error if the network names an unknown bank or has more nodes than there are customers.
 
-        The network can name an unknown bank, or have too many nodes for a bank or for the market.
+        Nodes are counted for each bank and for the whole market.
         """
         shares = {"": self._our_share} | {name: share for name, share in self.shares.items() if share}
         min_customers = _count_customers(self.edges.size, self._our_share)
@@ -186,7 +186,7 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return how many customers our bank needs for all banks together to reach a given total."""
+    """Return the number of our customers needed for the market to reach a given size."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 

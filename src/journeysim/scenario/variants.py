@@ -129,7 +129,7 @@ class _VariantFileCollector(DataFileCollector):
 def _resolve_variant(
     document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
-    """Return a model variant's settings for the saved scenario, and the data files that they use."""
+    """Return a model variant's settings and data files, ready to be saved."""
     map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
     market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
     entry = {

@@ -334,9 +334,8 @@ class BankQuestion:
 def split_question_by_branch(question: Path) -> BankQuestion:
     """Split a bank-wide scenario into one scenario per branch.
 
-    The branches are those whose maps are in the same folder.
-
-    A path that starts with ``branches.NAME``, as in a multi-branch market, applies only to that branch.
+    The branches are those whose maps are in the same folder. A path that starts with ``branches.NAME``, as in
+    a multi-branch market, applies only to that branch.
 
     Raises
     ------
@@ -376,7 +375,7 @@ def split_question_by_branch(question: Path) -> BankQuestion:
 
 
 def in_some_branch(question: Path) -> Scenario:
-    """Load a bank-wide scenario for a single branch, using the first branch for which it is valid.
+    """Load a bank-wide scenario for the first branch to which it can be applied.
 
     Raises
     ------

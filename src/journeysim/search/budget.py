@@ -152,8 +152,8 @@ class Step:
     change : the change added in this step.
     cost : the cumulative annual cost.
     gain : the cumulative benefit over the baseline, estimated on independent replications. With a market it
-        is
-        the 3-year NPV or the number of customers. Otherwise it is customers a year served within the target.
+        is the 3-year NPV or the number of customers. Otherwise it is customers a year served within the
+        target.
     """
 
     change: Change
@@ -246,10 +246,9 @@ def spend(
     Notes
     -----
     The candidates are the scenario's own options, one more employee where and when most customers wait,
-    faster
-    service and fewer failures. Each candidate is simulated on top of the changes already chosen, with common
-    random numbers. The search adds the change with the largest benefit per unit of cost until no beneficial
-    change is affordable.
+    faster service and fewer failures. Each candidate is simulated on top of the changes already chosen, with
+    common random numbers. The search adds the change with the largest benefit per unit of cost until no
+    beneficial change is affordable.
 
     One expensive change can beat several cheap ones, so the result is the best of all combinations that were
     tried. Its figures come from independent replications. Programmes are tried only as the scenario's options
@@ -366,9 +365,10 @@ class _BudgetSearch:
         return planned + sum(change.programme_cost for change in combination)
 
     def find_cheapest_over_budget(self) -> tuple[Change, float] | None:
-        """Return the cheapest beneficial change above the budget and its annual cost, or None.
+        """Find the cheapest helpful change that exceeds the budget.
 
-        This is called only if no change within the budget helps.
+        Return the change and its annual cost, or None. This is called only if no change within the budget
+        helps.
         """
         above = [
             combination for combination in self._options if combination and combination not in self._results
@@ -382,9 +382,8 @@ class _BudgetSearch:
     def _add_best_change(self, taken: Combination) -> Combination:
         """Add the change with the highest benefit per unit of cost to the changes chosen so far.
 
-        Return () if no change qualifies.
-
-        A change qualifies if it is affordable, compatible with ``taken`` and beneficial.
+        A change qualifies if it is affordable, compatible with ``taken`` and beneficial. Return () if none
+        does.
         """
         extended = [
             (*taken, change)
@@ -496,11 +495,10 @@ def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
-    """Return how much more each what-if option spends a year on customer retention programmes.
+    """Return each option's annual spending on retention programmes, relative to the baseline.
 
-    Only options that change programmes are included.
-
-    The cost depends on churn and referrals, so it is simulated with sampled parameters.
+    Only options that change programmes are included. The cost depends on churn and referrals, so it is
+    simulated with sampled parameters.
     """
     today = scenario.baseline_option
     priced = [
@@ -539,7 +537,7 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Rewrite a what-if option so that each customer retention programme is a separate setting.
+    """Split an option's change to the retention programmes into one change per programme.
 
     The option can then be combined with other programmes.
     """

@@ -15,7 +15,7 @@ _Answer = TypeVar("_Answer")
 
 
 def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _Answer]:
-    """Wrap a function so that it still accepts its argument under the old name ``found``.
+    """Wrap a function so that it still accepts the former keyword argument ``found``.
 
     ``function`` formats the result of a search, and is called in the result's language.
     """

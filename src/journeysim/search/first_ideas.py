@@ -115,7 +115,7 @@ def _sum_late_customers(late: Mapping[int, float], span: Span) -> float:
 
 
 def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
-    """Return the period of a given length during opening hours when most customers wait too long."""
+    """Return the period of a given length with the largest number of long waits."""
     spans = [
         (start, start + length)
         for start in late

@@ -83,8 +83,7 @@ class Gain:
     ----------
     notch : the improvement, including its cost.
     worth : the gain in 3-year NPV, net of the improvement's cost if that is known. Its p-value is
-        Holm-adjusted
-        over all improvements in the run.
+        Holm-adjusted over all improvements in the run.
     net_value : the annual gain, net of the same cost.
     loses_successes : whether case outcomes get worse or an unnamed exit changes. Such an improvement is never
         recommended.
@@ -97,7 +96,7 @@ class Gain:
 
     @property
     def priced(self) -> PricedImprovement:
-        """The improvement with its name and annual cost, as a tuple kept for backward compatibility."""
+        """The improvement as a `PricedImprovement`, for backward compatibility."""
         return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
@@ -107,10 +106,7 @@ class Gain:
 
     @property
     def pays(self) -> bool:
-        """Whether an improvement clearly pays off without fewer customers achieving their goal.
-
-        An improvement pays off if it raises the NPV.
-        """
+        """Whether the improvement clearly raises the NPV and does not reduce successful outcomes."""
         return self.worth.real and self.worth.difference.difference > 0 and not self.loses_successes
 
     @property
@@ -155,7 +151,7 @@ class Golden:
 
     @property
     def by_cost(self) -> bool:
-        """Whether improvements are ranked by net present value per unit of cost.
+        """Whether the ranking is by net present value per unit of cost.
 
         This needs at least one known cost.
         """
@@ -205,16 +201,14 @@ def golden(
     ------
     InputError
         If the scenario or a cost is invalid, there is no market or nothing to improve, or the cluster cannot
-        be
-        used.
+        be used.
     StoppedEarly
         As in `run`.
 
     Notes
     -----
     The largest of many estimates is biased upwards (selection bias). The screening therefore only decides
-    which
-    improvements are re-estimated, and the reported figures come from the independent replications.
+    which improvements are re-estimated, and the reported figures come from the independent replications.
     """
     file = get_scenario_label(scenario, name)
     loaded = execution.prepared(scenario, replications)
@@ -351,11 +345,9 @@ def rank_gains(gains: Iterable[Gain]) -> tuple[Gain, ...]:
     """Rank possible improvements by their financial gain, best first.
 
     Gains whose confidence interval lies above 0 come first, then other positive gains, then the rest. The
-    first
-    two groups are sorted by NPV per unit of annual cost, with free improvements first and those of unknown
-    cost
-    last, by NPV. The rest are sorted by NPV. Improvements that lose successful outcomes come last of all. The
-    sort is stable.
+    first two groups are sorted by NPV per unit of annual cost, with free improvements first and those of
+    unknown cost last, by NPV. The rest are sorted by NPV. Improvements that lose successful outcomes come
+    last of all. The sort is stable.
     """
     return tuple(sorted(gains, key=_get_rank_key))
 

@@ -74,7 +74,7 @@ class Perturbation:
     amount: Any
 
     def apply(self, value: float) -> float:
-        """Return the result of applying this perturbation to a number."""
+        """Return a number after multiplying it, adding to it or replacing it, depending on the mode."""
         if isinstance(self.amount, bool) or not isinstance(self.amount, int | float):
             raise PerturbationError(lazy_format("a number is required, found {}", self.amount))
         if self.mode is PerturbationMode.TIMES:
@@ -238,10 +238,7 @@ class DurationParameter(VariableParameter):
         )
 
     def _compute_mean(self, option: Option) -> float | None:
-        """Return a mean duration in minutes, or None if there is no single mean for all customers.
-
-        The mean can differ by type of request or by customer segment.
-        """
+        """Return the mean duration in minutes, or None if it depends on the request type or segment."""
         distribution = self.location.get_distribution(option)
         differs = any(inner.by_need or inner.by_segment for _, inner in distribution.walk())
         return None if differs else distribution.mean_min()
@@ -366,7 +363,7 @@ class ScalarParameter(VariableParameter):
     default: float | None = None
 
     def format_base_value(self, option: Option) -> str:
-        """Format a parameter's unchanged value, a number or a duration, as short text."""
+        """Format the parameter's original value as short text."""
         value = self._get_value(option)
         return _format_minutes(_parse_minutes(value)) if isinstance(value, str) else format_compact(value, 4)
 
@@ -409,13 +406,14 @@ class ScalarParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class MarginParameter(ScalarParameter):
-    """A parameter for the annual profit from a customer segment, varied through the quantity sold.
+    """A parameter for the annual profit earned from a customer segment.
 
-    Changing the margin itself would count as a price change, to which customers react.
+    It is varied by scaling the quantity sold. Changing the margin itself would count as a price change, to
+    which customers react.
     """
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the journey map changes that give a customer segment the requested annual profit.
+        """Return the journey map changes that vary the annual profit earned from a customer segment.
 
         They scale the segment's ``sold`` factor.
         """
@@ -482,7 +480,10 @@ class ExplicitValueParameter(VariableParameter):
     """A parameter whose low and high values must be given by the user, because it has no defaults."""
 
     def format_base_value(self, option: Option) -> str:
-        """Format a parameter's unchanged value as text, which is empty for a list or mapping."""
+        """Format the parameter's original value as text.
+
+        A list or mapping gives an empty string.
+        """
         value = self.location.get_value(option, "")
         return "" if isinstance(value, dict | list) else str(value)
 

@@ -155,7 +155,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
 
 
 def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
-    """Yield a variable parameter for each of the given journey map settings, skipping zeros."""
+    """Yield a `VariableParameter` for each of the given settings that has a non-zero value."""
     for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
         get_branch_maps(option).items(), specs.items()
     ):
@@ -301,8 +301,7 @@ def parse_ranges(
     """Parse ``--vary`` settings (``PATH`` or ``PATH=LOW..HIGH``) into parameter ranges.
 
     Each end is a value in the map's notation, a factor (``x0.7``) or an increment (``+1``, ``-2 min``). A
-    path
-    that is not in ``known`` is looked up in the option's map and is varied without any linked values.
+    path that is not in ``known`` is looked up in the option's map and is varied without any linked values.
     """
     by_path = {parameter.path: parameter for parameter in known}
     return parse_all(lambda setting: _parse_range(setting, by_path, option), settings)
@@ -335,7 +334,7 @@ def _parse_range(setting: str, known: dict[str, VariableParameter], option: Opti
 
 
 def _build_parameter_for_path(path: str, option: Option) -> VariableParameter:
-    """Build a variable parameter for any setting, given the setting's dotted path.
+    """Build a `VariableParameter` for the setting at a dotted path.
 
     The parameter's class depends on the value found at the path.
     """
@@ -444,7 +443,7 @@ def list_improvements(option: Option) -> list[Improvement]:
 
 
 def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
-    """Yield the standard way to improve a parameter, such as shortening a service time.
+    """Yield a fixed-size improvement to a parameter, such as a shorter service time.
 
     Nothing is yielded unless the improvement is possible and affects a touchpoint.
     """
@@ -483,11 +482,10 @@ def _find_touchpoints_for_lines(journey: Journey, lines: Iterable[str]) -> tuple
 
 
 def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
-    """Yield one improvement to the waiting conditions of each queue.
+    """Yield, for each queue, one change that makes waiting feel shorter.
 
-    It adds the next condition that the queue lacks.
-
-    Only conditions that make waits feel shorter are added. The queues of a line group are improved together.
+    The change adds the next helpful condition that the queue lacks. The queues of a line group are improved
+    together.
     """
     factors = option.behaviour.waiting.conditions.model_dump()
     helpful = [condition for condition in _CONDITION_ORDER if factors[condition] < 1]
@@ -600,9 +598,7 @@ def _build_route_parameter(
 ) -> VariableParameter:
     """Build a parameter for the share of customers who go on to a given next step of their visit.
 
-    The parameter is the rule's share of ``target``, or the rule's probability.
-
-    The probability is used if ``target`` is empty.
+    The parameter is the rule's share of ``target``, or the rule's probability if ``target`` is empty.
     """
     key = "to" if target else "probability"
     loc = (number, key, target) if target else (number, key)
@@ -625,9 +621,9 @@ def _build_route_parameter(
 
 
 def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
-    """Drop a share from the parameters to vary if it follows from the shares summing to 1.
+    """Drop a redundant share from a set of shares that sum to 1.
 
-    These are the second of a pair, or a single share.
+    The second of a pair is redundant, and so is a single share.
     """
     return shares[:1] if len(shares) == 2 else shares if len(shares) > 2 else []
 
@@ -686,15 +682,14 @@ def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable
     """Return the rules for pricing improvements, with the user's ``--cost`` settings applied.
 
     Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``, where PLACE must belong to one of
-    ``improvements``.
-    A value with % is a share of staff cost, and any other value is an amount.
+    ``improvements``. A value with % is a share of staff cost, and any other value is an amount.
     """
     places = [(improvement.lever, improvement.place) for improvement in improvements]
     return {**DEFAULT_COSTS, **dict(parse_all(lambda setting: _parse_cost_rule(setting, places), settings))}
 
 
 def _parse_cost_rule(setting: str, places: Sequence[tuple[str, str]]) -> tuple[str, CostRule]:
-    """Parse one ``--cost`` setting, such as ``service=5%``, into a key and a pricing rule.
+    """Parse one ``--cost`` argument into a key and a `CostRule`.
 
     The key is ``LEVER`` or ``LEVER.PLACE``.
     """

@@ -81,7 +81,7 @@ def describe_confirmation(scenario: Scenario) -> str:
 
 
 def for_a_year(answer: str, scenario: Scenario, language: Language | None = None) -> str:
-    """Add a caveat to a text about annual results if the simulated day may be atypical.
+    """Add a caveat to an answer if its annual figures are extrapolated from atypical days.
 
     A run repeats its days for the whole horizon, even a pay day that really occurs only once a month.
     """
@@ -144,7 +144,7 @@ def build_perturbed_option(
 def build_comparison_scenario(
     scenario: Scenario, label: str, base_options: Sequence[Option], perturbed: Mapping[str, Mapping[str, Any]]
 ) -> Scenario:
-    """Build and validate a scenario that compares what-if options before and after parameter changes.
+    """Build and validate a scenario that contains both the original and the perturbed options.
 
     Parameters
     ----------

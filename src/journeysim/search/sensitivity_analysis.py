@@ -245,8 +245,7 @@ def sensitivity(
     replications : replications per end of a range, >= 2, unless ``execution`` specifies a number.
     name : the scenario's name in messages. The default is its path or its own name.
     finished : a finished run of the scenario, whose parameter samples are reused if there are enough.
-        Otherwise
-        new samples are simulated.
+        Otherwise new samples are simulated.
     execution : the seed, processes, output folder and progress callbacks.
     language : the language of texts and generated names. The default is the current language.
 
@@ -262,8 +261,7 @@ def sensitivity(
     All ends of all ranges are options of one run, so they share common random numbers and the market is
     calibrated only once. With an option, each end is simulated on both the baseline and the option, and the
     result is a difference of differences. A market's absolute level means little if a parameter is varied
-    after
-    calibration.
+    after calibration.
 
     Uncertain parameters are not sampled here. They are varied around the preset's own values.
     """
@@ -486,7 +484,7 @@ def _build_result(
     values = get_metric_samples(compared, metric)
 
     def compute_value(options: Iterable[str]) -> Difference:
-        """Estimate a metric for one what-if option, or its difference between two what-if options.
+        """Estimate a metric for one option, or the difference in the metric between two options.
 
         The difference is paired by replication.
         """
@@ -691,7 +689,7 @@ class SampleHalf:
 
 @dataclass(frozen=True)
 class Unknown:
-    """An uncertain parameter, with the mean simulation result for its low and for its high values.
+    """An uncertain parameter and its effect on the simulation result.
 
     Parameters
     ----------
@@ -699,8 +697,7 @@ class Unknown:
     what : a description for users.
     path : the behaviour parameter's path, or a path under ``map`` for a factor on the map's values.
     setting : the ``--set`` option that enters the value, or the command that measures it. Empty if a bank
-        cannot
-        measure it.
+        cannot measure it.
     """
 
     name: str
@@ -754,8 +751,7 @@ def analyse_uncertain_parameters(run: Run, metric: str, option: str) -> Unknowns
     Notes
     -----
     If a parameter has no effect, its two halves are a random split. Their means then differ with a standard
-    error
-    of 2 s / sqrt(n), which is twice the standard error of the mean over all n replications.
+    error of 2 s / sqrt(n), which is twice the standard error of the mean over all n replications.
     """
     values, baseline = get_metric_samples(run, metric), run.scenario.baseline
     outcomes = values[option] - values[baseline] if option else values[baseline]

@@ -182,7 +182,7 @@ def _infer_opening_hours(counts: IntArray, weekdays: IntArray) -> dict[int, Span
 
 
 def _find_busy_span(mean: FloatArray) -> tuple[int, int]:
-    """Return the range of half hours from the first to the last with substantial customer arrivals.
+    """Return the start and end of the part of the day in which customers arrive.
 
     The result is the index of the first busy half hour and the index after the last busy one.
     """
@@ -269,7 +269,9 @@ class _DayDeviation:
 
 
 def find_recurring_days(customers: Mapping[date, int], country: str = "") -> tuple[RecurringDays, ...]:
-    """Find recurring days with significantly more or fewer arrivals, most significant first.
+    """Find recurring dates, such as pay days, that are busier or quieter than usual.
+
+    The most significant pattern comes first.
 
     Parameters
     ----------
@@ -401,7 +403,7 @@ def _list_day_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[st
 
 
 def _list_holiday_patterns(dates: Sequence[date], country: str) -> Iterator[tuple[str, list[date]]]:
-    """Yield patterns for public holidays, the working days around them, and make-up working weekends."""
+    """Yield named groups of dates that relate to public holidays, such as the days before a holiday."""
     holidays = [day for day in dates if is_public_holiday(country, day)]
     worked = [day for day in dates if is_working_weekend(country, day)]
     bank_days = [day for day in dates if is_working_day(country, day)]

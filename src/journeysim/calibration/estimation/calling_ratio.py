@@ -40,7 +40,7 @@ class CallingRatioFit:
 
     @property
     def explained_share(self) -> float:
-        """The share of decisions on whom to serve next that fit the estimated ratio of customer types."""
+        """The share of recorded calls that the fitted ratio predicts correctly."""
         return 1 - self.errors / self.choices
 
 
@@ -123,7 +123,7 @@ class _CallSequence:
         return cls(names, called[later], called[later - 1], run[later - 1], heads[:, later])
 
     def fit_ratio(self) -> CallingRatioFit | None:
-        """Estimate the fixed ratio in which a queue serves different types of customer.
+        """Estimate how customer types take turns in a queue, such as 3 regular customers to 1 VIP.
 
         The result is the ratio that explains the calls best, or None if no ratio explains them.
         """

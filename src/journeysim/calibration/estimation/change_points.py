@@ -216,9 +216,8 @@ def detect_hours_drift(journey: Journey, tickets: pl.DataFrame) -> tuple[ChangeP
 def _detect_hours_changes(counts: FloatArray, dates: Sequence[date]) -> list[ChangePoint]:
     """Detect changes in a branch's opening hours.
 
-    Individual weekdays are checked only if no change affects all days.
-
-    ``counts`` holds the arrivals by date and half hour.
+    Individual weekdays are checked only if no change affects all days. ``counts`` holds the arrivals by date
+    and half hour.
     """
     weekday_of = np.array([day.weekday() for day in dates])
     total = float(counts.sum())
@@ -347,7 +346,7 @@ def _find_headcount_step(people: IntArray, min_days: tuple[int, int], min_consis
 
 
 def _detect_need_changes(tickets: pl.DataFrame, dates: Sequence[date]) -> Iterator[ChangePoint]:
-    """Yield the type of customer request whose relative demand changed most, if any did."""
+    """Yield the largest significant change in the mix of customer requests, if there is one."""
     # Use blank column names: a need can be called "date", but cannot have an empty name.
     by_date = tickets.group_by("date", "need").len().rename({"date": "", "len": " "})
     counts = by_date.pivot("need", index="", values=" ").sort("").fill_null(0)
@@ -417,7 +416,10 @@ Proportions = Mapping[Any, float]
 
 @dataclass(frozen=True)
 class _NeedProfile:
-    """Ticket statistics for one type of customer request, used to detect that it was renamed."""
+    """Summary statistics for one type of customer request.
+
+    Similar statistics under two names suggest that the request was renamed.
+    """
 
     name: str
     first_day: int  # first day on which the name is used, counted from the start of the records
@@ -514,11 +516,10 @@ def _compute_proportions(values: pl.Series) -> Proportions:
 
 
 def _compute_distance(old: _NeedProfile, new: _NeedProfile, last_days: Mapping[str, int]) -> float:
-    """Measure how much the ticket statistics of two types of customer request differ.
+    """Measure how much two types of customer request differ in the records.
 
-    The statistics are daily volume, arrival hours, durations and servers.
-
-    ``last_days`` gives the last recorded day of each server.
+    Daily volume, arrival hours, durations and servers are compared. ``last_days`` gives the last recorded day
+    of each server.
     """
     pairs = [(old.hours, new.hours), (old.durations, new.durations)]
     # A new ticket machine may also use new staff numbers, so compare servers only if the old ones recur.

@@ -57,7 +57,7 @@ def _add_next_calls(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _has_recorded_calls(tickets: pl.DataFrame) -> bool:
-    """Return whether a log shows when staff called nearly every customer who had left the queue."""
+    """Return whether nearly all tickets of unserved customers have a call time."""
     calls = tickets.filter(~pl.col("served"))["call"]
     return calls.count() >= _MIN_CALLED_SHARE * calls.len()
 
@@ -154,11 +154,10 @@ def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
 
 
 def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.DataFrame:
-    """Set the wait of each customer who missed their call to the time until that call.
+    """Replace the estimated waits of no-shows with upper bounds.
 
-    That time is what a log records. It replaces the estimated wait.
-
-    The added column ``left_earlier`` marks these waits as upper bounds on the customers' patience.
+    The bound is the time from arrival until the customer was called, which is what a log records. The added
+    column ``left_earlier`` marks these waits as upper bounds on the customers' patience.
 
     Parameters
     ----------
@@ -223,9 +222,8 @@ def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
 def _infer_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
     """Infer when staff were calling customers who had already left, from the pauses between services.
 
-    The result holds the parts of the pauses that these unrecorded calls explain.
-
-    A pause can contain the calls of those abandoned tickets whose turn came during that pause.
+    A pause can contain the calls of the abandoned tickets whose turn came during it. The result holds the
+    parts of the pauses that these unrecorded calls explain.
     """
     turn = pl.col("started").cum_min(reverse=True).backward_fill().over("date", order_by="arrived")
     turns = tickets.with_columns(turn=turn).filter(~pl.col("served"))["turn"].drop_nulls().sort()

@@ -81,11 +81,9 @@ class Presence:
     def table(self, hours: Mapping[int, Span] | None = None) -> pl.DataFrame:
         """Return the staffing on each date as a table with one row per change in headcount.
 
-        The table has the format of a map's dated roster.
-
-        The columns are ``date``, ``from`` and one per staff group. If any of the ``hours`` pass midnight,
-        each day also gets a row at its opening time, because a map could read an earlier row as the end of
-        the previous night.
+        The table has the format of a map's dated roster. The columns are ``date``, ``from`` and one per staff
+        group. If any of the ``hours`` pass midnight, each day also gets a row at its opening time, because a
+        map could read an earlier row as the end of the previous night.
         """
         counts = round_headcounts(self.people)
         changes = np.ones(counts.shape[1:], bool)
@@ -105,10 +103,9 @@ class Presence:
     ) -> IntArray:
         """Return each staff group's median headcount for every half hour of the day.
 
-        The median is taken over the chosen dates or over all dates.
-
-        Groups that share queues cover for each other from day to day, so separate medians would undercount
-        staff. Their means are rounded jointly instead.
+        The median is taken over the chosen dates or over all dates. Groups that share queues cover for each
+        other from day to day, so separate medians would undercount staff. Their means are rounded jointly
+        instead.
 
         Parameters
         ----------
@@ -201,9 +198,9 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """For each time of day, count the busy servers at the closest times when a customer was waiting.
+    """Count the busy servers at moments when customers were waiting.
 
-    Both the nearest earlier and the nearest later moment are used.
+    Each time of day gets the counts of the nearest earlier and the nearest later such moment.
 
     Parameters
     ----------
@@ -263,10 +260,9 @@ def compute_typical_headcount(known: FloatArray, weekday: IntArray, peak: IntArr
 def fill_dips(busy: IntArray, longest_s: float) -> IntArray:
     """Smooth out short drops in the number of busy servers during each day.
 
-    Drops of up to ``longest_s`` are filled, including those at either end of the day.
-
-    This is a morphological closing: each value becomes the minimum, over all windows of that length that
-    contain it, of the window's maximum.
+    Drops of up to ``longest_s`` are filled, including those at either end of the day. This is a morphological
+    closing: each value becomes the minimum, over all windows of that length that contain it, of the window's
+    maximum.
     """
     size = (*(1 for _ in busy.shape[1:]), 2 * math.ceil(longest_s / _CELL_S / 2) + 1)
     return np.asarray(grey_closing(busy, size, mode="constant", cval=busy.max(initial=0)))
@@ -420,10 +416,9 @@ def _add_group_numbers(
 ) -> pl.DataFrame:
     """Add a ``group_number`` column that identifies each server's staff group.
 
-    A server belongs to the group whose queues cover most of that server's services.
-
-    Ties go to the group with the fewest queues. A queue with under 1% of a server's services counts as
-    occasional help rather than a duty.
+    A server belongs to the group whose queues cover most of that server's services. Ties go to the group with
+    the fewest queues. A queue with under 1% of a server's services counts as occasional help rather than a
+    duty.
 
     Parameters
     ----------
@@ -490,9 +485,8 @@ def _average_over_half_hours(people: FloatArray) -> FloatArray:
 def _compute_typical_means(people: FloatArray, known: FloatArray | None) -> FloatArray:
     """Return the typical number of staff on duty in each half hour.
 
-    This is the mean over days, or the median where the two are close.
-
-    This prevents an absence on a few days from shortening a shift on all days.
+    This is the mean over days, or the median where the two are close, so that an absence on a few days does
+    not shorten a shift on all days.
 
     Parameters
     ----------

@@ -104,10 +104,8 @@ def fit_balking(steps: pl.DataFrame) -> BalkingFit:
 def add_next_steps(steps: pl.DataFrame) -> pl.DataFrame:
     """Add columns for where each customer went next and how long it took them to return.
 
-    ``next`` is the step's destination, and ``later_s`` is the delay before a visit on a later day.
-
-    ``next`` is a touchpoint or `LEAVE`. If the log names outcomes, the last step of each case has its outcome
-    in ``exit``.
+    ``next`` is a touchpoint or `LEAVE`, and ``later_s`` is the delay before a visit on a later day. If the
+    log names outcomes, the last step of each case has its outcome in ``exit``.
 
     Parameters
     ----------
@@ -169,7 +167,7 @@ def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _find_commonest_target(steps: pl.DataFrame) -> str:
-    """Return the most common next destination of customers on the same day."""
+    """Return the most common next step within a visit."""
     if steps.is_empty():
         return LEAVE
     return next(iter(_count_same_day_targets(steps)))
@@ -206,9 +204,7 @@ def _split_by_routing(
 ) -> list[tuple[dict[str, str], pl.DataFrame]]:
     """Split log rows into groups of customers who take similar routes through the branch.
 
-    The groups are defined by need and segment.
-
-    As few groups as possible are used.
+    The groups are defined by need and segment, and are as few as possible.
     """
     if all(_has_uniform_routing(steps, column) for column in columns):
         return [({}, steps)]

@@ -30,9 +30,8 @@ _MAX_GROUPS = 12
 def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
     """Infer which queue serves each type of customer request.
 
-    Needs that are served by the same staff share one queue.
-
-    If the log does not name servers, needs share a queue if their customers are called in order of arrival.
+    Needs that are served by the same staff share one queue. If the log does not name servers, needs share a
+    queue if their customers are called in order of arrival.
 
     Parameters
     ----------
@@ -75,10 +74,9 @@ class _SkillMatrix:
     def compute_agreement(self) -> FloatArray:
         """Measure how often each pair of request types is handled by the same servers.
 
-        The measure is the share of work done by servers who handle both needs or neither.
-
-        The result has shape (needs, needs). It is 0 if most of the servers who handle one need do not handle
-        the other, because the many servers who handle neither say nothing about two rare needs.
+        The measure is the share of work done by servers who handle both needs or neither. The result has
+        shape (needs, needs). It is 0 if most of the servers who handle one need do not handle the other,
+        because the many servers who handle neither say nothing about two rare needs.
         """
         one, other = self.has_skill[:, :, None], self.has_skill[:, None, :]
         same, both, either = (
@@ -125,9 +123,10 @@ _ROSTER_COLUMNS = ("date", "from")
 
 
 def infer_staff_groups(tickets: pl.DataFrame) -> dict[str, frozenset[str]]:
-    """Infer staff groups as the sets of queues that servers most often handled within one day.
+    """Infer the staff groups from a log, and return the queues that each group serves.
 
-    If the log does not name servers, each queue gets its own group.
+    Each group is a common combination of queues that one server handled within a day. If the log does not
+    name servers, each queue gets its own group.
 
     Parameters
     ----------
@@ -195,9 +194,8 @@ class ServerSpeeds:
 def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
     """Compare how fast different servers complete the same kind of service.
 
-    Services are compared within the same need and step. Return None if too few are comparable.
-
-    Estimates are shrunk towards the mean to remove sampling noise, as in James & Stein (1961).
+    Services are compared within the same need and step. Return None if too few are comparable. Estimates are
+    shrunk towards the mean to remove sampling noise, as in James & Stein (1961).
 
     Parameters
     ----------
@@ -323,7 +321,7 @@ def count_line_choices(steps: pl.DataFrame, group: str | None = None) -> CallOrd
 
 
 def count_overtaking(tickets: pl.DataFrame, column: str, kinds: Sequence[str]) -> tuple[IntArray, IntArray]:
-    """Count how often customers of two types were served out of their order of arrival.
+    """Count how often customers of one type overtook customers of another type in a queue.
 
     The number of times that the two types waited together is also returned.
 
@@ -408,7 +406,7 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate how far each customer segment may jump ahead in a queue, as a head start in seconds.
+    """Estimate the queue priority of each customer segment, as a head start in seconds.
 
     A customer with this head start is treated as having joined the queue that much earlier.
 
@@ -445,11 +443,10 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Return lower and upper bounds on how far priority customers jump ahead in a queue, in seconds.
+    """Return lower and upper bounds on the head start of priority customers, in seconds.
 
-    The bounds on this head start follow from the order of service.
-
-    Each call gives a lower and an upper bound. The days of the calls are also returned.
+    The bounds follow from the order of service, and each call gives one. The days of the calls are also
+    returned.
     """
     line = _WaitArrays.from_tickets(waited, "segment", (segment, reference))
     reference_joined, segment_joined = line.find_earliest_join(1), line.find_earliest_join(0)
@@ -509,9 +506,8 @@ class _WaitArrays:
     def find_earliest_join(self, kind: int) -> FloatArray:
         """Return when the longest-waiting customer of a given type joined the queue.
 
-        There is one value for each moment at which a customer left the queue.
-
-        The value is infinite if no customer of that type remained.
+        There is one value for each moment at which a customer left the queue. The value is infinite if no
+        customer of that type remained.
         """
         own = np.flatnonzero(self.kind == kind)
         own = own[np.argsort(self.joined[own], kind="stable")]

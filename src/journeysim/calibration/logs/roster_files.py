@@ -191,7 +191,7 @@ def _read_parts(
 
 
 def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountGrid:
-    """Read a roster grid with times or staff down the side and days across the top.
+    """Read a roster that has one column per day and one row per time or employee.
 
     Parameters
     ----------
@@ -297,9 +297,7 @@ def _expand_to_dates(counts: Mapping[date, Mapping[int, float]], inferred: Prese
 def _allocate_to_groups(total: FloatArray, among: Collection[str], inferred: Presence) -> FloatArray:
     """Divide a total headcount among staff groups in the proportions observed in the ticket log.
 
-    The proportions are those at the same time.
-
-    If the log shows no staff at that time, the proportions over all days are used.
+    The proportions are those at the same time or, if the log shows no staff then, those over all days.
     """
     chosen = np.array([group in among for group in inferred.groups])
     seen = inferred.people * chosen[:, None, None]

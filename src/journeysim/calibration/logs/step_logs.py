@@ -172,9 +172,9 @@ def read_step_log(
 def _read_tables(
     files: Sequence[DataFile], columns: Mapping[str, str], zone: str | None, order: DateOrder | None
 ) -> LogRows:
-    """Read the files of a process log with one row per service step.
+    """Read the files of a process log into a table.
 
-    If that fails, the files are read as having one row per event.
+    The files are read as having one row per service step or, if that fails, one row per event.
     """
     try:
         return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
@@ -483,10 +483,9 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
 def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     """Convert steps exported from a simulation to the format of a ticket log.
 
-    Only the first option is used. See `fit_branch` for the columns.
-
-    Replications are independent histories. They are laid end to end, shifted by whole weeks to preserve
-    weekdays. The wait is unknown for customers who balked or found the queue full.
+    Only the first option is used. See `fit_branch` for the columns. Replications are independent histories.
+    They are laid end to end, shifted by whole weeks to preserve weekdays. The wait is unknown for customers
+    who balked or found the queue full.
     """
     steps = steps.filter(pl.col("option") == pl.col("option").first())
     dates = steps["date"].unique().sort().to_list()
@@ -536,11 +535,9 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
 def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     """Convert a log of multi-step cases, such as loan applications, to the ticket log format.
 
-    See `fit_branch` for the columns.
-
-    All the steps of a case on one day form a visit. If the log does not record when an activity's steps were
-    ready to start, their waits are unknown and the touchpoint has no queue. If cases begin with different
-    activities, all start at `ENTRY_TOUCHPOINT`.
+    See `fit_branch` for the columns. All the steps of a case on one day form a visit. If the log does not
+    record when an activity's steps were ready to start, their waits are unknown and the touchpoint has no
+    queue. If cases begin with different activities, all start at `ENTRY_TOUCHPOINT`.
 
     Parameters
     ----------

@@ -225,10 +225,8 @@ def _impute_renege_times(cleaning: LogCleaner, slack_s: int) -> None:
 def _impute_uniform_waits(turn_s: pl.Expr, slack_s: int) -> pl.Expr:
     """Estimate the unrecorded waits of customers who left the queue before their turn.
 
-    The waits are in seconds, and null if there was no wait.
-
-    The waits are spread uniformly between 0 and the turn. If typical patience is longer than that, every
-    moment is about equally likely.
+    The waits are in seconds, and null if there was no wait. They are spread uniformly between 0 and the turn.
+    If typical patience is longer than that, every moment is about equally likely.
     """
     evenly = (pl.int_range(pl.len()) + 1) * GOLDEN_RATIO_CONJUGATE % 1
     return pl.when(turn_s > slack_s).then((turn_s * evenly).round())
@@ -420,9 +418,7 @@ class ColumnAmbiguity:
 class ColumnQuestion(AmbiguousInputError):
     """A question to the user about the meaning of a log's columns.
 
-    The answer is saved in the folder of the records.
-
-    ``sentences`` describes the meaning of each answer.
+    The answer is saved in the folder of the records. ``sentences`` describes the meaning of each answer.
     """
 
     def __init__(
@@ -439,9 +435,7 @@ class ColumnQuestion(AmbiguousInputError):
 def find_column_ambiguity(
     read: CleanRows, tickets: pl.DataFrame, reread: Callable[[Mapping[str, str]], pl.DataFrame]
 ) -> ColumnAmbiguity | None:
-    """Check whether a log's values suggest different column meanings from the ones in use.
-
-    Return the conflict, if there is one.
+    """Check whether the columns of a log may have been misidentified.
 
     Parameters
     ----------

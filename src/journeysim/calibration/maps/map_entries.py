@@ -233,9 +233,8 @@ def parse_section(text: str, name: str) -> dict[str, Any]:
 def match_previous_names(before: str, now: str) -> NameChanges:
     """Match the names in a newly fitted journey map to the names in its previous version.
 
-    This covers touchpoints, queues and staff groups.
-
-    A fit names these after the most common need, which can change from month to month.
+    A fit names touchpoints, queues and staff groups after the most common need, which can change from month
+    to month.
     """
     needs, places, lines, groups = (
         (parse_section(now, name), parse_section(before, name))
@@ -390,7 +389,7 @@ def choose_channel_wording(log: Log, language: Language) -> Language:
 
 
 def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
-    """Translate the automatically generated names in a branch model that was estimated from a log.
+    """Translate the generated names in a fitted model into the given language.
 
     Names that come from the records are left unchanged.
     """

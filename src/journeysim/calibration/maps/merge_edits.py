@@ -197,9 +197,9 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Prevent a journey map's validation rating from being mistaken for a user edit during a merge.
+    """Copy a journey map's ``trust`` rating into the merge base.
 
-    The ``trust`` key is copied into the merge base.
+    Otherwise, the merge would mistake the rating for an edit by the user.
     """
     entries = {key: entry for key, entry in base.entries.items() if key != "trust"}
     if "trust" in edited.entries:
@@ -351,9 +351,7 @@ def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozen
 def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
     """Remove the settings for the given types of customer request from a journey map.
 
-    All ``by_need`` entries are affected.
-
-    `_merge_mapping` removes the needs themselves.
+    All ``by_need`` entries are affected. `_merge_mapping` removes the needs themselves.
     """
     return replace(
         entry,
@@ -498,11 +496,7 @@ def _merge_entry(
 def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
     """Make a regenerated journey map use the same keys for types of request as the existing map.
 
-    This applies to the keys under ``by_need``.
-
-    This is necessary when the key ``other`` now stands for a different need.
-
-    ``other`` represents the rarest need, which can change between fits.
+    Under ``by_need``, the key ``other`` stands for the rarest need, which can change between fits.
     """
     added, removed = (
         fitted.entries.keys() - edited.entries.keys(),
@@ -522,11 +516,9 @@ def _align_other_key(edited: MapEntry, fitted: MapEntry) -> MapEntry:
 
 
 def _zero_obsolete_entry(base: MapEntry, edited: MapEntry) -> MapEntry:
-    """Set a journey map value to 0 if its staff group or request type is no longer in the logs.
+    """Set the size of an obsolete staff group, or the share of an obsolete request type, to 0.
 
-    The value is a staff count or a demand share.
-
-    A value that the user edited is left unchanged.
+    An entry is obsolete if it is no longer in the logs. A value that the user edited is left unchanged.
     """
     zero = {
         key: MapEntry(entry.key_text, entry.above, "0", data="0")

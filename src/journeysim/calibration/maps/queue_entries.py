@@ -99,11 +99,10 @@ def expand_flow_mapping(entry: MapEntry) -> MapEntry:
 
 
 def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Extend each queue's ratio for calling customer types to the types that the user added.
+    """Give the customer types that the user added a turn in each queue that serves types in turns.
 
-    The types are the segments or needs in the journey map.
-
-    A calling ratio must cover every type of customer, so the user's types get one turn under ``other``.
+    The types are the segments or needs in the journey map. A calling ratio must cover every type of customer,
+    so the user's types get one turn under ``other``.
     """
     queues = fitted.entries.get("queues", MapEntry())
     lines = dict(queues.entries)
@@ -125,7 +124,7 @@ def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntr
 
 
 def list_newly_hurried_touchpoints(edited: MapEntry, merged: MapEntry) -> list[str]:
-    """Return the touchpoints whose staff speed up in a refitted journey map, but did not before the refit.
+    """Return the touchpoints where an updated journey map newly lets staff work faster under load.
 
     The ``service`` of these touchpoints used to be the mean time, and now means the unhurried time.
     """

@@ -243,11 +243,10 @@ class MonthReplay:
         self._pools = [_PoolReplay(branch, pool, self._dates) for pool in pools]
 
     def count_late(self, removed_causes: Sequence[Cause], since: date, until: date) -> FloatArray:
-        """Count the customers per day who wait too long in each simulation of a recorded month.
+        """Replay a recorded month and count the customers who wait too long.
 
-        A wait is too long if the customer is not served within the target wait.
-
-        The count is the mean over the days between two dates.
+        The result has one value per simulation: the daily mean, between two dates, of the customers who are
+        not served within the target wait.
 
         Parameters
         ----------
@@ -306,9 +305,8 @@ class _PoolReplay:
     def simulate(self, removed_causes: Sequence[Cause]) -> FloatArray:
         """Simulate a recorded month and count the customers served on time each day.
 
-        A customer is on time if served within the target wait.
-
-        The result also holds the count of all customers, and has shape (2, replications, days).
+        A customer is on time if served within the target wait. The result also holds the count of all
+        customers, and has shape (2, replications, days).
         """
         causes = frozenset(map(id, removed_causes))
         if causes not in self._cache:
@@ -322,9 +320,8 @@ class _PoolReplay:
     def _simulate_once(self, streams: RandomStreams, removed_causes: Sequence[Cause]) -> FloatArray:
         """Simulate a recorded month once and count the customers served on time each day.
 
-        A customer is on time if served within the target wait.
-
-        The daily counts of all customers are also returned.
+        A customer is on time if served within the target wait. The daily counts of all customers are also
+        returned.
         """
         day, wait, served, work = (
             self._customers[name].to_numpy() for name in ("day", "wait", "served", "work")
@@ -362,10 +359,7 @@ class _PoolReplay:
     def _build_counterfactual_shifts(
         self, at: int, removed_causes: Sequence[Cause], u: float
     ) -> ObservedShifts:
-        """Return the shifts that staff would have worked without given events, such as an absence.
-
-        The shifts are those of one day.
-        """
+        """Return one day's shifts as if some events, such as absences, had not occurred."""
         day, shifts = self._dates[at], self._shifts[at]
         for cause in removed_causes:
             if not cause.since <= day <= cause.until:

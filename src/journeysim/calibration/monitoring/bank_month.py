@@ -139,7 +139,7 @@ class BranchMonth:
 
     @property
     def supports_staffing_forecast(self) -> bool:
-        """Whether a branch's model is reliable enough to predict the effect of adding staff.
+        """Whether the effect of adding staff can be predicted reliably for this branch.
 
         The branch's records must have passed every test that such a prediction requires.
         """
@@ -234,10 +234,9 @@ def _validate_existing_map(
 ) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
     """Test a branch's existing journey map against records that are newer than the map's source data.
 
-    Return the verdict and the basis for the new trust rating.
-
-    Either result is None if it is unknown. A map fitted to the same days keeps its trust rating. A map whose
-    data files are missing cannot be validated and is simply refitted.
+    Return the verdict and the basis for the new trust rating. Either result is None if it is unknown. A map
+    fitted to the same days keeps its trust rating. A map whose data files are missing cannot be validated and
+    is simply refitted.
     """
     try:
         journey = load_journey(path)
@@ -279,7 +278,7 @@ class FlaggedBranch:
 
     @property
     def more_late_per_day(self) -> float:
-        """The recorded increase in the daily number of customers who waited too long.
+        """How many more customers per day waited too long than in the reference period.
 
         The increase is measured over the days since all the causes began. A wait is too long if the customer
         is not served within the target wait.
@@ -524,7 +523,7 @@ _SINCE_KEY = "since"
 
 @dataclass(frozen=True)
 class EffectSummary:
-    """The measured effect of an implemented change on the service level, in percentage points."""
+    """The measured gain in service level from one change, in percentage points."""
 
     name: str
     since: str
@@ -572,10 +571,8 @@ class MonthSummary:
 def save_month_summary(month: BankMonth, build_summary: Callable[[], MonthSummary]) -> None:
     """Save a bank's monthly summary in every language, replacing the previous summary.
 
-    The text comes from ``build_summary``.
-
-    The dates of lasting changes are saved for all months, because the next month is compared with the days
-    since the last change.
+    The text comes from ``build_summary``. The dates of lasting changes are saved for all months, because the
+    next month is compared with the days since the last change.
     """
     texts: dict[str, Any] = {}
     for language in LANGUAGES:
@@ -605,7 +602,9 @@ def load_change_dates(bank: Path, before: date) -> dict[str, date]:
 
 
 def load_month_summary(bank: Path) -> MonthSummary:
-    """Load the saved summary of the latest month in the current language.
+    """Load the most recent monthly summary.
+
+    The summary is in the current language.
 
     Raises
     ------

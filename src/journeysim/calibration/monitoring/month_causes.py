@@ -55,16 +55,15 @@ class ServiceLevelGap:
 
     @property
     def lost_per_day(self) -> float:
-        """The daily number of extra customers who waited too long, compared with an earlier period."""
+        """How many more customers per day waited too long than in an earlier period."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 
 def to_minute_columns(tickets: pl.DataFrame) -> pl.DataFrame:
     """Convert the times in a ticket log to minutes, for the analysis of a branch's service level.
 
-    The result has the columns that `BranchHistory` needs.
-
-    Each wait lasts until the customer was called, whether or not they were still there.
+    The result has the columns that `BranchHistory` needs. Each wait lasts until the customer was called,
+    whether or not they were still there.
 
     Parameters
     ----------

@@ -61,9 +61,8 @@ def find_review_month(
 ) -> ReviewMonth | None:
     """Find the latest month that has enough recorded days for a review of the bank's branches.
 
-    Return the month with its bank-wide demand, or None.
-
-    A month needs at least `MIN_REPORTED_DAYS` days of records.
+    Return the month with its bank-wide demand, or None. A month needs at least `MIN_REPORTED_DAYS` days of
+    records.
     """
     levels = _tabulate_log_arrivals(arrivals)
     months = levels.filter(pl.col("date") < before).group_by(first=pl.col("date").dt.month_start())
@@ -246,7 +245,7 @@ _RELOCATION_WINDOW = timedelta(weeks=3)
 
 @dataclass(frozen=True)
 class ExportGap:
-    """A period of normal opening days for which there are no records."""
+    """A period with no records, although the branch would normally have been open."""
 
     branch: str  # empty if all branches are affected
     since: date
@@ -284,7 +283,9 @@ def find_export_gaps(arrivals: ArrivalsByBranch) -> list[ExportGap]:
 def _find_branch_gaps(
     branch: str, own: Sequence[date], branches_by_date: Mapping[date, int], others: int
 ) -> Iterator[ExportGap]:
-    """Yield the recent periods of normal opening days that are missing from a branch's logs.
+    """Yield the recent gaps in a branch's logs.
+
+    Only weekdays on which the branch is normally open count as missing.
 
     Parameters
     ----------

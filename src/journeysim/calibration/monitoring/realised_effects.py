@@ -82,12 +82,9 @@ class OptionForecast:
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
         """Estimate the 3-year net present value of a change that a branch has implemented.
 
-        The estimate is based on the change's effect on the service level.
-
-        Return the low, mean and high estimates.
-
-        Income is assumed to be proportional to the change, at the rate in the forecast. The result is None
-        without a market, or if the forecast change was close to 0.
+        The estimate is based on the change's effect on the service level. Return the low, mean and high
+        estimates. Income is assumed to be proportional to the change, at the rate in the forecast. The result
+        is None without a market, or if the forecast change was close to 0.
         """
         if not self.earned or abs(self.change) < MIN_SHARE_CHANGE:
             return None
@@ -247,9 +244,7 @@ def evaluate_changes(
 ) -> list[ImplementedChange]:
     """Estimate the actual effects of the changes that a branch has implemented.
 
-    Options that began on the same date are combined.
-
-    The options come from `find_implemented_options`.
+    The options come from `find_implemented_options`. Those that began on the same date are combined.
     """
     # Include unusual days, because they are part of what actually happened.
     rows = records.rows.with_columns(usual_day=pl.lit(value=True))
@@ -285,7 +280,10 @@ def evaluate_changes(
 
 
 def _fit_period_map(rows: pl.DataFrame, journey: Path, path: Path) -> Journey:
-    """Fit a journey map to one period of a branch's logs, reusing the names in its existing map."""
+    """Fit a journey map to one period of a branch's logs.
+
+    The result uses the same names as the existing map, ``journey``.
+    """
     language = load_journey(journey).spoken()
     fit = translate_fit_names(language, fit_branch(rows))
     write_map(path, fit, [], recorded=(fit.steps, fit.presence), language=language)
@@ -385,7 +383,7 @@ class _ReplayPeriod:
 
     @classmethod
     def from_journey(cls, journey: Journey, target_min: float) -> _ReplayPeriod:
-        """Create a period to simulate from the recorded customers and rosters in a journey map."""
+        """Collect a journey map's recorded customers and rosters for a replay."""
         recorded = build_journey(use_recorded_days(journey.document))
         arrivals = recorded.arrivals.recorded
         assert arrivals is not None
@@ -413,9 +411,8 @@ class _ReplayPeriod:
     def full_days(self) -> _ReplayPeriod:
         """A copy of a recorded period without the days with short opening hours, such as New Year's Eve.
 
-        These days cannot hold a full day's customers.
-
-        A short day starts later or ends earlier than others on the same weekday.
+        A short day starts later or ends earlier than others on the same weekday, so it cannot hold a full
+        day's customers.
         """
         ends = self.customers.group_by("date").agg(first=pl.col("minute").min(), last=pl.col("minute").max())
         weekday = pl.col("date").dt.weekday()
@@ -513,9 +510,8 @@ def _build_counterfactual(
 ) -> tuple[Journey, Iterator[_ReplayPeriod]]:
     """Build the inputs for simulating a past period as if a branch had not implemented a change.
 
-    The inputs are the journey map and the customers.
-
-    The periods are resampled. This is used for changes that affect more than staffing.
+    The inputs are the journey map and the resampled customers. This is used for changes that affect more than
+    staffing.
     """
     whole, sections = period_before.full_days, {split_path(path)[0] for path in changes}
     needs = {split_path(path)[1] for path in changes if path.startswith("needs.") and "hours" not in sections}
@@ -539,13 +535,10 @@ def _resample_month(
     control_arrivals: Mapping[date, float],
     replication: int,
 ) -> _ReplayPeriod:
-    """Generate a month of customer arrivals by sampling days from before a change at the branch.
+    """Generate a month of arrivals as they would have been without a change at the branch.
 
-    The month represents demand as if the change had not been made.
-
-    Customers are drawn from the same weekdays before the change.
-
-    If ``needs`` is not empty, only the customers with those needs are resampled.
+    Customers are drawn from the same weekdays before the change. If ``needs`` is not empty, only the
+    customers with those needs are resampled.
     """
     is_affected = pl.col("need").is_in(needs) if needs else pl.lit(value=True)
     affected, rest = (period_before.customers.filter(which) for which in (is_affected, ~is_affected))

@@ -82,10 +82,10 @@ class FittedParameter:
 
 @dataclass(frozen=True, eq=False)
 class CustomerFit(Mapping[str, Any]):
-    """Parameters estimated from a bank's customer data. Pass the object as ``behaviour=`` to use them.
+    """Behaviour parameters estimated from a bank's customer data.
 
-    As a mapping, it holds what a scenario file would have under ``behaviour``. Printing it describes the
-    estimates and notes in sentences.
+    Pass it to `journeysim.what_if` as ``behaviour``. As a mapping, it holds what a scenario file would have
+    under ``behaviour``. Printing it describes the estimates and notes in sentences.
 
     Attributes
     ----------
@@ -133,7 +133,7 @@ class CustomerFit(Mapping[str, Any]):
 
 
 def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:
-    """Estimate churn and survey results from tables of customer data.
+    """Estimate behaviour parameters, such as the churn rate, from tables of customer data.
 
     A monthly table gives ``leaving.per_year`` and the survey results. A cohort table, or a table with one row
     per customer, gives ``leaving.per_year``, ``leaving.newcomer`` and ``leaving.spread`` together. If both
@@ -273,9 +273,8 @@ def _find_monthly_header(sheet: Sheet) -> int | None:
 def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
     """Read a sheet of monthly customer figures into a table with standard column names.
 
-    The columns are ``month``, ``segment`` and `_NUMERIC_COLUMNS`, with null for blanks.
-
-    If the table gives a churn rate instead of the number of accounts closed, the rate is in ``churn``.
+    The columns are ``month``, ``segment`` and `_NUMERIC_COLUMNS`, with null for blanks. If the table gives a
+    churn rate instead of the number of accounts closed, the rate is in ``churn``.
     """
     at, rows = _find_monthly_columns(sheet[header]), []
     month_at = infer_month_position(
@@ -313,9 +312,7 @@ def _read_monthly_table(sheet: Sheet, header: int) -> pl.DataFrame:
 def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> Iterator[FittedParameter]:
     """Yield the churn and survey estimates from a table of monthly customer figures.
 
-    Any inconsistencies are appended to ``notes``.
-
-    The table comes from `_read_monthly_table`.
+    Any inconsistencies are appended to ``notes``. The table comes from `_read_monthly_table`.
     """
     months = months.sort(pl.int_range(pl.len()).min().over("segment"), "month", maintain_order=True)
     duplicates = months.filter(pl.struct("segment", "month").is_duplicated())
@@ -340,9 +337,9 @@ def _estimate_from_months(months: pl.DataFrame, file: str, notes: list[str]) -> 
 
 
 def _reconcile_counts(months: pl.DataFrame, notes: list[str]) -> pl.DataFrame:
-    """Select the months with a known number of customers at the start and of accounts closed.
+    """Select the months for which a churn rate can be computed.
 
-    The counts can be given or derived.
+    This needs the initial number of customers and the number of accounts closed, either given or derived.
     """
     before = pl.col("month", "end").shift(1).over("segment").name.prefix("last_")
     follows = (pl.col("month") - pl.col("last_month")).dt.total_days() <= 31
@@ -526,9 +523,8 @@ preset: {DEFAULT_PRESET}
 def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     """Write the estimated parameters of customer behaviour, such as churn, to a YAML file.
 
-    The parameters are returned as loaded from that file.
-
-    A new file takes all other parameters from the preset. An existing file keeps its other parameters.
+    The parameters are returned as loaded from that file. A new file takes all other parameters from the
+    preset. An existing file keeps its other parameters.
 
     Raises
     ------

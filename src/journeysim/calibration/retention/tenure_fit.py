@@ -87,10 +87,7 @@ class RetentionFit:
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
     """Fit a curve of how customer churn varies with time since joining the bank.
 
-    The data come from life tables.
-
-    The churn level, newcomer factor and spread are fitted jointly, as far as the tables identify them.
-
+    The churn level, newcomer factor and spread are fitted jointly, as far as the life tables identify them.
     The newcomer factor needs periods both within and after the newcomer months. The spread needs a third
     period.
 
@@ -129,7 +126,7 @@ def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:
 
 
 def _predict_churn(curve: TenureCurve, tables: Sequence[LifeTable]) -> FloatArray:
-    """Predict the probability that a remaining customer churns in each period of the life tables."""
+    """Predict the churn probability in each tenure period, given survival to the start of the period."""
     start, end = (np.concatenate([getattr(table, name) for table in tables]) for name in ("start", "end"))
     return np.asarray(
         np.clip(-np.expm1(curve.log_survival(end) - curve.log_survival(start)), 1e-12, 1 - 1e-9)

@@ -145,7 +145,7 @@ class Replay:
 
 @dataclass(frozen=True)
 class CounterSetup:
-    """The queue and mean service time for each type of customer request in a journey map."""
+    """A summary of how a journey map serves each type of request: in which queue, and for how long."""
 
     line_by_need: Mapping[str, str]  # queue by need
     # mean time for which a customer occupies a server, by segment and need
@@ -266,7 +266,7 @@ def _compute_out_of_turn_share(measured: FloatArray) -> float:
 
 
 def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame:
-    """Label each ticket with the staff group that served it, to tell slower staff from the others.
+    """Label each ticket with the staff group that served it.
 
     This is done only if slower staff are modelled separately.
     """
@@ -290,10 +290,8 @@ def _assign_slow_groups(journey: Journey, tickets: pl.DataFrame) -> pl.DataFrame
 def split_test_period(known: pl.DataFrame, first: date | None) -> tuple[pl.DataFrame, pl.DataFrame]:
     """Split log rows into a test period and the month before that period.
 
-    By default, the test period is the last calendar month.
-
-    The default is never more than one month, because users validate monthly. `select_holdout_days` can choose
-    a longer period to test a new map.
+    By default, the test period is the last calendar month, because users validate monthly.
+    `select_holdout_days` can choose a longer period to test a new map.
     """
     last = max(known["date"].to_list(), default=None)
     if last is None or (first is not None and last < first):
@@ -402,9 +400,7 @@ def match_tickets_to_map(
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
     """Select the tickets that a journey map can simulate, and label each with its queue.
 
-    The queue is in the column ``line``.
-
-    See `match_customers_to_map` for the selection.
+    The queue is in the column ``line``. See `match_customers_to_map` for the selection.
     """
     known, notes = match_customers_to_map(journey, tickets)
     line = pl.col("need").replace_strict(dict(counters.line_by_need), return_dtype=pl.String)
@@ -414,9 +410,8 @@ def match_tickets_to_map(
 def match_customers_to_map(journey: Journey, tickets: pl.DataFrame) -> tuple[pl.DataFrame, tuple[str, ...]]:
     """Select the logged tickets whose request type, segment and arrival time a journey map allows.
 
-    Notes on the remaining tickets are also returned.
-
-    The columns ``minute``, ``hour``, ``opens`` and ``closes`` are added.
+    Notes on the remaining tickets are also returned. The columns ``minute``, ``hour``, ``opens`` and
+    ``closes`` are added.
     """
     problems, notes = [], []
     for column, names in (("need", [*journey.needs]), ("segment", [*journey.segments])):
@@ -567,9 +562,8 @@ def _erlang_a_per_customer(
 ) -> FloatArray:
     """Return the mean wait and abandonment probability from the Erlang A queueing model.
 
-    The result is for one customer: (1, mean wait in seconds, abandonment probability).
-
-    A fractional number of servers is interpolated between the two nearest integers.
+    The result is for one customer: (1, mean wait in seconds, abandonment probability). A fractional number of
+    servers is interpolated between the two nearest integers.
     """
     low = max(math.floor(mean_servers), 1)
     above = min(max(mean_servers - low, 0.0), 1.0)
@@ -596,10 +590,7 @@ follows from Kingman's (1961) formula with a service time cv of 0.8 and 75% util
 
 @dataclass(frozen=True)
 class TypicalDayDeviation:
-    """How much the demand and staffing of recorded days differ from a journey map's typical day.
-
-    The differences are relative.
-    """
+    """The relative differences in demand and staffing between recorded days and a typical modelled day."""
 
     customers: float  # number of arrivals
     work: float  # mean work per customer due to the mix of needs, at the map's service times
@@ -608,7 +599,7 @@ class TypicalDayDeviation:
 
     @property
     def told(self) -> tuple[str, ...]:
-        """Phrases that say how the recorded days clearly differ from a typical day.
+        """Phrases that describe the main differences between the recorded days and a typical day.
 
         They are ordered by their effect on waits.
         """

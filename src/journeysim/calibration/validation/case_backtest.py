@@ -154,9 +154,8 @@ def _aggregate_previous_period(
 ) -> FloatArray:
     """Compute totals for logged cases, such as loan applications, from before the validation period.
 
-    The totals cover the period that immediately precedes the validation period.
-
-    The two periods are equally long. Cases are censored at the start of the test.
+    The totals cover an equally long period immediately before it. Cases are censored at the start of the
+    test.
     """
     period = max(steps["date"].to_list()) - dates[0] + timedelta(days=1)
     earlier = steps.filter(pl.col("date") < dates[0])
@@ -275,9 +274,8 @@ class CaseVerdict:
     def _large_errors(self) -> dict[str, Estimate]:
         """The differences above 10% between simulated and recorded statistics.
 
-        Only the statistics that decide whether the journey map is valid are included.
-
-        The errors are relative. Workload comes before duration.
+        Only the statistics that decide whether the journey map is valid are included. The errors are
+        relative. Workload comes before duration.
         """
         errors = {
             name: self.off_by(self.measures[name]) for name in _REASON_TEMPLATES if name in self.measures
@@ -292,7 +290,7 @@ class CaseVerdict:
         return ValidityScope.TIME if _WORK_MEASURES.issuperset(self._large_errors) else ValidityScope.NEITHER
 
     def fits(self, *, again: bool = False) -> bool | None:  # noqa: ARG002 - refitting does not apply to cases
-        """Return whether the journey map is accurate enough for all kinds of what-if analysis.
+        """Return whether the journey map reproduces the records without large errors.
 
         Return None if the test is inconclusive.
         """

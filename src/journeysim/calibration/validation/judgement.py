@@ -272,7 +272,7 @@ class BacktestAssessment:
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether too few days were recorded to show that the simulated mean wait is over 10% off."""
+        """Whether the error in the simulated mean wait could be within tolerance, allowing for noise."""
         error = self.wait.off_by
         return (
             abs(error.mean) - _MULTIPLE_TESTING_FACTOR * _FIT_ERROR_FACTOR * error.half_width
@@ -306,10 +306,7 @@ class BacktestAssessment:
 
     @property
     def worst_share(self) -> float:
-        """The share of the total error in simulated waits that falls in the least accurate hours.
-
-        See `worst_hours`.
-        """
+        """The share of the total wait error that comes from `worst_hours`."""
         return float(self._hourly_errors[list(self.worst_hours)].sum() / max(self._hourly_errors.sum(), 1e-9))
 
     @cached_property

@@ -24,9 +24,9 @@ def append_map_no_show_calls(journey: Journey, tickets: pl.DataFrame) -> pl.Data
 
 
 def compute_map_speed_factors(journey: Journey, tickets: pl.DataFrame) -> FloatArray:
-    """Compute how much a long queue shortens each logged service, according to a journey map.
+    """Return a service time multiplier for each ticket, for staff who work faster when queues are long.
 
-    The result is a multiplier on each service time.
+    The multipliers come from the journey map.
     """
     speed_ups = {
         line: (group.speeds_up.from_length, group.speeds_up.time_factor)

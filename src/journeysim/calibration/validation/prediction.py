@@ -271,9 +271,10 @@ def assess_trust(fit: BranchFit, verdict: AnyVerdict | None) -> Trust:
 
 
 def select_holdout_days(dates: Sequence[date]) -> list[date]:
-    """Select the days on which a new map is tested: the last calendar month, but at least 10 days.
+    """Select the most recent days as test data for a new journey map.
 
-    At most half of all days are held out. Monthly validation uses `split_test_period` instead.
+    These are the last calendar month, extended to 10 days if it has fewer. At most half of all days are held
+    out. Monthly validation uses `split_test_period` instead.
     """
     month = [day for day in dates if (day.year, day.month) == (dates[-1].year, dates[-1].month)]
     return list(dates[len(dates) - max(min(max(len(month), 10), len(dates) // 2), 1) :])

@@ -151,9 +151,9 @@ class Verdict(BacktestAssessment):
 
     @property
     def wait_unit(self) -> str:
-        """The unit in which waiting is reported: ``s``, ``min`` or ``people``.
+        """The unit of the waiting metric: ``s`` or ``min`` for times, and ``people`` for queue lengths.
 
-        ``people`` is used for snapshots of queue displays, which record queue lengths.
+        Snapshots of queue displays record queue lengths.
         """
         if self.test.of_displays:
             return "people"

@@ -172,8 +172,7 @@ class Calendar:
     def _expand_term(self, term: str) -> list[str]:
         """Expand a user-defined name for a set of days into the days that the name stands for.
 
-        Names within a definition are expanded recursively.
-        The term itself comes first.
+        Names within a definition are expanded recursively. The term itself comes first.
         """
         name = re.sub("^(after|before) ", "", term)
         meanings = [
@@ -203,11 +202,10 @@ class Calendar:
         return False
 
     def _is_adjacent_bank_day(self, term: str, day: date, side: str, *, instead: bool) -> bool:
-        """Return whether a date is the banking day next to a given type of day, such as a holiday.
+        """Return whether a date is the nearest banking day before or after a special day, such as a holiday.
 
-        ``term`` gives the type of day, and ``side`` selects before or after.
-
-        With ``instead``, ``day`` qualifies only as a substitute for a matching day that is not a banking day.
+        ``term`` gives the type of day, and ``side`` selects before or after. With ``instead``, ``day``
+        qualifies only as a substitute for a matching day that is not a banking day.
         """
         if not self.is_bank_day(day) or self.holds(term, day):
             return False
@@ -257,7 +255,7 @@ _DATES = re.compile(
 
 @lru_cache(maxsize=4096)
 def _normalise_day_term(text: str) -> tuple[str, ...]:
-    """Convert a description of days to standard notation, such as ``15th``.
+    """Convert an informal description of days to the notation used in journey maps.
 
     Return an empty tuple if the description is ambiguous or not recognised.
     """
@@ -319,9 +317,8 @@ def get_day_keys(value: object) -> list[str]:
 def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
     """Return the value that a setting which varies by day has on a given date.
 
-    The last matching entry applies. The result is None if no day key matches.
-
-    A value that does not vary by day is returned unchanged.
+    The last matching entry applies. The result is None if no day key matches. A value that does not vary by
+    day is returned unchanged.
     """
     if not is_by_day(value):
         return value
@@ -329,12 +326,11 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Return the entries of a day-by-day setting, such as holidays, that override a new entry.
+    """Return the existing day keys that should take precedence over a new one.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
-    Thursday.
-    Such entries therefore stay below the new one, unless the map already overrides them with an overlapping
-    entry that is at least as general as ``key``.
+    Thursday. Such entries therefore stay below the new one, unless the map already overrides them with an
+    overlapping entry that is at least as general as ``key``.
     """
     new, below = _DayKeyScope(key, names), list[str]()
     for line in reversed(list(lines)):
@@ -346,9 +342,9 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """A rank of how specifically a set of days is given, from weekdays (0) to exact dates (3).
+    """A set of days, ranked by how specific it is.
 
-    Days of the month and holidays are in between.
+    The ranks run from days of the week (0) to exact dates (3). Days of the month and holidays are in between.
     """
 
     def __init__(self, key: str, names: Mapping[str, tuple[str, ...]]) -> None:
@@ -558,9 +554,9 @@ class OpeningHours:
 
     @property
     def nearer_to_opening_min(self) -> int:
-        """The time halfway between the branch's closing and its next opening, in minutes after midnight.
+        """The first minute that is nearer to the next opening than to the previous closing.
 
-        This is the first minute that is closer to opening, assuming the same hours every day.
+        It is counted from midnight, assuming the same hours every day.
         """
         return (self.close_min + self.open_min + MINUTES_PER_DAY) // 2 + 1
 
@@ -587,11 +583,10 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Find the entry of a daily schedule that is in force when the branch opens, and return its time.
+        """Return the start time of the schedule entry that still applies when the branch opens.
 
-        Return None if there is no such entry.
-
-        The result is also None if one of the times is at or before opening on this working day.
+        Return None if there is no such entry, or if one of the times is at or before opening on this working
+        day.
 
         Parameters
         ----------
@@ -605,10 +600,7 @@ class OpeningHours:
         return max(times) if max(times) >= self.evening_min else None
 
     def while_open(self, steps: StepFunction) -> StepFunction:
-        """Return a copy of a daily schedule that is 0 while the branch is closed, such as for lunch.
-
-        Only closures between two periods of opening on the same day are affected.
-        """
+        """Return a copy of a daily schedule with its values set to 0 during midday closures."""
         for (_, closes), (opens, _) in pairwise(self.spans):
             outside = [step for step in steps if not closes <= step[0] <= opens]
             steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))

@@ -113,9 +113,9 @@ def find_regions_on_holiday(code: str, day: date) -> list[str]:
 
 
 def is_weekend_schedule_missing(code: str, year: int) -> bool:
-    """Return whether the holiday data lacks a year's list of weekend days on which people must work.
+    """Return whether the holiday data lacks the working weekends of a given year.
 
-    This applies only to countries that have make-up working weekends.
+    This applies only to countries, such as China, where people work on some weekends to make up for holidays.
     """
     calendar = _load_holidays(code, "en")
     worked = [

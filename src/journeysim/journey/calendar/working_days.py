@@ -47,9 +47,9 @@ class WorkingDays:
         self._are_weekdays = are_weekdays
 
     def begins_min(self, day: date) -> int:
-        """Return the time of day that separates the previous night's opening hours from a date's own.
+        """Return the minute at which a date's working day starts.
 
-        The result is the minute at which the date's working day starts.
+        This is 0 unless the previous day's opening hours run past midnight.
         """
         before, own = self._hours_on(day - _DAY), self._hours_on(day)
         if before is None or before.close_min < MINUTES_PER_DAY:
@@ -72,10 +72,8 @@ class WorkingDays:
     def of_arrivals(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
         """Return the working day and time of each customer arrival.
 
-        The time is in minutes from 00:00 of the working day.
-
-        Unlike in `of_moments`, an arrival in the evening before an after-midnight opening is assigned to the
-        next day, with a negative time.
+        The time is in minutes from 00:00 of the working day. Unlike in `of_moments`, an arrival in the
+        evening before an after-midnight opening is assigned to the next day, with a negative time.
         """
         dates, minutes = self.of_moments(dates, minutes)
         recorded = set(dates.drop_nulls())
@@ -110,10 +108,9 @@ class WorkingDays:
     def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
         """Regroup staff rosters by working day, which may run past midnight.
 
-        Each roster gives the number of staff on duty from each minute on.
-
-        If a date has no entry for opening time, the last earlier count applies. A final date that only
-        describes the end of the previous night gets no roster, unless all dates that follow a night do so.
+        Each roster gives the number of staff on duty from each minute on. If a date has no entry for opening
+        time, the last earlier count applies. A final date that only describes the end of the previous night
+        gets no roster, unless all dates that follow a night do so.
         """
         begins = {day: self.begins_min(day) for day in rosters}
         after_nights = {day for day in rosters if begins[day]}
@@ -150,7 +147,7 @@ class WorkingDays:
         return {day: dict(sorted(by_day[day].items())) for day in sorted(by_day)}
 
     def _locate_minute(self, day: date, minute: int) -> tuple[date, date, int]:
-        """Return the calendar date and the working day of a time, allowing for overnight opening hours.
+        """Find the working day to which a time belongs, allowing for overnight opening hours.
 
         The time is a minute of ``day``. The result is (calendar date, working day, minute of the working
         day).
@@ -170,7 +167,7 @@ class WorkingDays:
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
-        """Sum the counts that a table gives for times at which the branch is closed."""
+        """Sum the values in a table that fall outside the opening hours."""
         return sum(
             number
             for day, numbers in table.items()
@@ -182,8 +179,7 @@ class WorkingDays:
     def _is_count_missing(self, day: date, minute: int, grid: CountGrid, counts: CountsByDay) -> bool:
         """Return whether a blank cell in a table of arrival counts falls within the opening hours.
 
-        Such a cell is missing data.
-        The time must also be within the period that the file covers.
+        Such a cell is missing data. The time must also be within the period that the file covers.
         """
         _, working_day, start = self._locate_minute(day, minute)
         hours = self._hours_on(working_day)
@@ -196,8 +192,8 @@ class WorkingDays:
     def _for_typical_week(self) -> WorkingDays:
         """Return a converter that assigns times to working days, using a typical week's opening hours.
 
-        The converter is for data given by weekday instead of by date.
-        It uses each weekday's most common opening hours over a year.
+        The converter is for data given by weekday instead of by date. It uses each weekday's most common
+        opening hours over a year.
         """
         typical = [
             Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)
@@ -207,9 +203,8 @@ class WorkingDays:
 
 
 def group_by_working_day(grid: CountGrid) -> CountGrid:
-    """Regroup arrival counts by working day, guessing from the counts when each day ends.
+    """Regroup arrival counts by working day when the opening hours are unknown.
 
-    The opening hours are not needed.
     If customers arrive both before and after midnight, the working day ends at the longest daily gap in
     arrivals.
     """

@@ -278,7 +278,10 @@ _DISTRIBUTION_SELECTORS = {
 
 
 def _check_distributions(checker: MapChecker) -> None:
-    """Check that distributions given per request type or segment list exactly the defined names."""
+    """Check the names in distributions that vary by request type or by segment.
+
+    Every name must be defined, and every defined name must be covered.
+    """
     for outer, distribution in checker.journey.distributions():
         for inner, part in distribution.walk():
             loc = (*outer, *inner)
@@ -413,11 +416,10 @@ def _check_loads(checker: MapChecker) -> None:
 
 
 def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
-    """Find consecutive routing rules whose probabilities seem meant as percentages of the same total.
+    """Find consecutive routing rules whose probabilities sum to 1.
 
-    Yield the index range of each such sequence.
-
-    Such rules are consecutive, have the same condition and have probabilities that sum to 1.
+    Yield the index range of each such sequence. Its rules have the same condition, and their probabilities
+    were probably meant as shares of the same total.
     """
     for (_, is_share), run in groupby(
         enumerate(rules), lambda rule: (rule[1].when, 0 < rule[1].probability < 1)
@@ -566,7 +568,7 @@ _KIND_ERRORS_AND_HINTS = {
 
 
 def _check_servers(checker: MapChecker) -> None:
-    """Check that each group of employees or machines has a size, and no settings of the wrong type.
+    """Check that each group of employees or machines has a size and suitable settings.
 
     Some settings apply only to employees, and others only to machines.
     """
@@ -627,9 +629,8 @@ def _check_minimum_mean(
 def _check_holds_and_delays(checker: MapChecker) -> None:
     """Check a touchpoint's settings for what happens after a customer has been served.
 
-    These are wrap-up time, keeping a server and returning on a later day.
-
-    The keys are ``wrap_up``, ``keep_server`` and ``after``.
+    These are wrap-up time (``wrap_up``), keeping a server (``keep_server``) and returning on a later day
+    (``after``).
     """
     journey = checker.journey
     for name, touchpoint in journey.touchpoints.items():
@@ -702,9 +703,9 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
 
 
 def _check_blocking(checker: MapChecker) -> None:
-    """Warn if employees who stay reserved for a customer's next step could cause a deadlock.
+    """Warn if servers who are held for a customer could end up in a deadlock.
 
-    In a deadlock, all servers are held for customers whom only they can serve.
+    This happens if all servers are held for customers whom only they can serve.
     """
     journey, points = checker.journey, checker.journey.touchpoints
     serving = {line: set(journey.groups_serving([line])) for line in journey.queues}

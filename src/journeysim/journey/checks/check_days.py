@@ -199,7 +199,7 @@ def _format_part_of_week(term: str, country: str) -> str:
 
 
 def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
-    """Return the start and length of the first run of consecutive weekdays, which may wrap around Sunday."""
+    """Return the start and length of the first run of consecutive days in a cyclic week."""
     first = min((day for day in weekdays if (day - 1) % 7 not in weekdays), default=0)
     return first, next((length for length in range(7) if (first + length) % 7 not in weekdays), 7)
 
@@ -207,9 +207,8 @@ def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
 def _to_map_notation(term: str) -> str:
     """Convert an informal description of days to journey map notation, such as ``mon-fri``.
 
-    The result is an empty string if this is not possible.
-
-    The description can be a word for days, a month name or informal dates.
+    The description can be a word for days, a month name or informal dates. The result is an empty string if
+    it cannot be converted.
     """
     dates = [
         day.isoformat() for end in re.split(r"\.\.| - | to |[至到~—]", term) if (day := parse_loose_date(end))

@@ -37,7 +37,7 @@ def format_weekdays_key(weekdays: list[int]) -> str:
 
 
 def group_weekdays(by_weekday: Mapping[int, GroupKey]) -> dict[GroupKey, list[int]]:
-    """Group weekdays by their value, and return the list of weekdays for each distinct value."""
+    """Invert a mapping from weekdays to values, giving the list of weekdays for each value."""
     groups: dict[GroupKey, list[int]] = {}
     for weekday, value in sorted(by_weekday.items(), key=lambda item: item[0]):
         groups.setdefault(value, []).append(weekday)
@@ -57,7 +57,7 @@ WEEKDAY_PLURALS = (
 
 
 def describe_weekdays(weekdays: list[int]) -> str:
-    """Format days of the week as translatable text, such as ``mon-fri`` in English."""
+    """Format days of the week as a translatable range or list."""
     names = [lazy_format(WEEKDAY_NAMES[day]) for day in weekdays]
     if "-" in format_weekdays_key(weekdays):
         return lazy_format("{first}-{last}", first=names[0], last=names[-1])

@@ -42,9 +42,8 @@ Duties = tuple[Duty, ...]
 def list_duties(journey: Journey, group: str, day: date, key: str = "") -> Duties:
     """Return the hours that a staff group's employees are scheduled to work on a date.
 
-    The earliest duty comes first. Absence and sickness are ignored.
-
-    If ``key`` is given, include only the shifts that have this day key.
+    The earliest duty comes first. Absence and sickness are ignored. If ``key`` is given, include only the
+    shifts that have this day key.
     """
     hours, staff = journey.hours_on(day), journey.staff[group]
     if hours is None:
@@ -98,7 +97,7 @@ def _remove_break(spans: Iterable[Span], break_span: Span) -> tuple[Span, ...]:
 
 
 def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty]:
-    """Convert the number of staff on duty through a day to working hours for individual employees.
+    """Split a day's headcount schedule into working hours for individual employees.
 
     Employee n works while the count is at least n.
     """
@@ -237,7 +236,7 @@ def compute_work_due(
 def _compute_contract_week(
     journey: Journey, name: str, first: date, dates: Collection[date]
 ) -> tuple[int, float]:
-    """Return an employee's contracted days and hours in one week, less leave and closed days."""
+    """Return an employee's contracted days and hours in one week, adjusted for leave and closures."""
     calendar, employee = journey.calendar, journey.people[name]
     group = next(group for group in journey.staff.values() if name in (group.people or ()))
     week = [first + number * _DAY for number in range(_WEEK.days)]

@@ -35,9 +35,8 @@ def has_outcome_values(journey: Journey) -> bool:
 def flag_tracked_needs(journey: Journey) -> list[bool]:
     """Flag each type of customer request that is included in the reported success rate.
 
-    The funnel includes the same types of request.
-
-    A need counts if it can reach a named outcome or, if no outcome has a ``kind``, any outcome of the map.
+    The funnel includes the same types of request. A need counts if it can reach a named outcome or, if no
+    outcome has a ``kind``, any outcome of the map.
     """
     return flag_needs_reaching_outcomes(journey, list_named_outcomes(journey) or journey.outcomes)
 
@@ -50,7 +49,7 @@ def flag_valued_needs(journey: Journey) -> list[bool]:
 
 
 def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) -> list[bool]:
-    """Flag each type of customer request whose journey can have one of the given endings.
+    """Return, for each type of request, whether it can end in one of the given outcomes.
 
     Every route counts, however unlikely.
     """
@@ -63,9 +62,8 @@ def flag_needs_reaching_outcomes(journey: Journey, outcomes: Collection[str]) ->
 def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int, RoutingRule]]:
     """Yield each routing rule that can apply to a given type of customer request.
 
-    Items are (touchpoint, position, rule), in map order.
-
-    A touchpoint without rules has the single rule ``{to: leave}``.
+    Items are (touchpoint, position, rule), in map order. A touchpoint without rules has the single rule
+    ``{to: leave}``.
     """
 
     def iter_rules(name: str) -> Iterator[tuple[int, RoutingRule]]:
@@ -89,7 +87,7 @@ def iter_reachable_rules(journey: Journey, need: str) -> Iterator[tuple[str, int
 
 
 def check_outcomes(checker: MapChecker) -> None:
-    """Check that no ending of a customer journey, such as a signed contract, has a reserved name.
+    """Check that the outcomes in a journey map do not use reserved names.
 
     Also reject withdrawals (``patience``) in a map that has no outcomes.
     """
@@ -125,9 +123,9 @@ def check_working_days(checker: MapChecker) -> None:
 
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
-    """Return a note for each delay between visits whose length has no effect on customers.
+    """Return a note for each delay that has no effect on customers.
 
-    Such a delay has neither ``patience`` nor ``acceptable_wait``.
+    These are delays between visits that have neither ``patience`` nor ``acceptable_wait``.
     """
     note = gettext_noop(
         "this delay has no effect on customers, because it has neither patience nor acceptable_wait"
@@ -142,9 +140,7 @@ def note_cost_free_delays(journey: Journey) -> list[Problem]:
 def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
     """Warn about endings of a customer journey that are unused or not marked as success or loss.
 
-    A map with no success outcome also causes a warning.
-
-    The map must be free of errors.
+    A map with no success outcome also causes a warning. The map must be free of errors.
     """
     journey = checker.journey
     used = {rule.outcome for _, rule in journey.parts_of(RoutingRule)}

@@ -40,7 +40,7 @@ def list_queue_rules(journey: Journey, queues: Collection[str] | None = None) ->
 
 
 def check_queue_rules(checker: MapChecker) -> None:
-    """Validate the optional queue settings of a journey map, such as the time of the last ticket.
+    """Validate the optional queue settings of a journey map.
 
     The checks cover calling ratios, tickets, no-show times, waiting areas and the thresholds of staff groups.
     """
@@ -59,9 +59,9 @@ def check_queue_rules(checker: MapChecker) -> None:
 
 
 def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
-    """Check the names in a ratio for calling customers, such as 3 VIP customers to 1 regular customer.
+    """Check the names of the customer types that take turns in a queue.
 
-    The ratio must cover either all customer segments or all types of request.
+    The calling ratio must cover either all customer segments or all types of request.
     """
     loc: Loc = ("queues", queue, "calls")
     section = "segments" if checker.journey.is_calling_by_segment(queue) else "needs"
@@ -91,7 +91,7 @@ def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
 def warn_of_idle_calling_ratios(
     checker: MapChecker, kinds_at: Mapping[str, Collection[tuple[str, str]]]
 ) -> None:
-    """Warn if a ratio for calling customers has no effect, because only one of its entries uses the queue.
+    """Warn if a queue is set to serve customer types in turns, but only one type joins it.
 
     Parameters
     ----------
@@ -147,7 +147,7 @@ def _check_last_ticket(checker: MapChecker, queue: str) -> None:
 
 
 def _check_no_show_time(checker: MapChecker, name: str) -> None:
-    """Warn if a time to wait for absent customers is set for a queue that nobody ever abandons."""
+    """Warn if ``no_show_time`` is set for a queue that customers never abandon."""
     queue, segments = checker.journey.queues[name], checker.journey.segments.values()
     has_patience = queue.patience is not None or any(segment.patience for segment in segments)
     if (queue.never_reneges or not has_patience) and not checker.invalid_locs:
@@ -238,7 +238,7 @@ def _check_thresholds(checker: MapChecker) -> None:
 
 
 def _check_speed_ups(checker: MapChecker) -> None:
-    """Warn if staff are set to work faster from a queue length that none of their queues can reach."""
+    """Warn if staff are set to work faster at a queue length that can never be reached."""
     journey = checker.journey
     if checker.errors or checker.invalid_locs:
         return

@@ -140,8 +140,7 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
     Returns
     -------
     Array of shape (2 × touchpoints, 2 × touchpoints). State ``i`` is touchpoint i with no failed service so
-    far
-    in the visit, and state ``touchpoints + i`` is the same touchpoint after a failure. The probability of
+    far in the visit, and state ``touchpoints + i`` is the same touchpoint after a failure. The probability of
     leaving is 1 minus the row sum.
     """
     names = list(journey.touchpoints)
@@ -166,15 +165,14 @@ def build_routing_matrix(journey: Journey, segment: str, need: str, *, contacts:
 
 
 def compute_visit_steps(journey: Journey) -> FloatArray:
-    """Return how often a customer is expected to use each touchpoint during a first visit.
+    """Return the expected number of times that a customer uses each touchpoint in one visit.
 
-    The result is given by segment and need.
+    Follow-up visits are not counted.
 
     Returns
     -------
     Non-negative array of shape (touchpoints, segments × needs). Column ``s * len(needs) + n`` is segment s
-    with
-    need n, both in map order. A route that never ends gives infinity.
+    with need n, both in map order. A route that never ends gives infinity.
 
     Notes
     -----
@@ -191,9 +189,8 @@ def compute_visit_steps(journey: Journey) -> FloatArray:
 def compute_case_steps(journey: Journey) -> FloatArray:
     """Return a customer's expected number of uses of each touchpoint, including follow-up visits.
 
-    The result is given by segment and need.
-
-    Unlike `compute_visit_steps`, this follows rules with ``after`` to the case's later contacts.
+    The result is given by segment and need. Unlike `compute_visit_steps`, this follows rules with ``after``
+    to the case's later contacts.
     """
     return _sum_by_touchpoint(compute_case_state_steps(journey))
 
@@ -210,16 +207,13 @@ def compute_case_state_steps(journey: Journey, start: str | None = None) -> Floa
     Returns
     -------
     Array of shape (2 × touchpoints, segments × needs), with rows as in `build_routing_matrix` and columns as
-    in
-    `compute_visit_steps`.
+    in `compute_visit_steps`.
     """
     return _compute_expected_steps(journey, start, contacts=True)
 
 
 def compute_case_contacts(journey: Journey) -> tuple[float, float]:
-    """Return the expected number and spacing of the contacts needed to complete a customer's request.
-
-    The spacing is the mean number of days between contacts.
+    """Return the expected number of visits or calls per request, and the mean days between them.
 
     Both values are for the segment and need with the most contacts. They are infinite if a case never ends.
     """
@@ -246,10 +240,8 @@ def compute_fundamental_matrix(
 ) -> FloatArray:
     """Return the fundamental matrix of the Markov chain that routes one type of customer.
 
-    A type of customer is one segment with one need.
-
-    Entry (i, j) is the expected number of steps in state j for a visit that is now in state i. The states and
-    ``contacts`` are as in `build_routing_matrix`.
+    A type of customer is one segment with one need. Entry (i, j) is the expected number of steps in state j
+    for a visit that is now in state i. The states and ``contacts`` are as in `build_routing_matrix`.
     """
     matrix = build_routing_matrix(journey, segment, need, contacts=contacts)
     # Damping keeps the matrix invertible when states that these customers never reach form a closed loop.
@@ -273,9 +265,7 @@ def _compute_mean_delay_days(touchpoint: Touchpoint, segment: str, need: str, co
 def _compute_expected_steps(journey: Journey, start: str | None, *, contacts: bool) -> FloatArray:
     """Return how often each type of customer is expected to reach each step of the journey.
 
-    Each step is a state of the Markov chain that routes customers.
-
-    Rows are states; columns are segments and needs.
+    Rows are the states of the Markov chain that routes customers; columns are segments and needs.
     """
     index = {name: number for number, name in enumerate(journey.touchpoints)}
     states = np.zeros((2 * len(index), len(journey.segments) * len(journey.needs)))
@@ -398,13 +388,13 @@ def list_opening_touchpoints(journey: Journey) -> list[str]:
 
 
 def find_reachable_touchpoints(journey: Journey) -> set[str]:
-    """Return the touchpoints that can be reached from any starting point, however unlikely."""
+    """Return the touchpoints that customers can reach by any route, even an unlikely one."""
     starts = [need.start for need in journey.needs.values()] + list_opening_touchpoints(journey)
     return find_reachable_nodes(starts, lambda name: find_all_targets(journey.touchpoints[name]))
 
 
 class RouteAnalysis:
-    """A worst-case analysis of all routes that customers can take through a journey map.
+    """An analysis of which touchpoints customers can reach and where they can get stuck in a loop.
 
     All names that the map refers to must be defined.
 
@@ -453,11 +443,9 @@ class RouteAnalysis:
     ) -> list[list[_StateTransition]]:
         """Build the possible moves between touchpoints for one type of customer.
 
-        A type of customer is one segment with one type of request.
-
-        The states are the touchpoints, followed by the touchpoints after a failed service. The first
-        transition
-        of each state is service without a wait.
+        A type of customer is one segment with one type of request. The states are the touchpoints, followed
+        by the touchpoints after a failed service. The first transition of each state is service without a
+        wait.
         """
         count = len(self._names)
         return [
@@ -625,7 +613,7 @@ def _find_cyclic_components(
 def _compute_worst_survival(
     transitions: list[list[_StateTransition]], group: list[int]
 ) -> tuple[dict[int, float], dict[int, _StateTransition]]:
-    """Compute the highest possible probability that a customer is still in a loop after many steps.
+    """Compute an upper bound on the probability that a customer is still in a loop after many steps.
 
     The loop is a set of states, and the number of steps is `MAX_STEPS`.
 

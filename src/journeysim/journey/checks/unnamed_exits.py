@@ -36,10 +36,7 @@ _TOLERANCE = 1e-6
 
 
 class _ExitShares(NamedTuple):
-    """The shares of customers who leave after a service, leave further on, or return another day.
-
-    The shares are of the customers served at the touchpoint.
-    """
+    """The shares of a touchpoint's customers who leave there, leave at a later step or return another day."""
 
     exits_here: float = 0.0  # leave at this touchpoint without a named outcome
     exits_downstream: float = 0.0  # leave without a named outcome after steps with no later contact
@@ -49,9 +46,9 @@ class _ExitShares(NamedTuple):
 
 @dataclass(frozen=True)
 class _ExitRouting:
-    """The probabilities of the routes and exits that one type of customer takes if nobody has to wait.
+    """The routing and exit probabilities for one type of customer.
 
-    A type of customer is one segment with one need.
+    A type of customer is one segment with one need. The probabilities assume that nobody has to wait.
     """
 
     splits: dict[str, list[_ExitShares]] = field(default_factory=dict)  # by touchpoint and situation
@@ -62,14 +59,11 @@ class _ExitRouting:
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find where a what-if option changes how many customers leave with no recorded result.
+    """Find the unnamed exits whose share of customers differs between an option and the baseline.
 
-    An outcome is a named ending of a case, such as a signed contract.
-
-    Only places where other cases continue on a later day are considered.
-
-    An outcome without a ``kind`` counts as unnamed. Shares are compared for each segment and need, so a
-    different customer mix, more staff or a change at a named exit does not count as a change.
+    An exit is unnamed if it has no outcome, such as a signed contract, or an outcome without a ``kind``. Only
+    places where other cases continue on a later day are considered. Shares are compared for each segment and
+    need, so a different customer mix, more staff or a change at a named exit does not count as a change.
 
     Parameters
     ----------
@@ -84,7 +78,7 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Find where two journey maps differ in how many customers leave with no recorded result.
+    """Find the unnamed exits whose share of customers differs between two journey maps.
 
     Return the (touchpoint, need) pair of each such exit.
     """
@@ -144,7 +138,7 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the touchpoints where two journey maps differ in departures with no recorded result.
+    """Yield the touchpoints whose unnamed exits are used differently in two journey maps.
 
     The routings are those of one segment and need.
     """
@@ -170,7 +164,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether two journey maps differ in the share of customers who leave after a given step.
+    """Return whether an exit's share of customers differs between two journey maps.
 
     A change that only follows from a change at a preceding named exit does not count.
     """
@@ -248,12 +242,10 @@ def _compute_routing(journey: Journey, segment: str, need: str) -> _ExitRouting:
 def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> list[str]:
     """Suggest YAML lines that label each route on which customers leave with no recorded outcome.
 
-    The lines cover every need for which the share of an unnamed exit changed.
-
-    The lines contain the map's new ``outcomes`` and the complete ``next`` of each affected touchpoint. Rules
-    that an option defines itself follow under ``options``. The kinds are guesses and are marked as such: a
-    loss
-    for a changed exit, and a success for an exit at the end of the journey.
+    The lines cover every need for which the share of an unnamed exit changed. The lines contain the map's new
+    ``outcomes`` and the complete ``next`` of each affected touchpoint. Rules that an option defines itself
+    follow under ``options``. The kinds are guesses and are marked as such: a loss for a changed exit, and a
+    success for an exit at the end of the journey.
 
     Parameters
     ----------
@@ -297,18 +289,16 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
 
 @dataclass
 class _ExitNamer:
-    """A helper that names each unnamed way in which a customer's journey can end."""
+    """A helper that assigns outcome names to the exits of a journey map."""
 
     baseline: Journey
     changed: set[str]  # touchpoints of the changed exits
     kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Name each unnamed way in which a journey can end, for the given types of customer request.
+        """Assign an outcome name to each unnamed exit that the given types of request can reach.
 
-        Return the changed rules by touchpoint.
-
-        The rules are returned as plain data.
+        Return the changed rules by touchpoint, as plain data.
         """
         data, named = journey.document.data["touchpoints"], list_named_outcomes(journey)
         rules: dict[str, list[dict[str, Any]]] = {}
@@ -327,7 +317,7 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Guess whether each automatically named ending of a customer journey is a success or a loss.
+        """Guess whether each generated outcome is a success or a loss.
 
         If none is guessed to be a success, the last one becomes one.
         """
@@ -347,9 +337,9 @@ _MAX_STEM_LENGTH = 60
 
 
 def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool:
-    """Return whether a what-if option leaves the routes out of a touchpoint unchanged.
+    """Return whether a what-if option keeps the baseline's routing rules at a touchpoint.
 
-    The option's routing rules and their targets are compared with those of the baseline.
+    The targets of the rules must be the same too.
     """
 
     def list_rules(journey: Journey) -> list[object]:

@@ -91,7 +91,10 @@ def list_arrival_sources(
 
 
 def _build_population_source(journey: Journey, population: Population) -> ArrivalSource:
-    """Compute the arrivals from a fixed population of returning customers, assuming no waiting."""
+    """Estimate the arrival rate from a fixed population of returning customers.
+
+    The time between a customer's arrivals is taken as the time away plus the service time, with no waiting.
+    """
     mix, frequency = compute_mix_from_shares(journey), journey.arrivals.total_scale
     away_min = sum(
         share * population.back_after.mean_min(segment)
@@ -112,9 +115,7 @@ def _build_file_source(
 ) -> ArrivalSource:
     """Describe the customers listed in a data file as an `ArrivalSource`.
 
-    Only the share ``attendance`` of these customers arrive.
-
-    See `list_arrival_sources` for ``similar_dates``.
+    Only the share ``attendance`` of these customers arrive. See `list_arrival_sources` for ``similar_dates``.
     """
     days = len(file.dates)
     if similar_dates and file.day is not None:
@@ -131,9 +132,7 @@ def _build_file_source(
 def compute_mix_from_shares(journey: Journey) -> FloatArray:
     """Return the expected share of customers for each segment and request type in a journey map.
 
-    The result has shape (segments, needs).
-
-    A missing share counts as 0.
+    The result has shape (segments, needs). A missing share counts as 0.
     """
     shares = np.array([segment.share or 0.0 for segment in journey.segments.values()])
     return np.asarray(shares[:, None] * _build_need_shares(journey))
@@ -142,9 +141,7 @@ def compute_mix_from_shares(journey: Journey) -> FloatArray:
 def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
     """Return the combinations of customer segment and request type that can arrive at the branch.
 
-    Both the map's shares and its data files are taken into account.
-
-    A missing share is assumed to be above 0.
+    Both the map's shares and its data files are taken into account. A missing share is assumed to be above 0.
     """
     slots = journey.arrivals.appointments
     booked = None if slots is None or slots.every_min is None else slots.need
@@ -166,9 +163,8 @@ def find_arriving_kinds(journey: Journey) -> set[tuple[str, str]]:
 def compute_arrival_mix(journey: Journey) -> FloatArray:
     """Return the share of arrivals for each combination of customer segment and request type.
 
-    The result has shape (segments, needs) and sums to 1.
-
-    The shares are for the busiest day and exclude customers who are already waiting at opening time.
+    The result has shape (segments, needs) and sums to 1. The shares are for the busiest day and exclude
+    customers who are already waiting at opening time.
     """
     day = find_busiest_day(journey)
     day_sources = [source for source in list_arrival_sources(journey, day) if source.start is None]
@@ -335,9 +331,7 @@ def compute_work_by_touchpoint(
 ) -> dict[str, float]:
     """Return the mean minutes of staff time that one customer's request takes at each touchpoint.
 
-    All visits of a multi-visit case are included.
-
-    ``mix`` and ``start`` are as in `ArrivalSource`.
+    All visits of a multi-visit case are included. ``mix`` and ``start`` are as in `ArrivalSource`.
     """
     states = compute_case_state_steps(journey, start)
     shares = mix.ravel()
@@ -417,9 +411,8 @@ def _compute_overload(
 ) -> Overload | None:
     """Return how far the workload of a set of queues exceeds staff capacity, or None if staff suffice.
 
-    The calculation covers one group of equivalent days.
-
-    ``work`` gives the server minutes per customer for each arrival source.
+    The calculation covers one group of equivalent days. ``work`` gives the server minutes per customer for
+    each arrival source.
     """
     hours = journey.hours_on(days[0])
     if hours is None:
@@ -475,11 +468,10 @@ def _compute_load(part: tuple[int, int, float, float]) -> float:
 
 
 def _compute_mean_roster(journey: Journey, name: str, day: date) -> StepFunction:
-    """Return how many employees or machines of a group are effectively available through a day.
+    """Return a staff group's mean service capacity over a day, as a step function.
 
-    The result is a step function.
-
-    The count is averaged over comparable dates and adjusted for service speed and for machine uptime.
+    The capacity is the number of servers, averaged over comparable dates and adjusted for service speed and
+    for machine uptime.
     """
     group = journey.staff[name]
     share = 1 / group.time_factor

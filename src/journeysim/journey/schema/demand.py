@@ -49,11 +49,10 @@ class ListedArrivals:
     need: IntArray | None  # shape (rows,), index into the map's needs; None if the file has no such column
 
     def on(self, hours: OpeningHours) -> Self:
-        """Return the arrivals with after-midnight times moved to the next day if opening hours run overnight.
+        """Return the arrivals with their times adjusted for overnight opening hours.
 
-        With overnight hours, early-morning times move to the next day (1440 is added). This includes times
-        after
-        closing that are closer to closing than to the next opening; those customers find the branch closed.
+        Early-morning times move to the next day (1440 is added). This includes times after closing that are
+        closer to closing than to the next opening; those customers find the branch closed.
         """
         if hours.close_min <= MINUTES_PER_DAY:
             return self
@@ -79,7 +78,7 @@ class RecordedArrivals(ListedArrivals):
         return tuple(place for place, known in enumerate(self.dates) if known.weekday() == day.weekday())
 
     def per_hour_on(self, day: date) -> StepFunction:
-        """Return the mean recorded arrivals per hour for the day of the week of a given date."""
+        """Return the mean hourly arrivals on the recorded days that have the same weekday as ``day``."""
         if day.weekday() not in self._per_hour_cache:
             same_weekday = self.dates_like(day)
             hours = (self.minute[np.isin(self.day, same_weekday)] // 60).astype(np.int64)

@@ -152,7 +152,7 @@ class Need(StrictModel):
     )
 
     def share_for(self, segment: str) -> float:
-        """Return the share of a customer segment that comes with this type of request, or 0 if unset."""
+        """Return the share of a segment's customers who have this type of request, or 0 if unset."""
         if isinstance(self.share, dict):
             return float(self.share.get(segment, 0.0))
         return float(self.share or 0.0)
@@ -412,9 +412,9 @@ class Journey(StrictModel):
         return self
 
     def _propagate_leave(self) -> None:
-        """Copy each employee's days of leave to every staff group.
+        """Share the leave records among all staff groups.
 
-        The leave then also applies in groups where the employee helps out.
+        An employee's leave then also applies in groups where the employee helps out.
         """
         leave: dict[str, list[str]] = {}
         for group in self.staff.values():
@@ -537,7 +537,7 @@ class Journey(StrictModel):
         return tuple(dict.fromkeys(key for _, key in self.days_named()))
 
     def kind_of(self, day: date) -> Hashable:
-        """Return a key that groups dates with the same opening hours, arrival rates and staff rosters.
+        """Return a key that identifies a date's opening hours, arrival rates and staff rosters.
 
         If data files can make any date different, the key is the date itself.
         """
@@ -562,11 +562,10 @@ class Journey(StrictModel):
         return 2 * sum(channel in _PHONE_CHANNELS for channel in channels) > len(channels)
 
     def spoken(self, language: str | None = None) -> Language:
-        """Return the output language, including the journey map's custom terms and display labels.
+        """Return the language to use for output.
 
-        The default is the map's own language.
-
-        The style (phone, ticket or ordinary queue) selects the wording of translated messages.
+        The default is the map's own language. The result carries the map's custom terms and display labels,
+        and a style (phone, ticket or ordinary queue) that selects the wording of translated messages.
         """
         map_language = MapLanguage(language or self.language)
         if self.is_phone_line:
@@ -614,9 +613,8 @@ class Journey(StrictModel):
     def newly_open(self, usual: Journey, day: date) -> Iterator[tuple[int, int, int]]:
         """Yield the periods of a date in which the branch is open outside its usual opening hours.
 
-        ``usual`` is the journey map with the usual hours.
-
-        Each period is (start, end, time at which ``usual`` last closed), in minutes after midnight.
+        ``usual`` is the journey map with the usual hours. Each period is (start, end, time at which ``usual``
+        last closed), in minutes after midnight.
         """
         opened = [
             (start + number * MINUTES_PER_DAY, end + number * MINUTES_PER_DAY)
@@ -641,7 +639,7 @@ class Journey(StrictModel):
 
     @cached_property
     def empties_at_midnight(self) -> bool:
-        """Whether the simulation clears the queues between days although the branch stays open overnight.
+        """Whether the queues of a branch that is open overnight are reset between simulated days.
 
         This happens in maps with contacts on later days, whose days are simulated separately.
         """
@@ -664,9 +662,8 @@ class Journey(StrictModel):
     def count_of(self, group: str) -> dict[str, Any] | None:
         """Return a staff group's headcount over time in the format of a journey map file.
 
-        The result is a ``count`` value, by time or by weekday and time.
-
-        Absences are ignored. Return None if the roster differs between dates on the same weekday.
+        The result is a ``count`` value, by time or by weekday and time. Absences are ignored. Return None if
+        the roster differs between dates on the same weekday.
         """
         counts_by_weekday: dict[str, dict[str, int]] = {}
         for day, hours in self.hours_of(self.open_dates).items():
@@ -691,7 +688,7 @@ class Journey(StrictModel):
         return tuple(sorted({int(number) for roster in rosters for _, number in roster if number > 0}))
 
     def booked_on(self, day: date) -> BookedArrivals | None:
-        """Return the customer appointments from which a date's booked arrivals are taken.
+        """Return the appointments that apply to a date.
 
         These are the whole appointments file, or the slots of that date.
         """
@@ -770,12 +767,12 @@ class Journey(StrictModel):
         return (*conditions, "seated") if has_seats and "seated" not in conditions else conditions
 
     def is_calling_by_segment(self, queue: str) -> bool:
-        """Return whether a queue calls customers in turns by customer segment rather than by request type."""
+        """Return whether a queue alternates between customer segments rather than between request types."""
         names = set(self.queues[queue].calls or ()) - {FALLBACK_KEY}
         return len(names & set(self.segments)) >= len(names & set(self.needs))
 
     def find_call_turn(self, queue: str, segment: str, need: str) -> int:
-        """Return the index of a customer's group among the groups that a queue calls in turns."""
+        """Return the position of a customer type in a queue's order of turns."""
         names, name = (
             list(self.queues[queue].calls or ()),
             segment if self.is_calling_by_segment(queue) else need,
@@ -830,7 +827,7 @@ class Journey(StrictModel):
         return ((loc, part) for loc, part in self.parts if isinstance(part, kind))
 
     def distributions(self) -> Iterator[tuple[Loc, Distribution]]:
-        """Yield (location, distribution) for each top-level distribution in the map."""
+        """Yield (location, distribution) for each distribution that is not nested in another."""
         return self.parts_of(Distribution)
 
     def file_sections(self) -> Iterator[tuple[Loc, FileSection]]:

@@ -70,14 +70,14 @@ class Patch:
 
     @property
     def path_place(self) -> FilePosition:
-        """The file position to show in error messages about the path of a changed setting."""
+        """The file position of the patch's key, for error messages."""
         if self.source is not None:
             return self.source.where_key(self.loc)
         return self.place or FilePosition("patch")
 
     @property
     def value_place(self) -> FilePosition:
-        """The file position to show in error messages about the new value of a changed setting."""
+        """The file position of the patch's value, for error messages."""
         if self.source is not None:
             return self.source.where(self.loc)
         return self.place or FilePosition("patch")
@@ -176,7 +176,7 @@ def apply_patches(document: Document, patches: Iterable[Patch], model: type[Base
 
 
 class _PathError(Exception):
-    """An error for a patch path that cannot be resolved, with the problem, the value found and a hint."""
+    """An error raised when a patch cannot be applied at its path."""
 
     def __init__(self, problem: str, found: str = "", hint: str = "") -> None:
         super().__init__(problem)
@@ -273,7 +273,7 @@ class _Patcher:
             del section["count"]
 
     def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
-        """Set a key in a mapping, placing general day selectors before more specific ones.
+        """Set a key in a mapping, keeping keys for general days before those for specific days.
 
         Specific keys, such as holidays, therefore still take precedence.
         """
@@ -369,7 +369,10 @@ def _compute_new_value(
 
 
 def _scale_value(old: Any, factor: float, by_day: bool) -> Any:
-    """Multiply a number, a duration or a mapping of numbers by day and time by a factor."""
+    """Multiply a setting by a factor.
+
+    The setting can be a number, a duration or a schedule of numbers.
+    """
     if by_day and isinstance(old, dict) and "file" not in old:
         return {key: _scale_value(inner, factor, by_day) for key, inner in old.items()}
     if isinstance(old, str) and (match := _NUMBER_AND_UNIT.fullmatch(old)):
@@ -418,9 +421,8 @@ def _parse_staff_delta_by_day(
 ) -> dict[str, int | None]:
     """Parse relative staffing changes that are given by day, such as ``+1`` on Mondays.
 
-    This applies to a group without its own count on those days.
-
-    The result is empty if ``change`` is not a relative change, or if it applies to ``count`` itself.
+    This applies to a group without its own count on those days. The result is empty if ``change`` is not a
+    relative change, or if it applies to ``count`` itself.
     """
     count = group.get("count")
     if days:
@@ -468,7 +470,7 @@ def _has_explicit_count(group: dict[str, Any]) -> bool:
 
 
 def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
-    """Add per-day headcount changes to a staff group's existing number of extra staff (``more``)."""
+    """Add daily headcount changes to a staff group's ``more`` setting."""
     lines = dict(more) if isinstance(more, dict) else {"every day": more}
     return lines | {day: lines.get(day, 0) + (people or 0) for day, people in by_day.items()}
 

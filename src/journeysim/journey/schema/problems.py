@@ -120,7 +120,7 @@ class MapChecker:
         )
 
     def is_valid(self, *loc: str | int) -> bool:
-        """Return whether a value in the journey map passed validation and was not replaced.
+        """Return whether a value in the journey map passed validation.
 
         A key that the user omitted also counts as valid.
         """
@@ -222,7 +222,10 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
 
 
 def _list_unused_keys(detail: Any, document: Document, model: type[BaseModel]) -> list[str]:
-    """Return the valid keys that are not yet used in the mapping that contains an unknown key."""
+    """Return the valid keys that could replace an unknown key.
+
+    Keys that the mapping already has are left out.
+    """
     present = get_nested(document.data, strip_union_tags(detail["loc"])[:-1]) or ()
     return [key for key in get_model_fields(find_model(model, detail["loc"][:-1])) if key not in present]
 

@@ -240,7 +240,7 @@ def drop_orphaned_measurements(before: Document, after: Document) -> Document:
 
 
 def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
-    """Rescale the edited shares of request types so that all shares again sum to 1.
+    """Make the shares of request types sum to 1 by rescaling those that the user edited.
 
     This allows for drift since the last fit.
     """

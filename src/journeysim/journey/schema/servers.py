@@ -414,7 +414,7 @@ class StaffGroup(StrictModel):
         return next((threshold for _, served, threshold in self.served_from() if served == queue), None)
 
     def served_from(self) -> Iterator[tuple[Loc, str, QueueThreshold | None]]:
-        """Yield each queue that the staff group serves, with any queue length or wait that triggers help.
+        """Yield each queue that the staff group serves, with any threshold for serving it.
 
         Each item is (location under ``serves``, queue, threshold or None).
         """
@@ -437,15 +437,13 @@ class StaffGroup(StrictModel):
         """Return the number of servers on duty on an open day, as a step function.
 
         With ``with_absent``, absent staff are counted as present. ``ill_on`` returns the members of
-        `people_on`
-        who are off sick on a date. No servers are on duty between two opening periods, except in shifts whose
-        own hours cover that time. The staff who are present take their breaks in turn.
+        `people_on` who are off sick on a date. No servers are on duty between two opening periods, except in
+        shifts whose own hours cover that time. The staff who are present take their breaks in turn.
 
         With a roster file that has dates, a date in the file uses its own roster. Any other date uses the
-        roster
-        of a date on the same weekday: for example, the file's Mondays repeat cyclically, week by week, both
-        forwards and backwards in time. A weekday that is not in the file has no staff, but validation ensures
-        that every open weekday is covered.
+        roster of a date on the same weekday: for example, the file's Mondays repeat cyclically, week by week,
+        both forwards and backwards in time. A weekday that is not in the file has no staff, but validation
+        ensures that every open weekday is covered.
 
         Raises
         ------
@@ -495,9 +493,8 @@ class StaffGroup(StrictModel):
     def _count_all_absent(self, calendar: Calendar, day: date) -> int:
         """Return the number of staff who are absent on a date, whether named or not.
 
-        This number is subtracted from ``count``.
-
-        Named absentees are not subtracted from a roster file, which already reflects their leave.
+        This number is subtracted from ``count``. Named absentees are not subtracted from a roster file, which
+        already reflects their leave.
         """
         if not self.absent or isinstance(self.count, RosterFile):
             return 0 if self._named_table else self._count_unnamed_absent(calendar, day)
@@ -544,7 +541,7 @@ class StaffGroup(StrictModel):
 
     @property
     def _named_table(self) -> RosterTable | None:
-        """The table of the roster file if it lists employees by name, and otherwise None."""
+        """The table read from a roster file that names employees, or None if there is no such file."""
         return self.count.table if isinstance(self.count, RosterFile) and self.count.names_people else None
 
     def is_planned(self, calendar: Calendar, day: date) -> bool:
@@ -615,7 +612,7 @@ class StaffGroup(StrictModel):
     def counted_on(
         self, calendar: Calendar, day: date, hours: OpeningHours, *, with_absent: bool = True
     ) -> StepFunction:
-        """Return the staff on duty on a date according to the headcount setting, as a step function.
+        """Return a date's headcount over time, as given by the ``count`` setting.
 
         With ``with_absent``, absent staff are counted as present.
         """

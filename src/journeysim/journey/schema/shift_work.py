@@ -150,7 +150,7 @@ class Employee(StrictModel):
 
 
 def get_required_break_min(worked_min: float) -> int:
-    """Return the statutory break for a given working time (excluding the break), both in minutes."""
+    """Return the legally required break, in minutes, for a given net working time."""
     return next((pause for longer, pause in _STATUTORY_BREAKS_MIN if worked_min > longer), 0)
 
 
@@ -297,11 +297,9 @@ def build_contract_shifts(
 ) -> dict[str, Shift]:
     """Create default shifts from employees' contracts for a date that has no roster.
 
-    Each employee who is available on the date gets one shift.
-
-    Each employee's weekly hours are spread evenly over their available days. Employees alternate between
-    starting at opening time and finishing at closing time. Breaks are in the middle third of the shift; see
-    `get_required_break_min`.
+    Each employee who is available on the date gets one shift. Each employee's weekly hours are spread evenly
+    over their available days. Employees alternate between starting at opening time and finishing at closing
+    time. Breaks are in the middle third of the shift; see `get_required_break_min`.
     """
     shifts = {}
     for number, (name, employee) in enumerate(people.items()):
@@ -375,7 +373,7 @@ def count_on_duty(shifts: tuple[Shift, ...], people: tuple[int, ...], hours: Ope
 
 
 class _BreakRequest(NamedTuple):
-    """One employee's break to be scheduled: its possible start times, its length and the shift's index."""
+    """A request to schedule one break within an employee's shift."""
 
     starts: range
     length: int

@@ -187,7 +187,10 @@ class Queue(StrictModel):
 
     @property
     def extra_waits_min(self) -> tuple[float, float]:
-        """The fixed delays before joining this queue, in minutes: (on every entry, once per visit)."""
+        """The two fixed delays before joining this queue, in minutes.
+
+        The first applies on every entry, and the second once per visit.
+        """
         if isinstance(self.extra_wait, ExtraWait):
             return self.extra_wait.every_time_min, self.extra_wait.once_per_visit_min
         return self.extra_wait or 0.0, 0.0
@@ -199,7 +202,10 @@ class Queue(StrictModel):
 
     @property
     def last_ticket_lead_min(self) -> float:
-        """The minutes between this queue's last ticket and closing time, or 0 without ``before_close``."""
+        """How many minutes before closing the queue stops admitting customers.
+
+        The value is 0 unless ``before_close`` is set.
+        """
         return self.last_ticket.before_close_min if isinstance(self.last_ticket, LastTicket) else 0.0
 
     @property
@@ -312,7 +318,10 @@ class CaseOutcome(StrictModel):
 
 
 def _replace_working_days(value: Any, units: set[str]) -> Any:
-    """Replace "working days" with "days" in nested data, recording the kinds of unit in ``units``."""
+    """Replace "working days" with "days" in nested data.
+
+    For each duration found, ``"working"`` or ``"calendar"`` is added to ``units``.
+    """
     if isinstance(value, dict):
         return {key: _replace_working_days(part, units) for key, part in value.items()}
     if isinstance(value, list):
@@ -543,11 +552,10 @@ def find_reachable_nodes(starts: Iterable[T], successors: Callable[[T], Iterable
 
 
 def find_skippable_touchpoints(touchpoints: Mapping[str, Touchpoint]) -> frozenset[str]:
-    """Return the optional touchpoints, such as greetings, that customers skip if they are unstaffed.
+    """Return the optional touchpoints, such as greetings, that are skipped when no staff are on duty.
 
     These are front-stage touchpoints with ``kano: attractive``, so customers do not miss them, and they
-    always
-    lead to another touchpoint in the same visit.
+    always lead to another touchpoint in the same visit.
     """
     successors = {
         name: {target for rule in point.next for target, _ in rule.targets}

@@ -197,7 +197,7 @@ def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[
 
 
 def drop_outdated_labels(before: Document, after: Document) -> Document:
-    """Remove from a changed journey map the labels of any names and texts that the changes replaced."""
+    """Remove the display labels that are out of date after a journey map has changed."""
     if not _get_entries(after.data, "labels"):
         return after
     old, new = collect_map_texts(before.data), collect_map_texts(after.data)

@@ -184,7 +184,7 @@ def _find_missing_separator(
 def _find_stray_character(
     lines: list[str], mark: yaml.Mark, bracket_line: int, *, has_extra_colon: bool
 ) -> SyntaxMistake | None:
-    """Find a stray bracket, quotation mark, key or colon on the line of a parser error.
+    """Look for a common typo, such as an extra bracket or colon, on the line of a parser error.
 
     See `_find_missing_separator` for the parameters.
     """
@@ -263,7 +263,7 @@ def find_key_mistake(lines: list[str], line: int, key: str) -> SyntaxMistake | N
 def _make_mistake(
     lines: list[str], line: int, offset: int, problem: str, found: str, corrected: str
 ) -> SyntaxMistake:
-    """Create a `SyntaxMistake` whose hint shows the corrected line. The fixed line keeps any comment."""
+    """Create a `SyntaxMistake` whose hint shows the corrected line."""
     written = lines[line - 1]
     return SyntaxMistake(
         line,
@@ -335,7 +335,7 @@ def _diagnose_missing_colon(lines: list[str], line: int) -> SyntaxMistake:
 
 
 def _diagnose_unclosed_bracket(lines: list[str], line: int, column: int) -> SyntaxMistake:
-    """Describe the mistake of a bracket that the parser found still open on a later line."""
+    """Build the syntax error for an unclosed bracket."""
     code = _strip_comment(lines[line - 1])
     closers: list[str] = []
     for char in _blank_quoted_text(code):
@@ -405,10 +405,8 @@ def _strip_comment(line: str) -> str:
 def rejoin_comma_split(before: str, after: str) -> tuple[str, str] | None:
     """Rejoin a YAML value that was accidentally split at a comma inside braces.
 
-    Return it as (written, intended).
-
-    This covers numbers such as ``5,5 min`` and ``9,000``, opening hours and lists of days. Return None if the
-    two parts do not form such a value.
+    Return it as (written, intended). This covers numbers such as ``5,5 min`` and ``9,000``, opening hours and
+    lists of days. Return None if the two parts do not form such a value.
     """
     if re.fullmatch(r"-?\d+", before) and re.fullmatch(r"\d+(\s*(s|min|h|days?))?", after):
         is_thousands = re.fullmatch(r"[1-9]\d{0,2}", before) and re.fullmatch(r"\d{3}", after)

@@ -96,9 +96,8 @@ class Document:
     def where(self, loc: Loc) -> FilePosition:
         """Return the position in the file of the value at a given path.
 
-        For a mapping or list, return the position of its key.
-
-        If the location is unknown, use the nearest enclosing one.
+        For a mapping or list, return the position of its key. If the location is unknown, use the nearest
+        enclosing one.
         """
         while loc and loc not in self.marks:
             loc = loc[:-1]
@@ -357,7 +356,7 @@ def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | 
 
 
 class _RawEntry(NamedTuple):
-    """The most recent mapping entry with a plain scalar value, as it was written."""
+    """The key and raw text of the mapping entry that was parsed last."""
 
     key: str = ""
     text: str = ""
@@ -563,7 +562,9 @@ class _YamlReader:
     def _reject_empty_value(
         self, event: Any, loc: Loc, entries: dict[str, Any], previous: _RawEntry, *, after_comma: bool
     ) -> _RawEntry:
-        """Report a key without a value, such as ``hours:``, or a split value, as in ``{mean: 5,5 min}``.
+        """Report a key that has no value.
+
+        Such a key can also be the rest of a value that a comma has split, as in ``{mean: 5,5 min}``.
 
         Returns
         -------
@@ -647,9 +648,8 @@ _WRITTEN_BY_LINE = re.compile(r"# Written by journeysim (\d+(?:\.\d+)*), RESULTS
 class WriterVersion:
     """The version of journeysim that wrote a saved scenario, as stated in its first line.
 
-    It includes the ``RESULTS`` number.
-
-    The line is a YAML comment, because older versions would reject an unknown key.
+    It includes the ``RESULTS`` number. The line is a YAML comment, because older versions would reject an
+    unknown key.
     """
 
     version: str
@@ -667,7 +667,7 @@ class WriterVersion:
         return match and cls(match[1], int(match[2]))
 
     def signed(self, text: str) -> str:
-        """Prepend a line to a text that says which version of journeysim wrote it."""
+        """Return the text with a header line that gives the journeysim version."""
         return f"# Written by journeysim {self.version}, RESULTS {self.results}\n{text}"
 
     def is_newer_than(self, other: WriterVersion) -> bool:

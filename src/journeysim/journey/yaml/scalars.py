@@ -182,7 +182,10 @@ def parse_duration_option(option: str, text: str, hint: str = "") -> float:
 
 
 def normalise_duration(value: object) -> object:
-    """Correct an informal duration such as ``10`` or ``2,5 min``; return other values unchanged."""
+    """Normalise a duration by replacing a decimal comma and adding ``min`` if it has no unit.
+
+    Other values are returned unchanged.
+    """
     text = re.sub(r"(?<=\d),(?=\d)", ".", str(value)).strip()
     match = _DURATION.fullmatch(text)
     if match is None:
@@ -387,7 +390,10 @@ class _ErrorContext(dict[str, Any]):
 
 
 def union_tag(name: str) -> Tag:
-    """Create the pydantic tag for one member of a union. Error messages omit these tags from paths."""
+    """Create the pydantic tag for one member of a union.
+
+    These tags are left out of the key paths in error messages.
+    """
     return Tag(f"{TAG_PREFIX}{name}")
 
 

@@ -54,9 +54,8 @@ class StaffingCurves:
     def build_carry_over_matrix(self, key: tuple[str, str]) -> FloatArray:
         """Return a matrix of weights that models how queues carry over between half hours.
 
-        The weights convert staff on duty to the effective staff for those arrivals.
-
-        The shape is (half hours, half hours), with one row per half hour of arrival.
+        The shape is (half hours, half hours). Each row converts the staff on duty to the effective staff for
+        the customers who arrive in one half hour.
         """
         arrivals = self.arrivals[key]
         weights = np.zeros((len(arrivals), len(arrivals)))
@@ -95,7 +94,7 @@ def measure_curves(
     """
 
     def build_groups(duty: StaffOnDuty) -> dict[str, Any]:
-        """Convert numbers of staff on duty to staff group definitions for a journey map.
+        """Build the staff groups of a journey map from headcounts.
 
         Each group has a ``count`` by day and time.
         """
@@ -141,7 +140,7 @@ def correct_curves(
     duty: StaffOnDuty,
     serving: ServingGroups,
 ) -> StaffingCurves:
-    """Rescale the predicted numbers of customers who wait too long to match a simulated roster.
+    """Calibrate the staffing curves against the simulation results for one roster.
 
     This corrects for queues that carry over between half hours. ``observed`` comes from `count_by_slot`.
     """
@@ -180,9 +179,8 @@ def flag_steps_within_target(
 ) -> pl.DataFrame:
     """Mark each wait in a queue according to whether the customer was served within the target time.
 
-    Only queueing steps that have a target are returned.
-
-    ``in_time`` is the flag. ``decided_min``, halfway through the target wait, assigns a step to a half hour.
+    Only queueing steps that have a target are returned. ``in_time`` is the flag. ``decided_min``, halfway
+    through the target wait, assigns a step to a half hour.
     """
     wait = pl.col("started_min") - pl.col("joined_min")
     return (
@@ -204,9 +202,8 @@ def count_by_slot(
 ) -> dict[tuple[str, str], FloatArray]:
     """Count the customers who arrive, and who wait too long, in each half hour of an average day.
 
-    The counts are given for each (touchpoint, day type).
-
-    Each array has shape (2, half hours), with arrivals in the first row.
+    There is one array for each (touchpoint, day type), of shape (2, half hours), with arrivals in the first
+    row.
     """
     replications = max(flagged_steps["replication"].n_unique(), 1)
     counts = {}
@@ -258,13 +255,10 @@ def _compute_offered_loads(
 def _fit_convex_curve(people: IntArray, late: FloatArray, arrivals: float, max_staff: int) -> FloatArray:
     """Estimate how the number of customers who wait too long falls as staff are added.
 
-    The curve covers one half hour, with 0 to ``max_staff`` staff on duty.
-
-    Above the offered load, the curve is a convex fit to the simulated values. Below it, the curve is a
-    straight
-    line with the steepest observed slope. It can therefore exceed the number of arrivals, which reflects that
-    a
-    shortage also delays later customers.
+    The curve covers one half hour, with 0 to ``max_staff`` staff on duty. Above the offered load, the curve
+    is a convex fit to the simulated values. Below it, the curve is a straight line with the steepest observed
+    slope. It can therefore exceed the number of arrivals, which reflects that a shortage also delays later
+    customers.
     """
     from scipy.optimize import isotonic_regression
 
@@ -302,11 +296,9 @@ class ExtraShift:
 
 
 def propose_extra_shifts(scenario: Scenario, option: Option, execution: Execution) -> Iterator[ExtraShift]:
-    """Yield the extra shifts that would help the most customers who wait too long.
+    """Yield extra shifts that cover the periods with the most long waits.
 
-    There is one shift for each day type, staff group and shift length.
-
-    The option must have a single branch.
+    There is one shift for each day type, staff group and shift length. The option must have a single branch.
     """
     journey, targets = option.journey, resolve_targets(option.journey, (), scenario.target_wait_min)
     if not targets:

@@ -85,7 +85,7 @@ class RosterPlan:
 
     @property
     def broken_rules(self) -> float:
-        """The total shortage of staff in a roster, measured against the staffing rules.
+        """The total amount by which the roster falls short of the staffing rules.
 
         Unused contracted hours are excluded.
         """
@@ -185,7 +185,7 @@ class Illness:
 
     @property
     def other_days(self) -> list[date]:
-        """The other six dates of the week in which an employee is sick for a day.
+        """The dates of the sick day's week, except the sick day itself.
 
         Weeks run from Monday to Sunday.
         """
@@ -224,7 +224,6 @@ def list_planning_dates(
     """Return the dates for which shifts must be planned.
 
     These are the open dates in the week from ``first``, or only the sick day if there is an absence.
-
     `InputError` is raised if no date is open or the absent employee is not in the map.
     """
     if absence is not None and absence.name not in journey.people:
@@ -401,13 +400,11 @@ class Staffing:
     journey : the map with the proposed shifts.
     patches : the changes that the proposed shifts make to the map, by path.
     served_in_time : the service level in the independent replications, keyed by (option, day type,
-        touchpoint).
-        Touchpoints without arrivals are omitted.
+        touchpoint). Touchpoints without arrivals are omitted.
     rounds : the number of rosters that were simulated.
     replications : the replications of each of those rosters.
     to_match_today : the weekly cost (or hours, if the map has no costs) of the cheapest shifts found that
-        match
-        today's service level. None if today's roster meets every target or costs no more.
+        match today's service level. None if today's roster meets every target or costs no more.
     weeks : the number of replications on which the service levels are based.
     before : the roster that was already published for these dates, or None.
     ill : the sick employee and date, or None.
@@ -457,7 +454,7 @@ class Staffing:
         return tuple((kind.name, t.touchpoint) for kind, t, today, _ in self.results() if t.missed_by(today))
 
     def results(self) -> Iterator[tuple[RosterDayKind, Target, Estimate, Estimate]]:
-        """Yield each service target with the current and the proposed roster's service levels.
+        """Yield the service levels of the current and proposed rosters for each service target.
 
         Each item is (day type, target, current service level, proposed service level).
         """
