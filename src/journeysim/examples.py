@@ -31,9 +31,9 @@ def resolve_file(path: str | Path, kind: str = EXAMPLE_KINDS[0]) -> Path:
 
 
 def resolve_recorded_map(path: Path) -> Path:
-    """Return the path of ``NAME.yaml`` if the example file ``NAME-recorded.yaml`` does not exist.
+    """Return the path of the example journey map that replays recorded days.
 
-    ``NAME.yaml`` also has the recorded days.
+    If ``NAME-recorded.yaml`` does not exist, ``NAME.yaml`` is used, which also has the recorded days.
     """
     first = path.with_name(path.name.replace("-recorded.", ".")) if path.name else path
     return _find_first_existing([path, first]) or path

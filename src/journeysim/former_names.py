@@ -466,7 +466,7 @@ class FormerModuleFinder:
         return ModuleSpec(fullname, self) if is_former else None  # type: ignore[arg-type]
 
     def create_module(self, _: ModuleSpec) -> None:
-        """Use Python's default module object."""
+        """Return None, so that the import system creates the module in the usual way."""
 
     def exec_module(self, module: ModuleType) -> None:
         """Make an import of a module's former name lead to the code's current location.

@@ -158,7 +158,10 @@ def difference_of_differences(
 def differences_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> list[Difference]:
-    """Estimate the difference in differences for each row of 4 arrays of shape (metrics, replications)."""
+    """Estimate ``(first - second) - (third - fourth)`` for each metric.
+
+    Each array has the shape (metrics, replications).
+    """
     return _estimate_differences((first - second) - (third - fourth), first, second, third, fourth)
 
 
@@ -278,9 +281,8 @@ def is_significant(adjusted_p: FloatArray) -> BoolArray:
 def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
     """Group the rows of an array by how many of their values are not NaN.
 
-    Yield the row indices and the known values of each group.
-
-    Each table's values have the shape (rows, count).
+    Yield the row indices and the known values of each group. Each table's values have the shape
+    (rows, count).
     """
     counts = np.count_nonzero(known, axis=1)
     for count in set(counts.tolist()) - {0}:

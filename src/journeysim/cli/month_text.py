@@ -143,7 +143,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
 
 
 def _format_outcome_title(outcome: ImplementedChange) -> str:
-    """Return the names of the implemented options, followed by the name of the branch."""
+    """Return a title that names the changes that were made and the branch that made them."""
     return _("{options}, {branch}").format(
         options=translate_lazy(join_with_and(outcome.options)), branch=outcome.branch
     )
@@ -165,7 +165,7 @@ def _compare_with_forecast(outcome: ImplementedChange, effect: RealisedEffect) -
 
 
 def _describe_financial_effect(outcome: ImplementedChange, effect: RealisedEffect) -> Iterator[str]:
-    """Yield a sentence on the NPV or cost of a change that a branch has really made.
+    """Yield a sentence about the net present value or the cost of an implemented change.
 
     Nothing is yielded unless the change's forecast included money.
     """

@@ -342,9 +342,8 @@ def validate(
 def _record_trust_level(branch: Journey, verdict: AnyVerdict, *, write: bool) -> str:
     """Return a message on how reliable a journey map proved to be, optionally saving that rating.
 
-    The trust level is written into the map if ``write`` is true.
-
-    If ``write`` is false and the trust level has changed, the message suggests ``--write``.
+    The trust level is written into the map if ``write`` is true. Otherwise, if the level has changed, the
+    message suggests ``--write``.
     """
     from journeysim.calibration import write_trust
 

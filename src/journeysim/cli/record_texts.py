@@ -73,7 +73,7 @@ def _format_section(heading: str, texts: Iterable[str]) -> list[str]:
 
 
 def _describe_refit(renewal: MapMerge | None, before: Path | None) -> Iterator[str]:
-    """Yield messages on how newly fitted values were merged into an existing journey map, if any."""
+    """Yield messages that say how refitting changed an existing journey map."""
     if renewal is None:
         return
     if renewal.kept:
@@ -282,7 +282,7 @@ def _format_ratings(ratings: RatingComparison | None) -> list[str]:
 
 
 def _label_rating_group(shares: SatisfiedShare) -> str:
-    """Return the table row label for customer ratings grouped by touchpoint or by waiting time."""
+    """Return the label for a group of customer ratings: a touchpoint or a range of waiting times."""
     if shares.wait_min is None:
         return shares.touchpoint or lazy_format("all")
     since, until = shares.wait_min

@@ -575,7 +575,7 @@ def _write_shifts_to_map(path: Path, staffing: Staffing) -> str:
 
 
 def _check_removed_options(values: dict[str, str | None]) -> list[Problem]:
-    """Return a problem, with a hint about the replacement, for each removed option that was given."""
+    """Return a problem for each obsolete command-line option that the user gave."""
     hints = {
         "group": gettext_noop("remove it, because all staff groups are now planned together"),
         "slot": gettext_noop("remove it, because shifts can now start at any half hour"),

@@ -173,7 +173,7 @@ def _format_npv_and_cost(gain: Gain) -> Iterator[str]:
 
 
 def format_golden_tables(result: Golden) -> str:
-    """Format the detailed tables of a search for the most profitable small improvement.
+    """Format the detailed results of a search for profitable improvements.
 
     ``golden --details`` prints them: the full ranking, the confirmation run and the assumed costs.
     """
@@ -517,7 +517,7 @@ def _format_endpoint(end: End | None, column: MetricColumn) -> tuple[str, str]:
 
 
 def format_sensitivity_tables(result: Sensitivity) -> str:
-    """Format the ``--details`` tables of ``sensitivity``, including ineffective and skipped parameters."""
+    """Format the detailed results of a sensitivity analysis as tables."""
     parts = [_format_sensitivity_heading(result)]
     influential = [swing for swing in result.swings if swing.most > 0]
     if influential:

@@ -83,7 +83,7 @@ def _list_output_files(staffing: Staffing) -> Iterator[str]:
 
 
 def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:
-    """Yield a line on contracted hours that are paid but not scheduled, unless they round to 0."""
+    """Yield a sentence that reports any hours that are paid but not scheduled."""
     today, proposed = map(round, staffing.unplanned_hours)
     if not staffing.ill and (today or proposed):
         yield _(
@@ -245,7 +245,7 @@ def _format_weekday(day: date) -> str:
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
-    """Return the staff groups whose proposed shifts cost more and include a newly added break."""
+    """Return the staff groups that gain a break in a proposed roster that costs more than today's."""
     today, cost = staffing.amounts_per_week
     with_break = {
         shift.group

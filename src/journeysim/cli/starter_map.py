@@ -425,7 +425,7 @@ def _parse_count(text: str, period: str = "") -> int:
 
 
 def _parse_margin(text: str) -> int | None:
-    """Parse an annual margin, returning None if the user accepted the default guess."""
+    """Parse the annual profit per customer, or return None if the user kept the default."""
     default = [
         f"{prefix}{DEFAULT_ANNUAL_MARGIN[language]}" for language, prefix in _APPROXIMATE_PREFIX.items()
     ]
@@ -433,7 +433,7 @@ def _parse_margin(text: str) -> int | None:
 
 
 def _parse_churn_rate(text: str) -> float | None:
-    """Parse a churn rate such as ``5%``, ``5`` or ``0.05``, returning None for the default guess."""
+    """Parse a churn rate such as ``5%``, ``5`` or ``0.05``, or return None if the user kept the default."""
     if text in [prefix + _DEFAULT_CHURN for prefix in _APPROXIMATE_PREFIX.values()]:
         return None
     number = _extract_number(text, "year")

@@ -208,9 +208,9 @@ def warn_unused_variants(path: str | Path) -> None:
 
 
 def choose_run_folder(folder: Path, lang: Language | None) -> Path:
-    """Return the folder of saved results, taking the first if several sets of assumptions were run.
+    """Return the folder from which to read saved results.
 
-    If there were several, a note tells the user which model variant is used.
+    If several model variants were run, the first is used, and a note tells the user so.
     """
     if (index := read_variant_index(folder)) is None:
         return folder

@@ -120,9 +120,10 @@ class LunchGame:
         return int((means + [max(map(int, plan)) for plan in self.plans]).argmin())
 
     def build_year_scenario(self, plans: Iterable[LunchPlan]) -> Scenario:
-        """Return a one-year scenario that compares staff lunch break schedules with the best schedule.
+        """Return a one-year scenario for comparing lunch break schedules.
 
-        Every day of the year has the arrival rates of the game's first day, which the audience has seen.
+        The game's best schedule is always included. Every day of the year has the arrival rates of the game's
+        first day, which the audience has seen.
         """
         return self._build_scenario(dict.fromkeys((self.best_plan, *plans)), self.played_days[0].changes)
 
@@ -210,9 +211,9 @@ class LunchGame:
         }
 
     def request_year(self, plan: LunchPlan) -> dict[str, float]:
-        """Return the customers lost in a year under a lunch break schedule, if already simulated.
+        """Request the number of customers lost in a year under a lunch break schedule.
 
-        Otherwise start the simulation and return its progress.
+        If the result is not known yet, start the simulation and return its progress.
         """
         if plan in self.lost:
             return {"lost": self.lost[plan]}
@@ -260,7 +261,7 @@ class _LunchStaff(NamedTuple):
 
 
 def _apply_lunch_plan(roster: Mapping[str, Mapping[str, int]], plan: LunchPlan) -> dict[str, dict[str, int]]:
-    """Return a roster with the lunch breaks of a plan subtracted."""
+    """Subtract the planned lunch breaks from a roster and return the result."""
     away = {60 * hour: int(eat) for hour, eat in zip(LUNCH_HOURS, plan, strict=True)}
 
     def on_duty(steps: StepFunction) -> dict[str, int]:

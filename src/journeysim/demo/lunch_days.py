@@ -54,16 +54,17 @@ class LunchCrowd:
 
     @cached_property
     def scores(self) -> IntArray:
-        """The number of players who abandon the queue, by lunch break schedule and audience size.
+        """The game score of each lunch break schedule: the number of abandoned visits.
 
-        The shape is (plans, audience sizes).
+        Each player in the audience stands for one customer, and only their visits count. The shape is
+        (plans, audience sizes).
         """
         lost = np.pad(self.abandoned, ((0, 0), (1, 0))).cumsum(axis=1)
         return lost[:, np.minimum(_AUDIENCE_SIZES, self.visits.size)]
 
     @cached_property
     def winners(self) -> BoolArray:
-        """A mask of the lunch break schedules under which the fewest players abandon the queue.
+        """A mask of the lunch break schedules that have the best score in the game.
 
         The shape is (plans, audience sizes).
         """
@@ -99,7 +100,7 @@ class LunchPlanResults:
         return paired_difference(tested[plan], tested[other]).low > least
 
     def count_reversals(self, plan: int) -> list[int]:
-        """Count how often a lunch break schedule does at least as well as the best schedule overall.
+        """Count how often a lunch break schedule ties with or beats the one that is best on average.
 
         For each day, the count is the number of audience sizes for which this happens.
         """

@@ -277,10 +277,8 @@ def simulate_resolved_cases(
 ) -> Iterator[tuple[int, PlaybackCase]]:
     """Simulate several days and yield each multi-visit customer case as soon as it is resolved.
 
-    Each case is yielded with its number.
-
-    No case starts before the first day. With the same seed, a case has the same number and the same customer,
-    whatever else differs.
+    Each case is yielded with its number. No case starts before the first day. With the same seed, a case has
+    the same number and the same customer, whatever else differs.
 
     Parameters
     ----------
@@ -303,7 +301,7 @@ def simulate_resolved_cases(
 def _build_contacts(
     batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]
 ) -> Iterator[PlaybackContact]:
-    """Convert simulated visits to records of customer contact for the trainer's page."""
+    """Yield the day, the touchpoints and the party at fault for each simulated visit."""
     steps, names = batch.steps, batch.plan.touchpoints
     first = np.flatnonzero(steps.step == 1)
     for start, end, day in zip(first, np.append(first[1:], steps.step.size), batch.arrivals.day, strict=True):
@@ -408,7 +406,7 @@ _SHORT_WAIT_RANGE_MIN = (1, 5)
 
 @dataclass(frozen=True)
 class FollowedCustomer:
-    """A customer whom the trainer's page highlights in both the current and the changed branch."""
+    """A customer who is highlighted in a lesson's animation, both with and without the change."""
 
     name: str  # an invented name for the simulated customer
     visits: tuple[int, int]  # index of the visit in each branch

@@ -39,7 +39,7 @@ _HEADERS = {
 
 
 class PageServer(ThreadingHTTPServer):
-    """An HTTP server for the trainer's page and the what-if page on the loopback interface.
+    """A local HTTP server for the web pages of training lessons and what-if analysis.
 
     Parameters
     ----------

@@ -135,7 +135,9 @@ def _compute_batch_id(lesson: Lesson) -> str:
 
 
 def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
-    """Merge the one-year scenarios of training lessons that share a baseline into a single scenario.
+    """Merge the one-year scenarios of several training lessons into one scenario.
+
+    The lessons must have the same baseline.
 
     Returns
     -------

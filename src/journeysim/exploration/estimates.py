@@ -55,10 +55,10 @@ def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenari
 
 
 def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -> dict[str, float]:
-    """Estimate a what-if option's metrics by adding its previewed effect to the baseline's.
+    """Estimate a what-if option's metrics from the baseline's metrics and two short simulations.
 
-    The previewed effect is the difference between the two previews of the branch.
-    The two rows of figures then differ only by the what-if's effect, although today's are already final.
+    The difference between the two previews is added to ``today``. The two rows of figures then differ only by
+    the option's effect, although today's are already final.
     """
     shifted = {}
     for name, value in after.metrics.items():
@@ -80,7 +80,7 @@ def average_what_if(replications: Sequence[Mapping[str, float]], scenario: Scena
 
 @dataclass(frozen=True)
 class MarketEstimator:
-    """An estimator of word of mouth, churn and financial results in a customer market."""
+    """An estimator of the long-term results of a what-if option: word of mouth, churn and profit."""
 
     warm_up: WarmUp
     customers: int  # our number of customers today
@@ -139,7 +139,7 @@ class MarketEstimator:
         *,
         is_constant: bool = False,
     ) -> FloatArray:
-        """Return a what-if option's effect in every replication, predicting the unfinished ones.
+        """Return a what-if option's effect in each replication, estimated where it is not yet simulated.
 
         The effect is the difference from the baseline.
 

@@ -86,7 +86,7 @@ class Evaluation:
     def _estimate_year(
         self, warm: Snapshot, pool: WarmPool, estimator: MarketEstimator
     ) -> Iterator[Snapshot]:
-        """Simulate a what-if option's year, and yield a new estimate as replications finish."""
+        """Simulate a what-if option for a year, yielding updated estimates as replications finish."""
         self.checkpoint()
         scenario, branch, town = self.load_scenario(), warm.what_if.branch, None
         finished: list[Measurement] = []

@@ -144,7 +144,7 @@ class Explorer:
 
     @property
     def sliders(self) -> tuple[Slider, ...]:
-        """The settings that a what-if can vary, starting with the staff group that works most."""
+        """The settings that the user can vary, in display order."""
         return self._sliders
 
     def describe(self) -> dict[str, Any]:
@@ -272,13 +272,16 @@ class Explorer:
                 self.close()
 
     def cancel(self) -> None:
-        """Cancel the what-if that is being evaluated. The warm-up of the market continues."""
+        """Cancel the current evaluation, but let the warm-up continue in the background."""
         with self._lock:
             self._cancellation.set()
             self._cancellation = threading.Event()
 
     def close(self) -> None:
-        """End all simulations and worker processes. A later what-if would warm up the market again."""
+        """End all simulations and worker processes.
+
+        A later evaluation has to repeat the warm-up.
+        """
         with self._lock:
             self.cancel()
             self._close_pool()

@@ -34,7 +34,7 @@ def compute_storage_budget(people: int, workers: int) -> int:
 
 
 def count_stored_bytes(baseline: StoredBaseline) -> int:
-    """Return the memory that a warmed-up replication occupies while it is kept, in bytes."""
+    """Return the memory needed to store one replication of the baseline, in bytes."""
     return baseline.count_bytes() + _TABLES_BYTES
 
 
@@ -44,7 +44,7 @@ def _count_working_bytes(people: int) -> int:
 
 @dataclass
 class CacheSweeper:
-    """A counter that regularly empties journeysim's caches of compiled maps and calendars.
+    """A helper that clears the caches of compiled journey maps and calendars at regular intervals.
 
     The caches are sized for one run. Every what-if brings new maps, which would fill them with hundreds of
     megabytes that are never used again.
@@ -54,7 +54,7 @@ class CacheSweeper:
     _uses: int = 0
 
     def count_use(self) -> None:
-        """Count one more simulation towards the next emptying of the caches."""
+        """Record that one more simulation has used the caches."""
         self._uses += 1
 
     def sweep_if_due(self) -> None:

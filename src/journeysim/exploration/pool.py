@@ -45,7 +45,7 @@ class WarmUp:
 
 
 class WarmPool:
-    """A pool of workers that warms up a market in the background, and then simulates what-ifs on request.
+    """A pool of workers that simulates the warm-up period in advance and what-if options on request.
 
     Parameters
     ----------

@@ -23,7 +23,7 @@ _TARGET_VISITS = 18_000
 
 @dataclass(frozen=True)
 class Preview:
-    """The results of simulating a branch for a few weeks without a market."""
+    """The results of a quick simulation of a few weeks at a branch, without churn or word of mouth."""
 
     metrics: Mapping[str, float]  # means over the replications, with daily numbers scaled to all branches
     utilisation: Mapping[str, float]  # by staff group
@@ -78,7 +78,7 @@ def preview_branch(scenario: Scenario, checkpoint: Checkpoint, today: Preview | 
 
 
 def select_overall(metrics: Iterable[Metric]) -> dict[str, float]:
-    """Return the metrics of a whole replication that cover all visits or customers, by name."""
+    """Return the metrics that are not broken down by group or month, keyed by name."""
     return {row.metric: row.value for row in metrics if row.scope == "all" and row.month == 0}
 
 

@@ -36,7 +36,7 @@ _SWEEP_INTERVAL = 6
 
 @dataclass(frozen=True)
 class Measurement:
-    """The results of one what-if option in one replication of a market."""
+    """The results of one what-if option in one replication."""
 
     replication: int
     metrics: dict[str, float]  # the overall metrics of `run`, and `STAFF_NPV`
@@ -46,7 +46,7 @@ class Measurement:
 
 @dataclass(frozen=True)
 class PreparedReplication:
-    """One replication's results for the baseline and for a standard worsening of service."""
+    """One replication's results for the baseline and for a reference option with worse service."""
 
     today: Measurement
     reference: Measurement  # shows how strongly customers react to worse service in this replication
@@ -55,7 +55,7 @@ class PreparedReplication:
 
 @dataclass
 class ReplicationStore:
-    """A cache of replications after their warm-up, from which what-if options are simulated.
+    """A cache of simulated baselines that lets what-if options skip the warm-up period.
 
     A replication that does not fit into the budget is warmed up again whenever it is needed.
     """
@@ -66,9 +66,10 @@ class ReplicationStore:
     _sweeper: CacheSweeper = field(default_factory=lambda: CacheSweeper(_SWEEP_INTERVAL))
 
     def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
-        """Simulate one replication's warm-up, its baseline and a standard worsening of service.
+        """Simulate the warm-up, the baseline and a reference option for one replication.
 
-        The worsening is the task's last option, called the reference change.
+        The reference option is the task's last one. It makes service worse, to show how strongly customers
+        react.
         """
         simulator = self._create_simulator(checkpoint, task, replication)
         today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
@@ -76,7 +77,7 @@ class ReplicationStore:
         return PreparedReplication(today, reference, is_stored)
 
     def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
-        """Return the baseline's word of mouth in a typical neighbourhood.
+        """Return the word-of-mouth stories that a typical neighbourhood hears in the baseline.
 
         The neighbourhood is typical both in the baseline and in the task's what-if option.
         """

@@ -42,9 +42,7 @@ class BranchFigures:
 
 @dataclass(frozen=True)
 class Town:
-    """The word of mouth about our bank that reaches one simulated neighbourhood.
-
-    The neighbourhood belongs to one replication of a market.
+    """A simulated neighbourhood and the stories that its people hear about our bank.
 
     The stories are rows of ``run.trace(replication).stories``. Stories in the media are left out.
 
@@ -116,7 +114,9 @@ class EffectRange:
 
 @dataclass(frozen=True)
 class MarketEffect:
-    """The effect of a what-if option on customer numbers and money, relative to the baseline.
+    """The effect of a what-if option on profit and on the number of customers.
+
+    All values are relative to the baseline.
 
     Attributes
     ----------

@@ -203,11 +203,10 @@ def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any
 
 
 def _move_market_changes(data: dict[str, Any], original: Scenario) -> dict[str, Any]:
-    """Merge a scenario's overrides of market size, duration and word of mouth into its ``market``.
+    """Move some overrides from a scenario's ``set`` section to its ``market`` section.
 
-    The merged market settings are returned.
-
-    Left under ``set`` in ``data``, these changes would override the explorer's own settings.
+    The overrides of size, duration and word of mouth are moved, because they would otherwise replace the
+    explorer's own settings. The merged market settings are returned.
     """
     market, loaded = dict(data["market"]), original.baseline_option.market
     assert loaded is not None

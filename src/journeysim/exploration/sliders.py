@@ -51,7 +51,9 @@ class Slider:
 
 
 def list_sliders(today: Option, utilisation: Mapping[str, float]) -> tuple[Slider, ...]:
-    """Return the sliders that can affect a journey map, starting with the staff group that works most.
+    """Return the sliders that can affect a journey map, in display order.
+
+    The sliders for staff come first, starting with the group that works most.
 
     Parameters
     ----------
@@ -95,7 +97,7 @@ def _list_staff_sliders(
 
 
 def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
-    """Return for how long a staff group has each positive number of servers on duty, in ticks."""
+    """Return the total time that a staff group spends at each staffing level above zero, in ticks."""
     durations = Counter[int]()
     for plan in plans:
         roster = plan.paid_rosters[group]

@@ -16,7 +16,7 @@ _MEDIA = -1
 
 
 def choose_neighbourhood(projections: Sequence[Projection]) -> range:
-    """Return the people of the neighbourhood whose word of mouth is most typical of the population.
+    """Choose a neighbourhood with typical word of mouth, and return the indices of its people.
 
     People with consecutive numbers are neighbours in a small-world network. A neighbourhood is judged by the
     shares of people who last heard a bad or a good story, and by the number of bad stories per person.

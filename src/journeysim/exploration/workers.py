@@ -51,7 +51,7 @@ class LocalWorker:
         self._thread = ThreadPoolExecutor(1)
 
     def run(self, job: Job[T], checkpoint: Checkpoint) -> T:
-        """Call a function on the stored replications in the worker's thread, and return the result."""
+        """Run a job in the worker's thread and return the result."""
 
         def run_unless_cancelled() -> T:
             checkpoint()
@@ -83,7 +83,7 @@ class ProcessWorker:
         self._closed = threading.Event()
 
     def run(self, job: Job[T], checkpoint: Checkpoint) -> T:
-        """Call a function on the stored replications in the worker process, and return the result."""
+        """Run a job in the worker process and return the result."""
         with self._lock:
             checkpoint()
             self._call(_start_job, job)

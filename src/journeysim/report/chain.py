@@ -169,7 +169,7 @@ def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str
 
 
 def _describe_day_change(adviser: Adviser, option: OptionResult) -> str:
-    """Return a phrase on how a what-if option changes waiting on the specific days that it targets.
+    """Describe how a what-if option affects waits on the days to which it applies.
 
     An average over all days would hide this effect.
     """
@@ -241,7 +241,7 @@ def _format_shortfall(adviser: Adviser, option: OptionResult, metric: str) -> st
 
 
 def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, metric: str) -> str:
-    """Return a phrase on how a what-if option changes the share of late or dissatisfying visits."""
+    """Describe how a what-if option changes the share of visits with long waits or unhappy customers."""
     if option is None:
         return ""
     effect = adviser.get_effect(option, metric)
@@ -258,7 +258,7 @@ def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, me
 
 
 def _build_feelings(context: ChainContext) -> ChainPart | None:
-    """Build the report section on the shares of dissatisfying, satisfying and delightful visits."""
+    """Build the report section on how satisfied customers are with their visits."""
     adviser = context.adviser
     if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
         return None

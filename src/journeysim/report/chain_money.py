@@ -144,7 +144,7 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
 
 
 def _build_extra_costs(context: ChainContext) -> ChainPart | None:
-    """Compare the running costs of the what-if options, for simulations that have no income data."""
+    """Build the report section that compares running costs, for runs without income data."""
     adviser = context.adviser
     selection = context.select(adviser.compute_extra_cost)
     amounts = [(option.name, adviser.compute_extra_cost(option)) for option in selection.options]
@@ -233,11 +233,10 @@ def _get_income(adviser: Adviser) -> float:
 def _plot_changes(
     adviser: Adviser, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
 ) -> BarChart:
-    """Return a bar chart of a total amount of money for the baseline and for each what-if option.
+    """Return a bar chart that compares an amount, such as costs, across the what-if options.
 
-    Each option's bar is labelled with its difference from the baseline.
-
-    ``direction`` is 1 if a larger amount is better, and -1 if it is worse.
+    Each option's bar is labelled with its difference from the baseline. ``direction`` is 1 if a larger amount
+    is better, and -1 if it is worse.
     """
     factor, decimals, unit = adviser.choose_column_scale(max(abs(change) for _name, change in changes))
     text = format_signed(total * factor, decimals).removeprefix("+")

@@ -239,11 +239,10 @@ def _compute_queue_lengths(steps: pl.DataFrame, waiting: pl.DataFrame, moments: 
 
 
 def _repeat_overnight_steps(steps: pl.DataFrame) -> pl.DataFrame:
-    """Copy each journey step that runs past midnight to the next day, so that both days count it.
+    """Duplicate the journey steps that span midnight, so that both days count them.
 
-    The original steps are returned with the copies.
-
-    The copies matter only if the next day opens at midnight. Otherwise they end before it opens.
+    The original steps are returned with the copies. The copies matter only if the next day opens at midnight.
+    Otherwise they end before it opens.
     """
     later = steps.filter(pl.col("ended_min") > _DAY_MIN)
     return pl.concat(
@@ -266,9 +265,8 @@ def _select_queued_steps(steps: pl.DataFrame) -> pl.DataFrame:
 def compute_queue_waits(steps: Run | pl.DataFrame, touchpoint: str | None, slot_min: int) -> pl.DataFrame:
     """Return a table of queue waits, with one row for each time that a customer joined a queue.
 
-    The rows come from the steps table, with added ``wait`` and ``slot`` columns.
-
-    ``slot`` is the first minute of the time slot. A ``touchpoint`` of None selects all touchpoints.
+    The rows come from the steps table, with added ``wait`` and ``slot`` columns. ``slot`` is the first minute
+    of the time slot. A ``touchpoint`` of None selects all touchpoints.
 
     Raises
     ------
@@ -307,7 +305,10 @@ def _format_wait_title(touchpoint: str | None, title: str) -> str:
 
 
 def _set_hour_ticks(axes: Axes, first_min: float, last_min: float) -> None:
-    """Label an x-axis in minutes after midnight with clock times."""
+    """Label the x-axis with clock times.
+
+    The axis must be in minutes after midnight.
+    """
     axes.xaxis.set_major_locator(MultipleLocator(60 if last_min - first_min <= 60 * 12 else 120))
     axes.xaxis.set_major_formatter(FuncFormatter(lambda minute, _: format_time(int(minute))))
 
@@ -431,7 +432,7 @@ def _count_present(
 
 
 def _to_timeline_minutes(rows: pl.DataFrame, minute: str) -> FloatArray:
-    """Convert a column of times of day to minutes on a timeline on which days follow each other."""
+    """Convert times of day to positions on an axis that spans several days, in minutes."""
     return np.asarray(rows["index"].to_numpy() * _DAY_SPACING_MIN + rows[minute].to_numpy(), dtype=np.float64)
 
 

@@ -214,8 +214,7 @@ def _get_excel_csv_options() -> dict[str, Any]:
     """Return the CSV settings that let Excel open the file directly in this computer's locale.
 
     Without a byte order mark, Excel reads UTF-8 as the legacy local code page. In locales with a decimal
-    comma,
-    Excel expects semicolons as separators.
+    comma, Excel expects semicolons as separators.
     """
     before = locale.setlocale(locale.LC_NUMERIC)
     try:
@@ -413,7 +412,7 @@ def format_event_type(touchpoint: str, moment: StepEventKind) -> str:
 
 
 def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
-    """List the OCEL event types that occur in the log, in the order of the journey map's touchpoints."""
+    """List the event types for an object-centric event log (OCEL), in touchpoint order."""
     branches = log.steps["branch"].unique().to_list() if "branch" in log.steps.columns else [""]
     names = dict.fromkeys(name for branch in branches for name in log.get_journey(branch).touchpoints)
     logged = {(step.touchpoint, event.kind) for step in log.iter_steps() for event in step.iter_events()}
@@ -537,7 +536,7 @@ def build_vidigi_table(log: ExportedLog) -> pl.DataFrame:
 
 
 def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedStep]) -> Iterator[_VidigiRow]:
-    """Yield the vidigi rows of one visit, from arrival to departure."""
+    """Yield the event log rows of one visit, in the format of the vidigi animation package."""
 
     def row(
         kind: str, name: str, step: ExportedStep, event: StepEvent, server: int | None = None

@@ -27,9 +27,10 @@ class JourneyPicture:
 
 
 def render_journey_picture(run: Run) -> JourneyPicture | None:
-    """Render the report's picture of the most common customer type's journey in the baseline.
+    """Render the report's diagram of a typical customer journey.
 
-    The result is None if the run has no visits to follow.
+    It shows the most common customer type in the baseline. The result is None if the run has no visits to
+    follow.
     """
     if not can_draw_persona(run):
         return None

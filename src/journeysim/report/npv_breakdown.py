@@ -74,7 +74,10 @@ def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | Non
 
 
 def _describe_total_cost(adviser: Adviser, option: OptionResult) -> list[str]:
-    """Return the total running cost of a temporary change, whose annual cost is only an average."""
+    """Describe the total effect of a temporary change on running costs.
+
+    The annual cost of such a change is only an average.
+    """
     _baseline, definition = adviser.get_definition_pair(option)
     if definition.market is None or not definition.passes or not (cost := adviser.compute_extra_cost(option)):
         return []

@@ -311,7 +311,7 @@ _RANGE_END_STYLES: dict[str, dict[str, Any]] = {
 
 
 def _annotate_bar(axes: Axes, row: float, size: float, interval: tuple[float, float], value: str) -> None:
-    """Label a tornado bar with the parameter's value, just beyond the bar and its interval."""
+    """Label a bar of a sensitivity chart with the parameter's value, placed beyond the error bar."""
     right = size >= 0
     tip = max(size, *interval) if right else min(size, *interval)
     axes.annotate(

@@ -155,7 +155,7 @@ def _spread(heights: Iterable[float]) -> list[float]:
 
 @dataclass(frozen=True)
 class Bar:
-    """One row of a bar chart, with a number printed at either end."""
+    """One row of a bar chart, with a label on the right and optionally one on the left."""
 
     name: str
     parts: tuple[tuple[Tone, float], ...]  # stacked amounts; negative amounts extend to the left of zero

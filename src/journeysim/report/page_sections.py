@@ -58,9 +58,8 @@ MAX_LISTED_OPTIONS = 100
 def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
     """Select the what-if options to show in the report, up to a limit.
 
-    These are the baseline and the options that change the mean wait most.
-
-    The options keep their order in the run.
+    These are the baseline and the options that change the mean wait most. The options keep their order in the
+    run.
     """
     if len(run.options) <= limit:
         return list(run.options)
@@ -70,7 +69,7 @@ def select_shown_options(run: Run, limit: int) -> list[OptionResult]:
 
 
 def _get_wait_change_min(option: OptionResult) -> float:
-    """Return the absolute difference in mean wait between a what-if option and the baseline.
+    """Return the size of a what-if option's effect on the mean wait, in minutes and without its sign.
 
     The result is 0 if the difference is unknown.
     """

@@ -370,7 +370,7 @@ def _list_normally_open_days(week: RosterWeek) -> list[date]:
 
 
 def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> Iterator[str]:
-    """Yield a question for each public holiday on which the branch may be open by mistake.
+    """Yield a warning for each public holiday on which the branch may be open by mistake.
 
     These are holidays on which only the normal weekday hours make the branch open.
     """

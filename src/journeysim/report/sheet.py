@@ -237,8 +237,7 @@ def open_figure(title: str, height_in: float, ax: AxesLike | None = None) -> Ite
     """Yield a titled figure in the standard style, and finish its layout on exit.
 
     If ``ax`` is given, the caller's figure is yielded instead. Panels and legends then use the given axes,
-    and
-    the layout is not changed.
+    and the layout is not changed.
     """
     small_text = mpl.rc_context(
         {
@@ -406,9 +405,8 @@ def draw_heat_map(
 def require_table(source: Run | pl.DataFrame, table_name: str, columns: Sequence[str]) -> pl.DataFrame:
     """Return the input data as a polars table, after checking that the required columns exist.
 
-    ``source`` is a run, a pandas table or a polars table.
-
-    For a run, the table named ``table_name`` is used. Missing columns raise a ValueError.
+    ``source`` is a run, a pandas table or a polars table. For a run, the table named ``table_name`` is used.
+    Missing columns raise a ValueError.
     """
     table = select_table(source, table_name)
     missing = [name for name in columns if name not in table.columns]
@@ -444,11 +442,8 @@ def select_estimates(
 ) -> pl.DataFrame:
     """Select the rows for the given metrics from a table of summary statistics.
 
-    ``scope`` selects one type of breakdown, such as by segment.
-
-    The rows are either monthly or overall.
-
-    Rows without a mean are dropped.
+    ``scope`` selects one type of breakdown, such as by segment. The rows are either monthly or overall. Rows
+    without a mean are dropped.
 
     Raises
     ------
@@ -479,7 +474,7 @@ def get_interval_bounds(estimates: pl.DataFrame) -> tuple[FloatArray, FloatArray
 
 
 class _NumberFormatter(Formatter):
-    """Tick formatter that matches the tables (12,000 and −0.50), with equal decimals on all ticks."""
+    """A tick formatter with thousands separators and the same number of decimals on all ticks."""
 
     def __call__(self, value: float, pos: int | None = None) -> str:  # noqa: ARG002
         return format_axis_number(value, _count_decimals(value))

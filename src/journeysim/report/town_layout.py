@@ -19,8 +19,7 @@ def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
     """Order people so that connected people are close together, by recursive spectral bisection.
 
     Each group is split in half along an approximate Fiedler vector, found by repeatedly averaging over the
-    ties
-    within the group. All groups at one level of the recursion are processed together.
+    ties within the group. All groups at one level of the recursion are processed together.
     """
     group = np.zeros(people, dtype=np.int64)
     one, other = np.concatenate([source, target]), np.concatenate([target, source])
@@ -40,7 +39,10 @@ def order_by_ties(people: int, source: IntArray, target: IntArray) -> IntArray:
 
 
 def place_on_disc(order: IntArray) -> FloatArray:
-    """Place people on the unit disc, shape (people, 2), keeping neighbours in ``order`` close together."""
+    """Return evenly spread positions for people on the unit disc, shape (people, 2).
+
+    People who are adjacent in ``order`` are placed close together.
+    """
     number = np.arange(order.size)
     # A sunflower spiral fills the disc evenly (Vogel 1979).
     radius, angle = np.sqrt((number + 0.5) / order.size), number * _GOLDEN_ANGLE

@@ -370,7 +370,10 @@ class _SheetWriter:
     def _write_cell(
         self, sheet: Worksheet, row: int, column: int, value: str | float | None, style: str
     ) -> None:
-        """Write a value in one of the `_CELL_STYLES`, with names as their display labels and NaN as blank."""
+        """Write a value to a cell in one of the `_CELL_STYLES`.
+
+        Names are translated for display, and NaN leaves the cell blank.
+        """
         if isinstance(value, str):
             sheet.write_string(row, column, translate_name(value), self.formats[style])
         elif value is not None and math.isfinite(value):

@@ -102,7 +102,7 @@ class Cluster:
             raise WorkersLostError(_describe_paused(stalled))
 
     def _find_stalled_workers(self) -> list[str]:
-        """Return the paused workers if no worker is executing a task, otherwise an empty list.
+        """Return the workers that Dask has paused for lack of memory, but only if no task is running.
 
         Dask pauses a worker at 80% of its memory limit and keeps listing it. A paused worker still finishes
         its current task, which may free enough memory for it to resume.
@@ -151,9 +151,7 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
 def get_results_version() -> int:
     """Return the version number that identifies which simulation results this code produces.
 
-    This is the constant `RESULTS`.
-
-    The process can be a cluster worker.
+    This is the constant `RESULTS` of the calling process, which can be a cluster worker.
     """
     return RESULTS
 
@@ -205,7 +203,7 @@ def _make_client_class() -> Any:
     import distributed
 
     class Client(distributed.Client):
-        """A Dask client without a finaliser, which would take seconds after a failed connection."""
+        """A Dask client that skips its clean-up on deletion, to avoid a delay after a failed connection."""
 
         def __del__(self) -> None:
             pass

@@ -47,7 +47,9 @@ _ROSTER_SCHEMA = {
 
 
 def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
-    """Return the number of staff on duty through each open day of a replication, ignoring breakdowns.
+    """Return a table of the rostered staff and machines throughout each open day.
+
+    Machine breakdowns are ignored.
 
     Returns
     -------
@@ -296,7 +298,7 @@ def build_run_data(
 
 
 def _describe_low_volume(scenario: Scenario, metrics: pl.DataFrame) -> Iterator[str]:
-    """Yield a warning if replications have so few visits that confidence intervals are too narrow."""
+    """Yield a warning if there are too few visits for reliable confidence intervals."""
     if scenario.baseline_option.market is not None or scenario.replications == 1:
         return
     overall = metrics.filter(pl.col("scope") == "all", pl.col("metric") == "visits_per_day")

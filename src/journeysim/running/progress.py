@@ -116,9 +116,10 @@ class ReplicationProgressBar:
 
 
 class RemainingTimeEstimator:
-    """Estimator of a run's remaining time, based if possible on the pace after the first replications.
+    """An estimator of a run's remaining time.
 
-    The first replications are slower, because they include process start-up and one-off compilation.
+    The first replications are ignored if possible, because they include process start-up and one-off
+    compilation.
     """
 
     def __init__(self) -> None:

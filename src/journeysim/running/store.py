@@ -114,7 +114,7 @@ class RunHeader:
 
 
 class DamagedRunError(InputError):
-    """Raised for an unreadable file in a run folder, which ``--resume`` rewrites or simulates again."""
+    """Raised when a file of a saved run is unreadable. ``--resume`` can repair the run."""
 
 
 class RunFolder:
@@ -146,7 +146,7 @@ class RunFolder:
 
     @contextlib.contextmanager
     def mended_by_resume(self) -> Iterator[None]:
-        """Add the hint to use ``--resume`` to any `InputError` about this folder's files.
+        """Re-raise errors about this run's files with a hint that ``--resume`` repairs them.
 
         If the run has no header or another `RESULTS` version, the error passes unchanged.
         """
@@ -549,9 +549,9 @@ EARLIER_VERSION_NOTE = gettext_noop(
 def describe_earlier_version_runs(
     out: Path, scenario: Scenario, continued: Path | None = None
 ) -> Iterator[str]:
-    """Yield a note for each saved run of a scenario that is too old to be resumed.
+    """Yield a note for each saved run that cannot be resumed because an earlier version started it.
 
-    Such a run was started by an earlier version of journeysim.
+    Only runs of the given scenario are considered.
 
     Parameters
     ----------
@@ -645,10 +645,7 @@ def _update_labels(folder: RunFolder, saved: Mapping[str, Any], scenario: Scenar
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
-    """Reopen a finished simulation if more replications or other comparisons are requested.
-
-    The comparisons are the scenario's contrasts.
-    """
+    """Reopen a finished run if the scenario now has more replications or different ``contrasts``."""
     document = _read_saved_scenario(folder)
     have = 0 if document is None else document.data.get("replications", 0)
     contrasts = scenario.resolved.get("contrasts")

@@ -112,7 +112,7 @@ class VariantFolder:
     def write_result(
         self, document: dict[str, Any], tables: Mapping[str, pl.DataFrame], replications: int
     ) -> None:
-        """Save the combined results of all model variants, unless a larger run is already saved."""
+        """Save the combined results of all model variants, unless the saved ones have more replications."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
             write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))

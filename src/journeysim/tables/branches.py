@@ -147,7 +147,7 @@ def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[Q
 
 
 def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:
-    """Return the user's own names for the branch column."""
+    """Return the user-defined headings for the log column that identifies the branch."""
     custom = merge_name_documents([names]).get("tickets", {}).get("place", {})
     return (
         {"place": [normalise_name(name) for text in custom.values() for name in text.split(",")]}

@@ -85,7 +85,7 @@ class NoCountsError(DataFileError):
 
 
 def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
-    """Return the dates in a header row or column by position.
+    """Parse the dates in a header row or column, and return them keyed by cell index.
 
     A weekday without a date becomes the matching day of the week that starts on `REFERENCE_MONDAY`.
     """
@@ -143,7 +143,7 @@ def is_weekday_placeholder(day: date) -> bool:
 
 
 def format_day(day: date) -> str:
-    """Format a date in ISO format, or as a weekday name if the date only stands for a weekday.
+    """Format a date in ISO format, or as a weekday name if it is a placeholder.
 
     Such placeholder dates come from `parse_day_headers`.
     """

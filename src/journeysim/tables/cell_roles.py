@@ -47,7 +47,7 @@ _MIN_EXPLAINED_VARIANCE = 0.15
 
 
 def compute_overlap_share(server: pl.Series, start: pl.Series, end: pl.Series) -> float:
-    """Return the share of customers whose service starts while their server is still busy."""
+    """Return the share of services that start before the same server's previous service has ended."""
     frame = pl.DataFrame({"server": server.cast(pl.String), "start": start, "end": end}).drop_nulls()
     frame = frame.filter(pl.col("end") > pl.col("start")).sort("start", "end")
     late = pl.col("start") + pl.duration(milliseconds=_SLACK_MS) < pl.col("end").shift(1)
@@ -304,7 +304,7 @@ def build_status_expr() -> pl.Expr:
 
 
 def classify_statuses(rows: pl.DataFrame, folder: Path | None = None) -> pl.DataFrame | None:
-    """Classify each status in a log by what happened to its customers.
+    """Work out what each status value in a log means, such as served or abandoned.
 
     Parameters
     ----------

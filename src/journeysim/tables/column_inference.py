@@ -247,7 +247,7 @@ class _CandidateColumns:
         self.timestamps[name], self._aliases[name] = timestamps, [name]
 
     def _add_durations(self, column: pl.Series) -> None:
-        """Add a log column to the candidate durations, once for each plausible time unit.
+        """Record a log column as one that may hold durations, once for each plausible time unit.
 
         Counters and implausible columns are skipped.
         """
@@ -373,7 +373,7 @@ def _score_unused_columns(
     start: FloatArray,
     end: FloatArray,
 ) -> dict[str, float]:
-    """Score a guess at which log columns hold times by checking it against the unused columns."""
+    """Score how well a choice of time columns agrees with the other columns of a log."""
     rows, scores = columns.sample, dict[str, float]()
     arrived, start, end = arrived[rows], start[rows], end[rows]
     is_named = _score_name(used.get("started", ""), "started") > 0
@@ -486,9 +486,7 @@ def score_services(
 ) -> dict[str, float]:
     """Score how plausible a column is as the service end time.
 
-    There is one score per check.
-
-    One of the ``categories`` may identify the server.
+    There is one score per check. One of the ``categories`` may identify the server.
     """
     service = (end - start)[np.isfinite(end - start)]
     if len(service) < _MIN_KNOWN_ROWS or np.median(service) > _MAX_SERVICE_S:

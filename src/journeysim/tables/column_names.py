@@ -163,7 +163,7 @@ def normalise_name(name: str) -> str:
 
 
 def infer_unit_seconds(name: str) -> float | None:
-    """Return the seconds per unit named in a heading such as ``wait_min``, or None if it has no unit."""
+    """Return the time unit of a heading such as ``wait_min``, in seconds, or None if it has no unit."""
     words = re.findall(r"[^\W_]+", name.lower()) if len(name) > 1 else []  # a lone H can be a column letter
     return next((_UNITS[word] for word in reversed(words) if word in _UNITS), None)
 

@@ -38,7 +38,9 @@ _DATE_WITHOUT_YEAR = (
 
 
 def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path) -> tuple[pl.DataFrame, str]:
-    """Complete the dates in a table by joining parts, unifying formats and adding missing years.
+    """Convert a table's partial or inconsistently written dates to full dates.
+
+    Separate date columns are joined, formats are unified and missing years are added.
 
     Parameters
     ----------
@@ -82,7 +84,7 @@ def complete_dates(cells: pl.DataFrame, titles: Sequence[SheetTitle], file: Path
 
 
 def normalise_dotted_times(column: pl.Series) -> pl.Series:
-    """Convert times of day written as 09.04 or 09.04.57, which could also be numbers or dates."""
+    """Rewrite times of day such as 09.04 or 09.04.57 with colons, unless they are numbers or dates."""
     texts = _find_dotted_times(column)
     if texts is None:
         return column

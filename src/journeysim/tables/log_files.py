@@ -117,7 +117,7 @@ class LogSources:
 
     @property
     def folder(self) -> Path:
-        """The folder of a log's first file, which is searched for user-defined column names."""
+        """The folder in which to look for user-defined column names: that of the log's first file."""
         return self.files[0].path.parent
 
     @property

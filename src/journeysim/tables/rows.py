@@ -75,7 +75,7 @@ class RowReader:
         )
 
     def has_column(self, key: str) -> bool:
-        """Return whether the journey map names a data file column for the given field."""
+        """Return whether the journey map specifies which column holds the given field."""
         return key in self._names
 
     def get_raw(self, key: str) -> pl.Series:
@@ -303,9 +303,8 @@ def load_table(
 def _read_columns(file: DataFile, columns: dict[str, str], max_rows: int) -> tuple[DataFile, pl.DataFrame]:
     """Load the columns that a journey map uses from a data file, under standard names.
 
-    The updated file is also returned.
-
-    The ``row`` column holds zero-based row numbers. Empty cells are null, and empty rows are dropped.
+    The updated file is also returned. The ``row`` column holds zero-based row numbers. Empty cells are null,
+    and empty rows are dropped.
     """
     file, table = load_table(file, set(columns.values()).issubset, max_rows, required=columns.values())
     frame = table.cells

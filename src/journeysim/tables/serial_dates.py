@@ -18,7 +18,7 @@ _STEP_MIN = 5
 
 
 def convert_serial_dates(sheet: Sheet) -> Sheet | None:
-    """Convert Excel's numeric date codes in a sheet to dates and times, or return None if absent.
+    """Convert Excel's numeric date codes in a sheet to dates and times, or return None if it has none.
 
     For example, 46447 becomes 2027-03-01 and 0.375 becomes 09:00. A row or column is converted only if all
     its numbers are dates close together, or all are regularly spaced times.

@@ -198,7 +198,7 @@ class TicketColumnMatcher:
         self.by_role = retained | inferred
 
     def _infer_from_two_timestamps(self, rows: pl.DataFrame) -> tuple[dict[str, str], bool]:
-        """Decide which of a log's only two timestamp columns is the arrival and which is the end.
+        """Infer the arrival and departure columns of a log that has exactly two timestamp columns.
 
         Also return whether the decision is certain.
         """
@@ -238,7 +238,10 @@ class TicketColumnMatcher:
         )
 
     def _find_keyword(self, name: str) -> str:
-        """Return the longest known keyword in a column's name that is consistent with its values."""
+        """Return the longest known keyword in a column's name.
+
+        A keyword counts only if the column holds the type of data that the keyword implies.
+        """
         return max(
             (
                 find_longest_word(self._normalised[name], aliases)

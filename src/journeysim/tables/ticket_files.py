@@ -418,10 +418,7 @@ def _derive_ends_from_departures(timestamps: dict[str, pl.Series], durations: di
 
 
 def _rename_timestamp(timestamps: dict[str, pl.Series], old: str, new: str) -> None:
-    """Change which event, such as the arrival, a log's timestamp column stands for.
-
-    The column of UTC offsets is renamed too.
-    """
+    """Rename a timestamp column and its column of UTC offsets, in place."""
     for suffix in ("", "_ahead_s"):
         if old + suffix in timestamps:
             timestamps[new + suffix] = timestamps.pop(old + suffix)

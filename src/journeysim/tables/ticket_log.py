@@ -238,10 +238,7 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
 
 
 def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
-    """Shorten phone call ids such as 1-17000-0 by removing the final part number.
-
-    The suffix numbers the parts of one call.
-    """
+    """Remove the suffix that numbers the parts of a phone call from ids such as 1-17000-0."""
     if "id" not in rows.columns:
         return rows
     calls = rows["id"].cast(pl.String).str.extract_groups(r"^(?<call>.*\d)-(?<leg>\d)$").struct.unnest()
@@ -252,7 +249,7 @@ def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
 
 
 def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
-    """Merge the rows of a call log that repeat one call for each agent whose phone rang.
+    """Merge the duplicate rows of a call that rang on several agents' phones.
 
     Return None for other kinds of log.
     """
@@ -306,7 +303,7 @@ def _find_closing_words(events: pl.DataFrame, known: Mapping[str, str]) -> list[
 
 
 def _find_transfer_words(words: Iterable[str], folder: Path) -> list[str]:
-    """Return the event words that indicate a transfer, such as "Transferred to loans"."""
+    """Return the event names that indicate a transfer, such as "Transferred to loans"."""
     keywords = (*get_known_names("statuses", folder)["sent on"], "blindtransfer", "attendedtransfer")
     return [word for word in words if find_longest_word(normalise_name(word), keywords)]
 

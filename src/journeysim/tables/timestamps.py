@@ -188,7 +188,7 @@ def infer_orders_from_columns(column: pl.Series, others: Sequence[pl.Series]) ->
 
 
 def guess_date_order(column: pl.Series) -> DateOrder | None:
-    """Guess whether dates put the day or the month first from how they are written.
+    """Guess from the notation of dates whether the day or the month comes first.
 
     Dots mean day first, and AM/PM means month first.
     """
@@ -424,7 +424,10 @@ def _describe_format(text: pl.Series, order: DateOrder) -> str:
 
 
 def _parse_numeric_clocks(values: pl.Series, *, is_integer: bool) -> ParsedTimes | None:
-    """Parse numeric times of day: digits such as 900 or 90058, seconds, or fractions of a day."""
+    """Parse times of day that are stored as numbers.
+
+    A number can be clock digits (900 for 09:00, 90058 for 09:00:58), seconds, or a fraction of a day.
+    """
     if not is_integer and (values.max() or 0) > 2:  # type: ignore[operator]
         return None
     if not is_integer:

@@ -13,7 +13,7 @@ _ROW_TAGS, _CELL_TAGS = ("tr", "row"), ("td", "th", "cell")
 
 
 def parse_html_tables(text: str, budget: CellBudget) -> dict[str, list[list[str | None]]]:
-    """Return the tables of an HTML page by name or number, with rows padded to equal length.
+    """Parse all tables of an HTML page into rows of equal length, keyed by table name or number.
 
     XML workbooks are read in the same way. Many systems export both formats with an Excel file extension.
     """

@@ -57,7 +57,7 @@ class LivePage:
             return render_explore_page(explorer.scenario, explorer.describe(), self._language)
 
     def stream_results(self, query: str) -> Iterator[bytes]:
-        """Start simulating the requested slider values, and stream the results as lines of JSON.
+        """Start a simulation with the requested settings, and stream the results as lines of JSON.
 
         The previous request is cancelled. Each line is a `Snapshot` that supersedes the one before. If the
         simulation fails, the last line has the message in every language under the key ``error``.

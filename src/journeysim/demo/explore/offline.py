@@ -104,9 +104,9 @@ def _thin_stops(slider: _Slider) -> _Slider:
 
 
 def _remove_town(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a row of results without the data for drawing the simulated neighbourhood.
+    """Return a row of results without the data for the word-of-mouth animation.
 
-    Neighbourhoods compress better when they are stored together.
+    That data compresses better when it is stored together for all rows.
     """
     return {**row, "market": row["market"] and {**row["market"], "town": None}}
 

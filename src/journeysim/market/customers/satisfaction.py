@@ -109,14 +109,14 @@ def get_residual_harm(rules: ComplaintRules) -> float:
 
 
 def is_resolving_complaints(rules: ComplaintRules) -> bool:
-    """Return whether the bank resolves complaints, and can therefore learn from them."""
+    """Return whether the bank resolves its customers' complaints."""
     return rules.recovery in ("slow", "fast")
 
 
 def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
-    """Return how much visit scores improve as a bank learns from another month of complaints.
+    """Return the improvement in service quality that a bank has gained by resolving complaints.
 
-    The bonus ranges from 0 to ``rules.lessons_most``.
+    The bonus is added to visit scores, and ranges from 0 to ``rules.lessons_most``.
 
     Parameters
     ----------

@@ -42,7 +42,7 @@ class ReputationSnapshot:
         )
 
     def matches(self, option: OptionState) -> bool:
-        """Return whether a what-if option has the same bank reputations and switches as this snapshot."""
+        """Return whether a what-if option agrees with this snapshot on reputations and on who left a bank."""
         # Compare one bank at a time, because the first bank usually differs already.
         mine = self.public_reputation, *self.reputation, self.left_bank, self.left_month
         theirs = (
@@ -71,9 +71,9 @@ def compute_counterfactual_flows(
     streams: RandomStreams,
     memo: DrawCache,
 ) -> CustomerFlows | None:
-    """Return a what-if option's expected customer flows if word of mouth were as in the baseline.
+    """Return the expected customer flows of a what-if option without its effect on word of mouth.
 
-    In each month, the first call must be for the baseline.
+    The baseline's word of mouth is used instead. In each month, the first call must be for the baseline.
 
     Returns
     -------

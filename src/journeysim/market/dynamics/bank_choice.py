@@ -94,7 +94,7 @@ def compute_preference_shares(
 def fit_images(
     state: State, target: FloatArray, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
-    """Fit each bank's brand image to the reputation that the scenario specifies for the bank.
+    """Fit a constant for each bank, its brand image, so that the bank has the specified reputation.
 
     A permanent image is needed because an initial value of word of mouth would fade within two years.
 
@@ -134,9 +134,9 @@ def fit_images(
 
 
 def _odds_against_undecided(share: FloatArray) -> FloatArray:
-    """Return the odds that a person prefers each bank, relative to having no preference.
+    """Return each bank's share of preferences divided by the share of undecided people.
 
-    The odds are bounded away from 0.
+    These odds are bounded away from 0.
     """
     return np.asarray(np.maximum(share, _EPSILON) / max(1 - share.sum(), _EPSILON))
 
@@ -197,9 +197,8 @@ def build_choice_inputs(
 def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolArray:
     """Return which banks each type of person considers when choosing a bank.
 
-    The shape is (choice criteria, distances, 1 + banks, banks).
-
-    The third axis is the bank that the person leaves; index 0 is for new residents.
+    The shape is (choice criteria, distances, 1 + banks, banks). The third axis is the bank that the person
+    leaves; index 0 is for new residents.
     """
     banks = len(is_open)
     own, ours = np.eye(1 + banks, banks, -1, dtype=bool), np.arange(banks) == OURS

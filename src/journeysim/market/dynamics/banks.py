@@ -136,7 +136,7 @@ class SimulatedBranch:
 
     @cached_property
     def demand(self) -> BranchDemand:
-        """The expected number of visits to this branch under a what-if option and in the baseline.
+        """A comparison of the expected visits to this branch with those in the baseline.
 
         For the baseline itself, the comparison covers no months.
         """
@@ -258,7 +258,7 @@ class SimulatedBranch:
             yield batch, experience
 
     def get_potential_visits(self, month: int, streams: RandomStreams, memo: DrawCache) -> CandidateArrivals:
-        """Return a month's potential customer arrivals, which all banks share.
+        """Return the month's candidate arrivals, which are the same for all banks.
 
         Each arrival can become a visit to any bank.
         """
@@ -293,7 +293,7 @@ class SimulatedBranch:
         return plan, experience
 
     def _get_valued_needs(self, journey: Journey) -> BoolArray:
-        """Return which types of request earn revenue of their own, as a loan application can.
+        """Return a mask of the request types that earn revenue directly, such as loan applications.
 
         The revenue comes from each outcome instead of through the annual margin per customer. The baseline
         decides for the needs that it has, because served cases are compared with its own.
@@ -373,9 +373,8 @@ class ScoreSample:
     def sample_rows(self, u: FloatArray, segment: IntArray) -> IntArray:
         """Pick a previously simulated visit at random for each visitor, from the same customer segment.
 
-        The result holds row indices, drawn by inverse transform.
-
-        A larger ``u`` selects a better visit. A segment without any visits draws from the whole sample.
+        The result holds row indices, drawn by inverse transform. A larger ``u`` selects a better visit. A
+        segment without any visits draws from the whole sample.
 
         Parameters
         ----------
@@ -386,7 +385,7 @@ class ScoreSample:
         return np.where(size > 0, first + u * size, u * self.score.size).astype(np.int64)
 
     def estimate_harm(self, score: FloatArray) -> FloatArray:
-        """Estimate the dissatisfaction that visits cause from their scores, shape (causes, visits).
+        """Convert visit scores to estimates of dissatisfaction by cause, shape (causes, visits).
 
         The negative part of each score is split among the causes in the same proportions as in this sample.
         """
@@ -430,7 +429,7 @@ class ScoredBank:
     arrival_sources: Sequence[SimulatedBranch]
 
     def with_scores(self, distribution: ScoreDistribution | None) -> ScoredBank:
-        """Return a copy of the bank with another distribution of visit scores."""
+        """Return a copy of the bank that uses the given distribution of visit scores."""
         return replace(self, distribution=distribution)
 
     def simulate_visits(self, state: State, month: int, streams: RandomStreams, memo: DrawCache) -> Visits:
@@ -472,7 +471,7 @@ class ScoredBank:
     def _sample_scores(
         self, person: IntArray, segment: IntArray, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> _SampledVisits:
-        """Sample visit scores without the adjustment for how generously each visitor rates.
+        """Sample satisfaction scores for visits, before adding each customer's personal bias.
 
         The result is shared by all options, and by all banks with the same score distribution.
         """

@@ -91,9 +91,10 @@ def compute_annual_hazard(rules: ChurnRules) -> float:
 
 
 def compute_contagion(state: State, network: Network, month: int, rules: ChurnRules) -> FloatArray:
-    """Return the rise in each person's log churn hazard due to friends who recently left their bank.
+    """Return how much each person's risk of churn rises because friends have recently left their bank.
 
-    A switch in the previous month has weight 1, and an older one exp(-months / time constant).
+    The rise is in the logarithm of the hazard. A switch in the previous month has weight 1, and an older one
+    exp(-months / time constant).
 
     Returns
     -------
@@ -146,7 +147,7 @@ def compute_hazards(
 def build_hazard_inputs(
     state: State, contagion: FloatArray, calibration: ChurnCalibration, rules: ChurnRules
 ) -> market_loops.HazardInputs:
-    """Collect the inputs to the churn hazards for the compiled code (see `compute_hazards`)."""
+    """Collect the inputs that the C code needs to compute churn hazards (see `compute_hazards`)."""
     propensity = state.propensity
     if propensity is not None:
         propensity = propensity * calibration.by_tenure[_find_tenure_band(state.tenure)]
@@ -304,7 +305,7 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """Weight the reasons for churn so that poor service causes a target share of all churn.
+    """Fit weights for the churn reasons, so that a given share of churn is due to poor service.
 
     The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 
@@ -339,12 +340,11 @@ def _fit_bank_factors(state: State, hazard: FloatArray, segments: int) -> FloatA
 
 
 def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
-    """Return the factor on each customer's risk of leaving that gives a target churn rate.
+    """Find the factor by which to scale all churn hazards to reach a target churn rate.
 
-    The target is the churn that a uniform target hazard gives.
-
-    When hazards vary between people, churn is lower than their mean implies. Newton's method converges from
-    below, because the retained share is convex in the factor.
+    The target is the churn that would result if everybody had ``target_hazard``. When hazards vary between
+    people, churn is lower than their mean implies. Newton's method converges from below, because the retained
+    share is convex in the factor.
     """
     factor = target_hazard / max(float(hazard.mean()) if hazard.size else 1.0, 1e-12)
     for _ in range(_NEWTON_STEPS):

@@ -39,12 +39,12 @@ def count_cells(
 
 
 def find_cells(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
-    """Return the cohort index and the segment index of each of the given people."""
+    """Return the row (cohort) and column (segment) of each given person in a table of customer counts."""
     return np.where(is_retained[people], RETAINED_COHORT, state.bank[people]), state.segment[people]
 
 
 def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
-    """Combine the counts of our retained and newly acquired customers, giving one row per bank."""
+    """Convert counts by cohort to counts by bank, adding up our retained and new customers."""
     merged = by_cohort[:RETAINED_COHORT].copy()
     merged[OURS] += by_cohort[RETAINED_COHORT]
     return merged
@@ -90,11 +90,10 @@ class CustomerFlows:
         return np.asarray(merge_our_cohorts(self.to_bank).sum(axis=1))
 
     def rescale(self, customers: FloatArray) -> CustomerFlows:
-        """Recompute a month's customer flows for other customer counts, at the same probabilities.
+        """Scale a month's customer flows to different numbers of customers.
 
-        The shape is (cohorts, segments).
-
-        A cell without simulated people uses the probabilities of all customers of its bank.
+        ``customers`` has the shape (cohorts, segments). The probabilities of moving are unchanged. A cell
+        without simulated people uses the probabilities of all customers of its bank.
         """
         size = self.before[:, :, None]
 

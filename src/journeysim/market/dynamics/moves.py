@@ -63,7 +63,7 @@ class MoveProbabilities:
 
 @dataclass(frozen=True)
 class MonthEndMoves:
-    """The customers' moves between banks at the end of a month, both sampled and expected.
+    """The sampled and the expected moves of customers between banks at the end of a month.
 
     The moves have not yet been applied to the state.
     """
@@ -148,7 +148,7 @@ class ChurnChoiceModel:
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
-        """Return how many people each retention programme is expected to spend money on this month.
+        """Return the expected number of people who incur a cost in each retention programme this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
         people to ``customers``, shape (cohorts, segments).
@@ -182,7 +182,7 @@ def build_churn_choice_model(
     month: int,
     streams: RandomStreams,
 ) -> ChurnChoiceModel:
-    """Build the model of which customers leave their bank in a month and which bank they choose.
+    """Build the model that decides who leaves their bank this month and which bank they join.
 
     The what-if option is not modified.
 
@@ -222,7 +222,7 @@ def build_interventions(
     penalties: FloatArray | None = None,
     effects: ProgrammeEffects | None = None,
 ) -> market_loops.Interventions:
-    """Collect the effects of what-if options and retention programmes on churn for the C code.
+    """Collect the inputs that the C code needs to apply what-if options and programmes to churn.
 
     These are hazard factors, an option's churn penalties and programme effects.
     """
@@ -244,11 +244,10 @@ def find_custom_hazard_factor(
     month: int,
     streams: RandomStreams,
 ) -> FloatArray | None:
-    """Return the multiplier that makes the built-in churn hazards match a user-defined hazard.
+    """Return the factors that scale the built-in churn rates to those of a user-defined rule.
 
-    The multiplier applies to the voluntary hazards only.
-
-    Returns None if the custom rules do not define ``churn_hazard``.
+    The factors apply to the voluntary hazards only. Returns None if the custom rules do not define
+    ``churn_hazard``.
     """
     if not has_market_rule(option.spec.rules, "churn_hazard"):
         return None

@@ -35,9 +35,9 @@ def list_person_ids(network: Network) -> pl.Series:
 
 
 def find_node_attributes(market: Market) -> tuple[IntArray, IntArray] | None:
-    """Return each person's segment and bank index from the user's network, if it specifies any.
+    """Return the segment and bank that a user-supplied social network assigns to each person.
 
-    Missing values are `NOT_GIVEN`. Returns None if the nodes have neither attribute.
+    Both are indices, with `NOT_GIVEN` for missing values. Returns None if the nodes have neither attribute.
     """
     nodes = market.network.nodes if isinstance(market.network, Network) else None
     if nodes is None or not (nodes.segments or nodes.banks):

@@ -32,9 +32,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class MarketCalibration:
-    """The churn and bank choice constants that are calibrated during the warm-up.
+    """The calibrated constants that govern churn and the choice of bank.
 
-    They are calibrated on the baseline and then held fixed.
+    They are calibrated during the baseline's warm-up and then held fixed.
     """
 
     choice_constants: FloatArray  # shape (banks, segments), keep every bank at a steady size
@@ -43,7 +43,7 @@ class MarketCalibration:
 
     @classmethod
     def create_neutral(cls, banks: int, segments: int) -> MarketCalibration:
-        """Return a market calibration that leaves churn and choice of bank unadjusted.
+        """Return default constants that have no effect on churn or on the choice of bank.
 
         The choice constants are 0 and the hazard factors are 1.
         """
@@ -52,7 +52,7 @@ class MarketCalibration:
 
     @classmethod
     def average(cls, monthly: Sequence[MarketCalibration]) -> MarketCalibration:
-        """Average the churn and bank choice calibrations of several months."""
+        """Average the calibrated constants of several months."""
         return cls(
             np.mean([calibration.choice_constants for calibration in monthly], axis=0),
             ChurnCalibration(

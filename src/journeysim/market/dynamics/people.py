@@ -54,11 +54,11 @@ def get_branch_name(bank: Bank, branch: int) -> str:
 
 
 def assign_population(market: Market, streams: RandomStreams) -> PopulationLayout:
-    """Randomly assign each person a segment, a nearest branch and a bank, in exact proportions.
+    """Randomly assign each person a customer segment, a nearest branch and a bank.
 
-    Every bank and catchment has the same segment mix. The order in which the banks are listed does not
-    matter. Segments and banks that the user's network specifies are preserved, and the remaining people are
-    assigned to make up the shares.
+    The specified shares are met exactly, and every bank and catchment has the same segment mix. The order in
+    which the banks are listed does not matter. Segments and banks that the user's network specifies are
+    preserved, and the remaining people are assigned to make up the shares.
     """
     by_name = sorted(range(len(market.banks)), key=lambda number: market.banks[number].name)
     people = market.people
@@ -96,7 +96,7 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
-    """Fill in people's missing categories, such as their bank, to approximate target shares.
+    """Fill in missing categories in place, so that their shares come close to the targets.
 
     The missing values are filled in following ``order``.
     """

@@ -150,7 +150,7 @@ def mark_referred(
 def edit_reviews(
     option: OptionState, elapsed: int, person: IntArray, bank: IntArray, stars: FloatArray
 ) -> FloatArray:
-    """Return the star ratings of new online reviews after our bank's efforts to improve them.
+    """Apply our bank's review campaigns to new online reviews, and return the star ratings.
 
     The number of reviews that each programme affects is stored in ``option.treated_counts``.
     """

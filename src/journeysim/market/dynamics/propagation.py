@@ -198,7 +198,7 @@ def compute_custom_hazard_factor(
 def _fit_rival_factors(
     option: OptionState, customers: Customers, segment: IntArray, built_in: FloatArray, custom: FloatArray
 ) -> FloatArray:
-    """Return the multipliers that make rival banks lose customers at our bank's baseline rate.
+    """Return factors that scale the churn rates of rival banks to match our bank's baseline.
 
     Each customer segment has one factor on its hazards. Without this factor, too few people would switch
     banks to replace the customers that we lose, and the baseline would shrink. The factor is calibrated

@@ -112,7 +112,7 @@ class TenureCurve:
         return curve
 
     def sample_tenure(self, u: FloatArray) -> IntArray:
-        """Convert uniform random numbers to the tenures of today's customers, in whole months."""
+        """Sample how many whole months existing customers have been with the bank, from uniform numbers."""
         total = self._cumulative_survival[1 : LIFETIME_MONTHS + 1]
         return np.asarray(np.searchsorted(total, u * total[-1]), dtype=np.int64)
 
@@ -132,9 +132,8 @@ class TenureCurve:
 def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCurve]:
     """Fit the baseline's customer survival curve for each segment.
 
-    Only segments with a churn rate or a spread of churn propensities have a curve.
-
-    The keys are segment indices.
+    Only segments with a churn rate or a spread of churn propensities have a curve. The keys are segment
+    indices.
     """
     shape, curves = TenureCurve.from_rules(rules), {}
     if UNKNOWN not in (rules.spread, rules.per_year):
@@ -168,7 +167,7 @@ def sample_initial_tenures(
 def sample_propensities(
     state: State, curves: dict[int, TenureCurve], month: int, streams: RandomStreams
 ) -> None:
-    """Sample how prone to churn each newly joined customer is, modifying ``state``."""
+    """Sample each new customer's tendency to churn, and store it in ``state``."""
     if state.propensity is None:
         return
     joiners = np.flatnonzero(state.tenure == 0)

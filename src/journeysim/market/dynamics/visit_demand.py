@@ -54,9 +54,7 @@ class BranchDemand:
     def changed_visits(self) -> dict[int, ExpectedVisits]:
         """Expected visits per month under a what-if option that changes demand.
 
-        The visits are counted before any rescheduling. The result is empty if demand is unchanged.
-
-        See `is_unchanged`.
+        The visits are counted before any rescheduling. The result is empty if `is_unchanged` is true.
         """
         return {} if self.is_unchanged else self.visits_by_month
 
@@ -70,7 +68,7 @@ class BranchDemand:
 
     @property
     def rescheduled_visits(self) -> dict[int, ExpectedVisits]:
-        """Expected visits by the month in which they occur after rescheduling around closures."""
+        """The expected visits per month, after customers have rescheduled around closures."""
         return self._monthly_visits[1]
 
     @cached_property
@@ -121,7 +119,7 @@ class BranchDemand:
 
     @cached_property
     def first_unserved_month(self) -> int | None:
-        """The first month in which some visitors find no staff to serve them, or None if there is none."""
+        """The first month with visits that no staff can serve, or None if that never happens."""
         return min(
             (month for month, visits in self.changed_visits.items() if visits.unserved.any()), default=None
         )

@@ -28,7 +28,7 @@ _MIN_CHURN_FACTOR = 0.01
 def calibrate_to_steady_state(
     option: OptionState, effects: ProgrammeEffects | None, month: int, elapsed: int, streams: RandomStreams
 ) -> FloatArray:
-    """Calibrate the market to stay in a steady state, using one month of the warm-up.
+    """Calibrate the model for one warm-up month, so that each bank's number of customers stays steady.
 
     The banks' brand images and ``option.calibration`` are fitted.
 
@@ -75,7 +75,7 @@ def calibrate_to_steady_state(
 
 
 def _compute_log_churn_factor(effects: ProgrammeEffects) -> FloatArray:
-    """Return the change in each person's log churn hazard due to retention programmes.
+    """Return the logarithm of the factor by which retention programmes change each person's churn.
 
     Win-back programmes are included.
     """

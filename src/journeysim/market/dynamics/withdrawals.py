@@ -14,7 +14,7 @@ from journeysim.units import BoolArray
 
 @dataclass(frozen=True)
 class PendingWithdrawals:
-    """Schedule of customers who will drop out of a multi-visit case, such as a loan application.
+    """The future withdrawals of customers from multi-visit cases, such as loan applications.
 
     A withdrawal is decided at the contact before the delay, but experienced when the customer's patience
     ends. It then counts like a visit that was abandoned after waiting.
@@ -25,7 +25,7 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return a copy of the scheduled customer drop-outs, extended with those of newly simulated days.
+        """Return a copy that also includes the withdrawals from newly simulated days.
 
         Each new withdrawal has the given ``score``.
         """
@@ -48,11 +48,10 @@ class PendingWithdrawals:
         return PendingWithdrawals((*self.pending, added))
 
     def split(self, last_day: int, is_customer: BoolArray) -> tuple[Visits, PendingWithdrawals]:
-        """Split the scheduled customer drop-outs into those due by a given day and those due later.
+        """Split the withdrawals into those due by a given day and those due later.
 
-        Those due by ``last_day`` are sorted by time.
-
-        Withdrawals of people who are no longer customers are dropped.
+        Those due by ``last_day`` are sorted by time. Withdrawals of people who are no longer customers are
+        dropped.
         """
         pending = Visits.one_after_another([Visits.none(), *self.pending])
         pending = pending[np.argsort(pending.time, kind="stable")]
@@ -63,7 +62,7 @@ class PendingWithdrawals:
         )
 
     def drop_people(self, is_gone: BoolArray) -> PendingWithdrawals:
-        """Return a copy of the scheduled customer drop-outs without people who died or moved away.
+        """Return a copy without the withdrawals of people who have died or moved away.
 
         ``is_gone`` marks those people, shape (people,).
         """

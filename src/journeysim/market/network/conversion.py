@@ -61,9 +61,8 @@ def _is_table(value: Any) -> bool:
 def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
     """Attach a social network to a scenario as data files.
 
-    The network is a graph or a table. The ``network`` entry that refers to the files is returned.
-
-    Other keys, such as ``strong_from``, are preserved.
+    The network is a graph or a table. The ``network`` entry that refers to the files is returned. Other keys,
+    such as ``strong_from``, are preserved.
     """
     form = dict(network)
     graph = form.pop("graph")
@@ -88,9 +87,9 @@ def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str,
 
 
 def _add_file(stem: str, table: pl.DataFrame, attached: dict[str, bytes]) -> str:
-    """Attach a table as a Parquet file and return its name, which includes a hash of the content.
+    """Add a table to ``attached`` as a Parquet file, and return the file name.
 
-    The hash keeps the files of two different networks from colliding.
+    The name includes a hash of the content, so that the files of two different networks do not collide.
     """
     stream = io.BytesIO()
     table.rechunk().write_parquet(stream)

@@ -26,7 +26,7 @@ MAX_NETWORK_SIZE = 2**30
 
 @dataclass(frozen=True)
 class DegreeStatistics:
-    """The expected degree statistics of a network that has not been generated yet (see `Network`)."""
+    """The expected numbers of ties per person in a random social network (see `Network`)."""
 
     mean_ties: float
     onward_ties: float

@@ -203,7 +203,7 @@ class NetworkForm(StrictModel):
 
     @property
     def columns(self) -> dict[str, str | None]:
-        """The column names in the file of ties, by scenario key (``from``, ``to`` and ``strength``)."""
+        """A mapping from ``from``, ``to`` and ``strength`` to the column names in the network file."""
         return {"from": self.from_ or "from", "to": self.to or "to", "strength": self.strength}
 
     @property

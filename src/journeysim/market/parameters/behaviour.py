@@ -52,7 +52,7 @@ ShareIfKnown = Annotated[
 
 
 def _refuse_nps_scale(value: object) -> object:
-    """Reject an NPS given on the scale of -100 to 100, with a hint that shows the value to enter."""
+    """Reject a Net Promoter Score that is written in points instead of as a fraction from -1 to 1."""
     if isinstance(value, int | float) and 1 < abs(value) <= 100:
         hint = lazy_format("for an NPS of {:g}, write {:g}", value, value / 100)
         raise make_value_error("a number from -1 to 1 or the word unknown is required", hint)

@@ -48,9 +48,7 @@ class FormerParameter:
     def get_value(self, results: int, preset: int) -> Value | None:
         """Return the parameter's preset value in an earlier version, or None if it is unchanged.
 
-        The version is a `RESULTS` number.
-
-        ``preset`` is an index into `PRESETS`.
+        The version is a `RESULTS` number, and ``preset`` is an index into `PRESETS`.
         """
         values = next(
             (values for last, values in sorted(self.values_by_version.items()) if results <= last), None
@@ -113,11 +111,10 @@ def locate_effect_range(effect: Loc) -> Loc:
 
 
 def with_added_effects(behaviour: Document, preset: Document) -> Document:
-    """Add the parameters that an older customer behaviour file lacks, copying them from a preset.
+    """Add default values for the parameters that an older customer behaviour file lacks.
 
-    The behaviour must otherwise be complete. The parameters are listed in `ADDED_EFFECTS`.
-
-    Both the values and their uncertainty ranges are copied.
+    The behaviour must otherwise be complete. The parameters are listed in `ADDED_EFFECTS`, and both their
+    values and their uncertainty ranges are copied from ``preset``.
     """
     data, marks = deepcopy(behaviour.data), dict(behaviour.marks)
     for effect in ADDED_EFFECTS:

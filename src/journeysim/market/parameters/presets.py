@@ -279,7 +279,7 @@ def resolve_behaviour(
 
 
 def _mark_known_parameters(document: Document, source: BehaviourSource, patches: Iterable[Patch]) -> Document:
-    """Mark the behaviour parameters that the user has set as certain, so they are not sampled.
+    """Exclude the behaviour parameters that the user has set from random sampling.
 
     The uncertain parameters concerned are listed under ``known`` in the returned behaviour.
     """
@@ -326,7 +326,7 @@ def _read_preset(name: str) -> BehaviourSource:
 
 
 def _build_source(document: Document, text: str = "", *, is_inline: bool = False) -> BehaviourSource:
-    """Prepare a user's behaviour parameters for validation, filling gaps from their preset.
+    """Prepare a user's behaviour parameters for validation, filling gaps with default values.
 
     The behaviour can have been written for an earlier version, so removed parameters are handled here too.
     """
@@ -601,10 +601,7 @@ def is_modified_preset(loaded: LoadedBehaviour) -> bool:
 
 
 def _describe_source(parameter: BehaviourParameter, value: float | str, preset: str) -> str:
-    """Describe where a parameter value written in the scenario comes from.
-
-    The value is compared with the preset's parameter.
-    """
+    """Describe the source of a parameter's value, by comparing it with the preset value."""
     if value == parameter.value:
         return parameter.source
     former = FORMER_PARAMETERS.get(parameter.path)

@@ -172,9 +172,9 @@ def _interpolate(low: float, high: float, quantile: float) -> float:
 
 
 def _interpolate_factor(low: float, high: float, quantile: float) -> float:
-    """Return a quantile of the random multiplier on an uncertain input, such as the arrival rate.
+    """Return a quantile of a random factor between ``low`` and ``high``.
 
-    The distribution of the multiplier is skewed so that its mean is 1.
+    The factor scales an uncertain input, such as the arrival rate, and is skewed so that its mean is 1.
 
     The mean of ``quantile ** n`` is 1 / (n + 1). If the ends are equally far from 1, then n is 1 and the
     distribution is uniform. A range that excludes 1 means that the map's value is biased, and is not skewed.

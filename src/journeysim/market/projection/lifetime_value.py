@@ -86,11 +86,9 @@ def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
 
 
 def _compute_ageing_factor(baseline: Projection) -> FloatArray:
-    """Return the factor by which churn falls after the simulated period.
+    """Return factors that extrapolate the decline in churn as high-risk customers leave first.
 
-    Churn falls because high-risk customers leave first.
-
-    The shape is (later months, segments).
+    The factors apply after the simulated period, and have the shape (later months, segments).
     """
     option, simulated = baseline.option_state, len(baseline.months)
     factor = np.ones((LIFETIME_MONTHS - simulated, len(option.market.segments)))

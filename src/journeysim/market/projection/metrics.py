@@ -208,9 +208,9 @@ def _build_ledger(projection: Projection) -> CustomerLedger:
 
 
 def _compute_purchase_factor(projection: Projection) -> FloatArray:
-    """Return how much the average customer buys, relative to a customer who is not satisfied.
+    """Return the factor by which customer satisfaction raises average purchases.
 
-    The shape is (months, segments).
+    The factor is 1 if nobody is satisfied. The shape is (months, segments).
     """
     market = projection.option_state.market
     satisfied = [
@@ -276,16 +276,15 @@ def _sum_case_cash_flow(projection: Projection) -> CaseCashFlow:
 def _get_programme_costs(projection: Projection) -> FloatArray:
     """Return the monthly cost of our retention and marketing programmes over the NPV period.
 
-    The costs are padded with zeros to `NPV_MONTHS` months.
-
-    `long_horizon` simulates the cost in the months after the horizon.
+    The costs are padded with zeros to `NPV_MONTHS` months. `long_horizon` simulates the cost in the months
+    after the horizon.
     """
     simulated = [month.values.get(("all", "", "programme_cost"), 0.0) for month in projection.months]
     return np.pad(simulated, (0, max(NPV_MONTHS - len(simulated), 0)))
 
 
 def _compute_awareness_rate(baseline: Projection) -> float:
-    """Return the share of a change in service that the average customer notices within a month."""
+    """Return how quickly customers notice a change in service, as a fraction per month."""
     visits = _safe_divide(
         sum_metric(baseline.months, "visits"), sum_metric(baseline.months, "customer_months")
     )
@@ -429,7 +428,7 @@ def reproduction(
     contagion_months: float,
     relay: float,
 ) -> ReproductionNumbers:
-    """Return how strongly churn and word of mouth spread on a network, as reproduction numbers.
+    """Return how many further people each case of churn or word of mouth affects, on average.
 
     A customer who follows a friend to another bank was reached through a tie, and that friend has already
     left. Contagion therefore uses the mean excess degree, ``network.onward_ties``.

@@ -148,7 +148,7 @@ class CustomerLedger:
         return np.asarray(self.customers * by_cases * self.purchase_factor * self._margins / MONTHS_PER_YEAR)
 
     def compute_retention_cost(self, rules: MoneyRules) -> FloatArray:
-        """Return the cost of retaining customers in each month, shape (months, segments)."""
+        """Return the routine monthly spending on existing customers, shape (months, segments)."""
         return np.asarray(self.customers * rules.retention_share * self._margins / MONTHS_PER_YEAR)
 
     def compute_acquisition_cost(self, rules: MoneyRules) -> FloatArray:
@@ -186,9 +186,9 @@ def extrapolate_rates(option: FloatArray, baseline: FloatArray, in_force: FloatA
 
 
 def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: FloatArray) -> FloatArray:
-    """Extrapolate monthly amounts beyond the simulated months, allowing negative results.
+    """Extrapolate monthly amounts beyond the simulated months.
 
-    The method is otherwise that of `extrapolate_rates`.
+    The method is that of `extrapolate_rates`, except that the results can be negative.
     """
     simulated = len(option)
     recent, later = in_force[max(simulated - RECENT_MONTHS, 0) : simulated].mean(), in_force[simulated:]
@@ -200,9 +200,7 @@ def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: Floa
 
 
 def smooth_perception(changed: FloatArray, awareness_rate: float) -> FloatArray:
-    """Return how fully customers have noticed a service change by each month.
-
-    The values follow from exponential smoothing.
+    """Model customers' growing awareness of a change in service by exponential smoothing.
 
     Customers learn only through their visits that a change has begun or ended.
 

@@ -143,7 +143,7 @@ def _simulate_satisfaction(option: OptionState, visits: Visits, streams: RandomS
 
 
 def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntArray) -> None:
-    """Raise our branches' future visit scores according to this month's resolved complaints."""
+    """Improve the service at our branches according to the number of complaints resolved this month."""
     resolved = int(((visits.bank == OURS) & (reactions == VisitReaction.COMPLAINS)).sum())
     customers = int((option.state.bank == OURS).sum())
     for branch in option.get_our_branches():
@@ -222,7 +222,7 @@ def _move_to_chosen_banks(
 
 
 def _finish_record(record: MonthRecord, option: OptionState, churn: _ChurnResult, elapsed: int) -> None:
-    """Add the customer flows and the programme costs to a month's record, after the customers have moved."""
+    """Complete a month's record with the customers won and lost and the costs of retention programmes."""
     record.add_customers(option, churn.reported, churn.sampled, elapsed)
     record.add_word_of_mouth(option, churn.reported, churn.counterfactual)
     if churn.treated_counts is not None:

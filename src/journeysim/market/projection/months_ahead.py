@@ -36,9 +36,9 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """A month-by-month forecast of a what-if option's staff cost and of how often its changes apply.
+    """A monthly forecast of a what-if option's staff cost and the share of days that it affects.
 
-    The roster cost and the share of changed days are given for each of the first `NPV_MONTHS` months.
+    The forecast covers the first `NPV_MONTHS` months.
     """
 
     roster_cost: FloatArray  # cost of the rostered staff, without overtime
@@ -101,16 +101,15 @@ def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market
 
 @lru_cache(maxsize=256)
 def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
-    """Return the list that caches a branch's `OptionOutlook` across replications."""
+    """Return the list in which a branch's monthly forecast is cached across replications."""
     return []
 
 
 def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
-    """Choose a calendar month to represent each month of the 3-year NPV period.
-
-    The period has `NPV_MONTHS` months, and calendar months are counted from 0.
+    """Choose which month's roster to use for each month of the 3-year financial forecast.
 
     This is the month itself or, if the branch is open but has no roster yet, the same month a year earlier.
+    There are `NPV_MONTHS` months, counted from 0.
     """
     months = list(range(NPV_MONTHS))
     last, year = market.months - 1, min(market.months, MONTHS_PER_YEAR)
@@ -145,9 +144,8 @@ def _is_staffed(branch: MarketBranch, dates: Iterable[date]) -> bool:
 def _compute_changed_share(branch: MarketBranch, baseline: MarketBranch, dates: Sequence[date]) -> float:
     """Return the share of open days on which a what-if option changes how a branch operates.
 
-    Differences from the baseline in pay alone do not count.
-
-    A day counts as open if either the option or the baseline is open.
+    Differences from the baseline in pay alone do not count. A day counts as open if either the option or the
+    baseline is open.
     """
     differs = [
         branch.strength_on(day) * _differs_on_day(branch.on(day), baseline.on(day), day)

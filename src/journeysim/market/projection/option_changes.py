@@ -21,9 +21,9 @@ OTHER_BRANCH_DISTANCE = 0.4
 
 
 def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -> None:
-    """Move the new customers that a what-if option wins from rival banks to our bank.
+    """Transfer customers from rival banks to our bank, as a what-if option specifies.
 
-    The customers move at the start of a month. The option's ``new_customers`` setting specifies them.
+    The customers move at the start of a month, according to the option's ``new_customers`` setting.
 
     Every rival customer within reach is equally likely to be chosen. Because of common random numbers, an
     option with more new customers includes the people who join in an option with fewer.
@@ -66,7 +66,7 @@ def update_prices_and_access(option: OptionState, streams: RandomStreams, month:
 
 
 def _update_distances(option: OptionState, streams: RandomStreams, month: int, *, is_permanent: bool) -> None:
-    """Mark the people for whom a change of branches or opening hours alters access to our bank.
+    """Update who can conveniently visit our bank after branches or opening hours change.
 
     Customers for whom our branches are no longer convenient stop visiting.
 
@@ -114,7 +114,7 @@ def _update_distances(option: OptionState, streams: RandomStreams, month: int, *
 
 
 def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None:
-    """Redirect the customers of each closing branch to the next open branch, in scenario order."""
+    """Redirect the customers of each closing branch to the next branch in the list that is still open."""
     for number, branch in enumerate(branches):
         others = (*branches[number:], *branches[:number])
         still_open = (other for other in others if not other.demand.has_closed(month))
@@ -123,7 +123,7 @@ def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None
 
 
 def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) -> DisplacedCustomers:
-    """Return the customers of a closed branch, with their visit rate rescaled for another branch."""
+    """Return the customers who move from a closed branch to another, keeping their own visit rate."""
     closed_visits, other_visits = closed.demand.total_visits, other.demand.total_visits
     assert closed_visits is not None
     assert other_visits is not None

@@ -37,9 +37,9 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Add an experimental control for each what-if option that introduces retention programmes.
+    """Add a placebo version of each what-if option that introduces retention programmes.
 
-    The control is a copy of the option in which the new programmes have no effect.
+    This control is a copy of the option in which the new programmes have no effect.
 
     Returns the extended options, and a mapping from each such option's index to its control's index.
     """

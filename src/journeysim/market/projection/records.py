@@ -61,7 +61,7 @@ class MonthRecord:
     sampled_flows: CustomerFlows | None = None
 
     def __getitem__(self, metric: str) -> float:
-        """Return the value of a metric for all our customers."""
+        """Return the overall value of a metric for our bank."""
         return self.values["all", "", metric]
 
     def iter_rows(self) -> Iterator[MetricRow]:
@@ -197,10 +197,7 @@ class MonthRecord:
         self._set("joined", option.new_customers[elapsed].sum() if elapsed >= 0 else 0.0)
 
     def add_programmes(self, option: OptionState, treated: Mapping[str, float]) -> None:
-        """Record the monthly reach and cost of our bank's retention and marketing programmes.
-
-        Both are computed from the counts by programme.
-        """
+        """Record the monthly reach and cost of our bank's retention and marketing programmes."""
         programmes = option.market.programmes
         self._set("programme_treated", sum(treated.values()))
         self._set("programme_cost", sum(programmes[name].cost_each * n for name, n in treated.items()))

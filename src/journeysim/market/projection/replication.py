@@ -61,7 +61,7 @@ _CASE_SETTLING_MONTHS = 3
 
 @dataclass(frozen=True)
 class Projection:
-    """The results of one what-if option in one replication of a customer market."""
+    """The month-by-month results of one what-if option in one replication."""
 
     option_state: OptionState  # the state at the end of the horizon
     months: tuple[MonthRecord, ...]  # the record of each month of the horizon
@@ -223,9 +223,8 @@ def _calibrate_churn_level(
 ) -> MarketOption:
     """Estimate the baseline's churn rate with a trial simulation if the scenario gives no rate.
 
-    This is needed only if churn propensities have a spread.
-
-    The rate is the one that the baseline produces without the spread.
+    This is needed only if churn propensities have a spread. The rate is the one that the baseline produces
+    without the spread.
     """
     behaviour, market = baseline.behaviour, baseline.market
     rules, timeline = behaviour.leaving, market.timeline
@@ -250,9 +249,7 @@ def _calibrate_churn_level(
 def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomStreams) -> FloatArray:
     """Simulate the baseline's warm-up period, which calibrates the customer market model.
 
-    The calibrated constants are then frozen.
-
-    The return value becomes `Projection.baseline_cases`.
+    The calibrated constants are then frozen. The return value becomes `Projection.baseline_cases`.
 
     Each replication has its own warm-up. A shared one would correlate the replications and make the
     confidence intervals too narrow.
@@ -354,7 +351,7 @@ def build_network(market: Market, streams: RandomStreams, layout: PopulationLayo
 
 
 def _build_draw_ids(people: int, number: int = 0) -> DrawId:
-    """Return the identifiers for one random draw per person.
+    """Return the counters from which one random number per person is generated.
 
     ``number`` distinguishes several draws for the same person.
     """
@@ -463,7 +460,7 @@ def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample
 def _estimate_visit_rates(
     person: IntArray, layout: PopulationLayout, state: State, market: Market
 ) -> FloatArray:
-    """Estimate each person's monthly visits from the mean for their segment and branch area.
+    """Estimate each person's monthly visits as the mean of those with the same segment and branch.
 
     Parameters
     ----------
@@ -510,5 +507,8 @@ def _simulate_history(
 
 
 def _derive_history_seed(seed: int) -> int:
-    """Derive the seed for the customers' past visits, independent of every replication's streams."""
+    """Derive a separate random seed for simulating the customers' past visits.
+
+    Its random streams are independent of those of every replication.
+    """
     return int.from_bytes(blake2b(f"{seed}\0past".encode(), digest_size=7).digest(), "little")

@@ -64,8 +64,8 @@ class StoredBaseline:
     def _share_rival_maps(self, option: MarketOption) -> MarketOption:
         """Return a what-if option whose rival banks share the baseline's journey map objects.
 
-        The options of a single run share these objects too.
-        No option can change a rival's map, and the projection recognises an unchanged map by its identity.
+        The options of a single run share these objects too. No option can change a rival's map, and the
+        projection recognises an unchanged map by its identity.
         """
         ours, *rivals = option.market.banks
         if not any(rival.branches for rival in rivals):
@@ -84,7 +84,7 @@ class StoredBaseline:
 
 
 def _convert_switches(snapshot: ReputationSnapshot, dtype: type[np.integer]) -> ReputationSnapshot:
-    """Convert the record of customers who switched banks to another integer type.
+    """Return a copy of a snapshot whose arrays of bank switches have the given integer type.
 
     The simulation needs 64 bits, but 16 bits hold every value and save 30% of a snapshot's memory.
     """

@@ -110,9 +110,9 @@ def _to_integer_below(limit: int, draw: bytes) -> int:
 
 
 def _compute_relay_threshold(network: Network, relay: float) -> int:
-    """Return the probability of retelling a word-of-mouth story to a friend, scaled to an integer.
+    """Return the probability that a story is passed on to a friend, as a fixed-point integer.
 
-    The integer has `_RELAY_BITS` bits.
+    The probability is multiplied by ``2 ** _RELAY_BITS``.
     """
     return round(min(relay / network.mean_ties, 1.0) * (1 << _RELAY_BITS)) if network.tie.size else 0
 
@@ -204,10 +204,8 @@ def _run_cascade(
 ) -> Exposures:
     """Spread word-of-mouth stories through the social network without recording who told whom.
 
-    Every relayed exposure is reported as 2 hops.
-
-    Most of a month's stories are the same in all options, so ``cache`` holds the previous option's
-    recipients.
+    Every relayed exposure is reported as 2 hops. Most of a month's stories are the same in all options, so
+    ``cache`` holds the previous option's recipients.
     """
     key, size = stories.key, stories.sender.size
     story_inputs = market_loops.StoryKeys(

@@ -20,7 +20,7 @@ _MAX_HOPS = 1000
 
 @dataclass(frozen=True)
 class Customers:
-    """Our customers at the end of a month, as passed to a custom churn hazard.
+    """Our customers at the end of a month, as passed to a user-defined churn function.
 
     Arrays have shape (customers,).
 
@@ -84,9 +84,9 @@ class MarketRules(OwnRules):
     _is_for_market = True
 
     def spread(self, month: MarketMonth) -> Exposures | None:  # noqa: ARG002
-        """Return who hears each word-of-mouth story this month, replacing the built-in model.
+        """Return who hears each word-of-mouth story this month.
 
-        This method overrides ``market.word_of_mouth.model``.
+        Override this method to replace the model in ``market.word_of_mouth.model``.
         """
         return None
 
@@ -163,7 +163,9 @@ def call_spread(rules: MarketRules, month: MarketMonth) -> Exposures | None:
 
 
 def call_churn_hazard(rules: MarketRules, customers: Customers) -> FloatArray | None:
-    """Call a custom churn hazard and return one validated annual hazard per customer, or None.
+    """Call the user-defined churn function and validate its result.
+
+    The result is one annual hazard per customer, or None.
 
     Raises
     ------

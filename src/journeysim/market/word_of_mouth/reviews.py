@@ -109,10 +109,8 @@ class ReviewModel:
     def _calibrate(self, histogram: FloatArray, edits: FloatArray | None, count: float) -> _StarRatings:
         """Return the star rating that each bank would reach in the long run, given its visit scores.
 
-        The histogram has shape (banks, scores).
-
-        The histogram counts only good and bad visits. ``edits`` is the result of `_sum_edits` for the
-        baseline's programmes, summed over ``count`` visits to our bank.
+        The histogram has shape (banks, scores) and counts only good and bad visits. ``edits`` is the result
+        of `_sum_edits` for the baseline's programmes, summed over ``count`` visits to our bank.
         """
         visits = histogram.sum(axis=1)
         shares = histogram / np.where(visits > 0, visits, 1.0)[:, None]
@@ -133,18 +131,16 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return the stars that our bank's campaigns would add to online reviews of the given visits.
+    """Return how much our bank's review campaigns would raise the ratings of the given visits.
 
-    The totals are by star rating and visit score.
-
-    The shape is (whole stars, score bins).
+    The increases are summed by star rating and visit score, with shape (whole stars, score bins).
     """
     added = (edit(person, bank, np.full(person.size, stars)) - stars for stars in _WHOLE_STARS)
     return np.array([np.bincount(score_bin.astype(np.int64), each, _SCORE_BINS.size) for each in added])
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected number of stars that our bank's review campaigns add to online reviews.
+    """Return the expected total increase in star ratings due to our bank's review campaigns.
 
     There is one total for each candidate rating offset.
     """

@@ -49,9 +49,8 @@ class VisitStories:
 def audience_size_cdf(mean: float, dispersion: float) -> FloatArray:
     """Return the cumulative distribution of how many people a customer tells about a visit.
 
-    The distribution is negative binomial, truncated at `_MAX_AUDIENCE`.
-
-    Element k is P(N <= k). For the same random number, a larger mean never gives a smaller audience.
+    The distribution is negative binomial, truncated at `_MAX_AUDIENCE`. Element k is P(N <= k). For the same
+    random number, a larger mean never gives a smaller audience.
     """
     if mean == 0:
         return np.ones(_MAX_AUDIENCE)
@@ -106,7 +105,7 @@ class StoryAudience:
 
     @property
     def story(self) -> IntArray:
-        """The index of the word-of-mouth story that each listener hears, shape (exposures,)."""
+        """The index of the story that is told, with one element for each time that somebody hears one."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property

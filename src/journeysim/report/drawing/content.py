@@ -58,8 +58,7 @@ class CardStaffGroup:
     """A staff group as shown in a touchpoint's box in the journey diagram.
 
     ``count`` is the number on duty, such as ``3`` or ``3–4``. If the group serves only when the queue is
-    long,
-    ``name`` includes the threshold.
+    long, ``name`` includes the threshold.
     """
 
     name: str
@@ -93,9 +92,8 @@ class TouchpointCard:
 
     ``name`` is the name in the map, whereas ``title``, ``channel`` and ``queue`` are display names.
     ``queue_description`` describes the waiting conditions. ``stage`` is a zero-based index. ``has_star``
-    marks
-    one of the most visited moments of truth. ``simulated`` is None without a run. If the diagram has several
-    rows, each touchpoint has a ``number`` so that routes can refer to it from another row.
+    marks one of the most visited moments of truth. ``simulated`` is None without a run. If the diagram has
+    several rows, each touchpoint has a ``number`` so that routes can refer to it from another row.
 
     If two options are compared, ``before`` is the as-is card and ``changes`` describes what differs.
     """
@@ -351,7 +349,7 @@ def _build_card(
 
 
 def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
-    """Return a staff group's label, including any queue length or wait at which the group starts to serve."""
+    """Return a staff group's label, with the condition under which the group helps out, if it has one."""
     group, name = journey.staff[key], format_display_name(key)
     thresholds = [group.get_threshold(line) for line in lines if line in group.serves]
     if None in thresholds:

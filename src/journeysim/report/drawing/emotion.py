@@ -136,7 +136,7 @@ def build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def _format_lost_visit_scores(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
-    """Return the score labels for the example of an unserved visit, one for each touchpoint.
+    """Return the labels that show an unserved customer's satisfaction score at each touchpoint.
 
     The last label also gives the outcome.
     """

@@ -53,7 +53,10 @@ def format_duration(minutes: float) -> str:
 
 
 def format_mean_count(number: float) -> str:
-    """Format a mean count with one decimal below 10 and none above, or as a dash if it is NaN."""
+    """Format a mean count, using one decimal place only for values below 10.
+
+    NaN is shown as a dash.
+    """
     if math.isnan(number):
         return MISSING_VALUE_TEXT
     if 0 < number < 0.05:

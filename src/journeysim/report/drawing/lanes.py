@@ -308,7 +308,7 @@ class _LaneLevels:
 
 
 def _compute_label_space(tracks: TrackLayout, channel: TrackChannel) -> float:
-    """Return the gap needed for labels and arrowheads between connector lines and touchpoint boxes."""
+    """Return the space to leave next to the touchpoint boxes for arrowheads and labels."""
     if not tracks.count[channel]:
         return 0.0
     return _ARROWHEAD_SPACE + tracks.label_rows[channel] * compute_line_height(SMALL_FONT)
@@ -396,14 +396,14 @@ def _iter_straight_routes(routing: RowRouting, card_boxes: Sequence[Box]) -> Ite
 
 
 def _list_arrival_ports(routing: RowRouting) -> list[tuple[RoutePort, DrawnRoute]]:
-    """List the points where arrows end on touchpoint boxes, each paired with its route."""
+    """Return a (port, route) pair for each arrow that ends at a touchpoint box."""
     return [
         (port, port.route) for ports in routing.ports.values() for port in ports if port.route is not None
     ]
 
 
 def _place_straight_label(route: DrawnRoute, source: Box, gap: float) -> list[TextBlock]:
-    """Place a straight arrow's percentage label above the gap after the box where it starts."""
+    """Place the percentage label above a straight arrow, near its start."""
     text, y = (
         _format_share_label(route),
         source.y + source.height / 2 - compute_line_height(SMALL_FONT) - 0.05,

@@ -328,7 +328,7 @@ def _build_bar(
     font: Font,
     ink: TextRole,
 ) -> Iterator[Shape]:
-    """Yield overlapping horizontal bars, followed by a single numeric label.
+    """Yield the shapes of one row of a bar chart: overlapping bars and a numeric label.
 
     Bars whose length is NaN are skipped.
     """

@@ -63,7 +63,7 @@ class _Finding:
 def find_pain_points(
     options: Sequence[PersonaCases], flows: Sequence[Sequence[ColumnCounts]], target_wait_min: float
 ) -> tuple[PainPoint, ...]:
-    """Return the touchpoints at which most customers are lost, wait too long, fail or are unhappy.
+    """Return the touchpoints with the worst problems: lost customers, long waits, failures or low scores.
 
     The worst touchpoint comes first. If two options are compared, the ranking uses the worse of the two, and
     the sentences give both values.

@@ -187,7 +187,10 @@ def build_persona_map(
 
 
 def _describe_place(scenario: Scenario, option: Option) -> str:
-    """Return the name of the pictured journey map, or of the pictured branch if there are several."""
+    """Return the name to show for the branch in the diagram.
+
+    With several branches, the name is that of the largest. Otherwise it is the journey map's name.
+    """
     if option.market is None or option.branches == 1:
         return format_display_name(option.journey.name)
     branch = option.market.banks[0].branches[find_largest_branch(scenario)]

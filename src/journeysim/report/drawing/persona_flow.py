@@ -212,7 +212,7 @@ def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -
 
 @dataclass(frozen=True)
 class ColumnCounts:
-    """The numbers of customers, out of 100, who reach, finish at or drop out at one journey step.
+    """The outcomes of one journey step, as counts per 100 customers.
 
     The customers who continue include those who skip the column.
     """
@@ -299,9 +299,8 @@ def apportion(weights: FloatArray, total: int) -> list[int]:
 def _round_in_order(shares: FloatArray, total: int) -> list[int]:
     """Round shares to whole percentages that add up to ``total``.
 
-    The running sums are rounded, rather than the individual shares.
-
-    An early count then stays the same under a what-if option that only changes later steps.
+    The running sums are rounded, rather than the individual shares. An early count then stays the same under
+    a what-if option that only changes later steps.
     """
     running = np.cumsum(shares)
     rounded = np.where(running == running[-1], total, np.minimum(np.rint(100 * running), total))

@@ -48,8 +48,7 @@ class DrawnRoute:
     """A route from one touchpoint to another, or back to itself, in the journey diagram.
 
     ``share`` is the fraction of steps at the source that take the route. ``per_hundred`` is the number of
-    times
-    the route is taken per 100 visits. Both are NaN if the map does not determine them.
+    times the route is taken per 100 visits. Both are NaN if the map does not determine them.
     """
 
     source: str
@@ -64,10 +63,10 @@ class PlannedTouchpoint:
     """A touchpoint's expected times and customer numbers, calculated without simulation.
 
     Times are means over the customers who reach the touchpoint. The acceptable wait is NaN if there is no
-    queue
-    or the map gives none. ``per_hundred`` is the number of steps here per 100 visits, ``start_share`` is the
-    fraction of visits that start here, and ``finish_share`` is the fraction of steps here that complete a
-    case. ``loss_share`` is the fraction that end a case in a failure or an outcome of the kind ``loss``.
+    queue or the map gives none. ``per_hundred`` is the number of steps here per 100 visits, ``start_share``
+    is the fraction of visits that start here, and ``finish_share`` is the fraction of steps here that
+    complete a case. ``loss_share`` is the fraction that end a case in a failure or an outcome of the kind
+    ``loss``.
     """
 
     service_min: float
@@ -206,7 +205,7 @@ def _build_planned_touchpoint(
 def _compute_exit_shares(
     journey: Journey, name: str, weights: FloatArray, kinds: Sequence[tuple[str, str]]
 ) -> tuple[float, float]:
-    """Return the probabilities that a customer's journey ends at a touchpoint in success and in loss.
+    """Return the probabilities that a journey ends at a touchpoint, as (completed, lost).
 
     ``weights`` has shape (2, kinds) and holds the mix of customers without and with an earlier failure.
     """
@@ -241,8 +240,7 @@ def count_unserved_by_touchpoint(
     """Return the number of visits per 100 that end unserved at each touchpoint.
 
     There is one value per sample in `Run.samples`. A customer who moves on to another queue is counted there,
-    or
-    not at all if served there.
+    or not at all if served there.
     """
     counted = run.samples.filter(
         pl.col("scope").is_in(["all", "touchpoint"]),
@@ -274,10 +272,8 @@ def count_unserved_by_touchpoint(
 def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ...]) -> Mapping[str, float]:
     """Return the probability that an unserved customer goes home without queueing again.
 
-    The result has one probability for each touchpoint.
-
-    This applies to customers who are sent to the touchpoint unserved.
-    Assumption: they follow the same routes as the average customer at that touchpoint.
+    There is one probability for each touchpoint, for the customers who are sent there unserved. Assumption:
+    they follow the same routes as the average customer at that touchpoint.
     """
     places = {name: place for place, name in enumerate(journey.touchpoints)}
     has_no_line = np.array([point.queue is None for point in journey.touchpoints.values()])

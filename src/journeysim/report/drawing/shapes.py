@@ -202,7 +202,10 @@ def build_face(centre: tuple[float, float], size: float, score: float, unhappy_s
 
 
 def interpolate_curve(points: Mapping[float, float]) -> tuple[tuple[float, float], ...]:
-    """Return a smooth curve through two or more points, given as y by increasing x, without overshoot."""
+    """Return a smooth curve through two or more points, without overshoot.
+
+    ``points`` maps x to y, in order of increasing x.
+    """
     at = list(points)
     x = np.concatenate(
         [*(np.linspace(a, b, _CURVE_POINTS, endpoint=False) for a, b in pairwise(at)), at[-1:]]

@@ -112,7 +112,7 @@ def lay_out_slide(content: PersonaMap, *, with_heading: bool = True) -> Drawing:
 
 
 def _fit_footnote(text: str) -> tuple[tuple[str, ...], Font]:
-    """Return the footnote as one line, in the largest small font that fits."""
+    """Fit the footnote on one line, and return the text and its font."""
     width = SLIDE_WIDTH - 2 * _MARGIN
     size = next((size for size in _NOTE_SIZES if measure_text(text, Font(size)) <= width), _NOTE_SIZES[-1])
     return wrap_to_width(text, Font(size), width, 1), Font(size)
@@ -144,9 +144,9 @@ def _place_title(title: str, y: float, ink: TextRole = TextRole.STRONG, lines: i
 def _place_value(
     shown: ShownValue, size: int, box: Box, ink: TextRole = TextRole.STRONG, sign: str = ""
 ) -> Iterator[Shape]:
-    """Yield the shapes that show a number centred in a box, preceded by any earlier value.
+    """Yield the shapes that show a number centred in a box.
 
-    The earlier value is the as-is value. Both are highlighted if they clearly differ.
+    In a comparison, the as-is value comes first. Both values are highlighted if they clearly differ.
     """
     for points in range(size, MIN_FONT_SIZE - 1, -1):
         small = Font(max(MIN_FONT_SIZE, round(0.72 * points)))
@@ -343,7 +343,7 @@ def _lay_out_emotion(
 
 
 def _lay_out_counts(columns: Sequence[_Column], y: float) -> Iterator[Shape]:
-    """Yield the slide rows that count how many of 100 customers use, finish at or quit each step.
+    """Yield the slide rows that show what happens to 100 customers at each step.
 
     A band below the rows shows the customers who continue.
     """

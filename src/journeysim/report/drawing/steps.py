@@ -33,7 +33,10 @@ _COLUMNS = (
 
 @dataclass(frozen=True)
 class StepSample:
-    """The visit steps of one what-if option in the first replications of a simulation run."""
+    """A sample of the simulated journey steps of one what-if option.
+
+    The sample comes from the first replications of a run.
+    """
 
     option: Option
     steps: pl.DataFrame  # the columns of `Run.steps` that the drawings need
@@ -50,7 +53,7 @@ def find_largest_branch(scenario: Scenario) -> int:
 
 
 def select_largest_branch(scenario: Scenario, option: Option) -> Option:
-    """Return a what-if option with the journey map and the open days of our bank's largest branch."""
+    """Return a copy of a what-if option that describes our bank's largest branch."""
     if option.market is None or not (index := find_largest_branch(scenario)):
         return option
     journey = option.market.banks[0].branches[index].journey
@@ -113,7 +116,7 @@ def _collect_steps(run: Run, option: Option) -> StepSample:
 
 
 def _count_market_days(scenario: Scenario) -> int:
-    """Return how many business days to simulate again to collect visits for a journey diagram.
+    """Return the number of business days to simulate for a journey diagram.
 
     A run with a customer market needs 4 weeks, or enough days to see whole multi-visit cases.
     """
