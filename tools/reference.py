@@ -10,6 +10,8 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
+from journeysim.language import capitalise
+
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {
     "journey": ROOT / "docs" / "reference" / "journey-map-keys.md",
@@ -201,7 +203,7 @@ def _format_source(source: str, preset: str = "", *, is_unknown: bool = False) -
     if not (reason := assumed[1]):
         return ""
     if is_unknown:
-        return f"{reason[0].upper()}{reason[1:]}."
+        return f"{capitalise(reason)}."
     subject = f"value assumed in the `{preset}` preset" if preset else "assumed value"
     return f"Basis of the {subject}: {reason}."
 
