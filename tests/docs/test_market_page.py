@@ -13,7 +13,7 @@ PAGE = (ROOT / "docs" / "explanation" / "market.md").read_text(encoding="utf-8")
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"first visit closes (\d+%) [^.]+\. Each later visit closes (\d+%)", "satisfaction",
+    (r"moves their satisfaction (\d+%) [^.]+\. Each later visit moves satisfaction (\d+%)", "satisfaction",
      ("first_visit", "later_visit")),
     ((r"\(a score below (−\S+)\), a customer grumbles privately with probability (\S+), "
      r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
@@ -23,7 +23,7 @@ QUOTED = [
     (r"exp\(-(\S+) \(R - (\S+)\)\)", "leaving", ("heard", "usual_heard")),
     (r"exp\(-(\S+) \(A - (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
     (r"exp\((\S+) \\cdot \\max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
-    (r"falls (\S+) times as fast as it rises", "satisfaction", ("downwards",)),
+    (r"satisfaction is (\S+) times as large as an upward one", "satisfaction", ("downwards",)),
     (r"\(utility\) is (\d+) times its reputation", "choosing", ("reputation",)),
 ]  # fmt: skip
 
