@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import numpy as np
 import pytest
 from hypothesis import given, reject, settings, strategies as st
 from tests.support.pages.slides import check_counts, check_layout
@@ -11,13 +10,13 @@ from tests.support.strategies import journey_maps, to_text
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError, JourneySimError
 from journeysim.journey import parse_journey
+from journeysim.market import apportion
 from journeysim.report.drawing import build_persona_map, can_draw_persona
-from journeysim.report.drawing.persona_flow import apportion
 
 
 @given(st.lists(st.integers(0, 10_000), min_size=1, max_size=12).filter(any), st.integers(0, 100))
 def test_rounded_counts_keep_their_total_and_stay_within_one_of_their_quota(weights, total):
-    counts = apportion(np.array(weights, dtype=float), total)
+    counts = apportion(total, weights)
     assert sum(counts) == total
     assert all(abs(n - total * weight / sum(weights)) < 1 for n, weight in zip(counts, weights, strict=True))
 

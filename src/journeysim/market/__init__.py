@@ -19,6 +19,7 @@ from journeysim.former_names import forward_former_names
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.churn import ALL_REASONS, compute_annual_hazard
 from journeysim.market.dynamics.node_attributes import list_person_ids
+from journeysim.market.dynamics.people import apportion
 from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.market.network.conversion import attach_networks
 from journeysim.market.network.files import EdgeList, read_edge_list, read_network
@@ -112,6 +113,7 @@ __all__ = [
     "TrainingDecay",
     "add_months",
     "apply_parameter_sample",
+    "apportion",
     "attach_networks",
     "build_network",
     "compute_annual_hazard",

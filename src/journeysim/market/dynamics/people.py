@@ -114,8 +114,13 @@ def _interleave(counts: IntArray) -> IntArray:
 
 
 def apportion(total: int, shares: Sequence[float] | FloatArray) -> IntArray:
-    """Split ``total`` into integers proportional to ``shares``, by the largest remainder method."""
+    """Split ``total`` into integers proportional to ``shares``, by the largest remainder method.
+
+    If all shares are 0, all counts are 0.
+    """
     weights = np.asarray(shares, dtype=np.float64)
+    if not weights.any():
+        return np.zeros(weights.size, dtype=np.int64)
     exact = total * weights / weights.sum()
     counts = np.floor(exact).astype(np.int64)
     missing = total - int(counts.sum())

@@ -17,6 +17,7 @@ import polars as pl
 
 from journeysim.branch import find_deciding_steps
 from journeysim.journey import Journey
+from journeysim.market import apportion
 from journeysim.report.drawing.steps import IS_UNHAPPY, ReplicatedValue, StepSample, measure_mean
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
@@ -252,7 +253,7 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
     finished = [cases.measure(endings, ~IS_LOST & (end == number)) for number in numbers]
     lost = [cases.measure(endings, IS_LOST & (end == number)) for number in numbers]
     lost_shares = np.array([share.value for share in lost])
-    lost_counts = apportion(lost_shares, round(100 * float(lost_shares.sum())))
+    lost_counts = apportion(round(100 * float(lost_shares.sum())), lost_shares).tolist()
     finished_counts = _round_in_order(np.array([share.value for share in finished]), 100 - sum(lost_counts))
     counts, arriving = [], 100
     for number in numbers:
@@ -269,7 +270,7 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
         reached = arriving if stopping.value == 1 else min(max(round(100 * share.value), ending), arriving)
         arriving -= ending
         causes = endings.filter(IS_LOST, end == number).group_by("touchpoint", "cause").len().sort(pl.all())
-        by_cause = apportion(causes["len"].to_numpy().astype(float), lost_counts[number])
+        by_cause = apportion(lost_counts[number], causes["len"].to_list()).tolist()
         counts.append(
             ColumnCounts(
                 reached,
@@ -284,16 +285,6 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
             )
         )
     return counts
-
-
-def apportion(weights: FloatArray, total: int) -> list[int]:
-    """Split a whole number in proportion to weights, using the largest remainder method."""
-    if not weights.any():
-        return [0] * weights.size
-    quotas = total * weights / weights.sum()
-    counts = np.floor(quotas).astype(int)
-    counts[np.argsort(counts - quotas, kind="stable")[: total - counts.sum()]] += 1
-    return [int(count) for count in counts]
 
 
 def _round_in_order(shares: FloatArray, total: int) -> list[int]:

@@ -86,6 +86,7 @@ def test_apportion_rounds_to_an_exact_total():
     assert_array_equal(apportion(10, [0.25, 0.25, 0.5]), [3, 2, 5])
     assert_array_equal(apportion(7, [1, 1, 1]), [3, 2, 2])
     assert_array_equal(apportion(5, [0, 1]), [0, 5])
+    assert_array_equal(apportion(0, [0, 0]), [0, 0])
 
 
 def test_population_matches_bank_segment_and_branch_shares():
