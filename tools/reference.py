@@ -120,9 +120,10 @@ To change a behaviour parameter with `--set`, or under `set` or `grid` in a scen
 front of its name.
 
 Each parameter on this page is shown with its value in the default preset, `rules-of-thumb`. A parameter is in
-**bold** if the `evidence` preset has [a different value](../explanation/training-and-evidence.md). A value
-that is listed without a source is an assumption. The value `unknown` means that you can enter your own bank's
-figure. Customers' ratings (scores) and their satisfaction range from −1 to 1.
+**bold** if its value [differs between the two presets](../explanation/training-and-evidence.md),
+`rules-of-thumb` and `evidence`. A value that is listed without a source is an assumption. The value `unknown`
+means that you can enter your own bank's figure. Customers' ratings (scores) and their satisfaction range from
+−1 to 1.
 
 Some values come only from the customer-service courses that bank staff attend. Because nobody has measured
 those values, the `evidence` preset labels them as assumptions.
@@ -142,8 +143,8 @@ _OWN_MEANINGS = {
     "encounters.indifferent.high": _QUALITY_MEANING.format("Highest", "an indifferent"),
     "encounters.linear.best": _RATING_MEANING.format("an ordinary service is performed perfectly"),
     "encounters.linear.worst": _RATING_MEANING.format("an ordinary service is performed very badly"),
-    "encounters.attractive.best": _RATING_MEANING.format("a pleasant extra, such as a greeting, is perfect"),
-    "encounters.attractive.worst": _RATING_MEANING.format("a pleasant extra, such as a greeting, is poor"),
+    "encounters.attractive.best": _RATING_MEANING.format("an optional courtesy is performed perfectly"),
+    "encounters.attractive.worst": _RATING_MEANING.format("an optional courtesy is performed very badly"),
     "encounters.must_be.best": _RATING_MEANING.format("a basic, essential service is performed perfectly"),
     "encounters.must_be.worst": _RATING_MEANING.format("a basic, essential service is performed very badly"),
 }
@@ -204,8 +205,8 @@ def _format_source(source: str, preset: str = "", *, is_unknown: bool = False) -
         return ""
     if is_unknown:
         return f"{capitalise(reason)}."
-    subject = f"value assumed in the `{preset}` preset" if preset else "assumed value"
-    return f"Basis of the {subject}: {reason}."
+    owner = f"The `{preset}` preset's" if preset else "This parameter's"
+    return f"{owner} value is an assumption. Reasoning: {reason}."
 
 
 _METRICS_INTRO = """\

@@ -42,8 +42,9 @@ def demo(
         typer.Option(
             "--set",
             metavar="PATH=VALUE",
-            help="Change a value in the journey map (default: city-branch) and present the effect as a "
-            "lesson; repeatable. If you give a scenario, --set changes every one of its what-if options.",
+            help="Create a lesson that shows what happens when one value in the journey map changes; "
+            "repeatable. If you name no journey map, the lesson uses the city-branch example. If you give a "
+            "scenario, --set changes every one of its what-if options.",
         ),
     ] = None,
 ) -> None:

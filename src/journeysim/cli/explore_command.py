@@ -36,7 +36,8 @@ def explore(
     model: Annotated[
         Literal["cascade", "threshold", "well_mixed", "none"] | None,
         typer.Option(
-            help="How word of mouth spreads; default: the scenario's word-of-mouth model, or else cascade."
+            help="How word of mouth spreads; default: the scenario's word-of-mouth model, or `cascade` if "
+            "there is none."
         ),
     ] = None,
     file: PageFileOption = None,

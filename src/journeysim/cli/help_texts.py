@@ -28,12 +28,12 @@ Examples:
 """,
     ),
     "fit": (
-        "Fit a map of your branch to its records.",
+        "Fit a journey map of your branch to its records.",
         """Build a journey map of your branch from the log of its ticket machine or phone system.
 
 The log must have one row per ticket, call or service step, or be an XES event log. `journeysim fit` uses any
-columns that show when a customer arrived, was served or left, what they came for, and who served them.
-Instead of a log, you can supply readings of a take-a-number display, taken every few minutes.
+columns that show when a customer arrived, was served or left, what they came for, and who served them. If you
+have no log, you can note the ticket numbers on the branch's queue display every few minutes and supply those.
 
 The fitted journey map describes both the real days recorded in the ticket log and a typical day derived from
 them. Comments in the journey map give the source of each value. `journeysim fit` also writes a second journey
@@ -187,8 +187,8 @@ Examples:
         """Report all errors in journey maps, scenarios, customer behaviour files and training lessons.
 
 Each error is printed on one line that gives its position in the file, the key, what is wrong, the value found
-and a hint. `journeysim check` normally simulates nothing. For a training lesson, `journeysim check` simulates
-20 days to confirm that the results support what the lesson teaches.
+and a hint. `journeysim check` normally simulates nothing. A training lesson's file states the right answer to
+a quiz, so `journeysim check` simulates 20 days to confirm that answer.
 
 \b
 Examples:

@@ -65,13 +65,14 @@ ColumnOption = Annotated[
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help="Say what a column of the log contains; repeatable. For example, --column arrived=Issued says "
-        "that the column headed Issued has the arrival times. For a column of times or dates, MEANING is "
+        help="Say what a column of the log contains; repeatable. For example, if the arrival times are in a "
+        "column headed Issued, write `--column arrived=Issued`. For a column of times or dates, MEANING is "
         "arrived, called, started, ended, left or day. For a column of durations, MEANING is wait_min, "
         "service_min, total_min, ring_min (phone ringing), hold_min (on hold) or after_min (follow-up work). "
         "If the durations are in seconds or milliseconds, write wait_s or wait_ms, and so on. Other columns "
         "can give the type of request (need), customer segment (segment), employee (server), branch (place) "
-        "or direction of a call (direction). MEANING can also be id, rating, outcome or case_outcome.",
+        "or direction of a call (direction). A log can also have columns for an identifier (id), the "
+        "customer's rating (rating), and how the visit (outcome) or the whole request (case_outcome) ended.",
     ),
 ]
 ZoneOption = Annotated[
@@ -99,8 +100,8 @@ def fit(
         list[Path] | None,
         typer.Argument(
             metavar="LOG",
-            help="Ticket machine logs (CSV, Excel or Parquet), or a folder that has all of a bank's logs in "
-            "a sub-folder named records.",
+            help="Ticket machine logs (CSV, Excel or Parquet). To fit a whole bank, give the bank's folder, "
+            "and keep the logs in its `records` sub-folder.",
         ),
     ] = None,
     out: Annotated[
@@ -140,7 +141,7 @@ def fit(
         ),
     ] = None,
 ) -> None:
-    """Fit a map of a branch to its records."""
+    """Fit a journey map of a branch to its records."""
     if logs and any(log.is_dir() for log in logs):
         if roster or place or customers or until or by_speed:
             problem = "with a bank's folder, only --column, --zone, --date-order and --lang can be used"

@@ -64,11 +64,12 @@ def golden(
         list[str] | None,
         typer.Option(
             metavar="LEVER=VALUE",
-            help="Annual cost of one type of improvement; repeatable. The types are service (faster "
-            "service), attentive (more attentive staff), conditions (a more pleasant wait) and fails (fewer "
-            "failures). To set the cost for a single touchpoint, staff group or queue, add its name, as in "
-            "service.counter=20000. The cost of an improvement can be an amount of money, or a percentage of "
-            "the cost of the staff involved. --details prints the default costs.",
+            help="Annual cost of one type of improvement; repeatable. You can give a cost for faster service "
+            "(`service`), more attentive staff (`attentive`), a more pleasant wait (`conditions`) or fewer "
+            "failures (`fails`). An improvement can have its own cost at one touchpoint, staff group or "
+            "queue: `service.counter=20000` prices faster service at the counter. The cost of an improvement "
+            "can be an amount of money, or a percentage of the cost of the staff involved. --details prints "
+            "the default costs.",
         ),
     ] = None,
     budget: Annotated[
@@ -85,8 +86,8 @@ def golden(
         int | None,
         make_replications_option(
             2,
-            "Number of simulations of each candidate improvement; default: 4. With --budget, each candidate "
-            "is simulated 10 times by default if the scenario has no customer market.",
+            "Number of simulations of each candidate improvement; default: 4. If you use --budget on a "
+            "scenario without a `market` section, each possible change is simulated 10 times by default.",
         ),
     ] = None,
     fresh: Annotated[
@@ -175,8 +176,9 @@ def select(
             metavar="X",
             help="Smallest difference between two what-if options that is worth detecting, in the metric's "
             "units (the indifference zone). By default, a difference is worth detecting if it is at least 1 "
-            "percentage point for a rate, or 0.5 min for a time. For other metrics, the default is 1% of all "
-            "customers or, for money, 1% of the annual staff cost.",
+            "percentage point for a rate, or 0.5 min for a time. By default, a difference in money is worth "
+            "detecting from 1% of the annual staff cost, and a difference in customers from 1% of all "
+            "customers.",
         ),
     ] = None,
     alpha: Annotated[

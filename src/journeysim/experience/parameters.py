@@ -78,12 +78,13 @@ class WaitingRules(StrictModel):
     )
     power: Positive = Field(
         description="Exponent of the curve that converts a waiting time into the customer's rating of the "
-        "wait (the value function of prospect theory)."
+        "wait. If `waiting.power` is below 1, each further minute beyond the acceptable wait annoys a "
+        "customer less than the previous minute did."
     )
     loss_aversion: Positive = Field(
         description="How much a long wait annoys customers, compared with how much a short wait pleases them "
-        "(loss aversion). With a value of 2, waiting longer than is acceptable has twice the effect of "
-        "saving the same time."
+        "(loss aversion). If `waiting.loss_aversion` is 2, waiting 5 min more than is acceptable annoys a "
+        "customer twice as much as waiting 5 min less pleases them."
     )
     given_up: Score = Field(
         description="Highest rating (-1 to 1) that a customer can give to a wait that ends without service, "
@@ -92,7 +93,7 @@ class WaitingRules(StrictModel):
 
 
 class Quality(StrictModel):
-    """Range from which the quality of each service by an employee is drawn uniformly at random."""
+    """The lowest and highest quality of an employee's service; each service gets a random value between."""
 
     low: Share = Field(
         description="Lowest quality of service (0 to 1) that an employee gives when in this frame of mind "
@@ -105,7 +106,7 @@ class Quality(StrictModel):
 
 
 class KanoScores(StrictModel):
-    """Scores for the best and worst service quality in one category of the Kano satisfaction model."""
+    """The ratings that customers give one kind of service when it is at its best and at its worst."""
 
     best: Score = Field(description="Rating (-1 to 1) that a customer gives for the best possible service.")
     worst: Score = Field(description="Rating (-1 to 1) that a customer gives for the worst possible service.")
@@ -114,9 +115,9 @@ class KanoScores(StrictModel):
 class EncounterRules(StrictModel):
     """Parameters for how customers rate the service that they get from an employee or a machine.
 
-    The Kano model of customer satisfaction distinguishes ordinary services, pleasant extras and basic
-    services. The better an ordinary service (`linear`) is performed, the more it satisfies customers. A
-    pleasant extra (`attractive`) delights customers, but they do not expect it. Customers take a basic
+    The Kano model of customer satisfaction distinguishes three kinds of service. Most services are ordinary
+    (`linear`): good service pleases customers, and bad service annoys them. An optional courtesy
+    (`attractive`), such as a greeting, delights customers, but they do not expect it. Customers take a basic
     service (`must_be`) for granted, and are upset when it is poor.
     """
 
@@ -133,7 +134,8 @@ class EncounterRules(StrictModel):
     nobody: Share = Field(
         0.0,
         description="Dissatisfaction (0 to 1) that a customer feels at a self-service machine because there "
-        "is nobody to talk to. Customers who miss personal contact blame the bank's staff.",
+        "is nobody to talk to. The simulation counts the lack of personal contact at a machine as "
+        "dissatisfaction with the staff.",
     )
     linear: KanoScores = Field(
         description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."
@@ -177,12 +179,13 @@ class VisitRules(StrictModel):
         description="Weight of the last wait or service in a customer's overall rating of a visit."
     )
     mean: Share = Field(
-        description="Weight of the average over all waits and services in a customer's overall rating of a "
-        "visit."
+        description="How much the visit as a whole (the average rating of its waits and services) counts "
+        "when a customer rates it."
     )
     bad_weight: Positive = Field(
-        description="How strongly customers feel a bad experience, compared with an equally good one. This "
-        "weight decides which part of a visit a customer remembers as its peak."
+        description="How strongly customers feel a bad experience, compared with an equally good one. If a "
+        "visit has both a good and a bad moment, `visits.bad_weight` decides which of the two the customer "
+        "remembers most."
     )
     moment_of_truth: Positive = Field(
         description='Weight of a critical step (a "moment of truth") in a customer\'s rating of a visit, '

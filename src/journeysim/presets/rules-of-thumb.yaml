@@ -7,7 +7,7 @@ behaviour: Rules of thumb
 description: The numbers that bank service training teaches. Popular rather than measured.
 
 waiting:
-  overestimation: 1.2             # assumption; in studies where nothing eased the wait, it felt 1.30 to 1.36 times as long as it really was (Stone 2012)
+  overestimation: 1.2             # assumption; in studies, people who had no distraction thought that their wait was 1.30 to 1.36 times as long as it really was (Stone 2012)
   conditions:                     # factors on the perceived wait, after Maister's (1985) propositions
     occupied: 0.8                 # assumption
     seated: 0.9                   # assumption
@@ -21,7 +21,7 @@ waiting:
     median: 15 min                # assumption; in a 2007 survey, Chinese bank customers said on average that they would tolerate a wait of 21 min
     sigma: 0.4                    # assumption
   unnoticed: 1 min                # assumption
-  power: 0.88                     # experiments on how people value gains and losses found an exponent of 0.88 (Tversky & Kahneman 1992)
+  power: 0.88                     # in experiments on prospect theory, the felt size of a gain or loss grew as its real size to the power of 0.88 (Tversky & Kahneman 1992)
   loss_aversion: 2.25             # people feel a loss 2.25 times as strongly as a gain of the same size (Tversky & Kahneman 1992)
   given_up: -0.6                  # assumption
 
@@ -33,9 +33,9 @@ encounters:
     low: 0.05                     # assumption
     high: 0.6                     # assumption
   attentive_share: 0.8            # assumption
-  machine: 0.7                    # assumption; customers should rate a working machine at about 0.2 on a scale of -1 to 1
+  machine: 0.7                    # assumption; the quality is chosen so that customers rate a working self-service machine at about 0.2, on a scale of -1 to 1
   failed: -0.8                    # assumption
-  nobody: 0.064                   # assumption; a self-service machine should cause as much dissatisfaction as an average employee
+  nobody: 0.064                   # assumption; customers are taken to be as dissatisfied with a self-service machine as with an average employee
   linear:                         # scores of the best and the worst quality, by Kano category
     best: 0.7                     # assumption
     worst: -0.8                   # assumption
@@ -96,7 +96,7 @@ complaints:
   recovery: unresolved            # assumption
   # The shares are ratios of -ln(retention) in TARP's table, averaged over small and large financial losses.
   harm_left:                      # share of a customer's dissatisfaction that remains
-    none: 1.0                     # TARP (a research firm) found that 9 to 37% of dissatisfied customers bought again if they never complained
+    none: 1.0                     # TARP (a research firm) found that, of the dissatisfied customers who never complained, 9 to 37% bought again
     unresolved: 0.73              # TARP (a research firm) found that 19 to 46% of customers bought again even though their complaint was not resolved
     slow: 0.31                    # TARP (a research firm) found that 54 to 70% of customers bought again after their complaint was resolved
     fast: 0.07                    # TARP (a research firm) found that 82 to 95% of customers bought again after their complaint was resolved quickly
@@ -110,11 +110,11 @@ leaving:                          # annual churn hazards; the mix of reasons dep
   moved: 0.0049                   # service training teaches that 3% of lost customers have moved away
   other_relationships: 0.0068     # service training teaches that 5% of lost customers have personal or business ties to another bank
   rival: 0.0122                   # service training teaches that 9% of lost customers are won over by competitors
-  product: 0.9                    # the value makes products cause 14% of churn in the city branch example, as taught in service training
-  indifferent_staff: 0.86         # the value makes poor service cause 68% of churn in the city branch example, as taught in service training. Poor service means indifferent staff and long waits
-  waiting: 0.6                    # at one bank's call centre in 1999, customers who gave up on every call had 1.4 to 2.5 times the odds of leaving, compared with those who never gave up
-  heard: 0.3                      # assumption; negative word of mouth costs a business about 4 times as many new customers as existing ones (East et al., 2017)
-  usual_heard: 0.137              # assumption: the city branch example has a reputation of 0.137 when it is simulated
+  product: 0.9                    # according to service training, 14% of lost customers leave because of the products. The preset is tuned so that 14% do so in the city branch example
+  indifferent_staff: 0.86         # according to service training, 68% of lost customers leave because of poor service (indifferent staff and long waits). The preset is tuned so that 68% do so in the city branch example
+  waiting: 0.6                    # in 1999, one bank's call centre had some callers who always hung up while on hold. Their odds of leaving the bank were 1.4 to 2.5 times those of callers who never hung up
+  heard: 0.3                      # assumption; for each existing customer that criticism drives away, it puts off about 4 potential customers (East et al., 2017)
+  usual_heard: 0.137              # assumption: when the city branch example is simulated, its reputation is 0.137 on a scale of -1 to 1
   satisfied: 0.8                  # assumption; research shows that satisfied customers stay longer (Bolton 1998)
   usual_satisfied: 0.18           # assumption: in the city branch example, customers have a mean satisfaction of 0.28, and those who leave have 0.13
   price: 1.7                      # assumption; when banks raised their fees, a third of the customers who left blamed the fees (J.D. Power 2012)
@@ -143,8 +143,8 @@ money:
   discount: 0.1                   # assumption
 
 survey:                           # results of the bank's own survey, to which the baseline's satisfaction is scaled
-  satisfied: unknown              # assumption: if you enter no survey result, customers count as satisfied when their simulated satisfaction is 0 or above
-  promoter_score: unknown         # assumption: if you enter no NPS, customers count as promoters when their simulated satisfaction is 0.3 or above. Customers with a satisfaction below 0 count as detractors
+  satisfied: unknown              # assumption: if you do not enter the share of satisfied customers, everyone with a simulated satisfaction of 0 or above counts as satisfied
+  promoter_score: unknown         # assumption: if you enter no Net Promoter Score, customers with a simulated satisfaction of 0.3 or above count as promoters, who would recommend the bank. Customers with a satisfaction below 0 count as detractors
 
 # The uncertain parameters. In a market, each replication samples its own values from these ranges and uses them for
 # all options. Values that a bank enters or measures are not sampled. Parameters under the same name are sampled

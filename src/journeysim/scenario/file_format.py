@@ -123,17 +123,16 @@ class OptionFile(StrictModel):
     )
     half_life_months: Positive | None = Field(
         None,
-        description="Number of months after which the effect of staff training has faded by half. Staff who "
-        "became more attentive (`attentive`) or faster (`time_factor`) in a what-if option gradually return "
-        "to their old habits. The effect of staff training can fade over time only in a scenario that "
-        "simulates a customer market.",
+        description="Number of months after which the effect of staff training has faded by half. If a "
+        "what-if option makes staff more attentive or faster, they gradually return to their old habits. The "
+        "effect of staff training can fade over time only in a scenario that simulates a customer market.",
         examples=[12],
     )
     since: DateText | None = Field(
         None,
         description="Date on which a what-if option was put into practice at the real branch. If you enter "
-        "the date of a real change, `journeysim fit BANK` measures the effect of the change in each month's "
-        "branch records.",
+        "the date of a real change, `journeysim fit BANK` uses the branch's records to report each month "
+        "what the change achieved.",
         examples=["2027-01-04"],
     )
     compare_only: Boolean = Field(
@@ -154,8 +153,9 @@ class VariantFile(StrictModel):
 
     description: Text = Field(
         "",
-        description="A description of this set of alternative assumptions, in your own words.",
-        examples=["Everybody knows everybody."],
+        description="A note, in your own words, on what this variant assumes differently from the rest of "
+        "the scenario.",
+        examples=["News spreads between strangers too."],
     )
     set: Patches = Field(
         {},
@@ -165,7 +165,8 @@ class VariantFile(StrictModel):
     )
     remove: tuple[PatchPath, ...] = Field(
         (),
-        description="Keys that this variant of the model deletes from every what-if option.",
+        description="Settings to leave out, such as online reviews, when the what-if options are compared "
+        "again under these alternative assumptions.",
         examples=[["market.word_of_mouth.reviews"]],
     )
 
@@ -307,8 +308,8 @@ class ScenarioFile(StrictModel):
     )
     worlds: SamplingMethod = Field(
         "spread",
-        description="How journeysim varies uncertain assumptions, such as the churn rate, between the "
-        "replications of a customer market. With `spread` (the default), the replications cover the "
+        description="How journeysim picks new values for uncertain assumptions, such as the churn rate, each "
+        "time that it repeats a market simulation. With `spread` (the default), the replications cover the "
         "plausible range of each assumption evenly (Latin hypercube sampling). With `worlds: random`, each "
         "replication draws its assumptions independently of the other replications. With `worlds: none`, "
         "every replication uses the preset's values for customer behaviour.",
@@ -353,9 +354,8 @@ class ScenarioFile(StrictModel):
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
         description="Named comparisons that show whether one change has a larger effect than another (a "
-        "difference in differences). Each comparison names four what-if options, in the form `{of: [A, B], "
-        "less: [C, D]}`. journeysim subtracts the difference between options C and D from the difference "
-        "between options A and B.",
+        "difference in differences). For example, `{of: [Fifth teller, Today], less: [Kiosk, Today]}` "
+        "calculates the gain from a fifth teller minus the gain from a kiosk.",
         examples=[{"Teller or kiosk": {"of": ["Fifth teller", "Today"], "less": ["Kiosk", "Today"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(

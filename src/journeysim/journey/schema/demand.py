@@ -167,16 +167,16 @@ class ArrivalLogFile(StrictModel):
     service: dict[Name, Text] | None = Field(
         None,
         description="For each touchpoint, the column that says how long each customer's first service there "
-        "took. The file of arrivals gives each service time as a rank from 0 to 1, not in minutes. For "
-        "example, 0.9 stands for a service that is longer than 90% of the services at that touchpoint. A "
-        "service time that is left blank in the file of arrivals is drawn at random.",
+        "took. Write each service time in the file as a percentile between 0 and 1, not in minutes. For "
+        "example, write 0.9 for a customer whose service took longer than 90% of all services at that "
+        "touchpoint. A service time that is left blank in the file of arrivals is drawn at random.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
-        description="Changes the type of request for a share of the recorded customers, such as 30% of cash "
-        "requests to coin requests. You need not write this setting yourself: journeysim adds it when a "
-        "what-if option changes the mix of request types.",
+        description="Gives some of the recorded customers a different type of request. With `{cash: {coins: "
+        "0.3}}`, 30% of the customers who really came for cash come for coins in the simulation. journeysim "
+        "adds the `instead` key automatically when a what-if option changes the mix of request types.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
@@ -220,9 +220,9 @@ class Appointments(StrictModel):
     )
     need: Text | None = Field(
         None,
-        description="Column with each customer's type of request. If appointments come from regular time "
-        "slots rather than from a file, give the type of request itself, as in `need: advice`. Without "
-        "`need`, each appointment gets a random type of request, using the shares in the journey map.",
+        description="Column with each customer's type of request. If you have no file of appointments, "
+        "`need` names what all booked customers come for, as in `need: advice`. Without `need`, each "
+        "appointment gets a random type of request, using the shares in the journey map.",
         examples=["need"],
     )
     every_min: Annotated[PositiveDuration, Field(ge=1)] | None = Field(
@@ -230,8 +230,8 @@ class Appointments(StrictModel):
         alias="every",
         description="Interval between regular appointment slots, as an alternative to a file of "
         "appointments. Regular appointment slots start at opening time. At each appointment time, one "
-        "customer can book with each employee on duty. Only employees who serve the booked customers' first "
-        "queue offer appointments, and a greeter at the door does not count.",
+        "customer can book with each employee on duty. Appointments are booked with the employees at the "
+        "first queue that a booked customer joins, not counting the queue for a greeter.",
         examples=["1 h"],
     )
     taken: Share = Field(
@@ -355,16 +355,16 @@ class Arrivals(StrictModel):
     scale: NonNegative = Field(
         1.0,
         description="Multiplier on the number of arriving customers. If the arrivals come from a real log, a "
-        "multiplier of 1.1 adds one extra customer for every 10 real ones. Each extra customer arrives a few "
-        "minutes before or after a real one.",
+        "multiplier of 1.1 adds one extra customer for every 10 real ones. Each customer who is added to a "
+        "log arrives within a few minutes of a customer who was really recorded.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
-        description="Multiplier on how often each customer visits without an appointment. With "
-        "`visit_frequency: 0.8`, every customer of the bank visits 20% less often. With `scale: 0.8`, by "
-        "contrast, 20% of the bank's customers stop visiting altogether. The difference between visiting "
-        "less often and not visiting matters only if the scenario simulates a customer market.",
+        description="Makes each customer pay more or fewer walk-in visits to the branch (1 means no change). "
+        "With `visit_frequency: 0.8`, every customer of the bank visits 20% less often. To make 20% of the "
+        "bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. The difference between "
+        "visiting less often and not visiting matters only if the scenario simulates a customer market.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(
@@ -408,8 +408,8 @@ class Arrivals(StrictModel):
         None,
         description="A fixed group of regular customers who keep coming back, in addition to all other "
         "arrivals. The `back_after` setting is the time between the end of one visit and the next, counting "
-        "only opening hours. In a model of a repair shop, the regular customers can be machines that keep "
-        "breaking down.",
+        "only opening hours. Queueing theory calls a fixed group of returning customers a finite population "
+        "(the machine repair model).",
         examples=[{"count": 10, "back_after": {"exponential": {"mean": "5 h"}}}],
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)

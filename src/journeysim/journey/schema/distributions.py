@@ -265,8 +265,8 @@ class Weibull(_TwoParameterFamily):
         None,
         ge=0.1,
         le=2000,
-        description="Shape parameter of the Weibull distribution. The hazard rate of a Weibull distribution "
-        "rises over time if `shape` is above 1, and falls if `shape` is below 1.",
+        description="Shape parameter of the Weibull distribution. If `shape` is above 1, a duration becomes "
+        "more likely to end the longer it has lasted (below 1, less likely).",
         examples=[1.2],
     )
     scale: PositiveDuration | None = Field(

@@ -119,7 +119,8 @@ class Segment(StrictModel):
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
         1.0,
         description="How much the quality of service counts, relative to waiting, when a customer rates a "
-        "visit. Use a value above 1 for customers who care more about personal service than about waiting.",
+        "visit. Set `encounter_weight` above 1 for customers who care more about personal service than about "
+        "waiting.",
         examples=[1.5],
     )
     head_start: Duration | None = Field(
@@ -135,9 +136,10 @@ class Need(StrictModel):
 
     share: NeedShare | None = Field(
         None,
-        description="Share of customers who come with this type of request, either overall or for each "
-        "customer segment. Within each customer segment, the shares of all types of request must sum to 1. "
-        "A type of request needs a `share` unless a file of arrivals says what every customer came for.",
+        description="Share of customers who come with this type of request. The share can differ by customer "
+        "segment, such as 70% of regular customers but 40% of VIPs. Within each customer segment, the shares "
+        "of all types of request must sum to 1. A type of request needs a `share` unless a file of arrivals "
+        "says what every customer came for.",
         examples=[0.7, {"regular": 0.7, "vip": 0.4}],
     )
     start: Name = Field(
@@ -177,15 +179,16 @@ class RecordedRosterSection(StrictModel):
     )
     usual: Roster | None = Field(
         None,
-        description="The typical number of staff on duty, as estimated from the branch's records. The "
-        "recorded roster is used only as long as the journey map keeps the typical number of staff. If you "
-        "enter a different number of staff, the simulation uses your number instead.",
+        description="The typical number of staff on duty, as estimated from the branch's records. If a staff "
+        "group's `count` still equals this estimate, the simulation uses the real roster of each recorded "
+        "day. If you edit the staff group's `count`, the simulation uses your number and ignores the real "
+        "roster.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The typical shifts, as estimated from the branch's records. Give either the typical "
-        "shifts or the typical number of staff (`usual`).",
+        description="The typical shifts, as estimated from the branch's records. A recorded roster can have "
+        "the `shifts` key or the `usual` key, but not both.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
 
@@ -197,7 +200,7 @@ class RecordedDays(StrictModel):
     """
 
     arrivals: RecordedArrivalsSection = Field(
-        description="The recorded arrivals.",
+        description="The file that lists when each real customer arrived at the branch.",
         examples=[{"from_log": {"file": "data/day.csv", "time": "arrived_at"}}],
     )
     staff: dict[Id, RecordedRosterSection] = Field(
@@ -268,15 +271,16 @@ class Journey(StrictModel):
         description="Country or region whose public holidays apply, as a code such as `CN` or `DE-BY`. Once "
         "`country` is set, you can write `holiday` in place of a weekday to mean public holidays and any "
         "known bank holidays. Some countries, such as China, make up for a holiday by working on a Saturday "
-        "or Sunday. To refer to these make-up days, write `working weekend` in place of a weekday.",
+        "or Sunday. To refer to a Saturday or Sunday that is an official working day, write `working "
+        "weekend` in place of a weekday.",
         examples=["CN", "DE-BY"],
     )
     days: dict[DayName, DayKeys] = Field(
         {},
         max_length=200,
-        description="Your own names for special days, such as pay days. A pay day on the `10th or before` "
-        "falls on the 10th of the month, or on the preceding bank day if the 10th is not a bank day. You can "
-        "use the name of a special day in any setting that can vary by day.",
+        description="Your own names for special days, such as pay days. If wages are paid on the 10th of "
+        "each month, but earlier when the 10th is a weekend or holiday, write `10th or before`. You can use "
+        "the name of a special day in any setting that can vary by day.",
         examples=[{"pay day": ["10th or before", "25th or before"], "holiday": ["2027-01-01"]}],
     )
     hours: HoursByDay = Field(
@@ -329,9 +333,8 @@ class Journey(StrictModel):
     outcomes: dict[Id, CaseOutcome] = Field(
         {},
         max_length=50,
-        description="The ways in which a customer's case, such as a loan application, can end. To end a "
-        "customer's case with one of the `outcomes`, give a routing rule `to: leave` and the name of the "
-        "`outcome`.",
+        description="The ways in which a customer's case, such as a loan application, can end. A routing "
+        "rule ends a customer's case by naming its outcome, as in `{to: leave, outcome: signed}`.",
         examples=[{"signed": {"kind": "success", "value": 1800}, "declined": {"kind": "loss"}}],
     )
     recorded: RecordedDays | None = Field(
@@ -346,8 +349,8 @@ class Journey(StrictModel):
         ("arrivals", "service"),
         description="The inputs of the journey map that you have guessed rather than measured: customer "
         "margins, arrival rates or service times. When a customer market is simulated, each replication "
-        "varies the guessed inputs at random to show how much they matter. If you omit the `assumed` key, "
-        "service times count as guessed, and so do arrival rates that do not come from real counts.",
+        "varies the guessed inputs at random to show how much they matter. By default, journeysim treats "
+        "service times as guesses, and arrival rates too unless they come from real data.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(

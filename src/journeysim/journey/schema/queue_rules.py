@@ -43,8 +43,8 @@ class ExtraWait(StrictModel):
         0.0,
         alias="once_per_visit",
         description="Extra waiting time that a customer has only once per visit, however many queues they "
-        "join. If a customer joins queues with delays of 3 min and 5 min in one visit, the total extra wait "
-        "is 5 min.",
+        "join. If a customer joins two queues whose `once_per_visit` delays are 3 min and 5 min, only the "
+        "longer delay of 5 min applies.",
         examples=["5 min"],
     )
 
@@ -58,7 +58,7 @@ ExtraWaitForm = Annotated[
 
 
 class LastTicket(StrictModel):
-    """The time of a queue's last ticket, measured back from each day's closing time."""
+    """A rule that a queue stops admitting customers a fixed time before the branch closes."""
 
     before_close_min: PositiveDuration = Field(
         alias="before_close",
@@ -134,9 +134,9 @@ class WaitingArea(StrictModel):
     )
     seats: Count | None = Field(
         None,
-        description="Number of seats in the waiting area. If the number of seats is limited, a wait feels "
-        "shorter only while the customer is sitting down. When a seat becomes free, it goes to the standing "
-        "customer who has waited longest.",
+        description="Number of seats in the waiting area. Time spent sitting feels shorter than time spent "
+        "standing, so customers who find no free seat mind their wait more. When a seat becomes free, it "
+        "goes to the standing customer who has waited longest.",
         examples=[12],
     )
 

@@ -114,7 +114,10 @@ class RosterTable:
 
 
 class RosterFile(StrictModel):
-    """A staff roster in a file, with either one row per change in headcount or one column per day."""
+    """A roster file is a spreadsheet that says when staff are on duty.
+
+    The file can have one column per day, or a row for each time at which the number of staff changes.
+    """
 
     file: Text = Field(description="CSV, Excel or Parquet file.", examples=["data/agents.csv"])
     sheet: Text | None = Field(
@@ -126,7 +129,7 @@ class RosterFile(StrictModel):
     team: Names | None = Field(
         None,
         description="The teams in the roster file that make up this staff group. By default, a staff group "
-        "called tellers uses the rows in which the team is also called tellers.",
+        "consists of the team that has the same name in the roster file.",
         examples=[["Counter", "Trainees"]],
     )
     day: Text | None = Field(
@@ -155,9 +158,9 @@ class RosterFile(StrictModel):
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The staff group's regular shifts as they were before you started to use a roster file. "
-        "If you later add a shift or remove one, the simulation makes the same change to the roster from the "
-        "file.",
+        description="The regular shifts that the roster file replaces. journeysim compares the staff group's "
+        "current `shifts` with these replaced shifts to see what you have changed. For example, if you add a "
+        "lunch shift, the simulation adds it on top of the staff listed in the roster file.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)

@@ -109,7 +109,7 @@ class WorkRules(StrictModel):
         None,
         description="Number of employees with keys to the safe who must be present when the branch opens and "
         "closes. By default, 2 employees with keys to the safe must be present at opening and closing. If "
-        "too few employees have keys to cover every day in pairs, the roster requires only 1 of them.",
+        "the branch has too few keyholders to schedule 2 every day, the default falls to 1 keyholder.",
         examples=[1],
     )
 
@@ -181,7 +181,7 @@ ShiftStaff = Annotated[
 
 
 class Shift(StrictModel):
-    """A shift: staff who work the same hours on the same days and take their breaks in turn."""
+    """A shift says how many employees work on which days, at what hours and with what breaks."""
 
     people: ShiftStaff = Field(
         description="Number of staff in the shift, or their names.", examples=[4, ["Anna", "Ben"]]

@@ -144,16 +144,16 @@ class Queue(StrictModel):
     extra_wait: ExtraWaitForm | None = Field(
         None,
         description="A fixed delay before a customer can join this queue, even if staff are free. Customers "
-        "can give up and leave during an `extra_wait`. An `extra_wait` counts as waiting time when the "
-        "service level is calculated.",
+        "can give up and leave during an `extra_wait`. The fixed delay counts as waiting, so it can lower "
+        "the share of customers who are served within the target time.",
         examples=["5 min", {"once_per_visit": "5 min"}],
     )
     calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
         None,
-        description="The ratio in which customer segments (or types of request) are called from a shared "
-        "queue, such as 1 VIP for every 3 regular customers. If it is the turn of the VIPs but no VIP is "
-        "waiting, the employee calls a customer from the next segment. Under `calls`, the name `other` "
-        "stands for all customer segments or types of request that are not listed.",
+        description="Makes staff serve the customer segments (or types of request) in one queue by turns, "
+        "such as 1 VIP and then 3 regular customers. If it is the turn of the VIPs but no VIP is waiting, "
+        "the employee calls a customer from the next segment. Under `calls`, the name `other` stands for all "
+        "customer segments or types of request that are not listed.",
         examples=[{"vip": 1, "regular": 3}],
     )
     no_show_time_min: Duration = Field(
@@ -381,8 +381,8 @@ class RoutingRule(StrictModel):
     patience: Distribution | None = Field(
         None,
         description="How long a customer will wait for the next contact with the bank before withdrawing "
-        "their request, in calendar time. Customers can withdraw a request only if the routing rule has a "
-        "delay (`after`) and the journey map defines `outcomes`.",
+        "their request, in calendar time. You can set `patience` only on a routing rule that has an `after` "
+        "delay, in a journey map that has an `outcomes` section.",
         examples=[{"exponential": {"mean": "60 days"}}],
     )
     acceptable_wait: Distribution | None = Field(

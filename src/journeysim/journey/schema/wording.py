@@ -89,16 +89,16 @@ class Labels(StrictModel):
     )
     names: dict[Name, Label] = Field(
         {},
-        description="The text to display in place of each name used in the file. You can translate the "
-        "title, and the names of what-if options, customer segments, banks and branches. You can also "
-        "translate the names of touchpoints, stages, channels, queues, staff groups and shifts. Names that "
-        "you define under the YAML keys `needs`, `outcomes`, `variants` and `contrasts` can be translated "
-        "too.",
+        description="The text to display in place of each name used in the file. You can translate the name "
+        "of the journey map or scenario, and the names of its what-if options, customer segments, banks and "
+        "branches. You can also translate the names of touchpoints, stages, channels, queues, staff groups "
+        "and shifts. Names that you define under the YAML keys `needs`, `outcomes`, `variants` and "
+        "`contrasts` can be translated too.",
         examples=[{"counter": "柜台"}],
     )
     descriptions: dict[Name, Label] = Field(
         {},
-        description="The text to display in place of each what-if option's description.",
+        description="A translation of each what-if option's description, here into Chinese.",
         examples=[{"Fifth teller": "全天多排一位柜员。"}],
     )
     actions: dict[Name, Label] = Field(

@@ -65,8 +65,8 @@ class SmallWorldForm(GeneratedNetworkForm):
     )
     weak: Literal["rewired"] | None = Field(
         None,
-        description="The value `rewired` turns the random ties of a small-world network into acquaintances "
-        "(weak ties) rather than close friends.",
+        description="With `weak: rewired`, neighbours in the social network are close friends, and people "
+        "who are linked at random are only acquaintances.",
         examples=["rewired"],
     )
     weak_share: Share = _WEAK_SHARE
@@ -144,14 +144,14 @@ class NetworkForm(StrictModel):
     from_: Text | None = Field(
         None,
         alias="from",
-        description="Heading of the column that names one of the two people who know each other (`from` by "
-        "default). People can be numbered from 0 or identified by any id.",
+        description="Heading of the column with the first person of each pair of friends or acquaintances. "
+        "The default heading is `from`. People can be numbered from 0 or identified by any id.",
         examples=["from"],
     )
     to: Text | None = Field(
         None,
-        description="Heading of the column that names the other of the two people who know each other (`to` "
-        "by default).",
+        description="Heading of the column with the second person of each pair of friends or acquaintances. "
+        "The default heading is `to`.",
         examples=["to"],
     )
     strength: Text | None = Field(

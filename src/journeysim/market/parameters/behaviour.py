@@ -124,8 +124,8 @@ class SatisfactionRules(StrictModel):
     )
     downwards: Positive = Field(
         description="How many times faster a customer's satisfaction falls after a disappointing visit than "
-        "it rises after a pleasing one. After a visit that the customer rates -0.2, for example, their "
-        "overall satisfaction cannot fall below -0.2."
+        "it rises after a pleasing one. A disappointing visit never pulls a customer's overall satisfaction "
+        "below the rating that they gave that visit."
     )
 
 
@@ -150,8 +150,9 @@ class LoyaltyTierRules(StrictModel):
         "the bank."
     )
     freezing_gaps: Positive = Field(
-        description="How long a customer must stay away from the bank to count as dormant. If customers "
-        "usually come once a month, a value of 2 makes them dormant after 2 months without a visit."
+        description="How long a customer must stay away to count as inactive (dormant), as a multiple of the "
+        "usual gap between visits. If `ladder.freezing_gaps` is 2, a customer who usually comes monthly "
+        "counts as inactive after 2 months without a visit."
     )
 
 
@@ -172,9 +173,9 @@ class StoryRules(StrictModel):
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
         description="How much more often customers talk about very good or very bad visits than about mild "
-        "ones (0 means equally often). With a value of 1, customers are twice as likely to talk about a "
-        "visit that they rate 1 as about one that they rate 0.5. To get the multiplier on the probability of "
-        "talking, journeysim doubles the rating, drops its sign and raises it to this power.",
+        "ones (0 means equally often). If `telling.intensity` is 1, a visit that pleases or annoys a "
+        "customer twice as much is twice as likely to be talked about. The probability of talking about a "
+        "visit is `telling.probability` × |2 × rating| ^ `telling.intensity`.",
     )
     told_bad: NonNegative = Field(
         description="How many people hear about a bad visit, on average, if the customer talks about it."
@@ -239,8 +240,8 @@ class ComplaintRules(StrictModel):
         description="Share of dissatisfied visitors who complain to the media or the regulator."
     )
     media_reach: Count = Field(
-        description="Number of people who learn of each complaint made to the media or the regulator, "
-        "however many people are simulated."
+        description="Number of people who learn of each complaint made to the media or the regulator. A "
+        "media complaint reaches equally many people in a small simulated town and in a large one."
     )
     recovery: Recovery = Field(
         description="How the bank handles complaints: none (no reply), unresolved (a reply but no "
@@ -251,9 +252,9 @@ class ComplaintRules(StrictModel):
         "complaint."
     )
     lessons: Share = Field(
-        description="How much the bank improves its service by learning from complaints. A value of 0.0005 "
-        "means that visit ratings rise by 0.0005 whenever a bank with 10,000 customers resolves 100 "
-        "complaints. A bank with 20,000 customers must resolve 200 complaints to improve as much."
+        description="How much the bank improves its service by learning from complaints. Customers' ratings "
+        "of their visits rise by `complaints.lessons` each time that the bank has resolved one complaint per "
+        "100 customers."
     )
     lessons_most: Share = Field(
         description="The most that learning from complaints can ever add to a customer's rating of a visit "
@@ -264,14 +265,15 @@ class ComplaintRules(StrictModel):
 class ChurnRules(StrictModel):
     """Parameters for how often customers leave the bank (churn), and for what reasons.
 
-    Each reason for leaving the bank has its own annual churn rate (a hazard rate). Reputation and
-    satisfaction multiply the rate at which customers switch banks, as in a proportional hazards model.
+    Each reason for leaving the bank has its own annual churn rate (a hazard rate). Customers switch banks
+    less often when they are satisfied and when their bank has a good reputation. In statistical terms, churn
+    follows a proportional hazards model.
     """
 
     per_year: ShareIfKnown = Field(
         description="Share of customers who leave the bank each year if nothing is changed. If you enter "
         "your bank's annual churn rate, journeysim adjusts how often customers switch banks until the "
-        "simulation matches it. The numbers of customers who die or move away stay the same."
+        "simulation matches it. Entering a churn rate does not change how many customers die or move away."
     )
     for_service: ShareIfKnown = Field(
         UNKNOWN,
@@ -309,8 +311,9 @@ class ChurnRules(StrictModel):
         "from leaving. With a value of 0.3, churn falls by about 3% when the bank's reputation rises by 0.1."
     )
     usual_heard: Score = Field(
-        description="The normal level of a bank's reputation (-1 to 1). A bank loses fewer customers if its "
-        "reputation is above the normal level, and more if it is below."
+        description="The reputation (-1 to 1) at which a bank loses customers at its usual rate. A bank with "
+        "a better reputation than `leaving.usual_heard` loses fewer customers, and one with a worse "
+        "reputation loses more."
     )
     satisfied: NonNegative = Field(
         0.0,
@@ -330,8 +333,8 @@ class ChurnRules(StrictModel):
     branch: NonNegative = Field(
         0.0,
         description="How strongly an inconvenient branch or inconvenient opening hours drive customers away. "
-        "With a value of 1.2, customers who lose their convenient branch leave 3.3 times as often, because "
-        "exp(1.2) = 3.3.",
+        "If `leaving.branch` is 1.2, customers who no longer have a convenient branch leave the bank "
+        "exp(1.2) = 3.3 times as often as before.",
     )
     contagion: NonNegative = Field(
         description="Relative increase in a customer's risk of leaving the bank for each friend or relative "
@@ -340,8 +343,8 @@ class ChurnRules(StrictModel):
     contagion_strong: Positive = Field(
         1.0,
         description="Influence of a close friend who leaves the bank, compared with that of an acquaintance "
-        "(2 means twice as strong). The average influence of friends and acquaintances on churn is set by "
-        "`leaving.contagion`.",
+        "(2 means twice as strong). Giving close friends more influence gives acquaintances less, so that "
+        "their average influence on churn stays the same.",
     )
     contagion_months: Positive = Field(
         description="How long a friend's departure from the bank keeps influencing a customer, in months "
@@ -369,9 +372,9 @@ class ChurnRules(StrictModel):
         )
     )
     pull_if_satisfied: NonNegative = Field(
-        description="How much more a rival bank's reputation matters to customers who are used to good "
-        "service. With a value of 2, a rival's reputation counts twice as much for a customer with a "
-        "satisfaction of 0.5 as for a neutral customer (1 + 2 × 0.5)."
+        description="How much more attention satisfied customers pay to a rival bank's reputation than "
+        "neutral customers do. The pull of a rival's reputation is multiplied by 1 + "
+        "`leaving.pull_if_satisfied` × the customer's satisfaction."
     )
 
 
@@ -385,8 +388,8 @@ class BankChoiceRules(StrictModel):
     )
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
-        description="How strongly a good reputation attracts people who are choosing a bank (the "
-        "coefficient of reputation in a logit choice model)."
+        description="How strongly a good reputation attracts people who are choosing a bank. With a value of "
+        "6, raising a bank's reputation by 0.1 multiplies its odds of being chosen by 1.8 (a logit model)."
     )
     price: NonNegative = Field(
         0.0,
@@ -429,7 +432,8 @@ class MoneyRules(StrictModel):
     )
     served_share: Share = Field(
         description="Share of the bank's income from customers that depends on serving them when they visit. "
-        "With a value of 0.2, the bank earns 80% of its margin whether or not customers are served."
+        "If 20% of the income depends on service, the bank earns the other 80% even from customers who leave "
+        "unserved."
     )
     discount: NonNegative = Field(
         description="Annual discount rate used to calculate the net present value (NPV)."

@@ -35,9 +35,9 @@ class ThresholdForm(StrictModel):
     share: Share = Field(
         0.0,
         description="Share of a listener's friends and acquaintances who must say the same thing about a "
-        "bank before the listener believes it. With `share: 0.2` and `contacts: 2`, a listener who knows 20 "
-        "people must hear the same opinion from 4 of them, because both minimums apply. The default for "
-        "`share` is an assumption.",
+        "bank before the listener believes it. With `share: 0.2`, a listener who knows 20 people must hear "
+        "the same opinion from 4 of them. If `contacts` requires more people than `share` does, the larger "
+        "number applies. The default for `share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
@@ -49,7 +49,7 @@ class ThresholdForm(StrictModel):
     retold: Share = Field(
         0.05,
         description="Probability that a person who has just been convinced by word of mouth passes it on the "
-        "next month. By default, each replication draws this probability at random from a plausible range, "
+        "next month. If you omit `retold`, each replication draws a random value from a plausible range, "
         "which `journeysim assumptions` prints.",
         examples=[0.05],
     )
@@ -88,9 +88,9 @@ class ReviewsForm(StrictModel):
     per_star: NonNegative = Field(
         0.25,
         description="How strongly a bank's online rating attracts people who choose a bank by reputation. "
-        "With `per_star: 0.25`, each extra star in a bank's online rating adds 0.25 to the log odds that a "
-        "person chooses that bank. By default, the effect of an extra star (`per_star`) is drawn from an "
-        "assumed range in each replication.",
+        "With `per_star: 0.25`, one more star multiplies the odds that a person chooses the bank by "
+        "exp(0.25) = 1.28. By default, the effect of an extra star (`per_star`) is drawn from an assumed "
+        "range in each replication.",
         examples=[0.25],
     )
 
@@ -103,7 +103,7 @@ class WordOfMouthForm(StrictModel):
         description="How word of mouth spreads. With `cascade`, people pass on what they hear to their "
         "friends and acquaintances. With `threshold`, a person believes word of mouth only after several "
         "people have said the same thing. With `well_mixed`, word of mouth can pass between any two people, "
-        "whether or not they know each other. With `none`, there is no word of mouth.",
+        "whether or not they know each other. With `model: none`, the simulation has no word of mouth.",
         examples=["threshold"],
     )
     threshold: ThresholdForm | None = Field(
@@ -155,8 +155,8 @@ class EventForm(StrictModel):
         description="Whether a publicity event is good or bad news for the bank.", examples=["bad"]
     )
     reach: PositiveCount = Field(
-        description="Number of simulated people, at any bank, who see the news on the day that it becomes "
-        "public.",
+        description="Number of simulated people who see a news story about a bank on the day that it "
+        "appears. A news story reaches the customers of all banks.",
         examples=[300],
     )
     retold: Share = Field(
@@ -181,7 +181,10 @@ _DEFAULT_REFERRED_CHURN = 0.82
 
 
 class Programme(StrictModel):
-    """A retention or marketing programme of our bank, with exactly one effect."""
+    """A campaign by our bank to keep or gain customers, such as calling those who have left.
+
+    Each programme sets exactly one of `churn`, `win_back`, `referral` and `stars`.
+    """
 
     churn: NonNegative | None = Field(
         None,
@@ -209,7 +212,7 @@ class Programme(StrictModel):
     after_months: Count = Field(
         0,
         description="How many months the bank waits before it tries to win back a customer who has left. "
-        "With a value of 0, the bank contacts customers when they are about to leave.",
+        "With `after_months: 0`, the bank contacts customers when they are about to leave.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
@@ -221,8 +224,8 @@ class Programme(StrictModel):
     )
     up_to_stars: Annotated[PositiveCount, Field(le=5)] = Field(
         5,
-        description="A programme that improves online reviews (`stars`) affects only reviews with at most "
-        "this many stars.",
+        description="If a programme adds stars to our bank's online reviews, it improves only reviews with "
+        "at most this many stars.",
         examples=[2],
     )
     segments: tuple[Id, ...] = Field(
@@ -241,20 +244,22 @@ class Programme(StrictModel):
     from_: DateText | None = Field(
         None,
         alias="from",
-        description="Any date in the first month of a retention or marketing programme.",
+        description="A retention or marketing programme starts at the beginning of the month that contains "
+        "this date.",
         examples=["2027-03-01"],
     )
     until: DateText | None = Field(
         None,
-        description="Any date in the last month of a retention or marketing programme.",
+        description="A retention or marketing programme stops at the end of the month that contains this "
+        "date.",
         examples=["2027-05-31"],
     )
     cost_each: NonNegative = Field(
         0.0,
-        description="Unit cost of a retention or marketing programme. A programme that reduces churn is "
-        "charged per customer per month, and one that wins customers back is charged per customer contacted. "
-        "A referral programme is charged per referred customer, and a programme that improves online reviews "
-        "is charged per review.",
+        description="What a retention or marketing programme costs for each customer or review that it deals "
+        "with. A programme that reduces churn is charged per customer per month, and one that wins customers "
+        "back is charged per customer contacted. A referral programme is charged per referred customer, and "
+        "a programme that improves online reviews is charged per review.",
         examples=[50],
     )
 
