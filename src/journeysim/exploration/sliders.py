@@ -11,7 +11,7 @@ from typing import Any, Literal
 from journeysim.branch import plan_day
 from journeysim.branch.model.day_plan import DayPlan
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems, suggest_name
-from journeysim.journey import Journey, StaffGroup, build_extra_wait_changes, join_path
+from journeysim.journey import FACTOR_LIMITS, Journey, StaffGroup, build_extra_wait_changes, join_path
 from journeysim.language import lazy_format
 from journeysim.market import OURS
 from journeysim.scenario import Option
@@ -24,8 +24,6 @@ _VISIT_CHANGES = tuple(range(-50, 51, 5))
 _SERVICE_TIME_CHANGES = tuple(range(-30, 51, 5))
 _ATTENTIVE_SHARES = tuple(range(20, 101, 10))
 _EXTRA_WAITS_MIN = tuple(range(0, 21, 5))
-_TIME_FACTOR_LIMITS = 0.1, 10.0
-"""The range of ``time_factor`` that a journey map allows."""
 
 
 @dataclass(frozen=True)
@@ -187,7 +185,7 @@ def _iter_changes(slider: Slider, step: int, journey: Journey, today: Option) ->
             yield "arrivals.visit_frequency", round(journey.arrivals.visit_frequency * (1 + step / 100), 4)
         case "service_time":
             for name, group in (_find_people(journey) or journey.staff).items():
-                factor = _clip(group.time_factor * (1 + step / 100), *_TIME_FACTOR_LIMITS)
+                factor = _clip(group.time_factor * (1 + step / 100), *FACTOR_LIMITS)
                 yield join_path("staff", name, "time_factor"), factor
         case "attentive":
             for name, group in _find_people(journey).items():

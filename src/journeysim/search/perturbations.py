@@ -20,6 +20,7 @@ from journeysim.branch import compute_weekly_paid_hours, plan_day
 from journeysim.errors import InputError, parse_all, preview_value, suggest_name
 from journeysim.experience import SELF_SERVICE_CHANNELS, ExperienceRules
 from journeysim.journey import (
+    FACTOR_LIMITS,
     Journey,
     get_nested,
     parse_document,
@@ -149,7 +150,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
     ),
     ("staff", "*", "sick"): (ScalarParameter, ParameterKind.OTHER, gettext_noop("illness of {group}"), 0, 1),
     ("staff", "*", "time_factor"): (
-        ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group}"), 0.1, 10,
+        ScalarParameter, ParameterKind.OTHER, gettext_noop("time factor of {group}"), *FACTOR_LIMITS,
     ),
 }  # fmt: skip
 

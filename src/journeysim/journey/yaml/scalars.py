@@ -329,7 +329,9 @@ NonNegative = Annotated[Number, Field(ge=0, le=1e12)]
 Positive = Annotated[Number, Field(gt=0, le=1e12)]
 Share = Annotated[Number, Field(ge=0, le=1)]
 WeekHours = Annotated[Number, Field(gt=0, le=168)]
-Factor = Annotated[Number, Field(ge=0.1, le=10)]
+FACTOR_LIMITS = 0.1, 10
+"""The smallest and largest value of a `Factor`, such as a staff group's ``time_factor``."""
+Factor = Annotated[Number, Field(ge=FACTOR_LIMITS[0], le=FACTOR_LIMITS[1])]
 _require_integer = _make_validator(
     lambda value: _is_number(value) and isinstance(value, int),
     gettext_noop("a whole number is required"),
