@@ -10,8 +10,8 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch import OpenDay, RandomStreams, SimulatedDays, simulate_batches
-from journeysim.demo.playback import REPLICATION, UNSERVED_OUTCOMES
+from journeysim.branch import UNSERVED_OUTCOMES, OpenDay, RandomStreams, SimulatedDays, simulate_batches
+from journeysim.demo.playback import REPLICATION
 from journeysim.errors import InputError
 from journeysim.journey import Journey, get_step_value
 from journeysim.statistics import paired_difference

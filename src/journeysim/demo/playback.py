@@ -23,6 +23,7 @@ import numpy as np
 
 from journeysim.branch import (
     NONE,
+    UNSERVED_OUTCOMES,
     ArrivalArrays,
     GroupSum,
     OpenDay,
@@ -112,7 +113,6 @@ def _make_newcomer_state(people: int) -> State:
 
 REPLICATION = 0
 """The replication that is shown: the first, so that a run with the same seed has the same day."""
-UNSERVED_OUTCOMES = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
 
 
 class Pile(IntEnum):

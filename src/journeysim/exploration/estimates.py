@@ -16,6 +16,7 @@ import numpy as np
 
 from journeysim.answer.comparable_metrics import compute_metric_factors, get_comparable_metric
 from journeysim.answer.uncertainty import GainDistribution
+from journeysim.branch import UNSERVED_OUTCOME_NAMES
 from journeysim.exploration.pool import WarmUp
 from journeysim.exploration.preview import QUEUE_STEP_MIN, Preview, average_metrics
 from journeysim.exploration.replications import STAFF_NPV, Measurement
@@ -23,7 +24,6 @@ from journeysim.exploration.results import BranchFigures, EffectRange, MarketEff
 from journeysim.scenario import Scenario
 from journeysim.units import FloatArray
 
-_UNSERVED_METRICS = ("balked_fraction", "reneged_fraction", "rejected_fraction", "closed_fraction")
 _MIN_WEIGHT = 0.1
 """The smallest reaction to the reference change that predictions use, as a share of the mean reaction."""
 
@@ -34,7 +34,7 @@ def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenari
     The queue lengths come from ``preview``, and everything else from the mean ``metrics``.
     """
     visits = _nan_to_none(metrics["visits_per_day"]) or 0.0
-    unserved = sum(_nan_to_none(metrics[name]) or 0.0 for name in _UNSERVED_METRICS)
+    unserved = sum(_nan_to_none(metrics[f"{name}_fraction"]) or 0.0 for name in UNSERVED_OUTCOME_NAMES)
     unhappy = 1 - metrics["good_visits_fraction"]
     # The Net Promoter Score is the share of happy visits minus the share of unhappy ones.
     happy = float(np.clip(metrics["visit_promoter_score"] + unhappy, 0.0, 1 - unhappy))

@@ -11,6 +11,7 @@ from functools import cached_property
 import polars as pl
 
 from journeysim.answer import Run
+from journeysim.branch import UNSERVED_OUTCOME_NAMES
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import lazy_format
@@ -18,8 +19,6 @@ from journeysim.market import OURS
 from journeysim.running import RunFolder, add_server_column
 from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY
-
-_UNSERVED_OUTCOMES = frozenset({"balked", "reneged", "rejected", "closed"})
 
 
 class StepEventKind(StrEnum):
@@ -99,7 +98,7 @@ class ExportedStep:
             yield self._make_event(StepEventKind.STARTED, self.started_min)
             if self.outcome != "in_progress":
                 yield self._make_event(StepEventKind.ENDED, self.ended_min)
-        elif self.outcome in _UNSERVED_OUTCOMES:
+        elif self.outcome in UNSERVED_OUTCOME_NAMES:
             yield self._make_event(StepEventKind.LEFT, self.ended_min)
 
     def _make_event(self, moment: StepEventKind, minute: float) -> StepEvent:

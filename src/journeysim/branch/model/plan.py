@@ -49,6 +49,11 @@ class StepOutcome(IntEnum):
     IN_PROGRESS = 6
 
 
+UNSERVED_OUTCOMES = (StepOutcome.BALKED, StepOutcome.RENEGED, StepOutcome.REJECTED, StepOutcome.CLOSED)
+"""The outcomes with which a customer leaves a touchpoint without being served."""
+UNSERVED_OUTCOME_NAMES = tuple(outcome.name.lower() for outcome in UNSERVED_OUTCOMES)
+"""The names of `UNSERVED_OUTCOMES` in tables of steps and in metrics such as ``balked_fraction``."""
+
 NO_LIMIT = 1 << 30
 """Queue capacity or balking length that means no limit, because no branch holds this many people."""
 

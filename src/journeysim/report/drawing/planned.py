@@ -15,7 +15,7 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import MetricKey, Run, group_values_by_metric
-from journeysim.branch import find_deciding_steps
+from journeysim.branch import UNSERVED_OUTCOME_NAMES, find_deciding_steps
 from journeysim.journey import (
     LEAVE,
     Journey,
@@ -230,10 +230,6 @@ def _compute_weighted_mean(values: Sequence[float], weights: FloatArray) -> floa
     return float(np.average(numbers[known], weights=weights[known])) if known.any() else NAN
 
 
-_UNSERVED_OUTCOMES = ("balked", "reneged", "rejected", "closed")
-"""Outcomes of a visit that ends without service."""
-
-
 def count_unserved_by_touchpoint(
     run: Run, option: str, journey: Journey, routes: tuple[DrawnRoute, ...]
 ) -> dict[str, FloatArray]:
@@ -246,7 +242,7 @@ def count_unserved_by_touchpoint(
         pl.col("scope").is_in(["all", "touchpoint"]),
         pl.col("month") == 0,
         pl.col("metric").is_in(
-            ["visits_per_day", *(f"{outcome}_fraction" for outcome in _UNSERVED_OUTCOMES)]
+            ["visits_per_day", *(f"{outcome}_fraction" for outcome in UNSERVED_OUTCOME_NAMES)]
         ),
     )
     values = {key: np.nan_to_num(value) for key, value in group_values_by_metric(counted, option).items()}
@@ -257,11 +253,11 @@ def count_unserved_by_touchpoint(
     stays_unserved = _compute_unserved_exit_shares(journey, routes)
     unserved = {}
     for name, point in journey.touchpoints.items():
-        goals = (point.if_balked, point.if_reneged, point.if_rejected, LEAVE)
+        goals = (point.if_balked, point.if_reneged, point.if_rejected, LEAVE)  # in the order of the outcomes
         fraction = sum(
             values.get(MetricKey("touchpoint", name, f"{outcome}_fraction"), 0.0)
             * sum(share * stays_unserved[target] for target, share in to_target_shares(goal))
-            for outcome, goal in zip(_UNSERVED_OUTCOMES, goals, strict=True)
+            for outcome, goal in zip(UNSERVED_OUTCOME_NAMES, goals, strict=True)
         )
         steps = values.get(MetricKey("touchpoint", name, "visits_per_day"), 0.0)
         of_100 = 100 * steps * fraction / visits
@@ -327,7 +323,7 @@ def find_median_lost_visit(run: Run, option: str, touchpoint: str, replication: 
             (steps["outcome"] == "served").to_numpy(),
         )
     ]
-    lost = ends.filter(pl.col("touchpoint") == touchpoint, pl.col("outcome").is_in(_UNSERVED_OUTCOMES))
+    lost = ends.filter(pl.col("touchpoint") == touchpoint, pl.col("outcome").is_in(UNSERVED_OUTCOME_NAMES))
     if not lost.height:
         return None
     by_wait = lost.sort(pl.col("ended_min") - pl.col("joined_min"), maintain_order=True)
