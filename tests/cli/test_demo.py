@@ -86,10 +86,10 @@ def test_setting_on_a_map_becomes_a_lesson_with_a_year(tmp_path: Path, monkeypat
         "demo", "map.yaml", "--set", "arrivals.scale=1.2", "--file", "demo.html", folder=tmp_path
     )
     assert done.returncode == 0, done.stderr
-    assert "The year assumes 1,500 customers, estimated from the visits." in done.stderr
+    assert "The year assumes 2,100 customers, estimated from the visits." in done.stderr
     (lesson,) = page_data((tmp_path / "demo.html").read_text(encoding="utf-8"))["lessons"]
     assert [side["name"] for side in lesson["sides"]] == ["Today", "arrivals.scale=1.2"]
-    assert lesson["year"]["before"] == 1500
+    assert lesson["year"]["before"] == 2100
 
 
 def test_setting_is_refused_for_a_lesson_and_for_an_unknown_path(tmp_path: Path) -> None:

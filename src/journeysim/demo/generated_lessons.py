@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from journeysim.branch import compute_expected_arrivals
+from journeysim.answer import estimate_customers
 from journeysim.demo.lesson import ChangedFile, LessonFile, SideFile
 from journeysim.demo.lesson_loader import (
     TODAY,
@@ -27,13 +27,10 @@ from journeysim.examples import find_shipped_file
 from journeysim.journey import Document, Journey, join_path, parse_setting
 from journeysim.language import Language, _, get_language, gettext_noop, translate_name, use_language
 from journeysim.running import Progress
-from journeysim.scenario import Option, Scenario, what_if
+from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
 from journeysim.units import MINUTES_PER_DAY, format_time
 
 GAME_LESSON = Path("who-eats-at-noon")
-_CUSTOMERS_PER_DAILY_VISIT = 38
-"""Ratio of customers to daily visits, from the city branch in the lessons (12,000 to 316)."""
-_MIN_CUSTOMERS = 1000
 
 _GUESSES = (
     gettext_noop("fewer than today"),
@@ -133,15 +130,11 @@ def build_change_scenario(journey: Journey, settings: Sequence[str]) -> Scenario
     changes = {patch.path: patch.value for patch in map(parse_setting, settings)}
     options = {TODAY: {}, ", ".join(settings): changes}
     try:
-        return what_if(journey, options, market={"customers": _estimate_customers(journey)})
+        return what_if(
+            journey, options, market={"customers": estimate_customers(scenario_from_journey(journey))}
+        )
     except InputError:
         return what_if(journey, options, days=1)
-
-
-def _estimate_customers(journey: Journey) -> int:
-    """Estimate a branch's number of customers from its daily visits, to two significant digits."""
-    customers = _CUSTOMERS_PER_DAILY_VISIT * compute_expected_arrivals(journey, journey.open_dates[0])
-    return max(_MIN_CUSTOMERS, int(float(f"{customers:.1e}")))
 
 
 def build_game_lesson(path: Path, journey: Journey, language: Language | None = None) -> Lesson:
@@ -161,7 +154,7 @@ def build_game_lesson(path: Path, journey: Journey, language: Language | None = 
         "extends": str(find_translated_file(shipped, language)),
         "language": language,
         "journey": str(path.resolve()),
-        "market": {"customers": _estimate_customers(journey)},
+        "market": {"customers": estimate_customers(scenario_from_journey(journey))},
         "then": None,
     }
     document = Document(written, f"{path.stem} at noon.yaml", path.resolve().parent)

@@ -10,14 +10,13 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
 
-from journeysim.answer.comparable_metrics import count_open_days_per_year
+from journeysim.answer import estimate_customers
 from journeysim.errors import InputError, preview_value
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey import REMOVE, Document, Journey
 from journeysim.language import lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
-from journeysim.running.tasks import build_first_weeks_task
 from journeysim.scenario import (
     DEFAULT_OPTION_NAME,
     Scenario,
@@ -37,9 +36,6 @@ WHAT_IF = "What if"
 MODELS: tuple[str, ...] = get_args(WordOfMouthForm.model_fields["model"].annotation)
 """The names of the word-of-mouth models."""
 
-_VISITS_PER_CUSTOMER_PER_YEAR = 6.85
-"""Assumption: customers visit as often as at the example city branch, which has 12,000 customers."""
-_MIN_ASSUMED_CUSTOMERS = 100
 _COMPARISON_KEYS = ("description", "options", "baseline", "grid", "contrasts", "variants", "replications")
 """The keys of a scenario that describe its own comparison, which the what-if replaces."""
 _DATED_OPTION_KEYS = ("period", "half_life_months", "new_customers")
@@ -166,7 +162,7 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
             return load(market | {"months": MONTHS_PER_YEAR})
         except InputError:  # a date, such as a rival's opening, can require the scenario's own months
             return load(market)
-    market = {"customers": _estimate_customers(original), "months": MONTHS_PER_YEAR}
+    market = {"customers": estimate_customers(original), "months": MONTHS_PER_YEAR}
     try:
         assumed = load(market)
     except InputError as error:
@@ -233,12 +229,3 @@ def _make_paths_absolute(data: Any, folder: Path, key: str = "") -> Any:
         return data
     example = find_shipped_file(path.stem, "journeys") if key == "journey" else None
     return path.stem if example is not None and example.resolve() == path else path.as_posix()
-
-
-def _estimate_customers(scenario: Scenario) -> int:
-    """Estimate a branch's number of customers from its simulated visits, to two significant digits."""
-    today = scenario.baseline_option
-    (result,) = replace(build_first_weeks_task(scenario, today), keep_steps=False).run_replication(0)
-    visits = next(row.value for row in result.metrics if (row.scope, row.metric) == ("all", "visits_per_day"))
-    customers = visits * count_open_days_per_year(today) / _VISITS_PER_CUSTOMER_PER_YEAR
-    return max(_MIN_ASSUMED_CUSTOMERS, round(float(f"{customers:.2g}")))

@@ -1,0 +1,22 @@
+"""The number of customers to assume for a branch whose scenario has no customer market."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from journeysim.answer.comparable_metrics import count_open_days_per_year
+from journeysim.running.tasks import build_first_weeks_task
+from journeysim.scenario import Scenario
+
+_VISITS_PER_CUSTOMER_PER_YEAR = 6.85
+"""Assumption: customers visit as often as at the example city branch, which has 12,000 customers."""
+_MIN_ASSUMED_CUSTOMERS = 100
+
+
+def estimate_customers(scenario: Scenario) -> int:
+    """Estimate a branch's number of customers from its simulated visits, to two significant digits."""
+    today = scenario.baseline_option
+    (result,) = replace(build_first_weeks_task(scenario, today), keep_steps=False).run_replication(0)
+    visits = next(row.value for row in result.metrics if (row.scope, row.metric) == ("all", "visits_per_day"))
+    customers = visits * count_open_days_per_year(today) / _VISITS_PER_CUSTOMER_PER_YEAR
+    return max(_MIN_ASSUMED_CUSTOMERS, round(float(f"{customers:.2g}")))
