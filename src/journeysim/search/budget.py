@@ -41,11 +41,15 @@ from journeysim.language import (
     Language,
     _,
     capitalise,
+    get_language,
     gettext_noop,
     join_sentences,
     lazy_format,
+    render_message,
+    translate_lazy,
     translate_plural,
     use_language,
+    without_labels,
 )
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS
 from journeysim.running import DEFAULT_EXECUTION, Execution
@@ -100,12 +104,14 @@ class Change:
     entry : the change, written as an option of a scenario file.
     cost_is_assumed : whether the cost is an assumption rather than part of the user's scenario.
     programme_cost : the simulated annual cost that the change's programmes add to the baseline.
+    stored_name : the name without display labels, for a saved run. If empty, ``name`` is stored.
     """
 
     name: str
     entry: Mapping[str, Any] = field(repr=False)
     cost_is_assumed: bool = False
     programme_cost: float = 0.0
+    stored_name: str = field(default="", repr=False)
 
     @property
     def places(self) -> list[Loc]:
@@ -488,10 +494,16 @@ def _build_extra_shift_change(option: Option, extra_shift: ExtraShift) -> Change
     shifts, hours = option.journey.staff[extra_shift.group].shifts or {}, format_span(extra_shift.hours)
     extra = next(name for number in count(1) if (name := f"extra {number}") not in shifts)
     shift = {"people": 1, "on": extra_shift.on, "hours": hours}
-    name = _("One more at {group}, {days} {hours}").format(
-        group=extra_shift.group, days=format_day_key(extra_shift.on), hours=hours
+    name = lazy_format(
+        "One more at {group}, {days} {hours}",
+        group=extra_shift.group,
+        days=format_day_key(extra_shift.on),
+        hours=hours,
     )
-    return Change(name, {"set": {join_path("staff", extra_shift.group, "shifts", extra): shift}})
+    entry = {"set": {join_path("staff", extra_shift.group, "shifts", extra): shift}}
+    return Change(
+        translate_lazy(name), entry, stored_name=render_message(without_labels(get_language()), name)
+    )
 
 
 def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, float]:
@@ -564,11 +576,12 @@ def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> It
     for improvement in improvements:
         cost = compute_improvement_cost(improvement, costs, by_branch[improvement.branch])
         if cost is not None:
-            title = capitalise(improvement.title)
-            name = _("{name}, {detail}").format(name=title, detail=improvement.detail)
-            yield Change(
-                name, {"set": dict(improvement.patches), "cost_per_year": cost}, cost_is_assumed=True
+            name, stored_name = (
+                _("{name}, {detail}").format(name=capitalise(title), detail=improvement.detail)
+                for title in (improvement.title, improvement.stored_title)
             )
+            entry = {"set": dict(improvement.patches), "cost_per_year": cost}
+            yield Change(name, entry, cost_is_assumed=True, stored_name=stored_name)
 
 
 def _build_combination_scenario(
@@ -581,10 +594,11 @@ def _build_combination_scenario(
     options: dict[str, dict[str, Any]] = {}
     taken, written = {scenario.baseline}, scenario.resolved["options"]
     for combination in combinations:
-        title = " + ".join(change.name for change in combination)
+        names = [change.stored_name or change.name for change in combination]
+        title = " + ".join(names)
         if len(title) > MAX_NAME_LENGTH:
             title = _("{n} changes").format(n=len(combination))
-        entry: dict[str, Any] = {"description": "; ".join(change.name for change in combination), "set": {}}
+        entry: dict[str, Any] = {"description": "; ".join(names), "set": {}}
         # A scenario's option lists all its changes to the map, but an improvement is relative to the
         # baseline.
         entries = [change.entry for change in combination]

@@ -296,7 +296,7 @@ def price_improvements(
     return [
         replace(
             improvement,
-            option=claim_unique_name(improvement.title, taken),
+            option=claim_unique_name(improvement.stored_title, taken),
             cost_per_year=compute_improvement_cost(improvement, costs, group_costs[improvement.branch]),
             language=language,
         )
@@ -312,7 +312,7 @@ def build_improvement_scenario(
     Each improvement is one what-if option, and ``label`` is added to the scenario's name.
     """
     improved = {
-        improvement.option: {"description": f"{improvement.title}: {improvement.detail}"}
+        improvement.option: {"description": f"{improvement.stored_title}: {improvement.detail}"}
         | build_perturbed_option(
             scenario, scenario.baseline, improvement.patches, improvement.cost_per_year or 0.0
         )

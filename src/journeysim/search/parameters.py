@@ -25,7 +25,7 @@ from journeysim.journey import (
     scale_distribution,
     scale_duration,
 )
-from journeysim.language import gettext_noop, lazy_format
+from journeysim.language import gettext_noop, lazy_format, translate_lazy
 from journeysim.market import OURS, list_parameters
 from journeysim.scenario import Option
 
@@ -154,7 +154,7 @@ class ParameterLocation:
 class VariableParameter(ABC):
     """The base class of the simulation parameters that can be varied.
 
-    ``name`` is the parameter's label within a branch.
+    ``name`` is the parameter's label within a branch, as a `lazy_format` message that ``title`` translates.
     """
 
     location: ParameterLocation
@@ -169,7 +169,8 @@ class VariableParameter(ABC):
     @property
     def title(self) -> str:
         """The parameter's label in tables, prefixed with its branch if there are several."""
-        return f"{self.location.branch}: {self.name}" if self.location.branch else self.name
+        name = translate_lazy(self.name)
+        return f"{self.location.branch}: {name}" if self.location.branch else name
 
     @abstractmethod
     def format_base_value(self, option: Option) -> str:

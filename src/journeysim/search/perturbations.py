@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import product
 from typing import Any
 
@@ -27,7 +27,16 @@ from journeysim.journey import (
     parse_duration,
     split_path,
 )
-from journeysim.language import Language, _, gettext_noop, lazy_format, translate_lazy, use_language
+from journeysim.language import (
+    Language,
+    _,
+    get_language,
+    gettext_noop,
+    lazy_format,
+    translate_lazy,
+    use_language,
+    without_labels,
+)
 from journeysim.market import MONTHS_PER_YEAR, OURS, Behaviour, Timeline
 from journeysim.scenario import Option, Scenario
 from journeysim.search.parameters import (
@@ -163,7 +172,7 @@ def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[Variab
         for name in getattr(journey, loc[0]) if "*" in loc else [""]:
             location = ParameterLocation(tuple(name if part == "*" else part for part in loc), branch)
             if get_nested(journey.document.data, location.loc):
-                named = _(title).format(segment=name, place=name, queue=name, group=name)
+                named = lazy_format(title, segment=name, place=name, queue=name, group=name)
                 yield parameter_type(location, kind, named, *limits)
 
 
@@ -176,7 +185,7 @@ def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
         yield ScalarParameter(
             ParameterLocation(("arrivals", "scale"), branch),
             ParameterKind.ARRIVALS,
-            _("arrivals"),
+            lazy_format("arrivals"),
             minimum=0,
             default=1.0,
         )
@@ -186,7 +195,7 @@ def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
                 if point.wrap_up is None
                 else (ParameterLocation(("touchpoints", name, "wrap_up"), branch),)
             )
-            title = _("service at {place}").format(place=name)
+            title = lazy_format("service at {place}", place=name)
             yield DurationParameter(
                 ParameterLocation(("touchpoints", name, "service"), branch),
                 ParameterKind.SERVICE,
@@ -194,16 +203,15 @@ def list_map_parameters(option: Option) -> Iterator[VariableParameter]:
                 wrap_up,
             )
         for name, group in journey.staff.items():
-            title = _("number of {group}").format(group=name)
+            title = lazy_format("number of {group}", group=name)
             yield RosterParameter(
                 ParameterLocation(("staff", name, "count"), branch), ParameterKind.STAFF, title
             )
             if group.kind != "machine":
-                title, default_share = _("attentive {group}"), option.behaviour.encounters.attentive_share
+                title = lazy_format("attentive {group}", group=name)
+                default_share = option.behaviour.encounters.attentive_share
                 location = ParameterLocation(("staff", name, "attentive"), branch)
-                yield ScalarParameter(
-                    location, ParameterKind.ATTENTIVE, title.format(group=name), 0, 1, default_share
-                )
+                yield ScalarParameter(location, ParameterKind.ATTENTIVE, title, 0, 1, default_share)
         yield from _drop_redundant_shares(_list_segment_shares(branch, journey))
         yield from _drop_redundant_shares(_list_need_shares(branch, journey))
     yield from _build_parameters(option, _MEASURED_SPECS)
@@ -421,6 +429,12 @@ class Improvement:
         with use_language(self.language):
             return _(_IMPROVEMENT_TEXTS[self.lever][0]).format(place=self.where)
 
+    @property
+    def stored_title(self) -> str:
+        """The improvement's title without display labels, for the names in a saved run."""
+        with use_language(without_labels(self.language or get_language())):
+            return replace(self, language=None).title
+
 
 def list_improvements(option: Option) -> list[Improvement]:
     """List the standard improvements, such as faster service, that are possible in each branch.
@@ -534,10 +548,10 @@ def _build_share_parameter(
 def _list_segment_shares(branch: str, journey: Journey) -> list[VariableParameter]:
     if any(segment.share is None for segment in journey.segments.values()):
         return []
-    title = _("share of {name}")
+    title = gettext_noop("share of {name}")
     locations = {name: ParameterLocation(("segments", name, "share"), branch) for name in journey.segments}
     return [
-        _build_share_parameter(locations, name, ParameterKind.SEGMENT, title.format(name=name))
+        _build_share_parameter(locations, name, ParameterKind.SEGMENT, lazy_format(title, name=name))
         for name in locations
     ]
 
@@ -549,7 +563,7 @@ def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
     """
     if any(need.share is None for need in journey.needs.values()):
         return []
-    title = _("share of {name}")
+    title = gettext_noop("share of {name}")
     locations = {name: ParameterLocation(("needs", name, "share"), branch) for name in journey.needs}
 
     def get_shares(option: Option) -> Shares:
@@ -569,7 +583,12 @@ def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
 
     return [
         ShareParameter(
-            locations[name], ParameterKind.NEED, title.format(name=name), name, get_shares, build_patches
+            locations[name],
+            ParameterKind.NEED,
+            lazy_format(title, name=name),
+            name,
+            get_shares,
+            build_patches,
         )
         for name, need in journey.needs.items()
         if any(map(need.share_for, journey.segments))
@@ -617,7 +636,7 @@ def _build_route_parameter(
         return {rules_location.path: rules}
 
     location = ParameterLocation((*rules_location.loc, str(number + 1), *loc[1:]), rules_location.branch)
-    title = _("{place} to {next}").format(place=rules_location.loc[1], next=onward)
+    title = lazy_format("{place} to {next}", place=rules_location.loc[1], next=onward)
     return ShareParameter(location, ParameterKind.ROUTE, title, target, get_shares, build_patches)
 
 

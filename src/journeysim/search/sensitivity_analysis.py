@@ -42,6 +42,7 @@ from journeysim.language import (
     translate_lazy,
     translate_plural,
     use_language,
+    without_labels,
 )
 from journeysim.market import HYPERCUBE_SIZE
 from journeysim.metric_table import METRICS, check_metric_name
@@ -303,7 +304,9 @@ def sensitivity(
         run = run_scenario(plan.scenario, execution)
         result = replace(_build_result(loaded, metric, plan, run, uncertain), language=language)
     if run.folder is not None:
-        write_parquet(RunFolder(run.folder).tables / "sensitivity.parquet", result.table)
+        with use_language(without_labels(language or get_language())):
+            table = _build_result(loaded, metric, plan, run, uncertain).table
+        write_parquet(RunFolder(run.folder).tables / "sensitivity.parquet", table)
     return result
 
 
@@ -448,7 +451,9 @@ def _plan_range_end(
     The perturbation is applied to each base option. Raise `PerturbationError` if that is impossible.
     """
     perturbed = [parameter.perturb(side, perturbation) for side in base_options]
-    title, options = f"{parameter.title} {perturbed[0].text}", dict[str, Mapping[str, Any]]()
+    with use_language(without_labels(get_language())):  # the options' names are saved with the run
+        title = f"{parameter.title} {perturbed[0].text}"
+    options: dict[str, Mapping[str, Any]] = {}
     for side, end in zip(base_options, perturbed, strict=True):
         base_changes = scenario.resolved["options"].get(side.name, {}).get("set", {})
         settings = [tuple(split_path(path)) for path in base_changes]

@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import polars as pl
 import pytest
 from tools.interface import MAP, SCENARIO
 
-from journeysim import Scenario, load_scenario
+from journeysim import Scenario, load_scenario, open_run
 from journeysim.language import use_language
 from journeysim.running import Execution
 from journeysim.search import (
@@ -72,6 +73,24 @@ def test_search_answers_in_the_requested_language(folder, file, asked) -> None:
     assert re.search("[\u4e00-\u9fff]", answer), answer
     names = re.compile("Smallest|Today|One more|tellers|counter|line|--[a-z]+")
     assert not re.search("[a-z]{3}", names.sub("", answer)), answer
+
+
+def test_display_labels_are_shown_but_not_stored(folder: Path, tmp_path: Path) -> None:
+    labels = {"labels": {"zh": {"names": {"counter": "三号窗", "tellers": "三号窗人员"}}}}
+    days, market = (load_scenario(folder / f"{file}.yaml", changes=labels) for file in ("days", "market"))
+    execution = Execution(jobs=1, replications=2, out=tmp_path)
+    with use_language(days.spoken("zh")):
+        varied = sensitivity(days, "wait_mean_min", vary=["touchpoints.counter.service"], execution=execution)
+        spend(days.patched({"arrivals.per_hour": 24}), 900_000, fresh=2, execution=execution)
+        improved = golden(market, fresh=2, execution=execution)
+        assert "三号窗" in varied.swings[0].title
+        assert any("三号窗" in gain.notch.title for gain in improved.ranking)
+    saved = [open_run(path) for path in tmp_path.iterdir()]
+    assert len(saved) >= 3
+    stored = [str(run.scenario.resolved["options"]) for run in saved]
+    assert not any("三号窗" in options for options in stored)
+    (table,) = tmp_path.rglob("sensitivity.parquet")
+    assert "counter" in pl.read_parquet(table)["parameter"][0]
 
 
 def test_former_names_still_work(folder: Path) -> None:
