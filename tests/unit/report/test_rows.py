@@ -10,6 +10,7 @@ import pytest
 from tests.support.branch.days import make_journey, one_queue
 from tests.support.pages.drawings import find_overlaps
 
+from journeysim import run
 from journeysim.report.drawing import build_drawing_content, save_drawing
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.rows import split_into_rows
@@ -123,3 +124,10 @@ def test_rows_print_unsplit_at_a_legible_size(tmp_path):
     assert [stage for page in stages for stage in page] == [f"stage {number}" for number in range(1, 11)]
     # The smallest text is 7.5 pt, and landscape A4 has a printable height of 7.5 inches.
     assert all(page.mediabox.height / 72 <= 7.5 / 6 * 7.5 for page in pages)
+
+
+def test_title_shares_the_first_page_with_a_tall_row():
+    journey = long_journey(20, 4)
+    content = build_drawing_content(journey, run(journey, days=2, replications=2, jobs=1, progress=None))
+    first, *_ = lay_out_drawing(content).split_into_sheets()
+    assert {content.title, "stage 1"} <= set(texts(first))

@@ -84,7 +84,8 @@ def lay_out_drawing(content: DrawingContent) -> Drawing:
         between = y + _ROW_GAP / 2
         bands, body, y = _lay_out_row(content, row, y + _ROW_GAP)
         shapes += [*bands, *body]
-        if y + _BOTTOM_MARGIN - breaks[-1] > _MAX_SHEET_HEIGHT:
+        # The first row stays with the title and the legend, which would otherwise have a page to themselves.
+        if row is not rows[0] and y + _BOTTOM_MARGIN - breaks[-1] > _MAX_SHEET_HEIGHT:
             breaks.append(between)
     return Drawing(width, y + _BOTTOM_MARGIN, tuple(shapes), tuple(breaks[1:]))
 
