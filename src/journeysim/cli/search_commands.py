@@ -94,9 +94,8 @@ def golden(
         int | None,
         make_replications_option(
             2,
-            "Number of new, independent simulations that confirm the best improvement; default: 10. With "
-            "--budget, the best combination is retested by default with as many replications as the scenario "
-            "specifies.",
+            "Number of new, independent simulations that confirm the best improvement; default: 10. If you "
+            "use --budget, the default for --fresh is the number of replications set in the scenario.",
         ),
     ] = None,
     seed: SeedOption = None,

@@ -87,8 +87,8 @@ class WaitingRules(StrictModel):
         "customer twice as much as waiting 5 min less pleases them."
     )
     given_up: Score = Field(
-        description="Highest rating (-1 to 1) that a customer can give to a wait that ends without service, "
-        "for example by giving up or being turned away."
+        description="Rating (-1 to 1) that a customer gives, at best, to a wait that ends without service. A "
+        "wait ends without service when, for example, the customer gives up or is turned away."
     )
 
 

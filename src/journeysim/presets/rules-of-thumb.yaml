@@ -49,7 +49,7 @@ encounters:
 effort:
   contact: 0.1                    # assumption
   handover: 0.02                  # assumption
-  failure: 0.05                   # assumption; a failed service is already rated low, so the further penalty for wasted effort is small
+  failure: 0.05                   # assumption; the customer already gives a failed service a low rating, so only a little more is subtracted for their wasted effort
   most: 0.5                       # assumption
 
 visits:
@@ -116,9 +116,9 @@ leaving:                          # annual churn hazards; the mix of reasons dep
   heard: 0.3                      # assumption; for each existing customer that criticism drives away, it puts off about 4 potential customers (East et al., 2017)
   usual_heard: 0.137              # assumption: when the city branch example is simulated, its reputation is 0.137 on a scale of -1 to 1
   satisfied: 0.8                  # assumption; research shows that satisfied customers stay longer (Bolton 1998)
-  usual_satisfied: 0.18           # assumption: in the city branch example, customers have a mean satisfaction of 0.28, and those who leave have 0.13
-  price: 1.7                      # assumption; when banks raised their fees, a third of the customers who left blamed the fees (J.D. Power 2012)
-  branch: 1.2                     # assumption; the trade press reports that customers leave 3 to 4 times as often when they have no convenient branch
+  usual_satisfied: 0.18           # assumption: in the city branch example, mean satisfaction is 0.28 among all customers and 0.13 among the customers who leave
+  price: 1.7                      # assumption; when banks raised their fees, a third of the customers who left blamed the fees (JD Power 2012)
+  branch: 1.2                     # assumption; the trade press reports that customers who have no convenient branch leave their bank at 3 to 4 times the usual rate
   contagion: 0.8                  # a customer's risk of leaving rises by 80% when a friend leaves (Nitzan & Libai 2011)
   contagion_strong: 1.0           # assumption: customers follow an acquaintance to another bank as readily as they follow a close friend
   contagion_months: 1.0           # a friend's departure matters most in the first month (Nitzan & Libai 2011), but the rate of decay is an assumption
@@ -126,7 +126,7 @@ leaving:                          # annual churn hazards; the mix of reasons dep
   newcomer: 2.0                   # in industry surveys, annual churn is 20 to 25% among first-year customers and 15% overall
   spread: unknown                 # assumption; to estimate how much your own customers differ in loyalty, run `journeysim fit --customers` on your customer records
   pull: 0.5                       # assumption
-  pull_if_satisfied: 2.0          # customers who are used to good service care most about it, so they are the first to move to a better bank (Buell et al., 2016). The size of the effect is an assumption
+  pull_if_satisfied: 2.0          # research shows that well-served customers value good service most, and are the quickest to move to an even better bank (Buell et al., 2016). The size of the effect is an assumption
 
 choosing:
   by_reputation: 0.5              # service training teaches that about half of people choose a bank by its reputation

@@ -166,9 +166,10 @@ class ArrivalLogFile(StrictModel):
     )
     service: dict[Name, Text] | None = Field(
         None,
-        description="For each touchpoint, the column that says how long each customer's first service there "
-        "took. Write each service time in the file as a percentile between 0 and 1, not in minutes. For "
-        "example, write 0.9 for a customer whose service took longer than 90% of all services at that "
+        description="The columns that contain the customers' real service times, one column per touchpoint. "
+        "If a customer is served at one touchpoint several times, the recorded time applies only to the "
+        "first service. Write each service time in the file as a percentile between 0 and 1, not in minutes. "
+        "For example, write 0.9 for a customer whose service took longer than 90% of all services at that "
         "touchpoint. A service time that is left blank in the file of arrivals is drawn at random.",
         examples=[{"counter": "counter service"}],
     )
@@ -363,8 +364,8 @@ class Arrivals(StrictModel):
         1.0,
         description="Makes each customer pay more or fewer walk-in visits to the branch (1 means no change). "
         "With `visit_frequency: 0.8`, every customer of the bank visits 20% less often. To make 20% of the "
-        "bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. The difference between "
-        "visiting less often and not visiting matters only if the scenario simulates a customer market.",
+        "bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. Unless the scenario simulates "
+        "a customer market, `visit_frequency` and `arrivals.scale` have the same effect on walk-in visits.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(

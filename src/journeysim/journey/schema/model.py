@@ -105,8 +105,8 @@ class Segment(StrictModel):
     )
     sold: Positive = Field(
         1.0,
-        description="Multiplier on how much each customer buys: 1.1 means 10% more than today. To model "
-        "higher prices rather than higher sales, raise the annual margin per customer (`margin_per_year`).",
+        description="Multiplier on how much each customer buys: 1.1 means 10% more than today. To model a "
+        "price rise, increase the annual margin per customer (`margin_per_year`) and leave `sold` unchanged.",
         examples=[1.1],
     )
     sold_if_satisfied: Positive = Field(
@@ -170,11 +170,11 @@ class RecordedArrivalsSection(StrictModel):
 
 
 class RecordedRosterSection(StrictModel):
-    """These keys say how many employees of one staff group were really on duty on the recorded days."""
+    """These keys say how many employees of a staff group were on duty, according to the branch's records."""
 
     count: Roster = Field(
-        description="The number of staff who were really on duty, given as a number, by time of day or in a "
-        "roster file.",
+        description="How many staff were on duty at the real branch. You can give one number, a number for "
+        "each time of day, or a roster file.",
         examples=[{"file": "data/agents.csv", "day": "date", "time": "from", "count": "agents"}],
     )
     usual: Roster | None = Field(
@@ -349,8 +349,9 @@ class Journey(StrictModel):
         ("arrivals", "service"),
         description="The inputs of the journey map that you have guessed rather than measured: customer "
         "margins, arrival rates or service times. When a customer market is simulated, each replication "
-        "varies the guessed inputs at random to show how much they matter. By default, journeysim treats "
-        "service times as guesses, and arrival rates too unless they come from real data.",
+        "varies any guessed margins, arrival rates and service times at random, to show how much they "
+        "matter. By default, journeysim treats service times as guesses, and arrival rates too unless they "
+        "come from real data.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(

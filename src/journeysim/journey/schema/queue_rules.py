@@ -42,9 +42,9 @@ class ExtraWait(StrictModel):
     once_per_visit_min: Duration = Field(
         0.0,
         alias="once_per_visit",
-        description="Extra waiting time that a customer has only once per visit, however many queues they "
-        "join. If a customer joins two queues whose `once_per_visit` delays are 3 min and 5 min, only the "
-        "longer delay of 5 min applies.",
+        description="Fixed delay that is added to a customer's wait only once per visit, however many queues "
+        "they join. If a customer joins two queues whose `once_per_visit` delays are 3 min and 5 min, only "
+        "the longer delay of 5 min applies.",
         examples=["5 min"],
     )
 

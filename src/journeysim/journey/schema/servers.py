@@ -140,8 +140,9 @@ class RosterFile(StrictModel):
     )
     time: Text | None = Field(
         None,
-        description="Column of the roster file with the time of day from which each staff count applies. "
-        "Without a `time` column, the roster file is read as a table with one column per day.",
+        description="Column of the roster file with the time of day from which each staff count applies. If "
+        "you name no `time` column, journeysim expects the roster file to have a separate column for each "
+        "day.",
         examples=["from"],
     )
     count: Text | None = Field(

@@ -136,9 +136,9 @@ class Queue(StrictModel):
     )
     start_with: InitialQueue | None = Field(
         None,
-        description="How many customers are already in this queue at opening time, and which touchpoint "
-        "they are waiting for. Customers who are waiting at opening time get a random customer segment and "
-        "type of request, in the usual proportions.",
+        description="How many customers are already in this queue at opening time, and which touchpoint they "
+        "are waiting for. The segment and type of request of each customer who is waiting at opening time "
+        "are drawn at random, using the shares in the journey map.",
         examples=[{"touchpoint": "till", "count": 3}],
     )
     extra_wait: ExtraWaitForm | None = Field(
@@ -311,8 +311,8 @@ class CaseOutcome(StrictModel):
     value: Annotated[Number, Field(ge=-1e12, le=1e12)] = Field(
         0.0,
         description="One-off amount (a present value) that the bank earns when a customer's case ends this "
-        "way, or a negative amount for a cost. To avoid counting income twice, enter it either as the "
-        "one-off `value` of a customer's case or in the annual margin (`margin_per_year`).",
+        "way, or a negative amount for a cost. If you enter the income from a loan as an outcome's `value`, "
+        "leave it out of the annual margin (`margin_per_year`), or it is counted twice.",
         examples=[1800],
     )
 
@@ -338,9 +338,9 @@ class RoutingRule(StrictModel):
     """A routing rule in ``next``: where a customer goes after service, and under which conditions."""
 
     to: RouteTarget = Field(
-        description="Where the customer goes next: a touchpoint, several touchpoints with shares that sum "
-        "to 1, or `leave` to end the visit. A routing rule with `to: leave` cannot also have `after` or "
-        "`keep_server`.",
+        description="Where the customer goes next: a touchpoint, several touchpoints with shares that sum to "
+        "1, or `leave` to end the visit. A routing rule with `to: leave` cannot set a delay until the next "
+        "visit (`after`) or keep the employee occupied (`keep_server`).",
         examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
     )
     when: RuleCondition | None = Field(

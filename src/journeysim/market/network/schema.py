@@ -82,8 +82,8 @@ class BlocksForm(GeneratedNetworkForm):
     """A block network, in which people mostly know others in their own segment."""
 
     within: Share = Field(
-        description="Share of a person's social ties that are chosen from their own customer segment. The "
-        "rest of a person's social ties are chosen from the whole population.",
+        description="Share of a person's social ties that are chosen from their own customer segment. With "
+        "`within: 0.8`, the other 20% of a person's social ties are chosen from the whole population.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -131,8 +131,9 @@ class NetworkForm(StrictModel):
     )
     blocks: BlocksForm | None = Field(
         None,
-        description="A social network made of blocks, one per customer segment, in which people mostly know "
-        "others in their own segment.",
+        description="A social network in which people mostly know others from their own customer segment (a "
+        "block model). With `{ties: 16, within: 0.8}`, a person has 16 social ties on average, and 80% of "
+        "the ties are chosen from their own segment.",
         examples=[{"ties": 16, "within": 0.8}],
     )
     file: Text | None = Field(

@@ -257,8 +257,8 @@ class ComplaintRules(StrictModel):
         "100 customers."
     )
     lessons_most: Share = Field(
-        description="The most that learning from complaints can ever add to a customer's rating of a visit "
-        "(-1 to 1)."
+        description="Upper limit on how far customers' ratings of their visits (-1 to 1) can rise because "
+        "the bank learns from complaints."
     )
 
 
@@ -285,7 +285,7 @@ class ChurnRules(StrictModel):
     moved: NonNegative = Field(description="Annual rate at which customers move out of the area.")
     other_relationships: NonNegative = Field(
         description="Annual rate at which customers switch banks because of their family, their employer or "
-        "a contract elsewhere."
+        "a contract with another bank."
     )
     rival: NonNegative = Field(
         description="Annual rate at which customers are won over by a rival bank, as long as the rivals' "
@@ -308,7 +308,8 @@ class ChurnRules(StrictModel):
     )
     heard: NonNegative = Field(
         description="How strongly a good reputation (what people have heard about the bank) keeps customers "
-        "from leaving. With a value of 0.3, churn falls by about 3% when the bank's reputation rises by 0.1."
+        "from leaving. If `leaving.heard` is 0.3, churn falls by about 3% when the bank's reputation rises "
+        "by 0.1."
     )
     usual_heard: Score = Field(
         description="The reputation (-1 to 1) at which a bank loses customers at its usual rate. A bank with "
@@ -317,13 +318,14 @@ class ChurnRules(StrictModel):
     )
     satisfied: NonNegative = Field(
         0.0,
-        description="How strongly satisfaction keeps customers from leaving. With a value of 0.8, a "
-        "customer's risk of leaving falls by about 8% when their satisfaction rises by 0.1.",
+        description="How strongly satisfaction keeps customers from leaving. If `leaving.satisfied` is 0.8, "
+        "a customer's risk of leaving falls by about 8% when their satisfaction rises by 0.1.",
     )
     usual_satisfied: Score = Field(
         0.0,
-        description="The normal level of customer satisfaction (-1 to 1). Customers leave less often if "
-        "their satisfaction is above the normal level, and more often if it is below.",
+        description="The satisfaction (-1 to 1) at which customers leave the bank at the usual rate. "
+        "Customers who are more satisfied than `leaving.usual_satisfied` leave less often, and less "
+        "satisfied customers leave more often.",
     )
     price: NonNegative = Field(
         0.0,
@@ -367,8 +369,8 @@ class ChurnRules(StrictModel):
     )
     pull: NonNegative = Field(
         description=(
-            "How strongly a rival bank's good reputation draws customers away. With a value of 0.5, rivals "
-            "win about 5% more customers when their reputation rises by 0.1."
+            "How strongly a rival bank's good reputation draws customers away. If `leaving.pull` is 0.5, "
+            "rivals win about 5% more customers when their reputation (-1 to 1) rises by 0.1."
         )
     )
     pull_if_satisfied: NonNegative = Field(
@@ -388,8 +390,9 @@ class BankChoiceRules(StrictModel):
     )
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
-        description="How strongly a good reputation attracts people who are choosing a bank. With a value of "
-        "6, raising a bank's reputation by 0.1 multiplies its odds of being chosen by 1.8 (a logit model)."
+        description="How strongly a good reputation attracts people who are choosing a bank. If "
+        "`choosing.reputation` is 6, raising a bank's reputation by 0.1 multiplies its odds of being chosen "
+        "by 1.8 (a logit model)."
     )
     price: NonNegative = Field(
         0.0,
@@ -399,8 +402,9 @@ class BankChoiceRules(StrictModel):
     another_time: Share = Field(
         0.8,
         description="Share of customers who come at another time if a what-if option closes the branch or a "
-        "counter at their usual time. If customers cannot switch to another time, they stop visiting the "
-        "branch. `choosing.another_time` also applies to scenarios that do not simulate a customer market.",
+        "counter at their usual time. Customers whose usual time is no longer available, and who cannot come "
+        "at another time, stop visiting the branch. `choosing.another_time` also applies to scenarios that "
+        "do not simulate a customer market.",
     )
 
 

@@ -34,10 +34,10 @@ class ThresholdForm(StrictModel):
     )
     share: Share = Field(
         0.0,
-        description="Share of a listener's friends and acquaintances who must say the same thing about a "
-        "bank before the listener believes it. With `share: 0.2`, a listener who knows 20 people must hear "
-        "the same opinion from 4 of them. If `contacts` requires more people than `share` does, the larger "
-        "number applies. The default for `share` is an assumption.",
+        description="A person believes an opinion about a bank only after hearing it from this share of "
+        "their friends and acquaintances. With `share: 0.2`, a person who knows 20 people must hear the same "
+        "opinion from 4 of them. If `contacts` requires more people than `share` does, the larger number "
+        "applies. The default for `share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
@@ -89,8 +89,7 @@ class ReviewsForm(StrictModel):
         0.25,
         description="How strongly a bank's online rating attracts people who choose a bank by reputation. "
         "With `per_star: 0.25`, one more star multiplies the odds that a person chooses the bank by "
-        "exp(0.25) = 1.28. By default, the effect of an extra star (`per_star`) is drawn from an assumed "
-        "range in each replication.",
+        "exp(0.25) = 1.28. If you omit `per_star`, each replication draws its value from an assumed range.",
         examples=[0.25],
     )
 
@@ -237,8 +236,8 @@ class Programme(StrictModel):
     first_months: PositiveCount | None = Field(
         None,
         description="Limits a retention or marketing programme to customers who joined the bank within this "
-        "many months. With a value of 6, a programme to win back former customers contacts only those who "
-        "left within 6 months of joining.",
+        "many months. With `first_months: 6`, a programme to win back former customers contacts only those "
+        "who left within 6 months of joining.",
         examples=[6],
     )
     from_: DateText | None = Field(
