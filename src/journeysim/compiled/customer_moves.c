@@ -163,6 +163,10 @@ typedef struct {
     double *to_bank;             /* by cell, then bank: expected moves */
     int64_t *mover;              /* the people who move */
     double *mover_probabilities; /* by mover: their `churn`, `as_leaver` and `as_newcomer` */
+    /* by cell, in our cohorts only and if `u` is given: the sum of the customers' future risks, and that sum weighted
+     * by (moved - probability of moving); see market/dynamics/risk_selection.py */
+    double *future_risk, *risk_surprise;
+    double risk_fading;          /* monthly rate at which a customer's present risk fades */
 } MoveOutputs;
 
 static void add_expected_moves(
@@ -184,6 +188,13 @@ static void add_expected_moves(
     for (int64_t k = 0; k < count; k++) {
         double *restrict cell_sums = out->by_reason + cell[ours[k]] * ALL_REASONS;
         _Pragma("GCC unroll 9") for (int r = 0; r < ALL_REASONS; r++) cell_sums[r] += p->churn[r][ours[k]];
+    }
+    for (int64_t k = 0; out->u && k < count; k++) {
+        const int64_t i = ours[k];
+        const double moves = p->switches[i] + p->is_replaced[i];
+        const double risk = p->switches[i] / (p->switches[i] + out->risk_fading);
+        out->future_risk[cell[i]] += risk;
+        out->risk_surprise[cell[i]] += risk * ((out->u[p->begin + i] < moves) - moves);
     }
 }
 

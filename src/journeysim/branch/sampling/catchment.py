@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
+from itertools import pairwise
 from typing import Any
 
 import numpy as np
@@ -194,6 +195,21 @@ class BranchCustomers:
         """Draw the customers' visits without an appointment, ordered by day and time."""
         all_arrivals = self.catchment.draw_candidates(plan, days, streams, cache).to_arrivals(plan, streams)
         return all_arrivals[np.flatnonzero(self.has_customer(all_arrivals.person))]
+
+    def count_walk_ins(self, batches: Sequence[CandidateArrivals]) -> FloatArray:
+        """Count the candidate visits that fall to customers: both the sampled and the expected number.
+
+        The result has shape (2, segments). Its rows have the same mean, unless the candidates replay a log.
+        """
+        offsets = self.catchment.segment_offsets.tolist()
+        is_customer = self.is_customer.take(self.catchment.members)
+        share = [np.count_nonzero(is_customer[a:b]) / max(b - a, 1) for a, b in pairwise(offsets)]
+        counts = np.zeros(2 * len(share))
+        for candidates in batches:
+            key = 2 * candidates.segment + self.has_customer(candidates.person)
+            counts += np.bincount(key, minlength=counts.size)
+        others, customers = counts[::2], counts[1::2]
+        return np.array([customers, (others + customers) * share])
 
     def has_customer(self, person: IntArray) -> BoolArray:
         """Return a mask of the given people who are customers of the branch."""

@@ -77,7 +77,8 @@ def compute_counterfactual_flows(
 
     Returns
     -------
-    The expected flows, or None if the option's word of mouth is identical to the baseline's.
+    The expected flows of the simulated people, or None if the option's word of mouth is identical to the
+    baseline's.
     """
     baseline = share_snapshot(memo, month, lambda: ReputationSnapshot.from_option(option))
     if baseline.source is option or baseline.matches(option):
@@ -89,4 +90,4 @@ def compute_counterfactual_flows(
     model = build_churn_choice_model(
         option, state, banks, option.calibration.choice_constants, effects, month, streams
     )
-    return model.compute_expected_flows().rescale(option.customers)
+    return model.compute_expected_flows()

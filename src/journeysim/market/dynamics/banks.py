@@ -96,6 +96,8 @@ class SimulatedBranch:
     staff_cost: dict[int, float] = field(default_factory=dict)
     cases: dict[int, CaseTotals] = field(default_factory=dict)  # case totals by month number
     withdrawal_count: int = 0  # number of withdrawals among the latest month's visits
+    # the latest month's walk-ins for each of its maps, see `BranchCustomers.count_walk_ins`
+    walk_ins: list[FloatArray] = field(default_factory=list)
     _withdrawals: PendingWithdrawals = field(default_factory=PendingWithdrawals)
     _pending: PendingContacts | None = None
     # by the id of a map, see `_get_valued_needs`
@@ -179,6 +181,7 @@ class SimulatedBranch:
 
         The result includes customers who drop out of a multi-visit case between visits.
         """
+        self.walk_ins = []
         visits = [
             self._score_batch(batch, experience, self._get_valued_needs(journey), state, streams)
             for journey, days in self._group_days_by_map(month, streams)
@@ -254,8 +257,12 @@ class SimulatedBranch:
             map_plan=plan,
             baseline=None if self.baseline is None else self.baseline.branch.on(days[0].date),
         )
+        candidates = []
         for batch in batches:
+            if batch.plan.recorded is None:  # a replayed log does not pick its visitors uniformly
+                candidates.append(catchment.draw_candidates(batch.plan, batch.days, streams, memo))
             yield batch, experience
+        self.walk_ins.append(market.customers.count_walk_ins(candidates))
 
     def get_potential_visits(self, month: int, streams: RandomStreams, memo: DrawCache) -> CandidateArrivals:
         """Return the month's candidate arrivals, which are the same for all banks.

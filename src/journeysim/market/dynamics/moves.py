@@ -31,6 +31,7 @@ from journeysim.market.dynamics.option_state import OptionState
 from journeysim.market.dynamics.people import sample_dispositions
 from journeysim.market.dynamics.programmes import ProgrammeEffects, record_movers
 from journeysim.market.dynamics.propagation import compute_custom_hazard_factor
+from journeysim.market.dynamics.risk_selection import RISK_FADING
 from journeysim.market.word_of_mouth import has_market_rule
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -71,6 +72,8 @@ class MonthEndMoves:
     moves: BankMoves  # the individual sampled moves
     sampled: CustomerFlows  # the sampled moves, aggregated
     expected: CustomerFlows  # the expected moves of the simulated people
+    # shape (cohorts, segments), future losses that the sampled moves remove by chance; see `risk_selection`
+    removed_risk: FloatArray
 
 
 @dataclass(frozen=True)
@@ -103,7 +106,7 @@ class ChurnChoiceModel:
         u = memo.get_or_compute(
             ("leaving", month), lambda: _draw_uniforms(streams, "leaving", np.arange(state.people), 0, month)
         )
-        expected, movers = self._evaluate(u)
+        expected, movers, sums = self._evaluate(u)
         person = movers.person
         # Death and moving away come first, so that they affect the same people in every option.
         reason = (u[person] >= movers.churn[:-1].cumsum(axis=0)).sum(axis=0)
@@ -120,9 +123,13 @@ class ChurnChoiceModel:
         cell = find_cells(state, self.is_retained, person)
         np.add.at(sampled.by_reason, (*cell, reason), moves.origin == OURS)
         np.add.at(sampled.to_bank, (*cell, moves.destination), 1.0)
-        return MonthEndMoves(moves, sampled, expected)
+        mean_risk = sums.future_risk / np.maximum(expected.before, 1.0)
+        surplus = (sampled.by_reason - expected.by_reason).sum(axis=2)
+        return MonthEndMoves(moves, sampled, expected, sums.risk_surprise - mean_risk * surplus)
 
-    def _evaluate(self, u: FloatArray | None) -> tuple[CustomerFlows, MoveProbabilities]:
+    def _evaluate(
+        self, u: FloatArray | None
+    ) -> tuple[CustomerFlows, MoveProbabilities, market_loops.MoveOutputs]:
         """Evaluate the churn model, returning the expected customer flows between banks.
 
         The probabilities of the people who churn at the uniform random numbers ``u`` are also returned.
@@ -137,6 +144,9 @@ class ChurnChoiceModel:
             to_bank=np.zeros((*cells, banks)),
             mover=np.empty(capacity, dtype=np.int64),
             mover_probabilities=np.empty((capacity, reasons + 2 * banks)),
+            future_risk=np.zeros(cells),
+            risk_surprise=np.zeros(cells),
+            risk_fading=RISK_FADING,
         )
         count = market_loops.evaluate_moves(
             out, self.hazard_inputs, self.attraction, self.choice_inputs, self.interventions
@@ -145,7 +155,7 @@ class ChurnChoiceModel:
         movers = MoveProbabilities(
             out.mover[:count].copy(), rows[:reasons], rows[reasons:-banks], rows[-banks:]
         )
-        return CustomerFlows(out.size, out.by_reason, out.to_bank), movers
+        return CustomerFlows(out.size, out.by_reason, out.to_bank), movers, out
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
         """Return the expected number of people who incur a cost in each retention programme this month.

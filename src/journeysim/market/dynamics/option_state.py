@@ -101,6 +101,8 @@ class OptionState:
     # number of our customers that are due to word of mouth differing from the baseline's; negative if word
     # of mouth has cost us customers
     word_of_mouth_customers: float = 0.0
+    # shape (cohorts, segments), losses that are still to be added to the reported flows; see `risk_selection`
+    risk_balance: FloatArray = field(default_factory=lambda: np.zeros(1))
     memory: dict[str, Any] = field(default_factory=dict)  # state of the word-of-mouth models and events
     # shape (banks,), reputation that is visible to everybody, such as a star rating
     public_reputation: FloatArray | float = 0.0

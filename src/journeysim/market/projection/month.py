@@ -20,6 +20,7 @@ from journeysim.market.dynamics.moves import BankMoves, apply_bank_choices, buil
 from journeysim.market.dynamics.option_state import OptionState, build_choice_set
 from journeysim.market.dynamics.programmes import ProgrammeEffects, compute_programme_effects, mark_referred
 from journeysim.market.dynamics.propagation import spread_word_of_mouth
+from journeysim.market.dynamics.risk_selection import add_losses, compute_due_losses
 from journeysim.market.dynamics.tenure import sample_propensities
 from journeysim.market.dynamics.warm_up import calibrate_to_steady_state
 from journeysim.market.projection.records import MonthRecord
@@ -183,7 +184,8 @@ def _simulate_churn(
     """Sample which customers leave their bank and which bank they choose, without moving them yet.
 
     During the warm-up, the model is first calibrated to a steady state, and the reported flows are the
-    sampled ones. In the horizon, the reported flows are the expected ones (see `flows`).
+    sampled ones. In the horizon, the reported flows are the expected ones (see `flows` and
+    `risk_selection`).
     """
     is_warm_up = elapsed < 0
     effects = compute_programme_effects(option, recommendations, month, elapsed)
@@ -196,8 +198,12 @@ def _simulate_churn(
 
     reported, counterfactual = month_end.sampled, None
     if not is_warm_up:
-        reported = month_end.expected.rescale(option.customers)
+        due = compute_due_losses(option.risk_balance, month_end.expected)
+        option.risk_balance = option.risk_balance - due + month_end.removed_risk
+        reported = add_losses(month_end.expected, due).rescale(option.customers)
         counterfactual = compute_counterfactual_flows(option, banks, effects, month, streams, memo)
+        if counterfactual is not None:
+            counterfactual = add_losses(counterfactual, due).rescale(option.customers)
     return _ChurnResult(
         moves=month_end.moves,
         sampled=month_end.sampled,

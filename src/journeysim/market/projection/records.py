@@ -32,6 +32,8 @@ OUR_BANK_NAME = "ours"
 FLOW_ARROW = "→"
 """The separator between the two banks in the name of a customer flow."""
 
+_MIN_EXPECTED_VISITS = 10
+"""Expected monthly visits below which a segment might have none, and so no served share to measure."""
 _COUNT_METRICS = ("customers", "customer_months", "lost", "acquired", "retained")
 _COMPLAINT_KINDS = {
     VisitReaction.GRUMBLES: "grumble",
@@ -49,8 +51,8 @@ def format_flow_name(bank: str, other: str) -> str:
 class MonthRecord:
     """The metrics of our bank for one simulated month.
 
-    Customer counts are expected values (see `flows`), so they need not be whole numbers. Visits, stories and
-    opinions are those of the simulated people.
+    Customer counts and served cases are expected values (see `flows`), so they need not be whole numbers.
+    Visits, stories and opinions are those of the simulated people.
     """
 
     # values by (scope, name, metric); customer counts are those at the end of the month
@@ -106,10 +108,7 @@ class MonthRecord:
         for cause, harm, memory in zip(HARM_CAUSES, visits.harm, state.memory, strict=True):
             record._set("harmed_fraction", _fraction_true(harm[ours] > 0), "reason", cause)
             record._set("harm_remembered", _mean_or_nan(memory.take(customers)), "reason", cause)
-        cases = visits.person[ours][visits.begins[ours] & visits.served[ours]]
-        for name, count in zip(
-            market.segments, _count_values(state.segment[cases], len(market.segments)), strict=True
-        ):
+        for name, count in zip(market.segments, _estimate_served_cases(option, visits, ours), strict=True):
             record._set("served_cases", count, "segment", name)
         reaction_counts = _count_values(reactions[ours], len(VisitReaction))
         for kind, word in _COMPLAINT_KINDS.items():
@@ -240,6 +239,21 @@ class MonthRecord:
 def sum_metric(records: Sequence[MonthRecord], metric: str, scope: str = "all", name: str = "") -> float:
     """Return the sum of a metric over monthly records."""
     return sum(record.values[scope, name, metric] for record in records)
+
+
+def _estimate_served_cases(option: OptionState, visits: Visits, ours: slice) -> FloatArray:
+    """Return the month's served cases by segment, corrected for how often customers happened to come.
+
+    The share of first visits that were served is applied to the expected number of first visits.
+    """
+    segments = len(option.market.segments)
+    key = 2 * option.state.segment.take(visits.person[ours]) + visits.served[ours]
+    unserved, served = _count_values(key[visits.begins[ours]], 2 * segments).reshape(segments, 2).T
+    walk_ins = (counts for branch in option.get_our_branches() for counts in branch.walk_ins)
+    sampled, expected = sum(walk_ins, np.zeros((2, segments)))
+    surplus = np.where(expected >= _MIN_EXPECTED_VISITS, sampled - expected, 0.0)
+    # First visits include appointments, and exclude walk-ins who stay away from an unstaffed touchpoint.
+    return np.asarray(served * (1 - surplus / np.maximum(np.maximum(served + unserved, sampled), 1)))
 
 
 def _count_values(numbers: IntArray, size: int) -> IntArray:

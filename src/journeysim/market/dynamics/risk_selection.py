@@ -1,0 +1,53 @@
+"""A control variate for the noise in which customers remain to be counted.
+
+Expected flows remove the noise from this month's moves, but the sampled moves still decide who is left next
+month. If a customer at high risk happens to stay, their risk is counted again in the following months; if
+they happen to leave, it is not. The reported losses are corrected for this chance selection.
+
+Each month, every customer of our bank adds the following amount to a balance:
+
+    (moved - probability of moving) * (future risk - mean future risk of the cohort and segment)
+
+``moved`` is 1 or 0. The future risk approximates the probability of switching banks before the customer's
+present risk fades. Each term has mean zero however rough that approximation is, so the reported counts keep
+their mean. The balance is added to the reported losses gradually, as those customers would have left.
+"""
+
+from __future__ import annotations
+
+import numpy as np
+
+from journeysim.market.customers.state import OURS
+from journeysim.market.dynamics.churn import FIRST_VOLUNTARY
+from journeysim.market.dynamics.flows import CustomerFlows
+from journeysim.units import FloatArray
+
+# These two rates suit the city branch. They affect the precision of the results, but not their mean.
+RISK_FADING = 0.1
+"""Monthly rate at which a customer's high or low risk of churn is taken to return to the average."""
+_DUE_SHARE = 0.2
+"""Share of the balance that is due each month: the risk fades, and customers at high risk also leave."""
+
+
+def compute_due_losses(balance: FloatArray, expected: CustomerFlows) -> FloatArray:
+    """Return the part of the balance that is added to this month's losses, shape (cohorts, segments).
+
+    The same limit applies to both signs, so that it introduces no bias: the losses can neither become
+    negative nor exceed the number of customers. Anything beyond the limit remains in the balance.
+    """
+    staying = np.maximum(expected.before - expected.to_bank.sum(axis=2), 0.0)
+    limit = np.minimum(expected.by_reason[:, :, FIRST_VOLUNTARY:].sum(axis=2), staying)
+    return np.asarray(np.clip(_DUE_SHARE * balance, -limit, limit))
+
+
+def add_losses(flows: CustomerFlows, losses: FloatArray) -> CustomerFlows:
+    """Return a copy of the flows in which more of our customers switch to rival banks.
+
+    ``losses``, shape (cohorts, segments), is split among the voluntary reasons and among the rivals in
+    proportion to the existing flows. Negative values reduce the flows.
+    """
+    by_reason, to_bank = flows.by_reason.copy(), flows.to_bank.copy()
+    for moves in by_reason[:, :, FIRST_VOLUNTARY:], to_bank[:, :, OURS + 1 :]:
+        total = moves.sum(axis=2)
+        moves[:] *= 1 + np.divide(losses, total, out=np.zeros_like(total), where=total > 0)[:, :, None]
+    return CustomerFlows(flows.before, by_reason, to_bank)
