@@ -137,7 +137,8 @@ def measure_precision(release: Path) -> dict[str, Any]:
     print_noise(noise)
     first_answers = measure_first_answers()
     print(f"\nNPV of the VIP window after {FIRST_ANSWER_REPLICATIONS} replications, by seed: {first_answers}")
-    return {"noise": noise, "first_answers": first_answers}
+    today = datetime.now(UTC).date().isoformat()
+    return {"noise": noise, "first_answers": first_answers, "noise_date": today}
 
 
 def print_noise(noise: list[dict[str, Any]]) -> None:

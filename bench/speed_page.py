@@ -36,9 +36,10 @@ page.
 
 ## Compared with other simulators
 
-Each program simulates model B (`bench/model_b.yaml`): a branch with a greeter, kiosks, tellers, advisers and
-two classes of customers who can abandon the queue. *Textbook SimPy* is that model written in the style of
-SimPy's tutorials.
+The benchmark compares journeysim with three general simulation libraries: SimPy, Ciw and cimba. Each
+program simulates a branch with a greeter, kiosks, tellers, advisers and two classes of customers who can
+abandon the queue. This page calls that test branch *model B* (`bench/model_b.yaml`). *Textbook SimPy* is a
+program for the test branch, written in the style of SimPy's tutorials.
 
 ![Bar chart of the throughput of each program in the table below](../pictures/speed.svg)
 
@@ -47,23 +48,24 @@ SimPy's tutorials.
 {speeds}
 
 *Simulation only* covers random sampling, simulation and metrics. *Complete command* is `journeysim run`,
-including start-up and saving the run; `--steps` also saves every step of every visit. The journeysim and
-SimPy figures are the best of 2 or 3 runs on one core. The cimba figure comes from a single run that counts
-customers without recording their steps. The Ciw figure is derived from its median wall-clock time relative
-to textbook SimPy.
+including start-up and saving the run; `--steps` also saves every step of every visit. The speeds of
+journeysim and SimPy are the best of 2 or 3 runs on one core. The cimba library was timed once, with a program
+that counts customers but does not record their steps. The Ciw library was compared with SimPy by median
+wall-clock time, and the ratio was applied to SimPy's speed in the table.
 
 ## Reference engine and custom rules
 
-The SimPy reference engine is written for readability. The table compares its speed with textbook SimPy, using
-the best CPU time of 3 runs of 20 days. Model A (`bench/model_a.yaml`) is an M/M/5 queue at 90% utilisation.
+journeysim includes a slower reference engine, which is written in SimPy to be easy to read. The reference
+engine and textbook SimPy each simulate 20 days three times, and their fastest runs are compared. Model A
+(`bench/model_a.yaml`) is an M/M/5 queue at 90% utilisation.
 
 | Engine and model | Speed relative to textbook SimPy |
 |---|--:|
 {reference}
 
 [Custom rules](../how-to/analyst.md#add-a-rule-of-your-own) slow a simulation down according to how often
-they are called. Each figure is the median of 9 pairs of 60-day runs of model B, with and without a rule that
-changes nothing.
+they are called. To measure the slowdown, the test branch is simulated for 60 days with and without a custom
+rule that has no effect. The table shows the median slowdown over 9 such comparisons.
 
 | Custom rule | CPU time relative to no rule |
 |---|--:|
@@ -75,16 +77,17 @@ changes nothing.
 |---|--:|
 {runs}
 
-The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. Its times are
-wall-clock times on two cores, from the faster of 2 runs. The times of all other runs are CPU times in one
-process. A cold
-start is a run for which Python has no cached bytecode; its extra time compares the best of 5 cold runs of a
-small map with the best of 5 warm runs.
+The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. The two
+`lunch-hour` rows show the elapsed time on two cores, for the faster of 2 runs. The remaining rows of the
+table show the CPU time of a single process. A *cold start* is a run for which Python has not yet cached its
+compiled bytecode. The cost of a cold start is measured on a small journey map, as the best of 5 runs with and
+without the cache.
 
 ## Market size
 
-The table shows the wall-clock time of one option in one process, with every visit to our branches simulated.
-It excludes building the network and the warm-up. Small markets are averaged over several replications.
+The table shows how long one process takes to simulate a year of the customer market, including every visit to
+our bank. The times exclude the warm-up period and the creation of the social network. The times for small
+markets are averaged over several replications.
 
 | People | Branches | Seconds per simulated year | Peak memory, MB |
 |--:|--:|--:|--:|
@@ -95,8 +98,8 @@ EXPLORE_TEMPLATE = """
 ## The live page
 
 The table shows the wall-clock response times of `journeysim explore` on the city branch, from sending a
-request to receiving the figures. Memory is the sum over the server and its worker processes, sampled
-throughout a session with {what_ifs} further slider moves and a switch of the word-of-mouth model.
+request to receiving the figures. The memory figure includes the web server and all its worker processes.
+Memory use is measured while the sliders are moved {what_ifs} times and the word-of-mouth model is changed.
 
 | Measurement | Median | Worst | Target |
 |---|--:|--:|--:|
@@ -109,42 +112,48 @@ repeats only these measurements.
 PRECISION_TEMPLATE = """
 ## Precision per CPU second
 
-Speed also depends on Monte Carlo noise: halving the standard deviation of a result is worth 4 times as many
-replications. Most of the noise in a net present value (NPV) comes from which customers happen to leave or
-join, so markets [use expected numbers instead](market.md#expected-and-sampled-customers).
+The noisier a simulation is, the more replications it needs: twice the standard deviation requires 4 times as
+many. Most of the noise in a net present value (NPV) is caused by customers leaving and joining at random.
+journeysim removes most of that noise by
+[reporting expected numbers of customers](market.md#expected-and-sampled-customers).
 
-Each parameter sample is simulated with several random seeds. The table shows the standard deviation between
-seeds of one replication's NPV difference from the baseline, pooled over the samples. *Precision per CPU
-second* is 1 / (variance × CPU seconds per replication), with money in millions. Figures in brackets are for
-release `{release}`.
+Each replication uses its own random set of plausible assumptions, called a *parameter sample*. To measure the
+noise, the benchmark keeps the assumptions fixed and repeats the replication with several random seeds. The
+measured quantity is an option's NPV minus the baseline's NPV. The table shows the standard deviation of the
+NPV difference across seeds, pooled over all sets of assumptions. *Precision per CPU second* is
+1 / (variance × CPU seconds per replication), where the variance is that of the NPV in millions. Figures in
+brackets are for release `{release}`.
 
 | Option | Samples × seeds | Standard deviation | Precision per CPU second |
 |---|--:|--:|--:|
 {noise}
 
-The first three options are from `lunch-hour` and the others from `bench/hours_and_branches.yaml`. Most of the
-remaining noise comes from which VIP customers happen to wait, in the few parameter samples with high churn.
-An estimate from 5 seeds therefore varies with the choice of seeds, so the measurement of `lunch-hour` is
-repeated with further seeds. `make bench` fails if the standard deviation pooled over all sets exceeds 35k.
+The first three options are from `lunch-hour` and the others from `bench/hours_and_branches.yaml`. Much of the
+remaining noise arises because some valuable VIP customers get long waits by chance. Five seeds give only a
+rough estimate of the noise, so `lunch-hour` is measured with four sets of five seeds. `make bench` fails if
+an option's NPV has a standard deviation above 35k CNY, pooled over all 20 seeds.
 
 | Option | Standard deviation for seeds 1–5, 6–10, 11–15 and 16–20 | Pooled |
 |---|--:|--:|
 {seed_sets}
 
-To test the preliminary answer, `lunch-hour` is also run for 4 replications with each of {seeds} seeds.
-The VIP window's NPV ranges from {lowest} to {highest}, and is negative for {losing} of these seeds.
+journeysim prints a preliminary answer after the first 4 replications. To check that this early answer is
+reliable, the benchmark computes it for `lunch-hour` with {seeds} different seeds. In the preliminary answers,
+opening the VIP window has an NPV between {lowest} and {highest} CNY. The VIP window appears to lose money
+with {losing} of the {seeds} seeds.
 
 ## Compared with the last release
 
-Both versions run at the same time on one core, so that the machine's speed and load cancel out of the ratio.
-`make bench` fails if a ratio exceeds {tolerance}.
+The current code and the last release run at the same time on one core, so that other load on the computer
+slows both equally. `make bench` fails if the current code needs more than {tolerance} times the release's CPU
+time.
 
 | Run | CPU time relative to release `{release}` |
 |---|--:|
 {pairs}
 
-The last two sections were measured on {date} ({machine}). `python -m bench.precision`
-repeats only these measurements.
+The precision was measured on {noise_date} and the CPU times on {date} ({machine}).
+`python -m bench.precision` repeats only the measurements of precision and CPU time.
 """
 
 
@@ -245,6 +254,7 @@ def render_precision_sections(results: dict[str, Any]) -> str:
         pairs=_format_rows(
             (get_label(pair["what"]), f"{PairedTiming(**pair).ratio:.2f}") for pair in results["pairs"]
         ),
+        noise_date=results.get("noise_date", results["date"]),
         date=results["date"],
         machine=_format_machine(results),
     )
