@@ -29,19 +29,18 @@ PAGE_TEMPLATE = """\
 
 journeysim simulates a branch day with 1,000 customers in {day_ms} ms on one core.
 
-Unless a section says otherwise, the figures were measured on {date} ({machine},
-Python {python}). Both the speeds and their ratios vary between computers. `make bench` repeats the
-measurements, checks that journeysim, SimPy and Ciw agree on waits and abandonment rates, and regenerates this
-page.
+Unless a section says otherwise, the figures were measured on {date} ({machine}, Python {python}). Both the
+speeds and their ratios vary between computers. `make bench` repeats the measurements, checks that journeysim,
+SimPy and Ciw agree on waits and abandonment rates, and regenerates this page.
 
 ## Compared with other simulators
 
-The benchmark compares journeysim with three general simulation libraries: SimPy, Ciw and cimba. Each
-program simulates a branch with a greeter, kiosks, tellers, advisers and two classes of customers who can
+The benchmark compares journeysim with three general simulation libraries: SimPy, Ciw and cimba. All four
+simulators model a branch with a greeter, kiosks, tellers, advisers and two classes of customers who can
 abandon the queue. This page calls that test branch *model B* (`bench/model_b.yaml`). *Textbook SimPy* is a
 program for the test branch, written in the style of SimPy's tutorials.
 
-![Bar chart of the throughput of each program in the table below](../pictures/speed.svg)
+![A bar chart compares the speeds of the simulators.](../pictures/speed.svg)
 
 | Program | Customers per CPU second | Relative to textbook SimPy |
 |---|--:|--:|
@@ -49,9 +48,9 @@ program for the test branch, written in the style of SimPy's tutorials.
 
 *Simulation only* covers random sampling, simulation and metrics. *Complete command* is `journeysim run`,
 including start-up and saving the run; `--steps` also saves every step of every visit. The speeds of
-journeysim and SimPy are the best of 2 or 3 runs on one core. The cimba library was timed once, with a program
-that counts customers but does not record their steps. The Ciw library was compared with SimPy by median
-wall-clock time, and the ratio was applied to SimPy's speed in the table.
+journeysim and SimPy are the best of 2 or 3 runs on one core. The speed of the cimba library comes from a
+single run, which counted customers without recording their steps. Ciw's speed is estimated from how much
+longer Ciw takes than SimPy, by median wall-clock time.
 
 ## Reference engine and custom rules
 
@@ -63,9 +62,9 @@ engine and textbook SimPy each simulate 20 days three times, and their fastest r
 |---|--:|
 {reference}
 
-[Custom rules](../how-to/analyst.md#add-a-rule-of-your-own) slow a simulation down according to how often
-they are called. To measure the slowdown, the test branch is simulated for 60 days with and without a custom
-rule that has no effect. The table shows the median slowdown over 9 such comparisons.
+[Custom rules](../how-to/analyst.md#add-a-rule-of-your-own) slow a simulation down according to how often they
+are called. To measure the slowdown, the test branch is simulated for 60 days with and without a custom rule
+that has no effect. The table shows the median slowdown over 9 such comparisons.
 
 | Custom rule | CPU time relative to no rule |
 |---|--:|
@@ -77,11 +76,11 @@ rule that has no effect. The table shows the median slowdown over 9 such compari
 |---|--:|
 {runs}
 
-The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. The two
-`lunch-hour` rows show the elapsed time on two cores, for the faster of 2 runs. The remaining rows of the
-table show the CPU time of a single process. A *cold start* is a run for which Python has not yet cached its
-compiled bytecode. The cost of a cold start is measured on a small journey map, as the best of 5 runs with and
-without the cache.
+The `lunch-hour` scenario has 4 options, each simulated for 24 months in 16 replications. The times for the
+`lunch-hour` example are wall-clock times on two cores (best of 2 runs). The remaining rows of the table show
+the CPU time of a single process. A *cold start* is a run for which Python has not yet cached its compiled
+bytecode. To measure the delay from compiling, a small example is timed with and without cached bytecode (best
+of 5 runs each).
 
 ## Market size
 
@@ -114,39 +113,45 @@ PRECISION_TEMPLATE = """
 
 The noisier a simulation is, the more replications it needs: twice the standard deviation requires 4 times as
 many. Most of the noise in a net present value (NPV) is caused by customers leaving and joining at random.
-journeysim removes most of that noise by
-[reporting expected numbers of customers](market.md#expected-and-sampled-customers).
+journeysim removes most of that noise by [reporting expected numbers of
+customers](market.md#expected-and-sampled-customers).
 
-Each replication uses its own random set of plausible assumptions, called a *parameter sample*. To measure the
-noise, the benchmark keeps the assumptions fixed and repeats the replication with several random seeds. The
-measured quantity is an option's NPV minus the baseline's NPV. The table shows the standard deviation of the
-NPV difference across seeds, pooled over all sets of assumptions. *Precision per CPU second* is
-1 / (variance × CPU seconds per replication), where the variance is that of the NPV in millions. Figures in
-brackets are for release `{release}`.
+Each replication uses its own random set of plausible assumptions, called a *parameter sample*. To measure
+random noise, the benchmark keeps the assumptions fixed and changes only the random seed. Each simulation
+gives the financial gain from an option, as an NPV relative to the baseline. The table shows how much an
+option's NPV varies between random seeds, as a standard deviation. The variances of all parameter samples are
+averaged before taking the square root. *Precision per CPU second* is higher when a simulation is faster or
+less noisy:
+
+$$\\text{{precision per CPU second}} = \\frac{{1}}{{s^2 \\, t}}$$
+
+Here $s$ is the standard deviation of the NPV in millions of CNY, and $t$ is the CPU time of one replication
+in seconds. Figures in brackets are for release `{release}`.
 
 | Option | Samples × seeds | Standard deviation | Precision per CPU second |
 |---|--:|--:|--:|
 {noise}
 
-The first three options are from `lunch-hour` and the others from `bench/hours_and_branches.yaml`. Much of the
-remaining noise arises because some valuable VIP customers get long waits by chance. Five seeds give only a
-rough estimate of the noise, so `lunch-hour` is measured with four sets of five seeds. `make bench` fails if
-an option's NPV has a standard deviation above 35k CNY, pooled over all 20 seeds.
+The table's first three rows come from the `lunch-hour` example, and the rest from
+`bench/hours_and_branches.yaml`. Much of the remaining noise arises because some valuable VIP customers get
+long waits by chance. A standard deviation estimated from only five seeds is rough, so the benchmark repeats
+the `lunch-hour` example with 15 more seeds. `make bench` fails if an option's NPV has a standard deviation
+above 35k CNY, pooled over all 20 seeds.
 
-| Option | Standard deviation for seeds 1–5, 6–10, 11–15 and 16–20 | Pooled |
+| Option | Standard deviation for seeds 6–10, 11–15 and 16–20 | Pooled over seeds 1–20 |
 |---|--:|--:|
 {seed_sets}
 
-journeysim prints a preliminary answer after the first 4 replications. To check that this early answer is
-reliable, the benchmark computes it for `lunch-hour` with {seeds} different seeds. In the preliminary answers,
-opening the VIP window has an NPV between {lowest} and {highest} CNY. The VIP window appears to lose money
-with {losing} of the {seeds} seeds.
+journeysim prints a preliminary answer after the first 4 replications. The benchmark checks that 4
+replications are enough to get the sign of an NPV right, by running the `lunch-hour` example with {seeds}
+different seeds. After 4 replications, opening the VIP counter to all customers is valued at {lowest} to
+{highest} CNY, depending on the seed. Of the {seeds} seeds, {losing} gave a negative NPV.
 
 ## Compared with the last release
 
-The current code and the last release run at the same time on one core, so that other load on the computer
-slows both equally. `make bench` fails if the current code needs more than {tolerance} times the release's CPU
-time.
+To detect slowdowns, the benchmark times the current code against the last release. The two versions share one
+core while they are timed, so background load slows both equally. `make bench` fails if the current code needs
+more than {tolerance} times the release's CPU time.
 
 | Run | CPU time relative to release `{release}` |
 |---|--:|
@@ -240,7 +245,7 @@ def render_precision_sections(results: dict[str, Any]) -> str:
         seed_sets=_format_rows(
             (
                 row["option"],
-                ", ".join(map(_format_thousands, row["sd_by_seed_set"])),
+                ", ".join(map(_format_thousands, row["sd_by_seed_set"][1:])),
                 _format_thousands(row["pooled_sd"]),
             )
             for row in results["noise"]
