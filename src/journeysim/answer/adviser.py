@@ -69,7 +69,7 @@ class Recommendation:
 
 
 class Adviser(OptionDescriber):
-    """An adviser that describes the pros and cons of what-if options.
+    """A writer of sentences about the pros and cons of what-if options.
 
     In a market simulation, the adviser also picks the best option.
     """
@@ -102,7 +102,7 @@ class Adviser(OptionDescriber):
         )
 
     def suggest_event_baseline(self) -> list[str]:
-        """Suggest adding an external event to the baseline if a what-if option includes that event."""
+        """Suggest a fairer baseline if only a what-if option faces an external event."""
         for event in self.others:
             if not self.definitions[event.name].compare_only or self.includes_event(self.baseline, event):
                 continue
@@ -336,7 +336,7 @@ class Adviser(OptionDescriber):
         return condition.format(advice=text)
 
     def _relies_on_training_preset(self, option: OptionResult) -> bool:
-        """Return whether an option changes staff attentiveness under the service-training preset."""
+        """Return whether an option's results rely on rules of thumb about attentive staff."""
         before, after = (defined.journey.staff for defined in self.get_definition_pair(option))
         if all(group.attentive == before[name].attentive for name, group in after.items() if name in before):
             return False
@@ -461,12 +461,12 @@ class Adviser(OptionDescriber):
         return self.get_gain_distribution(self.leading_option).most_influential
 
     def _replaces_staff_with_machines(self, option: OptionResult) -> bool:
-        """Return whether an option moves most of the baseline's staffed services to machines."""
+        """Return whether an option automates most of the work that staff do in the baseline."""
         (people, machines), (_, machines_now) = map(self._count_daily_services, (self.baseline, option))
         return machines_now - machines > people / 2
 
     def _count_daily_services(self, option: OptionResult) -> tuple[float, float]:
-        """Return the daily visits to staffed touchpoints and to machine-only touchpoints."""
+        """Count the daily services provided by staff and by machines, in that order."""
         journey, by_people, by_machines = self.definitions[option.name].journey, 0.0, 0.0
         for name, metrics in option.by("touchpoint").items():
             point = journey.touchpoints.get(name)

@@ -63,7 +63,7 @@ class BranchChooser(Adviser):
         return advice or Recommendation(None, (self.advise_keeping_baseline(),))
 
     def find_runners_up(self, advice: Recommendation, others: Sequence[OptionResult]) -> list[OptionResult]:
-        """Return the best what-if option that the recommendation does not yet mention, if any.
+        """Return the next best option to mention after the recommended one, if any.
 
         If no option is recommended, a small but significant gain also qualifies.
         """
@@ -115,9 +115,9 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _eligible_options(self) -> list[OptionResult]:
-        """The what-if options that neither turn customers away nor save money by serving fewer.
+        """The what-if options that can be recommended.
 
-        Only these options can be recommended.
+        Options that turn customers away, or save money by serving fewer customers, are excluded.
         """
         return [
             option
@@ -127,7 +127,7 @@ class BranchChooser(Adviser):
 
     @cached_property
     def _harmless_options(self) -> list[OptionResult]:
-        """The eligible options that cause no clear drop in service.
+        """The recommendable options that do not make service significantly worse.
 
         The metrics are the service level and the share of visits served.
         """
@@ -152,9 +152,9 @@ class BranchChooser(Adviser):
         return wait.gain > -wait.threshold and service_level.gain >= -served.gain and not is_disliked
 
     def _serves_no_fewer(self, option: OptionResult) -> bool:
-        """Return whether the confidence intervals rule out a drop in service under an option.
+        """Return whether we can be confident that an option does not make service worse.
 
-        The metrics are the service level and the share of visits served.
+        The confidence intervals of the service level and of the share of visits served decide.
         """
         return (
             min(self.get_comparison(option, metric).difference.low for metric in (SERVICE_LEVEL, SERVED))
@@ -185,7 +185,7 @@ class BranchChooser(Adviser):
         return replace(advice, sentences=(*advice.sentences, spread))
 
     def _choose_by_successes(self) -> Recommendation | None:
-        """Recommend the option that completes the most customer cases successfully.
+        """Recommend the option that yields the most successful outcomes, such as approved loans.
 
         The option is not recommended if its cost exceeds the value of these successes.
         """
@@ -275,9 +275,10 @@ class BranchChooser(Adviser):
     def _find_cheaper_alternative(
         self, option: OptionResult, others: Sequence[OptionResult]
     ) -> list[OptionResult]:
-        """Return a much cheaper option that achieves much of the best option's improvement, if any.
+        """Find an option that gives at least half the benefit for at most half the cost.
 
-        It is the best option with at least half the gain at no more than half the cost.
+        The benefit is the gain in service level, relative to that of ``option``. Only the best match is
+        returned.
         """
 
         def get_gain(each: OptionResult) -> float:
@@ -291,9 +292,9 @@ class BranchChooser(Adviser):
         ]
 
     def _choose_by_day_effect(self) -> Recommendation | None:
-        """Recommend the what-if option that most raises the service level on particular days.
+        """Recommend the option that most improves service on the days that it affects.
 
-        Each option is judged on the days that it affects.
+        Improvement is measured by the service level.
         """
         better = [
             (option, day)
@@ -311,7 +312,7 @@ class BranchChooser(Adviser):
     # Answers without a recommendation
 
     def _report_trade_off(self) -> Recommendation | None:
-        """Report the best what-if option that has drawbacks as well as benefits.
+        """Describe the best compromise among the options that have both benefits and drawbacks.
 
         This is the option with the largest clear improvement that outweighs its drawbacks.
         """

@@ -77,7 +77,7 @@ class BreakEven:
 
     @property
     def _fraction(self) -> float:
-        """The break-even point of the retention programmes, as a share of their assumed effect.
+        """How effective the retention programmes must be to cover their cost (1 = as assumed).
 
         All effects are scaled together.
         """
@@ -85,10 +85,9 @@ class BreakEven:
 
     @property
     def _max_fraction(self) -> float:
-        """The largest factor by which the assumed effects of retention programmes can be scaled up.
+        """The largest multiplier that keeps every retention programme's effect within its valid range.
 
-        At this factor, one of the effects reaches its limit. The factor is negative if a programme is
-        harmful.
+        The multiplier is negative if a programme is harmful.
         """
         fractions = (
             (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _compute_effect_size(each)
@@ -99,10 +98,10 @@ class BreakEven:
 
     @property
     def _fraction_range(self) -> tuple[float, float] | None:
-        """The range of a retention programme's break-even point across simulations.
+        """The range across simulations of the effect that retention programmes need to cover their cost.
 
-        The break-even point is expressed as a share of the assumed effect. The range is None if too many
-        simulations have no break-even.
+        The effect is a share of the assumed effect. The range is None if too many simulations never break
+        even.
         """
         gain, unreachable = self.npv - self.npv_without_effect, 1000 * self._max_fraction
         fractions = np.divide(
@@ -117,9 +116,9 @@ class BreakEven:
         return FormattedRange(*map(self._format_fraction, (self._fraction, low, high)))
 
     def _format_fraction(self, fraction: float) -> str:
-        """Format a fraction of a retention programme's assumed effect for display.
+        """Format the size of a retention programme's effect for display.
 
-        The text is in the programme's unit, to 2 significant digits.
+        The size is ``fraction`` times the assumed effect, in the programme's unit, to 2 significant digits.
         """
         first, *others = self.programmes.values()
         size = fraction if others else abs(fraction * _compute_effect_size(first))
@@ -187,7 +186,7 @@ class BreakEven:
 
 
 def _compute_effect_size(programme: Programme) -> float:
-    """Return the strength of a retention programme's effect, where 0 means no effect."""
+    """Return a retention programme's effect size minus the value that means "no effect"."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 
 

@@ -299,7 +299,7 @@ class _CaveatWriter(Adviser):
         ]
 
     def _describe_worse_hours(self, option: OptionResult) -> list[str]:
-        """Return lines on the times of day with a clearly lower service level, the worst first."""
+        """Describe the times of day when an option gives worse service than the baseline, worst first."""
         spans: list[list[tuple[int, float, float, float]]] = []
         by_half_hour = self.baseline.by("half_hour")
         for start, name in self.run.half_hours.items():
@@ -416,7 +416,7 @@ class _CaveatWriter(Adviser):
         return lines
 
     def note_waits_cover_all_visits(self) -> str:
-        """Return a note if the waiting-time statistics include customers who never need to queue."""
+        """Return a note that customers who need no queue count as served immediately, if that applies."""
         if not (self.others and waits_cover_all_visits(self.run.scenario)):
             return ""
         return _("customers who do not need to queue count as served immediately")
@@ -499,7 +499,7 @@ class _CaveatWriter(Adviser):
         return lines
 
     def _format_assumed_churn(self) -> str:
-        """Format the annual churn rate that the simulation assumes, or its sampled range.
+        """Format the assumed annual churn rate as a percentage or a range of percentages.
 
         The text is empty if the user entered the churn rate.
         """
@@ -559,7 +559,7 @@ class _CaveatWriter(Adviser):
         return _("each day starts with an empty branch, so waits after midnight are understated")
 
     def note_unplanned_paid_hours(self) -> str:
-        """Return a note if the options differ in how many contracted staff hours are left off the roster."""
+        """Return a note that costs exclude paid hours without a shift, if the options differ in these."""
         hours = {
             option.name: round(compute_unplanned_hours(option.journey, [day.date for day in option.days]))
             for option in self.run.scenario.options
@@ -574,7 +574,7 @@ class _CaveatWriter(Adviser):
         return line.format(hours=named)
 
     def note_extrapolated_months(self) -> str:
-        """Return a note that the NPV is extrapolated beyond the simulated months.
+        """Return a note that the net present value is extrapolated beyond the simulated months.
 
         The note also says how to simulate all months.
         """
@@ -592,7 +592,7 @@ class _CaveatWriter(Adviser):
         return line.format(months=market.months, all=NPV_MONTHS)
 
     def describe_realised_effect(self, option: OptionResult) -> str:
-        """Describe how much of an option's long-term effect on satisfaction is reached during the run."""
+        """Describe how close satisfaction is to its long-term level when the simulation ends."""
         market = self.run.scenario.baseline_option.market
         realised = None if market is None else estimate_realised_effect(option, market.months)
         if market is None or realised is None:
@@ -630,7 +630,7 @@ def _list_human_groups(journey: Journey) -> list[str]:
 
 
 def _describe_pay_cuts(before: Journey, after: Journey) -> Iterator[str]:
-    """Yield a line for each size of cut in hourly pay, naming the staff groups affected."""
+    """Yield sentences that say which staff groups have their hourly pay cut, and by how much."""
     groups: dict[str, list[str]] = {}
     for name in _list_human_groups(before):
         wage_before = before.staff[name].cost_per_hour
@@ -664,9 +664,9 @@ def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
 
 
 def _describe_shorter_breaks(before: Journey, after: Journey) -> Iterator[str]:
-    """Yield a line of text for each staff group whose rest break becomes too short.
+    """Yield a warning for each staff group whose rest break is cut below the norm.
 
-    A break is too short if it is cut below the norm for the length of the shift.
+    The norm depends on the length of the shift.
     """
     for name in _list_human_groups(after):
         shifts_before = (before.staff[name].shifts if name in before.staff else None) or {}

@@ -67,15 +67,12 @@ def _compute_queueing_shares(option: Option) -> list[float]:
 
 
 def get_comparable_metric(metric: str, scenario: Scenario) -> str:
-    """Return the version of a metric that allows a fair comparison of what-if options.
-
-    The result is a metric name.
-    """
+    """Return a metric's name, or that of its equivalent over all visits if options differ in who queues."""
     return _ALL_VISIT_METRICS.get(metric, metric) if waits_cover_all_visits(scenario) else metric
 
 
 def get_representative_days(option: Option) -> Sequence[OpenDay]:
-    """Return the open days from which annual figures are extrapolated.
+    """Return the business days from which annual figures are extrapolated.
 
     These are the simulated days or, if those span less than a week and are not recorded, the weeks that start
     on the first simulated day.
@@ -96,7 +93,7 @@ def count_open_days_per_year(option: Option) -> float:
 
 
 def compute_metric_factors(scenario: Scenario) -> dict[str, dict[str, float]]:
-    """Return the factors that scale each option's metrics so that options can be compared fairly.
+    """Return factors that correct each option's metrics for lost visits and different opening days.
 
     Options that need no correction are omitted.
     """
@@ -126,7 +123,7 @@ def compute_daily_option_costs(scenario: Scenario) -> dict[str, float]:
 
 
 def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
-    """Return a run's metrics (see `Run.metrics`) adjusted for a fair comparison between options."""
+    """Adjust a run's metrics so that all options are measured over the same customers and days."""
     if waits_cover_all_visits(scenario):
         metrics = _substitute_all_visit_waits(metrics)
     is_overall = (pl.col("scope") == "all") & (pl.col("month") == 0)
@@ -148,10 +145,10 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
 
 
 def _substitute_all_visit_waits(metrics: pl.DataFrame) -> pl.DataFrame:
-    """Replace waiting metrics that cover only queueing customers with ones that cover all visits.
+    """Make the waiting-time metrics cover all visits, including those without a queue.
 
-    Runs saved by earlier versions lack these equivalents, so values are filled in only for options in which
-    no customer queues.
+    Runs saved by earlier versions lack metrics over all visits, so values are filled in only for options in
+    which no customer queues.
     """
     original_names = {all_visits: metric for metric, all_visits in _ALL_VISIT_METRICS.items()}
     is_all_visit_metric = pl.col("metric").is_in([*original_names])

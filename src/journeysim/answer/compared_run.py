@@ -57,7 +57,7 @@ class ComparedRun(RunData):
 
     @cached_property
     def on_equal_terms(self) -> Self:
-        """A copy of the results, adjusted so that the what-if options can be compared fairly.
+        """A copy of the results in which all options are measured over the same customers and days.
 
         Customers who want to visit but never get in count as unserved, and daily metrics are expressed per
         open day of the baseline. Answers are based on these metrics.
@@ -103,9 +103,9 @@ class ComparedRun(RunData):
 
     @cached_property
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
-        """The observed metrics, recomputed with each group of days left out in turn.
+        """Jackknife samples of the ticket log's metrics, for estimating their uncertainty.
 
-        These are jackknife samples. See `assign_jackknife_parts`.
+        Each sample leaves out one group of days. See `assign_jackknife_parts`.
         """
         parts = assign_jackknife_parts(self.scenario)
         days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
@@ -123,7 +123,7 @@ class ComparedRun(RunData):
         return compute_contrasts(self.samples, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
-        """Return the simulation results with the baseline's default name, "Today", translated.
+        """Translate the default baseline name, "Today", in a copy of the results.
 
         The name is kept if the scenario gives it a display label.
         """
@@ -220,7 +220,7 @@ class ComparedRun(RunData):
 
     @cached_property
     def contrasts(self) -> pl.DataFrame:
-        """A table that compares the effect of the same change in two different situations.
+        """A table that compares the effect in one pair of options with that in another pair.
 
         It has the differences of differences, overall and by month (see `build_contrasts_frame`).
         """
@@ -249,7 +249,7 @@ _CALL_DELAY_MIN, _ZERO_WAIT_SHARE_THRESHOLD = 0.5, 0.01
 
 @dataclass(frozen=True)
 class ObservedMetrics:
-    """The metrics of a log of recorded arrivals, named and defined like the simulated metrics."""
+    """Real-world metrics from a branch's ticket log, for comparison with simulated ones."""
 
     metrics: Mapping[str, float]  # over all arrivals on the simulated days; NaN if the log lacks the data
     # the same metrics by segment; empty if the log has no segments
@@ -263,7 +263,7 @@ class ObservedMetrics:
         return (self.by_segment.get(segment, {}) if segment else self.metrics).get(metric, math.nan)
 
     def document(self) -> dict[str, Any]:
-        """The observed metrics as a JSON-compatible dictionary.
+        """The metrics from the real ticket log as a JSON-compatible dictionary.
 
         This is the ``observed`` entry of the JSON document.
         """
@@ -276,9 +276,9 @@ class ObservedMetrics:
 
 
 def compute_observed_metrics(option: Option, excluded_days: Collection[date] = ()) -> ObservedMetrics | None:
-    """Compute the observed metrics from the ticket log, using only the days that are simulated.
+    """Compute real-world metrics from the ticket log, for comparison with the simulation.
 
-    Return None without a suitable log.
+    Only the dates that the simulation replays count. Return None without a suitable log.
 
     ``excluded_days`` are left out. The metrics are ``visits_per_day``; ``wait_mean_min`` and
     ``waited_fraction``, over customers who joined a queue and have a recorded wait (a few seconds between

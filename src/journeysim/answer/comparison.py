@@ -249,7 +249,7 @@ class OptionComparer:
 
     @property
     def days_per_period(self) -> float:
-        """The number of open days in the period for which costs are reported.
+        """The number of business days in one cost reporting period, such as a week.
 
         The baseline's open days are counted. The value is 1 in a market simulation.
         """
@@ -331,7 +331,7 @@ class OptionComparer:
         return {segment: change for segment, change in changes if abs(change) >= _MIN_PRICE_CHANGE}
 
     def compute_mean_price_change(self, option: OptionResult) -> float:
-        """Return the relative price change of an option, averaged over the baseline's customers."""
+        """Return the average relative change in the prices that customers pay under an option."""
         market, changes = self.run.scenario.baseline_option.market, self.compute_price_changes(option)
         if market is None:
             return 0.0
@@ -358,7 +358,7 @@ class OptionComparer:
         )
 
     def displaces_customers(self, option: OptionResult) -> bool:
-        """Return whether a what-if option leaves customers facing a closed branch or no appointment."""
+        """Return whether an option makes customers find the branch closed or fully booked."""
         expected = self.get_expected_visits(option)
         return float((expected.missed + expected.unbooked).sum()) >= MIN_CUSTOMER_CHANGE
 
@@ -378,17 +378,13 @@ class OptionComparer:
         return self.get_demand_reference(option).metrics["visits_per_day"].mean * self.days_per_period
 
     def get_demand_reference(self, option: OptionResult) -> OptionResult:
-        """Choose whether to take customer arrivals from a what-if option or from the baseline.
-
-        The result is the given option if its arrivals clearly differ from the baseline, and otherwise the
-        baseline.
-        """
+        """Return the option if it significantly changes the number of visits, otherwise the baseline."""
         visits = "visits_per_day"
         differs = self.get_comparison(option, visits).real or math.isnan(option.metrics[visits].mean)
         return option if differs else self.baseline
 
     def get_unadjusted_result(self, option: OptionResult) -> OptionResult:
-        """Return an option's raw results, which cover only the customers who came to the branch."""
+        """Return an option's results before any correction for customers who could not visit."""
         return next(result for result in self.run.options if result.name == option.name)
 
     def count_unserved(self, option: OptionResult) -> float:
@@ -451,7 +447,7 @@ class OptionComparer:
         return staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).mean())
 
     def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
-        """Return the input definitions of the baseline and of one what-if option."""
+        """Return the scenario settings of the baseline and of one what-if option."""
         return self.definitions[self.baseline.name], self.definitions[option.name]
 
     # Formatting

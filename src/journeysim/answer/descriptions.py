@@ -81,7 +81,7 @@ class OptionDescriber(SideEffectDescriber):
         return [effect for effect in self.list_key_effects(option) if effect.is_gain]
 
     def list_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return the clear losses that an option causes, the most important first."""
+        """List the metrics that an option makes significantly worse, most important first."""
         losses = [effect for effect in self.list_key_effects(option) if effect.is_loss]
         wait = self.get_effect(option, MEAN_WAIT)
         # A queue rule can raise the service level by making others wait much longer.
@@ -226,7 +226,7 @@ class OptionDescriber(SideEffectDescriber):
         return _("{days}, {effects}").format(days=format_days_phrase(day.key.name), effects=clause)
 
     def describe_day_effect(self, option: OptionResult) -> list[str]:
-        """Describe an option's effect on the days when it applies, if that effect is significant."""
+        """Describe any significant effect of an option that affects only some days."""
         day = self.find_day_effect(option)
         if day is None or not day.is_significant:
             return []

@@ -44,7 +44,7 @@ class FunnelRow:
 
     @property
     def cells(self) -> list[tuple[str, str]]:
-        """The daily number and percentage of customers in this funnel row, as text for each option."""
+        """The daily number and percentage of customers at this stage, as text for each option."""
         return [
             (_format_cases(cases), _format_share(share)) if cases else ("0", "")
             for cases, share in zip(self.cases_per_day, self.shares, strict=True)

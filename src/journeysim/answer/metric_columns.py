@@ -157,7 +157,7 @@ def format_estimate(estimate: Estimate, factor: float, digits: int) -> str:
 
 
 def format_difference(difference: Difference, column: MetricColumn, mark: str) -> str:
-    """Format a signed difference ± the half-width of its confidence interval, followed by ``mark``."""
+    """Format a difference with its margin of error and a significance marker."""
     if math.isnan(difference.difference):
         return MISSING_CELL
     half_width = (difference.high - difference.low) / 2 * column.factor
@@ -313,7 +313,7 @@ def build_money_columns(
 
 
 def list_visited_parts(option: OptionResult, scope: str) -> list[str]:
-    """Return the names of the groups in a breakdown, such as customer segments, that had visits."""
+    """List the segments, touchpoints or other groups that had at least one visit."""
     return [name for name, estimates in option.by(scope).items() if VISITS.metric in estimates]
 
 

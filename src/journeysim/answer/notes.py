@@ -25,7 +25,7 @@ class TechnicalNote(str):
     finding: str
 
     def __new__(cls, text: str, finding: str = "") -> Self:
-        """Create a technical note from its full text and an optional short finding."""
+        """Create a note from its full text and an optional summary for decision makers."""
         note = super().__new__(cls, text)
         note.finding = finding
         return note

@@ -23,7 +23,7 @@ def list_long_horizon_options(scenario: Scenario) -> list[str]:
 
 
 def note_long_horizon(scenario: Scenario) -> Iterator[str]:
-    """Yield a note if any option was simulated for extra months to compute its NPV."""
+    """Yield a note naming the options whose net present value needed a longer simulation."""
     names, market = list_long_horizon_options(scenario), scenario.baseline_option.market
     if names and market is not None:
         yield _(

@@ -58,7 +58,7 @@ _MAX_TAIL_DEVIATION = 0.1
 
 
 def estimate_realised_fraction(differences: FloatArray) -> float | None:
-    """Estimate the fraction of a long-term effect that is reached by the last simulated month.
+    """Estimate the ratio of the last month's effect to the long-term effect.
 
     The saturating curve D (1 - exp(-t/T)) is fitted to the monthly differences by least squares. For a given
     T the best D has a closed form, so only T is searched.
@@ -172,9 +172,9 @@ def warn_few_replications(replications: int, recorded_days: int = 0) -> str:
 
 
 def describe_variance_reduction(others: Sequence[OptionResult]) -> str:
-    """Describe how much common random numbers reduced the variance of waiting-time comparisons.
+    """Describe the precision gained by simulating the same customers in every option.
 
-    The sentence is about the mean wait. The result is empty if there are too few replications.
+    The sentence is about the variance of the mean wait, and is empty if there are too few replications.
 
     Parameters
     ----------
@@ -207,9 +207,9 @@ def list_permanent_options(run: ComparedRun) -> list[OptionResult]:
 
 
 def estimate_realised_effect(option: OptionResult, months: int) -> float | None:
-    """Estimate the fraction of an option's long-term effect on satisfaction that the run reaches.
+    """Estimate how close satisfaction is to its long-term level when the simulation ends.
 
-    The result is None if the fraction is unknown or practically 1.
+    The result is a fraction of the option's long-term effect, or None if it is unknown or practically 1.
     """
     path = [MetricKey("all", "", _MEAN_SATISFACTION, month) for month in range(1, months + 1)]
     if not (last := option.comparisons.get(path[-1])) or not last.real:
@@ -263,9 +263,9 @@ def describe_annualisation(months: int) -> str:
 
 
 def describe_behaviour(scenario: Scenario) -> str:
-    """Return a remark that names the customer behaviour preset and its limitations.
+    """Return a sentence that names the model of customer behaviour and warns of its limits.
 
-    The remark has no final full stop.
+    The sentence has no final full stop.
     """
     name, changed = scenario.behaviour.behaviour.behaviour, is_modified_preset(scenario.behaviour)
     return _(
@@ -325,7 +325,7 @@ _ASSUMPTION_PREFIX, _TRAINING_PREFIX = "assumption", "service training"
 
 
 class SourceKind(StrEnum):
-    """The kind of evidence behind a behaviour parameter, from strongest to weakest."""
+    """Kinds of evidence for a behaviour parameter, listed from strongest to weakest."""
 
     PUBLISHED = gettext_noop("measured and published")
     PARTLY = gettext_noop("published in part, with an assumed size")
@@ -336,9 +336,9 @@ class SourceKind(StrEnum):
 
 
 def classify_source(source: str) -> SourceKind:
-    """Classify the kind of evidence that a parameter's source note describes.
+    """Classify a parameter's stated source, for example as published research or an assumption.
 
-    The note is recognised by its prefix in a behaviour file, or as a built-in message.
+    The source is recognised by its prefix in a behaviour file, or as a built-in message.
     """
     if any(contains_message(source, sentence) for sentence in (*SET_BY_SCENARIO, OVERRIDE_SOURCE)):
         return SourceKind.SCENARIO

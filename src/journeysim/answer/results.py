@@ -74,7 +74,7 @@ class Comparison:
 
 @dataclass(frozen=True)
 class OptionResult:
-    """The estimates of one option and its comparisons with the baseline."""
+    """The simulation results of one option, including its differences from the baseline."""
 
     name: str  # the option's name
     description: str  # from the scenario; can be empty
@@ -85,7 +85,7 @@ class OptionResult:
 
     @cached_property
     def metrics(self) -> dict[str, Estimate]:
-        """The option's estimate of each metric over all customer visits, by metric name."""
+        """The estimated summary metrics of this option, by name."""
         return MetricDict({key.metric: estimate for key, estimate in self.estimates.items() if key.of_all})
 
     @cached_property
@@ -100,7 +100,10 @@ class OptionResult:
 
     @cached_property
     def payback_month(self) -> int | None:
-        """The first month from which the cumulative NPV stays significantly above 0, or None."""
+        """The month from which the option has reliably paid for itself, or None.
+
+        From this month on, the confidence interval of the cumulative NPV stays above 0.
+        """
         npv = {
             int(key.name): comparison.difference
             for key, comparison in self.comparisons.items()
@@ -251,7 +254,7 @@ def serialise_difference(difference: Difference) -> dict[str, Any]:
 
 
 def serialise_comparison(comparison: Comparison) -> dict[str, Any]:
-    """Return a comparison with the baseline as a JSON-ready dict, including the adjusted p-value."""
+    """Convert a comparison with the baseline to a JSON-compatible dictionary."""
     return serialise_difference(comparison.difference) | {
         "p_adjusted": finite_or_none(comparison.p_adjusted),
         "real": comparison.real,
@@ -327,7 +330,7 @@ def _compare_with_baseline(
 def _compute_differences(
     option: Mapping[MetricKey, FloatArray], baseline: Mapping[MetricKey, FloatArray]
 ) -> dict[MetricKey, Difference]:
-    """Return an option's paired difference from the baseline for every metric they have in common."""
+    """Subtract the baseline's metrics from an option's, replication by replication."""
     keys = [key for key in baseline if key in option]
     both = (np.array([values[key] for key in keys]) for values in (option, baseline))
     return dict(zip(keys, paired_differences(*both), strict=True))
@@ -355,7 +358,7 @@ class ContrastResult:
 
     @property
     def metrics(self) -> dict[str, Difference]:
-        """The difference in differences for each overall metric.
+        """The gap between two effects, (A - B) - (C - D), for each summary metric.
 
         The differences cover all visits or customers and whole replications, and are keyed by metric name.
         """
@@ -363,9 +366,9 @@ class ContrastResult:
 
 
 def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> tuple[ContrastResult, ...]:
-    """Estimate each difference in differences (contrast) that the scenario requests.
+    """Compare the effects in two pairs of options, (A - B) - (C - D), for each contrast.
 
-    Each covers all metrics that its four options share, paired by replication.
+    Each result covers all metrics that its four options share, paired by replication.
 
     Parameters
     ----------
@@ -386,12 +389,11 @@ def compute_contrasts(metrics: pl.DataFrame, contrasts: Sequence[Contrast]) -> t
 
 
 def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
-    """Return the difference-in-differences estimates as a DataFrame.
+    """Convert comparisons of two effects, (A - B) - (C - D), to a DataFrame.
 
-    There is a row per contrast and metric.
-
-    The columns are contrast, scope, name, metric, month, difference, low, high, p, variance_removed_fraction
-    and n. Missing values are null, and ``month`` is 0 for a whole replication.
+    There is a row per contrast and metric. The columns are contrast, scope, name, metric, month, difference,
+    low, high, p, variance_removed_fraction and n. Missing values are null, and ``month`` is 0 for a whole
+    replication.
     """
     rows = [
         (
@@ -406,7 +408,7 @@ def build_contrasts_frame(results: Sequence[ContrastResult]) -> pl.DataFrame:
 
 
 def serialise_contrasts(results: Sequence[ContrastResult]) -> dict[str, Any]:
-    """Return the difference-in-differences estimates as JSON-compatible data.
+    """Convert comparisons of two effects, (A - B) - (C - D), to JSON-compatible data.
 
     This is the ``contrasts`` entry of the JSON document, with each contrast's options and differences.
     """

@@ -97,20 +97,18 @@ class Scorecard(OptionComparer):
         return effect.format_clause(self.target_label, format_currency(self.currency))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
-        """Return whether the number of contacts per request is a fair measure of an option.
+        """Return whether to rate an option by how many visits or calls each request takes.
 
-        The measure is unfair if the success rate changes, because a lost case needs fewer contacts than a
+        That measure is unfair if the success rate changes, because a lost case needs fewer contacts than a
         successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
-        """Return a what-if option's effect on the service level, counting only the affected days.
+        """Return an option's effect on the service level on the days that it changes.
 
-        This applies only to an option that changes some days but not all.
-
-        These are the days that the option changes or, failing that, the day type on which its effect is
-        concentrated.
+        This applies only to an option that changes some days but not all. Failing that, the day type on
+        which the effect is concentrated is used.
         """
         if name := self._changed_days.get(option.name):
             effect = self.get_effect(option, SERVICE_LEVEL, CHANGED_DAYS, name)
@@ -150,7 +148,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def proposals(self) -> list[OptionResult]:
-        """The what-if options that represent a planner's decisions rather than external events.
+        """The what-if options that a planner can choose, excluding external events.
 
         The options are in scenario order.
         """
@@ -182,9 +180,9 @@ class Scorecard(OptionComparer):
         return None if is_event and exclusion is Exclusion.LOSES_SUCCESSES else exclusion
 
     def find_outcome_exclusion(self, option: OptionResult) -> Exclusion | None:
-        """Return the reason why an option's case outcomes exclude it from the ranking, or None.
+        """Return why an option cannot be ranked, such as fewer approved loans, or None.
 
-        Searches apply the same test.
+        Only reasons related to case outcomes are checked. Searches apply the same test.
         """
         if self.short_log is not None:
             return Exclusion.SHORT_LOG
@@ -220,7 +218,7 @@ class Scorecard(OptionComparer):
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """Return the metrics of successful outcomes, such as approved loans, that an option makes worse.
+        """List any drops in successful outcomes, such as approved loans, that an option causes.
 
         The unadjusted confidence interval decides, so that adding options cannot hide a loss.
         """
@@ -247,7 +245,7 @@ class Scorecard(OptionComparer):
         return self.has_outcome_values and all(each.value for each in outcomes if each.kind == "success")
 
     def has_unpriced_gain(self, option: OptionResult) -> bool:
-        """Return whether an option adds successful outcomes that have no monetary value assigned.
+        """Return whether an option brings more successes, such as approved loans, that have no price set.
 
         Such outcomes do not count in the NPV.
         """
@@ -321,7 +319,7 @@ class Scorecard(OptionComparer):
         return self._format_scaled_npv(option, self.npv_scale)
 
     def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
-        """Return an option's 3-year NPV, in a smaller unit than the table's if the amount is tiny."""
+        """Format an option's 3-year net present value in a unit that suits its size."""
         largest = self._get_max_abs_npv(option)
         if largest * self.npv_scale[0] >= _MIN_AMOUNT_IN_UNIT:
             return self.format_npv(option)

@@ -108,7 +108,7 @@ class SideEffectDescriber(Scorecard):
         return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
 
     def _describe_fewer_arrivals(self, option: OptionResult) -> list[str]:
-        """Explain what a lower customer arrival rate means when a customer market is simulated.
+        """Warn that lowering the arrival rate makes the simulated bank lose customers.
 
         The result is empty unless the option lowers the arrival rates.
         """
@@ -152,7 +152,7 @@ class SideEffectDescriber(Scorecard):
         ]
 
     def describe_side_effects(self, option: OptionResult) -> list[str]:
-        """Describe an option's price changes and the visits that it reschedules or loses."""
+        """Describe how an option changes prices and makes customers postpone or cancel visits."""
         return [*self.describe_price_change(option), *self.describe_displaced_demand(option)]
 
     def _describe_appointments(self, option: OptionResult) -> list[str]:
@@ -350,7 +350,7 @@ def _compute_unpaid_wages(
     begin: date,
     end: date,
 ) -> float:
-    """Return the wages saved by branch closures over a range of dates.
+    """Return the wages saved by closing branches between two dates.
 
     These are the extra wages that would be due if the branches kept their usual hours.
     """

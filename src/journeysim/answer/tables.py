@@ -194,7 +194,7 @@ def build_differences_table(
 
 
 def build_contrasts_table(run: ComparedRun, columns: Sequence[MetricColumn]) -> DataTable:
-    """Build a table of the scenario's difference-in-differences estimates."""
+    """Build a table that compares the effects in pairs of options, (A - B) - (C - D)."""
     metrics_by_option = {option.name: option.metrics for option in run.options}
     columns, order = _adapt_to_cost_period(OptionComparer(run), columns)
     cells = {

@@ -53,7 +53,7 @@ class ParameterGuide:
 
     @property
     def setting(self) -> str:
-        """A command-line hint for replacing an uncertain parameter with a known value.
+        """Command-line text that lets the user set or measure this parameter.
 
         This is a ``--set`` argument, or the command that measures the parameter.
         """
@@ -134,7 +134,7 @@ class GainDistribution:
 
     @property
     def sample_count(self) -> int:
-        """The number of replications."""
+        """The number of independent simulation runs behind the estimate."""
         return self.gains.size
 
     @property
@@ -246,7 +246,7 @@ def summarise_gains(
 
 
 def _find_most_influential(gains: FloatArray, parameter_samples: pl.DataFrame) -> str | None:
-    """Return the uncertain parameter that correlates most strongly with an option's gain.
+    """Return the uncertain parameter that best predicts an option's advantage over the baseline.
 
     Return None if no rank correlation is significant.
 

@@ -131,7 +131,7 @@ class VariantComparison:
 
     @property
     def answer(self) -> str:
-        """One sentence on whether the best option differs between model variants.
+        """One sentence on whether the best option depends on the model's assumptions.
 
         The sentence is in the map's language.
         """
@@ -213,7 +213,7 @@ class VariantComparison:
         return format_json(self.document)
 
     def write_answer(self) -> str:
-        """Return a sentence on whether the best what-if option differs between model variants.
+        """Return a sentence on whether the best option depends on the model's assumptions.
 
         The sentence is in the current language.
         """
@@ -227,7 +227,7 @@ class VariantComparison:
         return list(dict.fromkeys(note for run in self.runs.values() for note in collect_answer_notes(run)))
 
     def write_basis(self) -> list[str]:
-        """Describe the method, sample sizes and limitations of the comparison in the current language."""
+        """Describe the method, sample sizes and limitations of the results, in the current language."""
         sizes = {name: f"{describe_sampling(run)}{_('.')}" for name, run in self.runs.items()}
         lines = [*{*sizes.values()}]
         if len(lines) > 1:
@@ -241,7 +241,7 @@ class VariantComparison:
         return [method, *lines, *dict.fromkeys(trust)]
 
     def format_table(self) -> DataTable:
-        """Return the main results as a text table, with each variant followed by its options."""
+        """Return a table of the options' main results under each set of assumptions."""
         columns = self._find_columns()
         rows: list[tuple[str, ...]] = []
         for variant, run in self.runs.items():
@@ -299,7 +299,7 @@ class VariantComparison:
         return [self._name_target_wait(each) for each in columns if has_values_to_show(each, rows)]
 
     def _name_target_wait(self, column: MetricColumn) -> MetricColumn:
-        """Add the target wait to the service level heading, unless the variants have different targets."""
+        """Add the target wait to the service level heading, if all runs share one target."""
         target, *other_targets = {run.scenario.target_wait_min for run in self.runs.values()}
         if column.metric != _SERVICE_LEVEL or other_targets:
             return column
@@ -336,7 +336,7 @@ def simulate_variants(
     limit: TimeLimit | None = None,
     extra_files: Mapping[str, bytes] | None = None,
 ) -> VariantComparison:
-    """Simulate each model variant of a scenario in turn.
+    """Simulate a scenario once under each of its alternative sets of assumptions.
 
     The runs are saved together if ``execution.out`` is set.
 

@@ -27,7 +27,7 @@ _MIN_REPLICATIONS = 4
 
 @dataclass(frozen=True)
 class VariantChoice:
-    """The what-if option that one model variant recommends, and how clear that recommendation is."""
+    """The best option under one set of assumptions, and how certain that choice is."""
 
     option: str | None  # the baseline if no other is recommended; None after too few replications
     is_decided: bool  # False if the option leads so far but the run is inconclusive
@@ -70,7 +70,7 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
 
 
 def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> tuple[VariantVerdict, str]:
-    """Return whether the best option differs between model variants, with a translated explanation.
+    """Decide whether the best option depends on the assumptions, and explain the verdict.
 
     Parameters
     ----------
@@ -125,7 +125,7 @@ def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> 
 
 
 def _format_choices(choices: Mapping[str, VariantChoice]) -> str:
-    """Format each recommended what-if option with the model variants that recommend it."""
+    """Return text that says which option is best under which assumptions."""
     variants: dict[tuple[str | None, bool], list[str]] = {}
     for name, choice in choices.items():
         variants.setdefault((choice.option, choice.is_decided), []).append(name)

@@ -60,7 +60,7 @@ class TouchpointMeasurement:
 
 @dataclass(frozen=True)
 class GapExplanation:
-    """A journey map change that would make a simulated queue statistic match the measured one."""
+    """A parameter change that would make the simulation match a real measurement."""
 
     parameter: str  # ``service`` in minutes, ``customers`` as a factor, or ``people`` in a staff group
     # before, after: the map's value and the required value; for ``people``, the change in head count
@@ -168,7 +168,7 @@ def _compare_measurement(
 def _simulate_months(
     journey: Journey, measurement: TouchpointMeasurement, days: Sequence[OpenDay], months: int
 ) -> list[dict[str, float]]:
-    """Simulate independent months and return the metrics of the measured touchpoint in each."""
+    """Simulate a month several times and return one touchpoint's metrics for each run."""
     by_month = []
     for month in range(months):
         simulated = simulate_replication(
@@ -183,7 +183,7 @@ def _simulate_months(
 
 
 def _solve_factor(evaluate: Callable[[float], float], baseline: float, measured: float) -> float | None:
-    """Find the multiplier on a journey map parameter that reproduces a measured queue statistic.
+    """Find the factor by which to scale a parameter so that the simulation matches a measurement.
 
     Return None if no plausible factor does.
 
@@ -223,7 +223,7 @@ def _scale_arrivals(journey: Journey, factor: float) -> Journey:
 def _explain_by_staffing(
     journey: Journey, touchpoint: str, evaluate: Callable[[Journey], float], baseline: float, measured: float
 ) -> GapExplanation | None:
-    """Find how many staff to add or remove to reproduce a measured queue statistic, or return None.
+    """Find the change in staff numbers that best matches a real measurement, or None.
 
     Only the first staff group that serves the touchpoint is changed.
     """

@@ -56,7 +56,7 @@ class Family(IntEnum):
 
 
 class EngineStatus(IntEnum):
-    """Reasons why the C function `simulate_days` returns."""
+    """Status codes returned by the C simulation engine."""
 
     DONE = 0
     BUFFER_FULL = 1
@@ -82,7 +82,7 @@ class ArrivalStrips(Struct):
 
 
 class TotalsArgs(Struct):
-    """Arguments of the C function that sums the steps of simulated visits.
+    """Arguments of the C function that totals visit counts, waits and staff time.
 
     They are the steps and the output arrays for their totals, as declared in totals.c.
     """
@@ -102,7 +102,7 @@ class ScoringArgs(Struct):
 def draw_uniforms(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> FloatArray:
-    """Draw one uniform random number in (0, 1) per identifier.
+    """Draw an array of reproducible uniform random numbers in (0, 1).
 
     The key selects the random stream.
     """
@@ -114,7 +114,7 @@ def draw_uniforms(
 def draw_uniform_pairs(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> tuple[FloatArray, FloatArray]:
-    """Draw two independent uniform random numbers per identifier.
+    """Draw two independent arrays of reproducible uniform random numbers.
 
     The key selects the random stream.
     """
@@ -126,7 +126,7 @@ def draw_uniform_pairs(
 def draw_words(
     low: WordArray, high: WordArray, day: WordArray, replication: int, key: tuple[int, int]
 ) -> WordArray:
-    """Draw four 32-bit integers per identifier from the Philox random number generator.
+    """Draw reproducible random 32-bit integers with the Philox generator.
 
     The result has shape (4, draws).
     """
@@ -216,7 +216,7 @@ class EngineProgress(NamedTuple):
 
 
 def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EngineProgress:
-    """Simulate a batch of branch days in C.
+    """Run the C simulation engine for a batch of days.
 
     The engine runs from day ``first`` until all days are done or it has to stop.
 
@@ -233,7 +233,7 @@ def simulate_days(plan: EngineInputs, first: int, buffer_size: int) -> EnginePro
 
 
 def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, WordArray]:
-    """Sample the arrivals of a batch of days by thinning, in time order.
+    """Sample random arrivals for a batch of days, in time order.
 
     Parameters
     ----------
@@ -252,7 +252,7 @@ def draw_arrivals(strips: ArrivalStrips, buffer_size: int) -> tuple[IntArray, Wo
 
 
 def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntArray:
-    """Sample a category index for each uniform number in ``u``.
+    """Sample from discrete probability distributions, given uniform random numbers.
 
     Parameters
     ----------
@@ -265,7 +265,7 @@ def sample_categories(u: FloatArray, shares: FloatArray, row: IntArray) -> IntAr
 
 
 def sample_members(u: FloatArray, segment: IntArray, members: IntArray, begin: IntArray) -> IntArray:
-    """Sample one person at random from each given customer segment, or -1 if it is empty.
+    """Pick a random person from each given customer segment (-1 for an empty segment).
 
     Parameters
     ----------
@@ -303,7 +303,7 @@ def find_bookers(
 
 
 def find_customers(place: IntArray, person: IntArray, is_customer: BoolArray) -> IntArray:
-    """Return the indices of the visits that belong to current customers of the branch.
+    """Return the indices of the visits whose visitor currently banks with the branch.
 
     These are the indices in ``place`` at which ``person`` is a customer.
     """
@@ -326,7 +326,7 @@ def replay_queue(days: ReplayArgs) -> None:
 
 
 def score_waits(perceived_min: FloatArray, acceptable_min: FloatArray, rules: FloatArray) -> FloatArray:
-    """Return the customer's experience score for each wait.
+    """Rate each wait from -1 (bad) to 1 (good), as the customer experiences it.
 
     The parameters are a flattened `WaitingRules`.
     """
@@ -360,7 +360,7 @@ def sum_scores(
     thresholds: tuple[float, float, float],
     segments: int,
 ) -> None:
-    """Add visit and step scores to ``sums``, by segment and by touchpoint.
+    """Add customer experience ratings to running totals by segment and by touchpoint.
 
     Parameters
     ----------

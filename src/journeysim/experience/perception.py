@@ -23,7 +23,7 @@ from journeysim.units import BoolArray, FloatArray, IntArray
 
 
 def condition_factor(conditions: tuple[str, ...], rules: WaitingRules) -> float:
-    """Return the combined factor by which a queue's waiting conditions scale the perceived wait.
+    """Return how much longer or shorter a wait feels because of conditions such as seating.
 
     Parameters
     ----------
@@ -62,7 +62,7 @@ def perceived_wait_min(wait_min: FloatArray, factor: FloatArray | float, rules: 
 
 
 def wait_score(perceived_min: FloatArray, acceptable_min: FloatArray, rules: WaitingRules) -> FloatArray:
-    """Score perceived waits against the waits that the customers find acceptable.
+    """Rate each wait from -1 to 1 by comparing it with what the customer finds acceptable.
 
     Parameters
     ----------
@@ -118,7 +118,7 @@ SELF_SERVICE_CHANNELS = frozenset({"self-service", "app"})
 
 
 class EncounterSubject(IntEnum):
-    """Whether a customer credits a service experience to the staff or to the product."""
+    """Whether a customer attributes a good or bad experience to the staff or to the bank's product."""
 
     STAFF = 0
     PRODUCT = 1
@@ -128,7 +128,7 @@ class EncounterSubject(IntEnum):
 
 @dataclass(frozen=True)
 class ExperiencePlan:
-    """A journey map and the experience parameters, compiled to arrays for scoring."""
+    """The parameters for rating customers' experience of a branch, stored as arrays."""
 
     rules: ExperienceRules  # the behavioural parameters
     parameters: FloatArray  # ``rules`` flattened for C by `flatten_parameters`

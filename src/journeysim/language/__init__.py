@@ -188,7 +188,7 @@ def _adapt_message(language: str, message: str) -> str:
 
 
 class LocalisedText(dict[str, str]):
-    """A mapping from language to text that applies a journey map's own terms on look-up."""
+    """A text in several languages, which adapts to the user's own terminology."""
 
     def __getitem__(self, language: str) -> str:
         return _adapt_message(language, super().__getitem__(language))
@@ -270,7 +270,7 @@ def gettext_noop(sentence: str) -> str:
 
 
 def join_messages(texts: Iterable[str], joiner: str = gettext_noop("{}; {}")) -> str:
-    """Join several messages into one, with punctuation that can be translated.
+    """Join several messages into one, using the punctuation of the output language.
 
     ``joiner`` is a template with two placeholders.
     """
@@ -285,7 +285,7 @@ def join_with_and(names: Sequence[str]) -> str:
 
 
 def join_with_commas(names: Iterable[str]) -> str:
-    """Join names into a translatable comma-separated list, which is empty if there are no names."""
+    """Join names with commas, using the punctuation of the output language."""
     return join_messages(names, _COMMA)
 
 

@@ -57,7 +57,7 @@ def read_po_folder(folder: Path) -> dict[str, str]:
 
 
 def _parse_po_files(texts: Mapping[str, str]) -> dict[str, str]:
-    """Merge the entries of ``.po`` texts, given by file name, and reject duplicate messages."""
+    """Parse several ``.po`` files into one dictionary, rejecting duplicate messages."""
     translations: dict[str, str] = {}
     positions: dict[str, tuple[str, int]] = {}
     for file, text in texts.items():

@@ -128,7 +128,7 @@ class Wording:
 
 
 def _normalise_name(name: str) -> str:
-    """Return the form in which names are compared, with single spaces in place of underscores."""
+    """Replace underscores and repeated spaces in a name with single spaces."""
     return " ".join(name.replace("_", " ").split())
 
 
@@ -146,7 +146,7 @@ class LabelledTemplate(str):
     wording: Wording
 
     def format(self, *args: Any, **kwargs: Any) -> str:
-        """Insert values into the template, replacing each value that is a name with its label."""
+        """Fill in the template, showing display labels in place of internal names."""
         formatter, pieces = Formatter(), list[str]()
         fields, literals, position = list(formatter.parse(self)), "", 0
         for index, (literal, key, specification, conversion) in enumerate(fields):

@@ -52,8 +52,8 @@ def draw_delays(
     """Draw the delay until each customer's follow-up visit, and whether the customer drops out first.
 
     A delay is rounded up to whole days and lasts at least 1 day. Patience and the acceptable wait are
-    compared
-    with the calendar days until the contact takes place, including any weekend on which it falls due.
+    compared with the calendar days until the contact takes place, including any weekend on which it falls
+    due.
 
     Parameters
     ----------
@@ -92,7 +92,7 @@ def draw_delays(
 
 
 class _DelayTables(NamedTuple):
-    """Lookup tables of the distributions used to draw follow-up delays.
+    """Probability distributions for the time until a customer's next visit.
 
     The index arrays have shape (follow-ups, classes).
     """
@@ -120,7 +120,7 @@ def _build_delay_tables(key: IdentityKey) -> _DelayTables:
 
 
 def _to_calendar_days(journey: Journey, today: date, working_days: IntArray) -> IntArray:
-    """Convert working days after today to calendar days, capped at `MAX_WARM_UP_DAYS`."""
+    """Convert delays from working days to calendar days, up to `MAX_WARM_UP_DAYS`."""
     calendar_days = _list_working_day_offsets(IdentityKey(journey.calendar), today, int(working_days.max()))
     return np.asarray(calendar_days[np.minimum(working_days, calendar_days.size) - 1])
 

@@ -24,7 +24,7 @@ WITHDRAWN, UNSERVED, OTHER = range(len(BUILT_IN_OUTCOMES))
 
 @dataclass(frozen=True)
 class CaseEndings:
-    """A record of which visits ended their case (such as a loan application), and how."""
+    """A record of which visits concluded a request, such as a loan application, and how."""
 
     outcome: IntArray  # shape (visits,), index of the outcome; `NONE` if the case continues
     step: IntArray  # shape (visits,), row of the step at which the case ends, if it does
@@ -53,7 +53,7 @@ class CaseTracker:
     def end_cases(
         self, today: date, draws: Draws, steps: StepArrays, due: Sequence[int]
     ) -> tuple[StepArrays, CaseEndings | None]:
-        """Schedule the follow-up visits after a batch of days, and record the cases that have ended.
+        """Schedule follow-up visits and record which customer requests have ended.
 
         The engines record both follow-ups and named outcomes in ``steps.follow_up``. This method separates
         the two.

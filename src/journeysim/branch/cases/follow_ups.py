@@ -31,7 +31,7 @@ class CasePath(NamedTuple):
 
 
 class PendingContacts:
-    """Schedule of future follow-up contacts, grouped by open day.
+    """A calendar of the follow-up visits that customers have yet to make.
 
     Parameters
     ----------
@@ -54,7 +54,7 @@ class PendingContacts:
         return day + days + skipped, skipped
 
     def count_days_until_open(self, day: IntArray, days: IntArray) -> IntArray:
-        """Count the days from ``day`` to the first open day that is at least ``days`` later.
+        """Lengthen each delay, in days, so that it ends on a day when the branch is open.
 
         The result is `NONE` if that day is after the end of the run.
         """
@@ -72,7 +72,7 @@ class PendingContacts:
         delay_ratio: IntArray,
         streams: RandomStreams,
     ) -> None:
-        """Schedule each visit's follow-up contact, unless it falls after the simulated period.
+        """Schedule follow-up visits, ignoring any that fall after the simulated period.
 
         Parameters
         ----------
@@ -98,7 +98,7 @@ class PendingContacts:
         self._schedule(plan, np.array(contacts, dtype=np.int64), due)
 
     def _schedule(self, plan: BranchPlan, contacts: IntArray, due: IntArray) -> None:
-        """Store each follow-up contact under the first open day on or after its due day."""
+        """Schedule each follow-up visit for its due date, or the next business day."""
         position = np.searchsorted(self._day_numbers, due)
         by_day = np.argsort(position, kind="stable")[: np.count_nonzero(position < self._day_numbers.size)]
         waiting, day = contacts[:, by_day], self._day_numbers[position[by_day]]
@@ -121,7 +121,7 @@ class PendingContacts:
     def pop_arrivals(
         self, plan: BranchPlan, day: OpenDay, streams: RandomStreams, log: RecordedArrivals | None
     ) -> list[ArrivalArrays]:
-        """Remove the follow-up contacts due on a day from the schedule, and return them as arrivals.
+        """Remove and return the follow-up visits that are due on a given day.
 
         Arrival times follow that day's arrival profile. The day's map can differ from the map that scheduled
         a contact, and contacts whose need or touchpoint no longer exists are dropped.
@@ -175,7 +175,7 @@ class PendingContacts:
             self._pending[day] = [(origin, filter_contacts(origin, part)) for origin, part in parts]
 
     def carry_over(self, days: Sequence[OpenDay]) -> PendingContacts:
-        """Return a copy of the follow-up schedule adapted to a different list of open days.
+        """Copy the schedule of follow-up visits to a calendar with different opening days.
 
         Each contact moves to the next open day.
         """
@@ -188,7 +188,7 @@ class PendingContacts:
 
 
 class _ContactRows(NamedTuple):
-    """Scheduled follow-up contacts, stored as one array per attribute.
+    """Scheduled follow-up visits, stored as one array per attribute.
 
     Each array has shape (contacts,) and is defined as in `ArrivalArrays`. ``low`` and ``high`` are the two
     words of each contact's draw id.
@@ -207,9 +207,9 @@ class _ContactRows(NamedTuple):
 
 
 def _renumber_contacts(contacts: IntArray, origin: BranchPlan, plan: BranchPlan) -> IntArray:
-    """Convert the indices in scheduled follow-up contacts from plan ``origin`` to ``plan``.
+    """Renumber the request types and touchpoints of scheduled visits to match another branch model.
 
-    The indices are those of request types and touchpoints.
+    The indices are converted from those of ``origin`` to those of ``plan``.
     """
     if (origin.touchpoints, origin.needs) == (plan.touchpoints, plan.needs):
         return contacts
@@ -229,11 +229,12 @@ def _find_index(name: str, names: Sequence[str], allowed: Collection[str]) -> in
 
 
 def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals | None) -> IntArray:
-    """Convert uniform random numbers to arrival times, in ticks, following the daily demand.
+    """Sample arrival times that match the day's pattern of demand.
 
-    The profile comes from the day's arrival rates or from a log. All dates of a log are pooled and times are
-    interpolated between recorded arrivals, so that a rush on one date does not attract follow-ups. Without
-    rates or a log, times are uniform between opening and closing.
+    ``u`` holds uniform random numbers, and the times are in ticks. The pattern comes from the day's arrival
+    rates or from a log. All dates of a log are pooled and times are interpolated between recorded arrivals,
+    so that a rush on one date does not attract follow-ups. Without rates or a log, times are uniform between
+    opening and closing.
     """
     ticks, arrivals = plan.day.cumulative_arrivals
     if log is not None:
@@ -249,5 +250,5 @@ def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals
 
 @lru_cache(maxsize=4)
 def _sort_recorded_times(log: RecordedArrivals) -> IntArray:
-    """Return the times of day of all arrivals in a log, in ticks, in ascending order."""
+    """Return the sorted arrival times in a log, in integer time units after midnight."""
     return np.sort(array_to_ticks(log.minute))

@@ -63,7 +63,7 @@ class CaseTotals:
 
     @property
     def value_days(self) -> float:
-        """Total value of the finished cases, weighted by their duration in days.
+        """Sum of value times duration in days, over all finished customer requests.
 
         Divided by the calendar days, this is the mean value of the open cases (Little's law).
         """
@@ -76,16 +76,16 @@ class CaseTotals:
 
     @property
     def step_cost_days(self) -> float:
-        """Total service cost, weighted by the age of the case in days when each cost arose.
+        """Sum of each service cost times the days since the customer's request began.
 
         Divided by the calendar days, this is the mean remaining cost of the open cases.
         """
         return self.cost_micro_days / _MICRO
 
     def iter_metrics(self, days: int, staff_cost_per_day: float) -> Iterator[tuple[str, str, str, float]]:
-        """Yield the metrics of multi-visit cases as (scope, name, metric, value) tuples.
+        """Yield metrics on customer requests, such as their success rate and cost.
 
-        A map without outcomes or step costs has no case metrics.
+        Each is a (scope, name, metric, value) tuple. A map without outcomes or step costs has none.
         """
         cases = self.cases_by_outcome.total()
         scale = self.cases_started / cases if self.cases_started and cases else 1.0

@@ -85,17 +85,14 @@ def _count_warm_up_days(key: IdentityKey) -> int:
 
 
 class ShortLog(NamedTuple):
-    """Details of an arrival log that is too short for multi-visit cases, such as loans, to finish.
-
-    It holds the length of the log and the time that those cases take.
-    """
+    """The length of a too-short arrival log, and the length needed for requests to finish."""
 
     log_days: int  # calendar days from the first simulated day to the last, inclusive
     warm_up_days: int  # calendar days that the slowest cases take
 
 
 def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | None:
-    """Detect an arrival log that is too short for multi-visit cases to finish.
+    """Detect an arrival log that covers fewer days than slow requests, such as loans, take.
 
     The result is a `ShortLog` if outcomes cannot be compared, otherwise None. Losses occur early in a case
     and successes late, so a short log favours the faster option.
@@ -107,7 +104,7 @@ def detect_short_log(journey: Journey, days: Sequence[OpenDay]) -> ShortLog | No
 
 
 def select_cohort(journey: Journey, days: Sequence[OpenDay]) -> range | None:
-    """Select the range of start days for the cases that count in the metrics of an arrival log.
+    """Select the days of an arrival log whose new requests count in the results.
 
     These cases begin after the warm-up, as far as the log allows, and early enough to end within the log.
     None means that every case counts, because arrivals are generated, there are no delays, or the log is too
@@ -134,9 +131,9 @@ def _count_closed_weekdays(journey: Journey) -> int:
 
 
 def _estimate_geometric_warm_up(journey: Journey) -> int:
-    """Estimate the length of the warm-up in days from a geometric model of repeat visits.
+    """Estimate how many days it takes for the number of follow-up visits to stabilise.
 
-    The need with the most contacts determines the estimate.
+    The number of contacts per case is taken to be geometric. The need with the most contacts decides.
     """
     contacts, delay_days = compute_case_contacts(journey)
     if contacts <= 1:
@@ -212,10 +209,9 @@ def _estimate_delay_pmf(follow_up: FollowUp, delay: Distribution, closed_days: i
 def _solve_renewal_quantile(
     first: FloatArray, onward: FloatArray, delays: FloatArray, shortfall: float
 ) -> int:
-    """Compute how many days it takes for nearly all follow-up contacts of each type to occur.
+    """Return the days from a first visit until a given share of follow-up visits have occurred.
 
-    ``shortfall`` is the share of the contacts that can occur later. The renewal equation is solved day by
-    day.
+    The share is ``1 - shortfall`` for each type of follow-up. The renewal equation is solved day by day.
     """
     total = np.linalg.solve(np.eye(first.size) - onward.T * (1 - 1e-11), first)
     due, seen = first[:, None] * delays, np.zeros_like(first)

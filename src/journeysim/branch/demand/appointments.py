@@ -25,7 +25,7 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class AppointmentSlots:
-    """Daily supply of appointment slots, and demand for them, over whole weeks."""
+    """The number of appointments offered and requested on each day of a repeating schedule."""
 
     demand: tuple[float, ...]  # appointments requested on each day
     supply: tuple[int, ...]  # slots on each day; at least one day has slots
@@ -41,7 +41,10 @@ class AppointmentSlots:
         return max(sum(self.demand) - sum(self.supply), 0.0)
 
     def compute_lead_days(self) -> float:
-        """Return the mean wait for an appointment in days, assuming that there are enough slots overall."""
+        """Return the mean number of days that customers wait for an appointment.
+
+        Total supply must cover total demand.
+        """
         backlog, days_waited, free = 0.0, 0.0, sum(self.supply)
         # The backlog is periodic from the second pass onwards.
         for _ in range(2):
@@ -111,7 +114,7 @@ def _count_slots(journey: Journey, day: date) -> int:
 
 
 def compile_plan_with_bookings(baseline: Journey, option: Journey, days: Collection[date]) -> BranchPlan:
-    """Compile a what-if option's journey map, adjusting bookings to the demand for appointments.
+    """Prepare an option for simulation, booking only as many appointments as customers want.
 
     Parameters
     ----------

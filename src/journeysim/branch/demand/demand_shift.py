@@ -84,7 +84,7 @@ class ExpectedVisits:
         *,
         passes: bool = False,
     ) -> ExpectedVisits:
-        """Compute the mean weekly visits expected in a what-if option and in the baseline.
+        """Compute the average number of visits per week in an option and in the baseline.
 
         See `between` for the method.
         """
@@ -124,24 +124,24 @@ class ExpectedVisits:
 
     @property
     def let_in(self) -> float:
-        """Share of intended visits that are not lost to closures, missing staff or full bookings."""
+        """Share of the customers wanting to visit who are able to do so."""
         coming = float((self.walk_ins + self.moved + self.booked_now).sum())
         return coming / (coming + self.turned_away) if self.turned_away else 1.0
 
     @property
     def is_closed(self) -> bool:
-        """Whether a what-if option has no walk-in visits although the baseline has some."""
+        """Whether the what-if option stops all walk-in visits."""
         return bool(self.usual.any()) and not self.walk_ins.any()
 
     def beside_another_branch(self, share: float) -> ExpectedVisits:
-        """Return a copy in which some customers who would stay away visit another branch instead.
+        """Return the expected visits if some customers who are turned away use another branch.
 
         ``share`` is the fraction of the lost visits that move.
         """
         return replace(self, moved=self.moved + share * self.lost, lost=(1 - share) * self.lost)
 
     def with_part_at_another_time(self, part: float) -> ExpectedVisits:
-        """Return a copy in which only some of the rescheduled visits take place and the rest are lost.
+        """Return the expected visits if only some customers who are turned away come back later.
 
         ``part`` is the fraction of the rescheduled visits that take place.
         """
@@ -151,7 +151,7 @@ class ExpectedVisits:
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Return the factor by which to scale the arrival rate of the remaining walk-in customers.
+        """Return the factor by which rescheduled visits raise the walk-in arrival rate.
 
         With this factor, the customers who still come do so as often as expected, rescheduled visits
         included.
@@ -316,10 +316,10 @@ def _compare_day(maps: IdentityKey, day: date) -> _DayComparison:
 def _group_equivalent_days(
     baseline: Journey, option: Journey, days: tuple[date, ...]
 ) -> list[tuple[date, int]]:
-    """Group the dates that are equivalent for comparing a what-if option with the baseline.
+    """Group the dates that have the same weekday, opening hours, demand and staffing.
 
-    Equivalent dates have the same weekday and the same pair of day plans. One date and the number of dates
-    are returned for each group.
+    The dates must match in both the baseline and the option. One date and the number of dates are returned
+    for each group.
     """
     cached = get_calendar_cache(IdentityKey(baseline.calendar, option.calendar))
     if days not in cached:
@@ -340,7 +340,7 @@ def _group_equivalent_days(
 
 
 def _get_opening_ticks(journey: Journey, plan: DayPlan | None) -> tuple[object, ...]:
-    """Return a day plan's opening time, closing time and pauses in ticks, or () if it is closed."""
+    """Return a day's opening, closing and break times, or () if the branch is closed."""
     return () if plan is None or journey.arrivals.scale == 0 else (plan.opens, plan.closes, plan.pauses)
 
 
@@ -350,13 +350,13 @@ def is_accepting_customers(journey: Journey, day: date) -> bool:
 
 
 def _get_open_spans(journey: Journey, day: date) -> tuple[Span, ...]:
-    """Return the opening periods of a date, treating ``arrivals.scale: 0`` as closed."""
+    """Return the opening periods on a date, or none if arrivals are switched off."""
     hours = journey.hours_on(day)
     return () if hours is None or journey.arrivals.scale == 0 else hours.spans
 
 
 def _count_overlap_arrivals(journey: Journey, other: Journey, day: date) -> float:
-    """Return the expected walk-ins on a date during the hours in which both journey maps are open.
+    """Return a date's expected walk-ins during the opening hours that two branch models share.
 
     Opening hours that continue past midnight count as part of the date.
     """

@@ -85,10 +85,9 @@ def draw_population_arrivals(
 def iter_realised_visits(
     batches: Sequence[tuple[Sequence[OpenDay], Draws]], steps: Iterable[StepArrays]
 ) -> Iterator[tuple[Draws, StepArrays]]:
-    """Yield the random draws and the simulated steps of each batch of days.
+    """Yield the inputs and results of the visits that took place, batch by batch.
 
-    Only visits that took place are kept. The visits of a finite population are moved to their actual day and
-    time.
+    The visits of a finite population are moved to their actual day and time.
 
     Parameters
     ----------

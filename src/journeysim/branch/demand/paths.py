@@ -85,7 +85,7 @@ def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> Fl
 
 
 def _decode_touchpoint(target: IntArray) -> IntArray:
-    """Convert routing destination codes to touchpoint indices, or to `LEAVE` if the visit ends.
+    """Return the touchpoint index for each routing code, or `LEAVE` if the visit ends.
 
     The codes are the targets of a `RouteTable`.
     """

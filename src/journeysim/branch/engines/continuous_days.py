@@ -51,7 +51,7 @@ def simulate_continuous_days(
 
 
 def _group_continuous_days(batches: Sequence[tuple[Sequence[OpenDay], Draws]]) -> list[list[_BatchDay]]:
-    """Sort the days of all batches and group them into stretches with no closure in between."""
+    """Group the simulated days into stretches during which the branch never closes."""
     days = [
         _BatchDay(day.number, draws, position)
         for batch_days, draws in batches

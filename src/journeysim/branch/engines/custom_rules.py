@@ -77,9 +77,8 @@ class OwnRules:
 
     Override the methods that you need, and return None to follow the map. A result must depend only on the
     method's arguments, including `VisitSoFar.luck`. Replications run in several processes, each with its own
-    copy
-    of the rules, so any state that a copy collects is lost after the run. Helper methods must begin with an
-    underscore, and any other unknown method is rejected when the run starts.
+    copy of the rules, so any state that a copy collects is lost after the run. Helper methods must begin with
+    an underscore, and any other unknown method is rejected when the run starts.
 
     Attributes
     ----------
@@ -91,7 +90,10 @@ class OwnRules:
     _is_for_market = False  # whether `MARKET_RULE_NAMES` can be overridden as well
 
     def goes_to(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
-        """Return the customer's next touchpoint, or ``leave``, after a successful service."""
+        """Choose where a customer goes after a successful service.
+
+        Return the name of a touchpoint, or ``"leave"``.
+        """
         return None
 
     def priority(self, visit: VisitSoFar, touchpoint: str) -> int | None:  # noqa: ARG002
@@ -116,7 +118,7 @@ class OwnRules:
         return None
 
     def starts_at(self, visit: VisitSoFar, touchpoint: str) -> str | None:  # noqa: ARG002
-        """Return the touchpoint at which an arriving customer starts, overriding the journey map."""
+        """Choose the touchpoint at which an arriving customer starts, or None for the default."""
         return None
 
 

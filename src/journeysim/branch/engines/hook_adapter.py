@@ -43,7 +43,7 @@ VALUES_PER_STEP = 5
 
 
 class RuleAdapter:
-    """Adapter that evaluates custom rules for the visits of a batch.
+    """An interface through which the simulation engines call user-written Python rules.
 
     Attributes
     ----------
@@ -108,7 +108,7 @@ class RuleAdapter:
         return self.get_arrival_tick(inputs) // TICKS_PER_DAY * TICKS_PER_DAY
 
     def _is_population_member(self, visit: int) -> bool:
-        """Return whether a visitor belongs to a fixed population of returning customers.
+        """Return whether a visitor is one of a fixed group of people who keep coming back.
 
         The arrival times of such visitors are not fixed in advance.
         """

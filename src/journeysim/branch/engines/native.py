@@ -84,7 +84,7 @@ class _RuleBridge:
         self.call_rule = compiled.RuleCallback(calls.send)
 
     def _serve_calls(self, adapter: RuleAdapter) -> Generator[int, int, None]:
-        """Run a generator that evaluates custom Python rules whenever the C engine asks for one.
+        """Answer the C engine's calls to user-written Python rules.
 
         For each call, the generator receives the number of inputs and yields the rule's result. A pending
         interrupt is raised as soon as C calls Python. A generator resumes inside the ``try`` block and
@@ -107,9 +107,10 @@ class _RuleBridge:
         yield _RULE_ERROR
 
     def prepare_retry(self, done: int) -> None:
-        """Prepare to resume an interrupted C simulation, or re-raise an error from a custom rule.
+        """Prepare to resume the C simulation after it stops early.
 
-        The rule results after the first ``done`` are replayed.
+        If a custom rule failed, its error is re-raised. The rule results after the first ``done`` are
+        replayed.
         """
         if self._error is not None:
             raise self._error
@@ -174,7 +175,7 @@ def _build_engine_inputs(
 
 
 def _pack_service_quantiles(draws: Draws) -> dict[str, Any]:
-    """Pack the quantile levels (0 to 1) of recorded service times into one array for the C engine.
+    """Pack the relative ranks (0 to 1) of recorded service times into one array for C.
 
     The offset of each touchpoint in the array is also returned.
     """
@@ -337,7 +338,7 @@ class _RaggedArray:
         return self._ends[number], self._ends[number + 1]
 
     def get_bounds(self, name: str, number: int) -> dict[str, int]:
-        """Return the start and end offsets of one sequence in the concatenated array.
+        """Return the start and end offsets of one of the stored sequences.
 
         The fields are named ``<name>_begin`` and ``<name>_end``.
         """

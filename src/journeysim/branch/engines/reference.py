@@ -189,7 +189,7 @@ class QueueState:
 
 
 class ScheduledCall(Event):
-    """A SimPy event that calls a function at a given tick.
+    """A SimPy event that calls a function at a given simulation time.
 
     SimPy's own ``Timeout`` cannot be given a priority.
     """
@@ -250,7 +250,7 @@ class BranchDay:
     def schedule(
         self, tick: int, priority: int, action: Callable[..., None], *args: VisitState | StepState
     ) -> None:
-        """Schedule a call of ``action`` at a tick, where lower priorities run first."""
+        """Schedule a function call at a given simulation time; ties go to the lowest ``priority``."""
         self.env.schedule(ScheduledCall(self, tick, action, args), EventPriority(priority), tick - self.now)
 
     def run(self) -> list[VisitState]:
@@ -272,7 +272,7 @@ class BranchDay:
             return
 
     def schedule_return(self, visit: VisitState) -> None:
-        """Schedule the next visit of a returning customer who is leaving the branch.
+        """Schedule a departing customer's next visit.
 
         This applies to members of a finite population, if the visit falls before closing.
         """
@@ -343,7 +343,7 @@ class BranchDay:
         self.schedule_return(visit)
 
     def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Serve an arriving customer, add them to the queue, or return REJECTED or BALKED."""
+        """Serve or enqueue an arriving customer, or return the reason why they do not join."""
         for group in queue.groups:
             if group.free > 0 and group.is_serving(queue):
                 self.start_service(visit, group)
@@ -487,7 +487,7 @@ class BranchDay:
         return queue.plan.ranks[visit.steps[-1].touchpoint][self.draws.customer_class.item(visit.number)]
 
     def count_ahead(self, visit: VisitState, queue: QueueState) -> int:
-        """Count the waiting customers whose priority is at least that of a customer who joins a queue."""
+        """Count the waiting customers who have the same or higher priority than a new arrival."""
         level = self.get_rank(visit, queue).level
         return sum(other.position[0] <= level for other in queue.waiting)
 
@@ -511,7 +511,7 @@ class BranchDay:
         return len(queue.waiting) >= queue.plan.capacity
 
     def balk_or_reject(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Return REJECTED or BALKED if a customer does not join a queue, otherwise None."""
+        """Decide whether an arriving customer is turned away, refuses to queue, or joins (None)."""
         plan, waiting = queue.plan, len(queue.waiting)
         if self.is_full(visit, queue) or queue.is_closed:
             return StepOutcome.REJECTED
@@ -522,7 +522,7 @@ class BranchDay:
         return StepOutcome.BALKED if balks else None
 
     def get_patience_ticks(self, visit: VisitState) -> int:
-        """Return the patience, in ticks, of a customer who joins a queue now."""
+        """Return how long a customer is willing to queue, in integer time units."""
         return visit.steps[-1].draws.patience.item(visit.number)
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
@@ -539,7 +539,7 @@ class BranchDay:
             self.schedule(visit.reneges_at, END_OF_PATIENCE + visit.order, self.renege, visit)
 
     def join_queue(self, visit: VisitState, queue: QueueState) -> None:
-        """Add a customer to a queue, and open an overflow window if the queue reaches its threshold."""
+        """Add a customer to a queue, and call in extra staff if the queue gets long."""
         self.start_patience(visit)
         self.enqueue(visit, queue)
         length = len(queue.waiting)
@@ -557,14 +557,14 @@ class BranchDay:
         self.count_wait(visit)
 
     def count_wait(self, visit: VisitState) -> None:
-        """Add a finished wait to a customer's total waiting time, and cancel their pending abandonment."""
+        """End a customer's wait and add it to their total waiting time."""
         step = visit.steps[-1]
         visit.reneges_at = NEVER
         step.joined = max(step.joined, min(visit.wait_start, self.now))
         visit.waited += self.now - step.joined
 
     def renege(self, visit: VisitState) -> None:
-        """Remove a customer whose patience has run out from the queue, and route them onwards."""
+        """Make a customer who has run out of patience leave the queue."""
         if visit.reneges_at != self.now:
             return  # stale event: the customer has already left the queue
         self.dequeue(visit)
@@ -589,7 +589,7 @@ class BranchDay:
         return best
 
     def compute_line_load(self, line: QueueState) -> tuple[int, float]:
-        """Return the sort key by which customers choose a waiting line (lowest is best).
+        """Rate how busy a waiting line is, so that customers can choose the least busy.
 
         Lines with a free server come first, then lines by customers per server, then unstaffed lines by the
         time at which they open.
@@ -615,7 +615,7 @@ class BranchDay:
         return len(self.plan.touchpoint_plans[visit.steps[-1].touchpoint].queues) > 1
 
     def jockey(self, visit: VisitState, line: QueueState) -> None:
-        """Move a customer to another line, preserving their joining time and patience."""
+        """Move a customer to another line without restarting their wait."""
         self.unlink(visit)
         visit.steps[-1].queue = line.number
         self.enqueue(visit, line)
@@ -631,9 +631,9 @@ class BranchDay:
                 self.jockey(visit, other)
 
     def find_open_line(self, group: GroupState, queue: QueueState) -> QueueState | None:
-        """Return the queue that a staff group is serving among a set of side-by-side queues, or None.
+        """Return the line that a staff group is currently serving, or None.
 
-        Only the line group of the given queue is searched.
+        Only the lines that are side by side with ``queue`` are searched.
         """
         lines = (line for line in group.queues if line.plan.line_group == queue.plan.line_group)
         return next(filter(group.is_serving, lines), None)
@@ -662,11 +662,11 @@ class BranchDay:
     # -- 7. service, failure and routing -------------------------------------------------------------------
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """Return the duration, in ticks, of the service that starts now."""
+        """Return the duration of the service that starts now, in integer time units."""
         return round(visit.steps[-1].draws.service.item(visit.number) * group.time_factor)
 
     def claim_free_server(self, group: GroupState) -> int:
-        """Mark a staff group's first idle, working server as busy, and return its number."""
+        """Mark the first available server in a staff group as busy, and return its number."""
         server = 1
         while server in group.busy or server in group.down:
             server += 1
@@ -755,7 +755,7 @@ class BranchDay:
             self.release_server(visit, held)
 
     def free_server(self, step: StepState, wrap_up: int = 0) -> None:
-        """Make a server available again after a step.
+        """Make a staff member or machine available for the next customer.
 
         A server borrowed from another customer goes back to being held for that customer.
         """
@@ -773,7 +773,7 @@ class BranchDay:
         self.dispatch(step.group)
 
     def release_server(self, visit: VisitState, step: StepState) -> None:
-        """Release a step's server after any wrap-up time.
+        """Release the staff member or machine that served a customer, after any wrap-up time.
 
         A server who is helping another customer is released when that service ends.
         """
@@ -789,7 +789,7 @@ class BranchDay:
             self.free_server(step, wrap_up)
 
     def hold_server(self, step: StepState) -> None:
-        """Keep a server reserved for the same customer after a step ends.
+        """Keep a staff member or machine reserved for a customer after their service ends.
 
         The server remains available for back-office work.
         """
@@ -797,7 +797,7 @@ class BranchDay:
         self.dispatch_held_servers(step.group)
 
     def find_held_server(self, visit: VisitState, group: GroupState) -> StepState | None:
-        """Find a server who can do back-office work while waiting for their own customer.
+        """Find a reserved but idle staff member who can take on a back-office task.
 
         Return the step that holds the server, or None. The customer's own server is eligible only if no other
         server is on duty.
@@ -809,7 +809,7 @@ class BranchDay:
         return next((held for held in group.held if is_alone or held is not visit.held), None)
 
     def dispatch_held_servers(self, group: GroupState) -> None:
-        """Assign back-office work to servers who are idle while they wait for their own customer."""
+        """Give back-office tasks to staff who are reserved for a customer but idle."""
         if not group.held:
             return
 

@@ -86,7 +86,7 @@ class _CustomRulesDay(BranchDay):
         return None if result == USE_DEFAULT else result
 
     def first_touchpoint(self, visit: VisitState) -> int:
-        """Return a customer's first touchpoint, applying the custom ``starts_at`` rule.
+        """Return a customer's first touchpoint, letting a user's rule override it.
 
         The rule does not apply to customers who are already in a line at opening.
         """
@@ -112,7 +112,7 @@ class _CustomRulesDay(BranchDay):
         return super().get_patience_ticks(visit) if custom is None else custom
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """Return the service time in ticks, applying the custom ``service_min`` rule."""
+        """Return the service time in integer time units, letting a user's rule override it."""
         custom = self.call_rule("service_min", visit, visit.steps[-1].touchpoint)
         return super().get_service_ticks(visit, group) if custom is None else custom
 
@@ -123,4 +123,4 @@ class _CustomRulesDay(BranchDay):
 
 
 class _CustomAndQueueRulesDay(_CustomRulesDay, QueueRulesDay):
-    """Simulation of a branch day with both custom Python rules and optional queue rules."""
+    """Simulation of one day with user-written rules and queue features such as callbacks."""

@@ -33,7 +33,7 @@ _TURNED_AWAY = (StepOutcome.BALKED, StepOutcome.REJECTED)
 
 @dataclass(slots=True, eq=False)
 class Ticket:
-    """A customer's queue ticket, which can still be called after the customer has left."""
+    """A customer's numbered ticket, which stays in the queue even if the customer leaves."""
 
     visit: VisitState
     step: StepState
@@ -94,7 +94,7 @@ class QueueRulesDay(BranchDay):
     # -- the course of a wait ------------------------------------------------------------------------------
 
     def reach_queue(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Handle a customer's arrival at a queue, applying ticket limits and any preliminary wait.
+        """Handle a customer's arrival at a queue that has extra rules, such as a limit on tickets.
 
         If the customer is turned away, the reason is returned.
         """
@@ -211,7 +211,7 @@ class QueueRulesDay(BranchDay):
         super().end_unserved(visit, outcome)
 
     def skip_courtesy(self, visit: VisitState) -> int:
-        """Let a customer skip an optional touchpoint that has no staff, and return the next touchpoint.
+        """Let a customer skip an optional service, such as an absent greeter, and return their next stop.
 
         Any wait for the skipped touchpoint ends.
         """
@@ -357,15 +357,15 @@ class QueueRulesDay(BranchDay):
     # -- 16. calling ratios and no-shows -------------------------------------------------------------------
 
     def get_turn(self, visit: VisitState, line: LineState) -> int:
-        """Return the position of a customer's segment in a queue's calling cycle.
+        """Return a customer's group in a serving ratio, such as one VIP to three others.
 
-        The position is 0 if the queue has no calling ratio.
+        The group is 0 if the queue has no calling ratio.
         """
         turns = line.rules.turn_of_class
         return turns[self.draws.customer_class.item(visit.number)] if turns else 0
 
     def count_call(self, line: LineState, turn: int) -> None:
-        """Update a queue's position in its calling cycle, such as one VIP and then three others."""
+        """Count a called ticket towards a serving ratio, such as one VIP to three others."""
         line.calls_in_turn = line.calls_in_turn + 1 if turn == line.turn else 1
         line.turn = turn
 
@@ -475,7 +475,7 @@ class QueueRulesDay(BranchDay):
         return [line for line in self.list_line_group(queue) if self.lines[line.number].rules.is_reserve]
 
     def count_line_group(self, queue: QueueState) -> int:
-        """Count the customers waiting in a queue and in the queues parallel to it.
+        """Count the customers waiting in a group of side-by-side lines.
 
         The count is 0 if the queue is not in a line group.
         """

@@ -25,7 +25,10 @@ OUTCOMES = tuple(outcome.name.lower() for outcome in StepOutcome)
 
 @dataclass(frozen=True)
 class StepArrays(ColumnArrays):
-    """Simulated steps as arrays of shape (steps,), ordered by visit and then by step."""
+    """A table of simulation results with one row for each stage (step) of each visit.
+
+    The arrays have shape (steps,) and are ordered by visit and then by step.
+    """
 
     visit: IntArray  # index of the visit in the draws
     step: IntArray  # position in the visit, from 1
@@ -53,7 +56,7 @@ class StepArrays(ColumnArrays):
     effects: StructArray | None = None
 
     def shift_earlier(self, ticks: IntArray) -> StepArrays:
-        """Return a copy of the visit steps with their times moved earlier.
+        """Return a copy with the given offsets subtracted from all recorded times.
 
         ``ticks`` is the shift of each step, shape (steps,).
         """
@@ -63,7 +66,7 @@ class StepArrays(ColumnArrays):
 
     @property
     def joined_queue(self) -> BoolArray:
-        """Mask of the steps in which the customer joined a queue, even if served immediately."""
+        """Whether the customer joined a queue at each stage of a visit, even without waiting."""
         turned_away = (self.outcome == StepOutcome.BALKED) | (self.outcome == StepOutcome.REJECTED)
         turned_away &= self.ended == self.joined  # an extra wait counts as having joined
         joined: BoolArray = (self.queue != NONE) & (self.queue_length_seen != NONE) & ~turned_away
@@ -71,11 +74,14 @@ class StepArrays(ColumnArrays):
 
     @property
     def callback_wait(self) -> IntArray:
-        """Each step's time in ticks from accepting a callback to being called, or 0 without a callback."""
+        """Time spent waiting to be called back, in integer time units (0 without a callback)."""
         return np.zeros_like(self.joined) if self.effects is None else self.effects["callback_wait"]
 
     def compute_waits(self) -> IntArray:
-        """Return each step's wait in ticks, until the service starts or the customer leaves or hangs up."""
+        """Return the waiting time at each stage of a visit, in integer time units.
+
+        A wait ends when service starts or the customer leaves or hangs up.
+        """
         return np.where(self.started != NONE, self.started, self.ended) - self.joined - self.callback_wait
 
     def find_busy_spans(self, group: int) -> tuple[IntArray, IntArray, IntArray]:
@@ -104,9 +110,8 @@ def build_steps_table(
     -------
     One row per step, ordered by day, arrival and step, with the columns of `STEPS_COLUMNS`. Times are minutes
     after midnight. ``case_id`` is the id of the case's first visit, and ``customer_id`` is null for an
-    anonymous
-    visitor. Names are categorical, which is faster to write than text and needs 25% of the memory (see
-    `cast_names_to_text`).
+    anonymous visitor. Names are categorical, which is faster to write than text and needs 25% of the memory
+    (see `cast_names_to_text`).
     """
     visit = steps.visit
     day, person = arrivals.day[visit], arrivals.person[visit]
@@ -167,10 +172,9 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
     -------
     The columns of ``steps`` that identify the visit, including the branch if there are several, followed by
     ``arrival_min`` and ``departure_min`` (minutes after midnight), ``steps`` (their count), ``wait_min``
-    (total over all queues, without waits for a callback),
-    ``service_min`` (total over all services), ``outcome`` (see
-    `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``. The case outcome is null
-    while the case continues, and for a map or saved run without outcomes.
+    (total over all queues, without waits for a callback), ``service_min`` (total over all services),
+    ``outcome`` (see `find_deciding_steps`), ``score`` if the steps were scored, and ``case_outcome``. The
+    case outcome is null while the case continues, and for a map or saved run without outcomes.
     """
     first = np.flatnonzero(steps["step"].to_numpy() == 1)
     last = np.append(first, steps.height)[1:] - 1
@@ -204,11 +208,10 @@ def visits_from_steps(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def find_deciding_steps(step: IntArray, has_queue: BoolArray, is_served: BoolArray) -> NDArray[np.intp]:
-    """Return the row index of the step that determines each visit's outcome.
+    """Find the stage of each visit that decides whether the customer counts as served.
 
-    This is the last step, unless the customer was not served at the last queue. Passing a touchpoint without
-    a
-    queue on the way out does not turn an unserved visit into a served one.
+    Its row index is returned. This is the last step, unless the customer was not served at the last queue.
+    Passing a touchpoint without a queue on the way out does not turn an unserved visit into a served one.
 
     Parameters
     ----------

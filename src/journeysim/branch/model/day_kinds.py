@@ -60,12 +60,12 @@ def classify_dates(
 
 
 def tag_kinds(kinds: Mapping[date, str], tags: Mapping[date, Sequence[str]]) -> dict[date, str]:
-    """Return the day type of each date, with any tags appended."""
+    """Append extra labels to each date's category, such as pay day."""
     return {**kinds} | {day: _TAG_SEPARATOR.join((kinds.get(day, ""), *names)) for day, names in tags.items()}
 
 
 def split_kind(kind: str) -> tuple[str, list[str]]:
-    """Split a day's label into its main category, such as pay day, and any additional tags.
+    """Split a day's description into its main category, such as pay day, and extra labels.
 
     The main category can be empty.
     """

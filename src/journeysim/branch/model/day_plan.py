@@ -47,7 +47,7 @@ class ServerSchedule:
     down: tuple[frozenset[int], ...] = ()
 
     def sum_server_ticks(self, closes: int) -> int:
-        """Return the total on-duty time of all servers until closing, in ticks."""
+        """Sum the on-duty time of all staff or machines until closing, in integer time units."""
         ends = (*self.ticks[1:], closes)
         return sum(
             count * (end - tick) for tick, count, end in zip(self.ticks, self.counts, ends, strict=True)
@@ -55,7 +55,7 @@ class ServerSchedule:
 
     @property
     def rostered(self) -> tuple[int, ...]:
-        """Number of servers on the roster in each interval, including machines that are out of order."""
+        """Number of staff or machines scheduled in each interval, including broken machines."""
         broken = self.down or (frozenset(),) * len(self.counts)
         return tuple(count + len(down) for count, down in zip(self.counts, broken, strict=True))
 
@@ -83,14 +83,15 @@ class ServerSchedule:
 
 @dataclass(frozen=True)
 class MultiDaySchedule:
-    """Number of servers on duty over consecutive days with no closure in between."""
+    """Staffing levels over several days of round-the-clock opening."""
 
     days: tuple[ServerSchedule, ...]
 
     def iter_changes(self) -> Iterator[CapacityChange]:
-        """Yield every change in the number of servers on duty, in ticks after the first midnight.
+        """Yield every change in the number of staff or machines on duty.
 
-        Staff whose shift ends at midnight count as having left for the day.
+        Times are in ticks from the start of the first day. Staff whose shift ends at midnight count as having
+        left for the day.
         """
         rostered, was_down = 0, frozenset[int]()
         for number, counts in enumerate(self.days):
@@ -125,11 +126,11 @@ class DayPlan:
     absent_ticks: tuple[int, ...]  # by staff group, ticks of paid absence
 
     def sum_paid_ticks(self, index: int) -> int:
-        """Return a staff group's paid time in ticks, including absence but excluding overtime."""
+        """Return a staff group's paid time in integer time units, with absence but without overtime."""
         return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index]
 
     def is_open(self, tick: IntArray) -> BoolArray:
-        """Return a mask of the ticks at which the doors are open."""
+        """Return whether the branch is open at each of the given times."""
         is_open: BoolArray = (tick >= self.opens) & (tick < self.closes)
         for shut, opened in self.pauses:
             is_open &= (tick < shut) | (tick >= opened)
@@ -145,7 +146,7 @@ class DayPlan:
 
     @cached_property
     def cumulative_arrivals(self) -> tuple[IntArray, FloatArray]:
-        """Breakpoints of the arrival rate, in ticks, and the cumulative expected arrivals at each."""
+        """The times at which the arrival rate changes, and the expected arrivals up to each."""
         inside = [tick for tick in self.rate_ticks if self.opens < tick < self.closes]
         ticks = np.array([self.opens, *inside, self.closes])
         arrivals = self.get_rate(ticks[:-1]) * np.diff(ticks) / to_ticks(60)
@@ -286,7 +287,7 @@ away.
 
 
 def _bridge_roster_gaps(steps: StepFunction, pauses: Iterable[Span], closes: int) -> StepFunction:
-    """Remove the gaps in a roster that fall within a daytime closure or just before closing time."""
+    """Keep staff on duty through daytime closures and the last minutes before closing."""
     inside = [step for step in steps if step[0] < closes]
     if inside and inside[-1][1] == 0 and inside[-1][0] >= closes - _CLOSING_GRACE_MIN:
         steps = tuple(inside[:-1])
@@ -376,7 +377,7 @@ def is_open(journey: Journey, day: date) -> bool:
 
 
 def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
-    """Return the total ticks for which the branch is open from the first simulated day to a given day.
+    """Sum the opening time from the start of the run to a given day, in integer time units.
 
     The result is negative for days before the run.
     """

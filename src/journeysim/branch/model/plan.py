@@ -38,7 +38,7 @@ from journeysim.units import MAX_DURATION_TICKS, BoolArray, FloatArray, IntArray
 
 
 class StepOutcome(IntEnum):
-    """Possible outcomes of a customer's step at a touchpoint."""
+    """The ways in which a customer's attempt to get a service can end."""
 
     SERVED = 0
     FAILED = 1
@@ -63,10 +63,7 @@ _MAX_EXPECTED_STEPS = 1000.0
 
 
 class Rank(NamedTuple):
-    """The priority values that determine a customer's position in a queue.
-
-    The values are the priority level and the head start.
-    """
+    """A customer's priority in a queue."""
 
     level: int  # lower is served first, regardless of joining time
     # ticks subtracted from the joining time when customers of the same level are ordered
@@ -75,7 +72,7 @@ class Rank(NamedTuple):
 
 @dataclass(frozen=True)
 class QueuePlan:
-    """Compiled capacity, balking and priority rules of one queue."""
+    """The rules of one queue: its capacity, who refuses to join, and the order of service."""
 
     # capacity, balk_length: queue lengths at which an arrival is rejected, or considers balking
     capacity: int
@@ -154,7 +151,7 @@ class StartingLine:
 
 @dataclass(frozen=True)
 class BranchPlan:
-    """A journey map compiled for simulation, with the hours and rosters of one type of day."""
+    """A branch model ready for simulation, with one day's opening hours and rosters."""
 
     # segments, needs, touchpoints, queues, groups: names in map order
     segments: tuple[str, ...]
@@ -190,12 +187,12 @@ class BranchPlan:
     def with_day(
         self, day: DayPlan, booked: BookedArrivals | None, *, is_open_overnight: bool = False
     ) -> BranchPlan:
-        """Return a copy of the compiled journey map with one day's hours, rosters and bookings."""
+        """Return a copy of the branch model with one day's hours, rosters and bookings."""
         return replace(self, day=day, booked=booked, is_open_overnight=is_open_overnight)
 
     @cached_property
     def candidates_key(self) -> Hashable:
-        """Cache key for the inputs that determine the candidate walk-in arrivals."""
+        """A cache key for the settings that determine when walk-in customers can arrive."""
         day, shares = self.day, tuple(self.segment_share.tolist())
         recorded = None if self.recorded is None else (IdentityKey(self.recorded), self.scale)
         times = day.opens, day.closes, day.rate_ticks, day.rates
@@ -305,7 +302,7 @@ def _resolve_patience(journey: Journey, queue: Queue | None, segment: str, need:
 
 
 def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, ...]:
-    """Compile the settings of every queue in a journey map.
+    """Convert the settings of every queue to the form that the simulation engines use.
 
     ``expected`` holds the expected visits by touchpoint and customer class.
     """
@@ -336,7 +333,7 @@ def _compile_queues(journey: Journey, expected: FloatArray) -> tuple[QueuePlan, 
 
 
 def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ...]:
-    """Return the queue priority for each touchpoint and customer class."""
+    """Return the priority of each kind of customer in a queue, by touchpoint."""
 
     def compute_ranks(point: Touchpoint) -> tuple[Rank, ...]:
         return tuple(
@@ -350,7 +347,7 @@ def _compile_ranks(journey: Journey, queue: Queue) -> tuple[tuple[Rank, ...], ..
 
 
 def _compute_rank(journey: Journey, queue: Queue, point: Touchpoint, segment: str, need: str) -> Rank:
-    """Return the priority level and head start in a queue for one segment and request type."""
+    """Return a customer's priority in a queue, given their segment and request type."""
     match queue.discipline:
         case "fifo":
             level = 0
@@ -371,7 +368,7 @@ def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
 
 
 def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected: FloatArray) -> int:
-    """Return a queue's mean service time in ticks, weighted by the expected visits.
+    """Return the mean service time of a queue's customers, in integer time units.
 
     ``expected`` is indexed by touchpoint and class, and ``uses_queue`` by touchpoint. If no visits are
     expected, because only customers turned away elsewhere come, all services have equal weight.
@@ -389,7 +386,7 @@ def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected
 
 
 def _find_opening_length(group: StaffGroup, queue: str) -> int:
-    """Return the queue length at which a staff group starts to serve a queue.
+    """Return how long a queue must be before a staff group helps to serve it.
 
     From that length, the group serves any customer of the queue, however short the customer's wait.
     """

@@ -54,7 +54,7 @@ class ServerRules:
 
 @dataclass(frozen=True)
 class QueueRulesPlan:
-    """Compiled settings for optional queue features, such as callbacks and ticket limits.
+    """Settings for optional queue features, such as callbacks or a cap on tickets issued.
 
     All queues and staff groups are listed, in the order of the journey map.
     """

@@ -25,7 +25,7 @@ RENEGED_SITUATION = -1
 
 @dataclass(frozen=True)
 class FollowUp:
-    """A routing rule that ends a visit and schedules a follow-up contact on a later day."""
+    """A rule that ends a visit and has the customer come back on a later day."""
 
     # origin, rule: the name of the touchpoint, and the rule's position in its ``next`` list
     origin: str
@@ -39,7 +39,7 @@ class FollowUp:
 
     @staticmethod
     def encode_target(number: int) -> int:
-        """Encode the index of a follow-up contact as a negative number for use in a routing table.
+        """Convert the index of a follow-up visit to a negative routing code.
 
         The code is less than `LEAVE`.
         """
@@ -47,7 +47,7 @@ class FollowUp:
 
     @staticmethod
     def decode_target(target: int) -> int:
-        """Return the index of the follow-up contact that a routing target encodes.
+        """Convert a negative routing code back to the index of a follow-up visit.
 
         ``target`` must be less than `LEAVE`.
         """
@@ -69,14 +69,14 @@ class RouteTable:
 
     @property
     def situations(self) -> int:
-        """Number of distinct visit histories that the routing rules can tell apart.
+        """Number of combinations of conditions that can affect where a customer goes next.
 
-        A history consists of whether a service has failed and which wait limits have been exceeded.
+        The conditions are whether a service has failed and which wait limits have been exceeded.
         """
         return int(self.bounds.shape[1]) - 1
 
     def find_situation(self, has_failed: bool, waited: int) -> int:
-        """Return the index into the routing table that matches a visit's history.
+        """Return the routing table index for a customer, given their wait and any failed service.
 
         ``has_failed`` is whether a service has failed, and ``waited`` is the total wait in ticks.
         """
@@ -101,7 +101,7 @@ class RouteTable:
 
 
 def find_follow_ups(journey: Journey) -> tuple[FollowUp, ...]:
-    """List the follow-up contacts that a journey map's routing rules can schedule.
+    """List the rules in a branch model that have customers come back on a later day.
 
     There is one `FollowUp` for each target of each rule with an ``after`` delay, in map order.
     """

@@ -94,7 +94,7 @@ class ArrivalArrays(ColumnArrays):
 
     @property
     def wait_start(self) -> IntArray:
-        """Tick at which each customer's wait starts to count: the later of arrival and appointment time."""
+        """The time at which each customer's wait starts: the later of arrival and appointment."""
         return self.tick + self.early_ticks
 
     @property
@@ -119,7 +119,7 @@ def argsort_arrivals(arrivals: ArrivalArrays) -> IntArray:
 
 
 def make_visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
-    """Combine day numbers and within-day numbers into visit identifiers.
+    """Build a unique identifier for each visit from its day and its serial number.
 
     The identifiers are the same in every what-if option.
     """
@@ -128,7 +128,7 @@ def make_visit_ids(day_number: IntArray, order: IntArray) -> IntArray:
 
 @dataclass(frozen=True)
 class CandidateArrivals(ColumnArrays):
-    """Randomly timed potential arrivals at a branch, of which some become actual visits."""
+    """Randomly timed arrivals, before they are filtered down to the branch's actual visitors."""
 
     day: IntArray  # shape (points,), position of the day in the batch
     tick: IntArray  # shape (points,), ticks after midnight
@@ -146,7 +146,7 @@ class CandidateArrivals(ColumnArrays):
         return cls(blank, blank, blank, blank, blank, DrawId.of(blank, 0, blank), blank)
 
     def to_arrivals(self, plan: BranchPlan, streams: RandomStreams) -> ArrivalArrays:
-        """Convert all potential arrivals to actual visits.
+        """Build a complete visit record for each sampled arrival.
 
         Any missing types of request are drawn at random.
         """
@@ -239,7 +239,7 @@ def generate_candidates(
 
 
 def _draw_day_factors(plan: BranchPlan, day_number: IntArray, streams: RandomStreams) -> FloatArray:
-    """Draw each day's factor on the arrival rates from a gamma distribution with mean 1.
+    """Draw a random demand multiplier for each day, from a gamma distribution with mean 1.
 
     The factors are the same in every option. Assumption: the gamma family, which makes daily counts negative
     binomial (Jongbloed & Koole 2001).
@@ -349,7 +349,7 @@ def replay_candidates(
 
 
 def find_log_rows(case: IntArray, rows: int) -> IntArray:
-    """Return the row of the arrival log that records each customer's first visit, or -1 if none.
+    """Look up each customer request in the arrival log, and return its row or -1.
 
     The log has ``rows`` rows. Copies that were added by scaling count as not recorded.
     """
@@ -358,7 +358,7 @@ def find_log_rows(case: IntArray, rows: int) -> IntArray:
 
 
 def count_row_copies(row: IntArray, scale: FloatArray) -> IntArray:
-    """Return how many customers each row of an arrival log represents when demand is scaled.
+    """Return how many times to repeat each logged arrival in order to scale demand.
 
     Copies are spread evenly over the rows, and a larger scale retains all customers of a smaller one.
     """

@@ -73,7 +73,7 @@ class Catchment:
     customer_share: FloatArray = field(default_factory=lambda: np.zeros(0))
 
     def with_recorded_customers(self, is_customer: BoolArray) -> Catchment:
-        """Return a copy of the catchment that records who was a customer at the time of the arrival log.
+        """Return a copy that marks which local residents were customers when arrivals were logged.
 
         ``is_customer`` has shape (people in the market,).
         """
@@ -86,9 +86,9 @@ class Catchment:
     def draw_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> CandidateArrivals:
-        """Draw possible arrivals for a batch of days, and assign each to a random local resident.
+        """Sample the visits that local residents would make if they were all customers.
 
-        The resident is a member of the arrival's segment.
+        Each arrival is assigned to a random resident in its segment.
         """
 
         def draw() -> CandidateArrivals:
@@ -107,11 +107,11 @@ class Catchment:
     def _replay_candidates(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, log: RecordedArrivals
     ) -> CandidateArrivals:
-        """Extend a recorded arrival log to everyone in the catchment area.
+        """Replay logged arrivals for customers, and add similar arrivals for other local residents.
 
-        The log is replayed for the bank's customers, and proportional arrivals are added for other people.
-        The market therefore starts with exactly the recorded days. Sampling all visits from the whole
-        catchment would add random variation to that already in the log, which would inflate the waits.
+        The added arrivals are proportional to the log, and the market starts with exactly the recorded days.
+        Sampling all visits from the whole catchment would add random variation to that already in the log,
+        which would inflate the waits.
         """
         scale = plan.scale * self.members_per_customer
         points = replay_candidates(plan, days, streams, log, self.branch_name, scale)
@@ -177,7 +177,7 @@ class BranchCustomers:
     is_customer: BoolArray  # shape (people in the market,), true for customers of the branch's bank
 
     def select_arrivals(self, potential: PotentialVisits, streams: RandomStreams) -> ArrivalArrays:
-        """Select the drawn visits that belong to current customers of the branch.
+        """Filter the visits of local residents down to those by the branch's current customers.
 
         The visits are ordered by day and time.
         """
@@ -192,12 +192,12 @@ class BranchCustomers:
     def draw_walk_ins(
         self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
     ) -> ArrivalArrays:
-        """Draw the customers' visits without an appointment, ordered by day and time."""
+        """Sample the walk-in visits of the branch's customers, in time order."""
         all_arrivals = self.catchment.draw_candidates(plan, days, streams, cache).to_arrivals(plan, streams)
         return all_arrivals[np.flatnonzero(self.has_customer(all_arrivals.person))]
 
     def count_walk_ins(self, batches: Sequence[CandidateArrivals]) -> FloatArray:
-        """Count the candidate visits that fall to customers: both the sampled and the expected number.
+        """Return the sampled and the expected number of walk-in visits by the branch's customers.
 
         The result has shape (2, segments). Its rows have the same mean, unless the candidates replay a log.
         """
@@ -212,7 +212,7 @@ class BranchCustomers:
         return np.array([customers, (others + customers) * share])
 
     def has_customer(self, person: IntArray) -> BoolArray:
-        """Return a mask of the given people who are customers of the branch."""
+        """Return whether each given person is a customer of the branch."""
         comes: BoolArray = self.is_customer[person] & (person >= 0)
         return comes
 
@@ -234,9 +234,9 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Return the random number generator keys used to assign appointment slots to customers.
+    """Return the seeds for randomly assigning appointment slots to customers.
 
-    The streams decide whether a slot is booked and who is offered it.
+    Their streams decide whether a slot is booked and who is offered it.
     """
     stream_names = [f"arrivals/person\0{nth}" for nth in range(1, _MAX_BOOKING_ATTEMPTS + 1)]
     return RandomStreams(seed, 0).keys(["arrivals/booking", *stream_names])

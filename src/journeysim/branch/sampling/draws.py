@@ -50,7 +50,7 @@ STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 
 @dataclass(frozen=True)
 class StepDraws:
-    """Random inputs, such as service times, for one step at a touchpoint, with one value per visit.
+    """Random inputs, such as service time and patience, for every visit to one touchpoint.
 
     Each repetition of the touchpoint within a visit has its own draws.
     """
@@ -69,7 +69,7 @@ class StepDraws:
 
 @dataclass(frozen=True)
 class TouchpointDurations:
-    """Indices of a touchpoint's distributions and random streams in a `DurationTable`."""
+    """Table indices of one touchpoint's service, wrap-up and patience distributions."""
 
     first_stream: int  # index of the first of its `STEP_STREAMS`
     # service, wrap_up, patience: by class, the index of the distribution or `NO_DURATION`
@@ -111,7 +111,7 @@ class Draws:
 
     @cached_property
     def rule_draws(self) -> StructArray:
-        """Per-visit inputs for optional queue features, such as a random number for accepting a callback.
+        """Whether each visitor has an appointment, and a random number for accepting a callback.
 
         The fields are those of `RuleDraws` in branch_day.h.
         """
@@ -140,11 +140,11 @@ class Draws:
 
     @cached_property
     def service_quantiles(self) -> dict[int, FloatArray]:
-        """The recorded service times as quantile levels (0 to 1), by touchpoint and visit.
+        """The rank (0 to 1) of each visit's service time among those in the log, by touchpoint.
 
-        The level is the share of recorded services that are shorter, or NaN if the log has no duration. A
+        The rank is the share of recorded services that are shorter, or NaN if the log has no duration. A
         service therefore keeps its rank among the others, whatever distribution the map specifies. Only the
-        first visit of a case has a level.
+        first visit of a case has a rank.
         """
         log = self.plan.recorded
         if log is None:
@@ -158,9 +158,9 @@ class Draws:
         }
 
     def get_step_draws(self, touchpoint: int, occurrence: int) -> StepDraws:
-        """Return the random draws that each visit uses for one step at a touchpoint.
+        """Return every visit's random inputs, such as service time, for one touchpoint.
 
-        A visit's steps at the touchpoint are numbered from 0.
+        ``occurrence`` is the number of earlier steps at that touchpoint in the same visit.
         """
         if (touchpoint, occurrence) not in self._step_cache:
             self._step_cache[touchpoint, occurrence] = self._draw_step(touchpoint, occurrence)

@@ -25,7 +25,7 @@ NO_DURATION = -1
 
 
 class DurationTable:
-    """Indexed table of duration distributions and their random streams.
+    """A table of duration distributions, each with its own source of random numbers.
 
     A stream's name has a prefix and a suffix. The number of earlier steps at the same touchpoint, if
     relevant, is inserted between them.
@@ -39,7 +39,7 @@ class DurationTable:
         self._size = 0
 
     def add_stream(self, prefix: str, suffix: str = "") -> int:
-        """Register a random stream and return its index."""
+        """Add a named source of random numbers to this table and return its index."""
         self.stream_names.append((prefix, suffix))
         return len(self.stream_names) - 1
 
@@ -54,7 +54,7 @@ class DurationTable:
         return number
 
     def add_by_class(self, by_class: Sequence[Distribution | None], stream: int) -> list[int]:
-        """Add one distribution per customer class and return their indices, storing duplicates once."""
+        """Store a distribution for each kind of customer, and return the table indices."""
         numbers: list[int] = []
         for position, distribution in enumerate(by_class):
             if distribution is None:
@@ -74,7 +74,7 @@ class DurationTable:
         return np.array(self._rows, dtype=DISTRIBUTION_DTYPE), np.concatenate([*self._values, np.zeros(1)])
 
     def make_keys(self, streams: RandomStreams, occurrences: Sequence[str]) -> StructArray:
-        """Return the keys of the random streams from which durations are drawn.
+        """Return the seeds for drawing random durations.
 
         Each repetition of a step within a visit has its own keys.
         """
@@ -101,7 +101,7 @@ class DurationTable:
             self._fill_row(first + position, part.of, self.add_stream(prefix, f"{suffix}\0{position}"))
 
     def _add_values(self, values: FloatArray) -> int:
-        """Store a distribution's data values in the table and return their offset.
+        """Append a distribution's data points to a shared array and return their start index.
 
         Distributions with the same shape share their values, which saves processor cache.
         """
@@ -171,9 +171,9 @@ _gamma_table = lru_cache(maxsize=256)(compiled.tabulate_gamma)
 def draw_minutes(
     distribution: Distribution, stream: str, draw_id: DrawId, streams: RandomStreams
 ) -> FloatArray:
-    """Draw one random duration, in minutes, per identifier from a distribution.
+    """Draw random durations, in minutes, from a distribution.
 
-    The random numbers come from the named stream.
+    There is one duration per element of ``draw_id``, from the named stream.
     """
     table = DurationTable()
     number = table.add(distribution, table.add_stream(stream))
@@ -195,7 +195,7 @@ def draw_table_minutes(
 
 
 def look_up_minutes(table: DurationTable, number: IntArray, u: FloatArray) -> FloatArray:
-    """Return quantiles, in minutes, of selected duration distributions in a table.
+    """Convert probabilities to durations in minutes, using a table of distributions.
 
     ``u`` holds the probabilities, and ``number`` the indices of the distributions.
     """
@@ -203,14 +203,14 @@ def look_up_minutes(table: DurationTable, number: IntArray, u: FloatArray) -> Fl
 
 
 def compute_quantiles(distribution: Distribution, u: FloatArray) -> FloatArray:
-    """Return quantiles, in minutes, of a non-mixture duration distribution."""
+    """Return quantiles, in minutes, of a single distribution (not a mixture of several)."""
     return compute_family_quantiles(_encode_distribution(distribution), u)
 
 
 def compute_family_quantiles(
     encoded: tuple[Family, FamilyParameters, FloatArray], u: FloatArray
 ) -> FloatArray:
-    """Return quantiles of a distribution that is encoded as (family, parameters, values)."""
+    """Return quantiles of a distribution that is given in the C library's numeric format."""
     family, parameters, values = encoded
     row = np.array([(family, 0, 0, values.size, 0, *parameters)], dtype=DISTRIBUTION_DTYPE)
     return compiled.look_up_minutes(u, row, np.append(values, 0.0), np.zeros(u.size, np.int64))

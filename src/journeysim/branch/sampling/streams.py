@@ -2,10 +2,8 @@
 
 Every number is a pure function of the seed, stream name, replication, day and person. Nothing is drawn in
 sequence, so no draw affects another: an option that adds a touchpoint, a segment or a customer leaves all
-other
-random numbers unchanged (common random numbers). The generator is Philox4x32-10 [1]_. Its key is a hash of
-the
-seed and stream name, and its counter consists of the replication, day and person.
+other random numbers unchanged (common random numbers). The generator is Philox4x32-10 [1]_. Its key is a hash
+of the seed and stream name, and its counter consists of the replication, day and person.
 
 References
 ----------
@@ -45,7 +43,7 @@ class ColumnArrays:
 
     @classmethod
     def together(cls, parts: Sequence[Self]) -> Self:
-        """Concatenate several objects of this class row by row."""
+        """Concatenate several tables of this type into one."""
         if len(parts) == 1:
             return parts[0]
         columns = zip(*(vars(part).values() for part in parts), strict=True)
@@ -60,7 +58,7 @@ def _concatenate_column(parts: Sequence[Any]) -> Any:
 
 @dataclass(frozen=True)
 class DrawId(ColumnArrays):
-    """Identifiers that tie each random number to one person and one day."""
+    """Person and day identifiers that make each random number reproducible."""
 
     # low, high: shape (people,), the person's 64-bit id as two 32-bit words
     low: WordArray
@@ -69,16 +67,16 @@ class DrawId(ColumnArrays):
 
     @classmethod
     def of(cls, low: IntArray, tag: int | IntArray | WordArray, day: IntArray) -> DrawId:
-        """Build the identifiers of random draws from 32-bit integers.
+        """Create identifiers from a serial number, a tag and a day.
 
-        ``tag`` is broadcast as the high word.
+        Each part has 32 bits. ``tag`` is broadcast as the high word.
         """
         high = np.broadcast_to(np.asarray(tag, dtype=np.uint32), low.shape)
         return cls(low.astype(np.uint32), np.ascontiguousarray(high), day.astype(np.uint32))
 
     @property
     def day_number(self) -> IntArray:
-        """Day number of each random draw, negative for days before the start of the run."""
+        """The day part of each identifier, negative before the start of the run."""
         return self.day.view(np.int32).astype(np.int64)
 
 
@@ -104,14 +102,14 @@ class RandomStreams:
         return compiled.draw_uniforms(*self._build_counter(address), self._get_key_words(stream))
 
     def pairs(self, stream: str, address: DrawId) -> tuple[FloatArray, FloatArray]:
-        """Draw two independent uniform random numbers per person.
+        """Draw two independent arrays of uniform random numbers.
 
-        The first number is the one that `uniforms` returns.
+        The first array is the one that `uniforms` returns.
         """
         return compiled.draw_uniform_pairs(*self._build_counter(address), self._get_key_words(stream))
 
     def words(self, stream: str, address: DrawId) -> tuple[WordArray, WordArray]:
-        """Draw two random 32-bit integers per person, for use as identifiers of new visits.
+        """Draw a random 64-bit identifier for each new visit, as two 32-bit halves.
 
         Returns
         -------
@@ -127,7 +125,7 @@ class RandomStreams:
         )
 
     def key(self, stream: str) -> Key:
-        """Return the three integers that identify a random stream in the C library.
+        """Return the seed of a named random stream, as three integers.
 
         They are the replication index and the two words of the stream's key.
         """
@@ -150,12 +148,12 @@ def _hash_stream_key(seed: int, stream: str) -> bytes:
 
 
 def hash_name(name: str) -> int:
-    """Hash a name to a stable 32-bit integer for use in identifying random draws."""
+    """Hash a name to a 32-bit integer that is the same in every run."""
     return int.from_bytes(blake2b(name.encode(), digest_size=4).digest(), "little")
 
 
 def normal_quantile(u: FloatArray, mean: float, sd: float) -> FloatArray:
-    """Return quantiles of a normal distribution, without truncation at 0."""
+    """Return quantiles of a normal distribution."""
     return mean + sd * compiled.normal_deviates(u)
 
 

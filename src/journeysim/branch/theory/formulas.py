@@ -201,7 +201,7 @@ class ImpatientWaiting:
 
 
 def erlang_b(arrivals_per_hour: float, service_mean_min: float, servers: int) -> Loss:
-    """Compute the Erlang B blocking probability of a system with no waiting room.
+    """Compute the probability that an arrival finds all servers busy and is lost (Erlang B).
 
     The result holds for any service-time distribution.
 
@@ -289,7 +289,9 @@ def limited_queue(
 def erlang_a(
     arrivals_per_hour: float, service_mean_min: float, servers: int, patience_mean_min: float
 ) -> ImpatientWaiting:
-    """Compute the waits and abandonment of an M/M/c queue with exponential patience (Erlang A).
+    """Compute the waits and abandonment in a queue with impatient customers (Erlang A).
+
+    The model is an M/M/c queue with exponential patience.
 
     Parameters
     ----------
@@ -384,7 +386,7 @@ def _solve_birth_death(ratios: FloatArray) -> FloatArray:
 
 
 def _find_truncation_length(arrivals_per_min: float, served_per_min: float, reneging_per_min: float) -> int:
-    """Return the length at which an Erlang A queue can be truncated with negligible error.
+    """Return a queue length that is practically never exceeded in the Erlang A model.
 
     Longer queues have a probability of about 1e-20.
     """
@@ -398,7 +400,7 @@ def _find_truncation_length(arrivals_per_min: float, served_per_min: float, rene
 
 @dataclass(frozen=True)
 class PriorityWaiting:
-    """Steady-state results for a non-preemptive priority queue.
+    """Long-run results for a priority queue in which service is never interrupted.
 
     Parameters
     ----------

@@ -43,7 +43,7 @@ class ChainTransitions:
 
 @dataclass(frozen=True)
 class TransientSolution:
-    """The final value and time integral of a Markov chain's state vector over one period."""
+    """A Markov chain's solution for one period: its end value and its integral over time."""
 
     end: FloatArray  # the vector after the given minutes
     integral: FloatArray  # the vector integrated over those minutes
@@ -62,9 +62,9 @@ def build_generator(states: int, transitions: Sequence[ChainTransitions]) -> spa
 
 
 def count_series_terms(matrix: sparse.csr_array, minutes: float, deviations: float = 10.0) -> int:
-    """Return the number of series terms needed to solve a Markov chain by uniformisation.
+    """Return the number of iterations needed to advance a Markov chain accurately.
 
-    Each term is one matrix-vector product in `evolve`.
+    Each iteration is one matrix-vector product in `evolve`.
     """
     expected = _find_max_exit_rate(matrix) * minutes
     return int(expected + deviations * (math.sqrt(expected) + 4.0))
@@ -77,11 +77,12 @@ def evolve(
     deviations: float = 10.0,
     tolerance: float = 0.0,
 ) -> TransientSolution:
-    """Solve the linear system y' = matrix y over ``minutes`` by uniformisation.
+    """Advance a continuous-time Markov chain by a given number of minutes.
 
-    The matrix exponential is written as a Poisson mixture of powers of I + matrix / r, where r is the largest
-    exit rate. No negative terms are added, so small probabilities keep their relative accuracy. The series is
-    truncated when the remainder is below 1e-18, or below 1e-9 with 6 ``deviations``.
+    The system y' = matrix y is solved by uniformisation: the matrix exponential is written as a Poisson
+    mixture of powers of I + matrix / r, where r is the largest exit rate. No negative terms are added, so
+    small probabilities keep their relative accuracy. The series is truncated when the remainder is below
+    1e-18, or below 1e-9 with 6 ``deviations``.
 
     Parameters
     ----------
@@ -182,7 +183,7 @@ class QueueChain:
         return np.where(busy < self.servers, busy, full)
 
     def map_to_next_period(self, following: QueueChain) -> IntArray:
-        """Map each state of the queue to its new state after a change in staffing.
+        """Return how each queue state changes when the next period's staff take over.
 
         Any new servers take waiting customers immediately.
         """
@@ -352,7 +353,7 @@ class QueueDay:
 
 @dataclass(frozen=True)
 class SingleServerDay:
-    """Expected daily results of an M/G/1 queue that is empty at opening time.
+    """Expected daily results of a single-server queue (M/G/1) that starts empty.
 
     Parameters
     ----------
@@ -368,7 +369,7 @@ class SingleServerDay:
 
 @dataclass(frozen=True)
 class _PeriodSums:
-    """Expected customer counts, waiting times and server times for one period."""
+    """Expected totals of customers, waiting time and staff time for one period."""
 
     minutes: float = 0.0
     arrivals: float = 0.0
@@ -497,7 +498,7 @@ def _build_chains(
 def _solve_forward(
     periods: Sequence[Period], chains: Sequence[QueueChain]
 ) -> tuple[list[FloatArray], list[_PeriodSums]]:
-    """Solve the queue forwards in time, and return each period's initial distribution and totals."""
+    """Compute the queue length probabilities at the start of each period, and the period's totals."""
     probabilities: FloatArray = np.eye(1, chains[0].states)[0]
     initial, sums = [], []
     for number, (period, chain) in enumerate(zip(periods, chains, strict=True)):
@@ -531,7 +532,7 @@ def _solve_forward(
 def _solve_backward(
     periods: Sequence[Period], chains: Sequence[QueueChain], initial: Sequence[FloatArray]
 ) -> list[_PeriodSums]:
-    """Compute the expected waits of queuing customers by solving a Markov chain backwards in time.
+    """Compute customers' expected waits by working backwards from closing time.
 
     The result holds the expected waiting and service totals, by period of arrival.
 
@@ -557,11 +558,11 @@ def _solve_backward(
 def single_server_day(
     hours: float, arrivals_per_hour: float, service_mean_min: float, service_cv: float
 ) -> SingleServerDay:
-    """Solve one day of an M/G/1 queue that starts empty and has gamma service times.
+    """Compute the expected waits over one day at a single-server queue that starts empty.
 
-    All arrivals are served. An arrival's wait equals the work in the system, whose mean is the work that has
-    arrived minus the server's busy time. The system is empty at minute t with probability E[max(0, 1 - S/t)],
-    where S is the work that arrives in t minutes.
+    The queue is M/G/1 with gamma service times, and all arrivals are served. An arrival's wait equals the
+    work in the system, whose mean is the work that has arrived minus the server's busy time. The system is
+    empty at minute t with probability E[max(0, 1 - S/t)], where S is the work that arrives in t minutes.
 
     A sum over the number of arrivals and Gauss-Legendre quadrature give results accurate to about 1e-9.
 
