@@ -60,7 +60,7 @@ class InertKey:
 
 @dataclass(frozen=True)
 class OptionEffect:
-    """The settings that an option changes, grouped by whether they can affect the simulation."""
+    """The settings that an option changes, split into effective and ineffective ones."""
 
     effective: tuple[Loc, ...]
     inert: tuple[InertKey, ...]
@@ -112,7 +112,7 @@ def _find_effect(options: IdentityKey) -> OptionEffect:
 
 
 def allow_custom_spread(scenario: Scenario) -> Scenario:
-    """Return a copy of the scenario flagged as using a user-written word-of-mouth model.
+    """Return a copy of the scenario that allows a custom word-of-mouth model.
 
     Such a model is a ``spread`` rule. Stories then spread even with ``model: none``, so the warnings about
     missing word of mouth are removed.
@@ -204,9 +204,9 @@ def _compare_maps(option: Option, baseline: Option) -> Iterator[_KeyDifference]:
 
 
 def _is_outside_horizon(option: Option) -> bool:
-    """Return whether a what-if option applies only on dates too early or too late to affect results.
+    """Return whether an option applies only outside the simulated period.
 
-    Such dates are outside both the horizon and the months of the NPV.
+    The months of the NPV count as part of that period.
     """
     if option.market is None or (period := option.market.banks[OURS].branches[0].period) is None:
         return False
@@ -347,7 +347,7 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
 
 
 def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
-    """Yield a note naming the what-if options that also affect the customers of rival banks."""
+    """Yield a note about options that change customer behaviour at rival banks too."""
     baseline = scenario.baseline_option
     if baseline.market is None or len(baseline.market.banks) == 1:
         return

@@ -35,7 +35,7 @@ class KeyChange:
 
     @property
     def markets(self) -> list[Market]:
-        """The customer market settings of the what-if option and of the baseline, if they have any."""
+        """The ``market`` settings of the option and the baseline, where present."""
         return [each.market for each in (self.option, self.baseline) if each.market is not None]
 
     def iter_journeys(self) -> Iterator[Journey]:
@@ -68,7 +68,7 @@ _CALIBRATION_REASON = gettext_noop("{key} calibrates the baseline and is ignored
 
 
 def _suggest_programme(change: KeyChange) -> str:
-    """Return a hint to model a customer retention programme instead of editing the churn rate.
+    """Suggest adding a retention programme instead of editing the churn rate.
 
     The suggested programme has the same effect.
     """
@@ -110,9 +110,9 @@ def _relays_stories(change: KeyChange) -> bool:
 
 
 def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyChange], bool]:
-    """Return a function that applies a test to the retention programme that a change refers to.
+    """Turn a test of a retention programme into a test of an edited setting.
 
-    The programme can pass the test in either the option or the baseline.
+    The setting's path names the programme, which can pass the test in either the option or the baseline.
     """
 
     def is_met(change: KeyChange) -> bool:
@@ -123,10 +123,7 @@ def _make_programme_check(test: Callable[[Any, Market], bool]) -> Callable[[KeyC
 
 
 def _count_relevant_months(market: Market) -> int:
-    """Return the number of months that can affect the results.
-
-    This includes the months that the NPV covers.
-    """
+    """Return the months simulated or the months of the NPV, whichever is greater."""
     return max(market.months, NPV_MONTHS)
 
 
@@ -396,5 +393,5 @@ def find_requirements(path: Loc) -> tuple[Requirement, ...] | None:
 
 
 def find_unmet_requirement(change: KeyChange) -> Requirement | None:
-    """Return the first unmet condition for a change to have an effect, or None if all are met."""
+    """Return the reason why an edited setting has no effect, or None."""
     return next((each for each in find_requirements(change.path) or () if not each.is_met(change)), None)

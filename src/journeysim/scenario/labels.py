@@ -50,9 +50,9 @@ def collect_scenario_texts(scenario: Scenario) -> Originals:
 
 
 def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
-    """Return an output language object that includes a scenario's custom terms and display labels.
+    """Return the language settings for a scenario, including its custom wording.
 
-    Those of all the scenario's journey maps are included.
+    The terms and labels of all the scenario's journey maps are included.
     """
     baseline = scenario.baseline_option
     of_baseline = cast(MapLanguage, baseline.journey.spoken(language))
@@ -74,7 +74,7 @@ def build_scenario_language(scenario: Scenario, language: str) -> MapLanguage:
 
 
 def _label_extended_title(wording: Wording, title: str, written: Iterable[str]) -> str:
-    """Return the display label for a title that was derived from an option's name.
+    """Translate a title that contains an option's name into its display text.
 
     Variants and searches build such titles from one of the ``written`` names.
     """

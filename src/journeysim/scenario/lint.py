@@ -66,7 +66,7 @@ def lint_options(scenario: Document, options: Sequence[Option], baseline: Option
 
 
 def _check_missing_network(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that ``network: none`` does not switch off word of mouth."""
+    """Warn that word of mouth continues even without a social network."""
     if market.network == "none" and market.word_of_mouth.model != "none":
         yield make_problem(
             scenario,
@@ -81,7 +81,7 @@ def _check_missing_network(scenario: Document, market: Market) -> Iterator[Probl
 def _check_demand_change(
     scenario: Document, option: Option, market: Market, baseline: Option
 ) -> Iterator[Problem]:
-    """Warn if a what-if option changes the number of visits but not the number of customers."""
+    """Warn about an option that changes how often the same customers visit."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():
@@ -120,7 +120,7 @@ def _check_demand_change(
 
 
 def _check_reproduction(scenario: Document, market: Market, behaviour: Behaviour) -> Iterator[Problem]:
-    """Warn if churn or word of mouth is close to spreading on its own without limit."""
+    """Warn if churn or word of mouth could spread like an epidemic."""
     rules, network = behaviour.leaving, market.network
     word_of_mouth = reproduction(
         network if isinstance(network, Network) else estimate_degree_statistics(network, market.people),
@@ -182,7 +182,7 @@ def _check_visit_rate(scenario: Document, market: Market) -> Iterator[Problem]:
 
 
 def _check_new_banks(scenario: Document, market: Market) -> Iterator[Problem]:
-    """Warn that forecasts for a new bank are unreliable if one bank has nearly all customers.
+    """Warn if one bank is too dominant to forecast a new rival's growth.
 
     Nearly everybody who leaves a smaller bank joins the dominant one, regardless of their opinions. Such a
     baseline cannot identify the choice constants.
@@ -236,10 +236,10 @@ def _check_new_hours(scenario: Document, option: Option, baseline: Option) -> It
 def _find_assumed_demand(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> Iterator[tuple[str, str]]:
-    """Yield a warning and an example fix for each new opening day or time with no demand data.
+    """Yield warnings about added opening hours that have no arrival data.
 
     A new day gets as many customers as other days, unless the map has an entry for that day alone. The day
-    stays closed if the map has no arrivals for it.
+    stays closed if the map has no arrivals for it. Each warning comes with an example fix.
     """
     arrivals, holds = journey.arrivals, journey.calendar.holds
     before, now = baseline_map.hours_of(weeks), journey.hours_of(weeks)
@@ -277,10 +277,10 @@ def _find_assumed_demand(
 def _find_assumed_rates(
     baseline_map: Journey, journey: Journey, weeks: Sequence[date]
 ) -> dict[int, tuple[str, str]]:
-    """Return a warning and an example fix wherever extended opening hours have no arrival rate.
+    """Return warnings about added opening hours that have no arrival rate.
 
     Such a period gets either no arrivals or the preceding rate. The result is keyed by the start minute, so
-    that a time that recurs on several weekdays is reported once.
+    that a time that recurs on several weekdays is reported once. Each warning comes with an example fix.
     """
     assumed: dict[int, tuple[str, str]] = {}
     for day in weeks:

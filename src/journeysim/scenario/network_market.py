@@ -186,7 +186,7 @@ def load_network(
 
 
 def _count_customers(people: int, our_share: float) -> int:
-    """Return the number of our customers needed for the market to reach a given size."""
+    """Convert a population size to our number of customers, given our market share."""
     customers = max(math.floor(people * our_share), 1)
     return customers + (round(customers / our_share) < people)
 

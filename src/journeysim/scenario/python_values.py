@@ -62,7 +62,7 @@ def convert_settings(settings: Mapping[str, Any], attached: dict[str, bytes]) ->
 
 
 def _list_levels(levels: Any) -> Any:
-    """Return the values to try for one parameter of a grid, converting any iterable to a list."""
+    """Return the values to try for one parameter, converting iterables to lists."""
     is_single = isinstance(levels, str | bytes | Mapping) or getattr(levels, "ndim", None) == 0
     return _list_values(levels) if isinstance(levels, Iterable) and not is_single else levels
 

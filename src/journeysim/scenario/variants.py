@@ -68,9 +68,9 @@ def load_variants(
 
 
 def _read_patches(document: Document, loc: Loc) -> list[Patch]:
-    """Return the changes that a model variant makes to the scenario's settings.
+    """Read the edits that define one alternative set of assumptions.
 
-    They are given as ``set`` and ``remove``, or as a list of ``PATH=VALUE``.
+    The edits are given as ``set`` and ``remove``, or as a list of ``PATH=VALUE``.
     """
     entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
@@ -107,9 +107,10 @@ def _merge_problems(by_variant: Mapping[str, Iterable[Problem]], count: int) -> 
 
 
 class _VariantFileCollector(DataFileCollector):
-    """A collector that puts each model variant's data files in a separate subfolder.
+    """A collector that saves data files in a given subfolder.
 
-    The files keep their names there, so the saved scenario reproduces each variant's run id.
+    Each variant has its own subfolder. The files keep their names there, so the saved scenario reproduces
+    each variant's run id.
     """
 
     def __init__(self, folder: Path | None, attached: Mapping[str, bytes], subfolder: str) -> None:
@@ -129,7 +130,7 @@ class _VariantFileCollector(DataFileCollector):
 def _resolve_variant(
     document: Document, name: str, patches: Sequence[Patch], map_folder: Path | None, subfolder: str
 ) -> tuple[dict[str, Any], dict[str, bytes]]:
-    """Return a model variant's settings and data files, ready to be saved."""
+    """Return the settings and files to save for one alternative set of assumptions."""
     map_files = _VariantFileCollector(map_folder, {}, f"{subfolder}/map")
     market_files = _VariantFileCollector(document.folder, document.attached, subfolder)
     entry = {

@@ -73,7 +73,10 @@ class BranchRanking:
 
     @property
     def as_good(self) -> tuple[str, ...]:
-        """The branches whose benefit is not significantly lower than that of the top branch."""
+        """The branches where an option helps about as much as at the best branch.
+
+        Their gain is not significantly lower.
+        """
         best, *others = self.branches
         best_gain = best.gains[self.option]
         return tuple(
@@ -86,7 +89,7 @@ class BranchRanking:
 
 
 def _sum_estimates(gains: Sequence[Estimate]) -> Estimate:
-    """Sum independent estimates, combining their confidence intervals in quadrature."""
+    """Sum independent estimates and combine their confidence intervals."""
     mean = math.fsum(gain.mean for gain in gains)
     below = math.hypot(*(gain.mean - gain.low for gain in gains))
     above = math.hypot(*(gain.high - gain.mean for gain in gains))
@@ -375,7 +378,7 @@ def split_question_by_branch(question: Path) -> BankQuestion:
 
 
 def in_some_branch(question: Path) -> Scenario:
-    """Load a bank-wide scenario for the first branch to which it can be applied.
+    """Load a multi-branch scenario for one branch, the first that is valid.
 
     Raises
     ------

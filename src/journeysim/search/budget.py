@@ -96,7 +96,7 @@ _WAIT_REDUCING_KINDS = (ParameterKind.SERVICE, ParameterKind.FAILS)
 
 @dataclass(frozen=True, eq=False)
 class Change:
-    """A candidate change that the budget could be spent on.
+    """A possible investment in a branch, such as an extra employee.
 
     Parameters
     ----------
@@ -125,7 +125,7 @@ class Change:
 
     @property
     def half_life_months(self) -> float | None:
-        """The months until the effect of staff training has halved, or None if no effect fades."""
+        """The half-life of the training effect in months, if it fades."""
         half_life: float | None = self.entry.get("half_life_months")
         return half_life
 
@@ -138,7 +138,7 @@ class Change:
         return any(path[-1] in ("attentive", "time_factor") for path in self.paths)
 
     def fits(self, other: Change) -> bool:
-        """Return whether two candidate changes to a branch can be made together.
+        """Return whether two changes to a branch are compatible.
 
         Their paths must not overlap, and if both are training they must have the same half-life.
         """
@@ -169,7 +169,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Spending:
-    """The result of a budget search (`spend`).
+    """The best changes found within an annual budget, as returned by `spend`.
 
     Parameters
     ----------
@@ -204,7 +204,7 @@ class Spending:
 
     @property
     def metric(self) -> str:
-        """The name of the metric by which changes are compared."""
+        """The name of the metric used to rank possible investments."""
         return usual_metric(self.scenario)
 
     @property
@@ -214,7 +214,7 @@ class Spending:
 
     @property
     def unit(self) -> str:
-        """The label of the unit in which the search reports benefits, such as ``3-year NPV``."""
+        """The label for an investment's benefit, such as ``3-year NPV``."""
         with use_language(self.language):
             return _(_GAIN_UNITS.get(self.metric, gettext_noop("served in time a year")))
 
@@ -371,7 +371,7 @@ class _BudgetSearch:
         return planned + sum(change.programme_cost for change in combination)
 
     def find_cheapest_over_budget(self) -> tuple[Change, float] | None:
-        """Find the cheapest helpful change that exceeds the budget.
+        """Find the cheapest improvement that costs more than the budget.
 
         Return the change and its annual cost, or None. This is called only if no change within the budget
         helps.
@@ -435,7 +435,7 @@ class _BudgetSearch:
         return float(gain.mean()) > max(min_gain, float(gain.std(ddof=1)) / math.sqrt(len(gain)))
 
     def _filter_feasible(self, combinations: Sequence[Combination]) -> list[Combination]:
-        """Drop the combinations of changes that are invalid or cannot be fairly compared with the baseline.
+        """Keep only the valid combinations of changes.
 
         Without a market, a combination must not turn customers away, because their value is unknown.
         """
@@ -532,7 +532,7 @@ def _price_programmes(scenario: Scenario, execution: Execution) -> dict[str, flo
 
 
 def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, float]) -> Iterator[Change]:
-    """Yield the scenario's own what-if options as candidates for spending a budget.
+    """Yield the scenario's options as possible investments.
 
     The baseline and options with an end date are left out. Every change is applied from the first day,
     because the search does not optimise start dates.
@@ -549,7 +549,7 @@ def _list_scenario_changes(scenario: Scenario, programme_costs: Mapping[str, flo
 
 
 def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str, Any]:
-    """Split an option's change to the retention programmes into one change per programme.
+    """Split a setting that lists several retention programmes into one setting each.
 
     The option can then be combined with other programmes.
     """
@@ -563,7 +563,7 @@ def _split_programmes(entry: Mapping[str, Any], baseline: Option) -> Mapping[str
 
 
 def _list_improvement_changes(scenario: Scenario, settings: Iterable[str]) -> Iterator[Change]:
-    """Yield standard ways to shorten waits, such as faster service, as candidates for spending a budget.
+    """Yield possible investments that shorten waits, such as faster service.
 
     These are the improvements of `golden`, at their assumed costs.
     """

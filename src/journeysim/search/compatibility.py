@@ -30,7 +30,7 @@ def accept_found_keyword(function: Callable[[Any], _Answer]) -> Callable[..., _A
 
 
 def kind_text(name: str, language: Language) -> str:
-    """Translate the name of a group of days, such as ``mon-fri``, into the user's language.
+    """Translate a day pattern, such as ``mon-fri``, into the user's language.
 
     In English the journey map's key is unchanged.
     """
@@ -53,7 +53,7 @@ def setting_text(text: str, language: Language) -> str:
 
 
 def write_shifts(scenario: Path, patches: Mapping[str, Any]) -> tuple[Path, bool]:
-    """Write staff shifts into the file of a journey map.
+    """Save staff shifts to a branch's YAML file.
 
     ``scenario`` is the journey map's file or a scenario that refers to it.
 

@@ -47,13 +47,13 @@ def run_suggested_options(run: Run, execution: Execution) -> Run:
 
 
 def load_suggested_options(run: Run) -> Run:
-    """Return saved simulation results together with those of any suggested staffing changes."""
+    """Add the saved results of suggested staffing changes to a run."""
     folders = [] if run.folder is None else sorted((run.folder / _IDEAS_FOLDER).glob("*/result.json"))
     return replace(open_run(folders[-1].parent), folder=run.folder) if folders else run
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:
-    """Build a scenario that tests one extra employee at the peak time or all day.
+    """Build a scenario that adds one employee at peak time or all day.
 
     Return None if the map is unsuitable.
     """
@@ -127,9 +127,9 @@ def _find_worst_span(late: Mapping[int, float], length: int) -> Span:
 
 
 def _find_busiest_group(run: Run, journey: Journey) -> str | None:
-    """Return the staff group with the most customers who wait too long, or None if there is no group.
+    """Return the staff group responsible for the most long waits.
 
-    Machines are not considered.
+    Machines are not considered. The result is None if no staff group serves a queue.
     """
     late: dict[str, float] = {}
     places = run.baseline.by("touchpoint")

@@ -96,17 +96,17 @@ class Gain:
 
     @property
     def priced(self) -> PricedImprovement:
-        """The improvement as a `PricedImprovement`, for backward compatibility."""
+        """The proposed change and its annual cost, kept for backward compatibility."""
         return PricedImprovement(self.notch, self.notch.option, self.notch.cost_per_year)
 
     @property
     def replications(self) -> int:
-        """The number of replications used to estimate an improvement's financial gain."""
+        """The number of replications behind the NPV estimate."""
         return self.worth.difference.n
 
     @property
     def pays(self) -> bool:
-        """Whether the improvement clearly raises the NPV and does not reduce successful outcomes."""
+        """Whether a change clearly pays off without reducing the number of successful cases."""
         return self.worth.real and self.worth.difference.difference > 0 and not self.loses_successes
 
     @property
@@ -121,7 +121,7 @@ class Gain:
 
 @dataclass(frozen=True)
 class Golden:
-    """The result of a search for the best small improvement (`golden`).
+    """A ranking of small changes to a branch, as returned by `golden`.
 
     Parameters
     ----------
@@ -264,7 +264,7 @@ def golden(
 
 
 def check_baseline_period(option: Option, file: str) -> Iterator[Problem]:
-    """Yield a problem if the scenario's baseline is restricted to a limited period of time."""
+    """Yield an error if the baseline is temporary and so cannot be improved."""
     if option.passes:
         problem = "a baseline that applies only for a period cannot be improved"
         hint = "choose a baseline without a period"
@@ -403,10 +403,7 @@ def _mark_provisional(answer: str) -> str:
 
 
 def _describe_screening_leader(best: Gain, currency: str) -> str:
-    """Describe the most promising improvement after the first round of simulations.
-
-    The text serves as a preliminary answer.
-    """
+    """Describe the best change found so far, as a preliminary answer."""
     npv = _format_npv_and_cost(best, currency)
     return _mark_provisional(_("{name} has {worth}.").format(name=_format_improvement_name(best), worth=npv))
 

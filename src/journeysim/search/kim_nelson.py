@@ -13,7 +13,7 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class SelectionRule:
-    """The settings for selecting the best option: statistical guarantee and replication limits.
+    """The required precision and the replication limits for selecting the best option.
 
     Parameters
     ----------
@@ -130,9 +130,9 @@ class Selection:
 
     @property
     def best(self) -> int:
-        """The index of the remaining what-if option with the best mean result.
+        """The index of the best option not yet eliminated.
 
-        Ties go to the lowest index.
+        Options are compared by their means, and ties go to the lowest index.
         """
         return max(self.standing, key=lambda option: float(self._sums[option]))
 
@@ -146,9 +146,9 @@ class Selection:
         return tuple(i for i in self.standing if self.settled and i != best and sums[i] == sums[best])
 
     def exclude(self, options: Collection[int]) -> None:
-        """Mark what-if options to be dropped after the initial replications, whatever their results.
+        """Exclude the given options from being selected as the best.
 
-        At least one option must remain.
+        They are dropped after the initial replications. At least one option must remain.
         """
         self._excluded = options
 
@@ -194,7 +194,7 @@ class Selection:
 
     @property
     def _max_horizon(self) -> float:
-        """The most replications that the Kim-Nelson procedure can need to select the best what-if option.
+        """An upper bound on the replications needed to select the best option.
 
         At this number, the allowance W reaches 0 for all surviving pairs.
         """

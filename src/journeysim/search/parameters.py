@@ -118,11 +118,11 @@ class ParameterLocation:
         return join_path("branches", self.branch, *self.loc) if self.branch else join_path(*self.loc)
 
     def get_journey(self, option: Option) -> Journey:
-        """Return the journey map that contains this parameter in a given what-if option."""
+        """Return an option's journey map for the branch that this parameter belongs to."""
         return get_branch_maps(option).get(self.branch, option.journey)
 
     def get_value(self, option: Option, default: Any = None) -> Any:
-        """Look up a parameter's value in a what-if option, falling back to a default.
+        """Return the value that an option gives this parameter, or a default.
 
         `PerturbationError` is raised if there is neither a value nor a default.
         """
@@ -140,7 +140,7 @@ class ParameterLocation:
         return value
 
     def get_distribution(self, option: Option) -> Distribution:
-        """Return the parameter's duration distribution in a what-if option.
+        """Return the probability distribution that this location refers to.
 
         Raise `PerturbationError` if there is none.
         """
@@ -174,14 +174,14 @@ class VariableParameter(ABC):
 
     @abstractmethod
     def format_base_value(self, option: Option) -> str:
-        """Format a parameter's unchanged value as short text.
+        """Format the parameter's original value as short text.
 
         `PerturbationError` is raised if the parameter has no usable value in ``option``.
         """
 
     @abstractmethod
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return a parameter's new value after an increase, a decrease or a replacement.
+        """Return the parameter's value after applying the given change.
 
         `PerturbationError` is raised if the parameter cannot be varied in ``option``.
         """
@@ -198,9 +198,9 @@ class DurationParameter(VariableParameter):
     linked_locations: tuple[ParameterLocation, ...] = ()
 
     def format_base_value(self, option: Option) -> str:
-        """Return the mean duration as text, or a placeholder if it differs between customers.
+        """Format the distribution's mean as text.
 
-        It can differ by need or segment.
+        If the mean depends on the need or segment, the text is ``differs``.
         """
         mean = self._compute_mean(option)
         return lazy_format("differs") if mean is None else _format_minutes(mean)
@@ -247,7 +247,7 @@ class DurationParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class RosterParameter(VariableParameter):
-    """A parameter for the number of staff, varied by adding or removing employees.
+    """A headcount that a sensitivity analysis can vary.
 
     Every staffed time slot is changed. A factor or an increment never removes the last server from a slot.
     """
@@ -257,7 +257,7 @@ class RosterParameter(VariableParameter):
         return _format_roster(self.location.get_value(option))
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return the roster with servers added to or removed from every staffed time slot."""
+        """Apply the given change in headcount to every staffed time slot."""
         roster = self.location.get_value(option)
         if isinstance(roster, dict) and "file" in roster:
             if perturbation.mode is not PerturbationMode.PLUS or not isinstance(perturbation.amount, int):
@@ -276,7 +276,7 @@ class RosterParameter(VariableParameter):
 
 
 def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]:
-    """Increase, decrease or replace every staff count in a roster.
+    """Apply the same change to every headcount in a roster.
 
     Return the new roster and whether any count was clipped to its minimum.
     """
@@ -289,7 +289,7 @@ def _perturb_roster(roster: Any, perturbation: Perturbation) -> tuple[Any, bool]
 
 
 def _perturb_server_count(count: int, perturbation: Perturbation) -> tuple[int, bool]:
-    """Increase, decrease or replace one staff count.
+    """Scale, increment or set one headcount, as specified by ``perturbation``.
 
     Return the new count and whether it was clipped to the minimum.
     """
@@ -369,7 +369,7 @@ class ScalarParameter(VariableParameter):
         return _format_minutes(_parse_minutes(value)) if isinstance(value, str) else format_compact(value, 4)
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:
-        """Return a parameter's new value after an increase, a decrease or a replacement.
+        """Return the parameter's value after applying the given change.
 
         A number is clipped to the parameter's minimum and maximum.
         """
@@ -407,7 +407,7 @@ class ScalarParameter(VariableParameter):
 
 @dataclass(frozen=True)
 class MarginParameter(ScalarParameter):
-    """A parameter for the annual profit earned from a customer segment.
+    """A customer segment's annual profit, which a sensitivity analysis can vary.
 
     It is varied by scaling the quantity sold. Changing the margin itself would count as a price change, to
     which customers react.
@@ -444,7 +444,7 @@ class ShareParameter(VariableParameter):
     ]  # returns the patches that set new shares in an option
 
     def format_base_value(self, option: Option) -> str:
-        """Format a share as text, showing a range if the share differs between customer segments."""
+        """Format this proportion as text, or its range across customer segments."""
         return _format_value_range([shares[self.key] for shares in self.get_shares(option).values()])
 
     def perturb(self, option: Option, perturbation: Perturbation) -> PerturbedValue:

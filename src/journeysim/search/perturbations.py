@@ -165,7 +165,7 @@ _OPTIONAL_SPECS: _ParameterSpecs = {
 
 
 def _build_parameters(option: Option, specs: _ParameterSpecs) -> Iterator[VariableParameter]:
-    """Yield a `VariableParameter` for each of the given settings that has a non-zero value."""
+    """Yield the given settings as parameters to vary, skipping zeros."""
     for (branch, journey), (loc, (parameter_type, kind, title, *limits)) in product(
         get_branch_maps(option).items(), specs.items()
     ):
@@ -431,13 +431,13 @@ class Improvement:
 
     @property
     def stored_title(self) -> str:
-        """The improvement's title without display labels, for the names in a saved run."""
+        """The title to use in saved results, without custom wording."""
         with use_language(without_labels(self.language or get_language())):
             return replace(self, language=None).title
 
 
 def list_improvements(option: Option) -> list[Improvement]:
-    """List the standard improvements, such as faster service, that are possible in each branch.
+    """List small changes to try in each branch, such as faster service.
 
     The improvements are sorted by branch, lever and map order.
 
@@ -458,9 +458,9 @@ def list_improvements(option: Option) -> list[Improvement]:
 
 
 def _build_improvement(parameter: VariableParameter, option: Option) -> Iterator[Improvement]:
-    """Yield a fixed-size improvement to a parameter, such as a shorter service time.
+    """Yield a small change that improves one setting, such as service time.
 
-    Nothing is yielded unless the improvement is possible and affects a touchpoint.
+    The size of the change is fixed. Nothing is yielded unless it is possible and affects a touchpoint.
     """
     perturbation, place, journey = (
         IMPROVEMENT_STEPS[parameter.kind],
@@ -531,7 +531,7 @@ def _list_waiting_improvements(option: Option) -> Iterator[Improvement]:
 def _build_share_parameter(
     locations: Mapping[str, ParameterLocation], key: str, kind: ParameterKind, name: str
 ) -> ShareParameter:
-    """Build a variable parameter for one of several shares that sum to 1.
+    """Build a parameter that varies one proportion while keeping the total at 1.
 
     The shares are stored at separate paths.
     """
@@ -557,7 +557,7 @@ def _list_segment_shares(branch: str, journey: Journey) -> list[VariableParamete
 
 
 def _list_need_shares(branch: str, journey: Journey) -> list[VariableParameter]:
-    """Return a parameter for the share of each type of customer request.
+    """Return the proportions of the request types, as parameters to vary.
 
     The shares sum to 1 within each segment.
     """
@@ -641,9 +641,9 @@ def _build_route_parameter(
 
 
 def _drop_redundant_shares(shares: Sequence[VariableParameter]) -> Sequence[VariableParameter]:
-    """Drop a redundant share from a set of shares that sum to 1.
+    """Select the proportions to vary from a set that sums to 1.
 
-    The second of a pair is redundant, and so is a single share.
+    The second of a pair is redundant, and so is a single proportion.
     """
     return shares[:1] if len(shares) == 2 else shares if len(shares) > 2 else []
 
@@ -699,7 +699,7 @@ their own.
 
 
 def parse_improvement_costs(settings: Iterable[str] = (), improvements: Iterable[Improvement] = ()) -> Costs:
-    """Return the rules for pricing improvements, with the user's ``--cost`` settings applied.
+    """Parse the ``--cost`` arguments and merge them with the default costs.
 
     Each setting is ``LEVER=VALUE`` or ``LEVER.PLACE=VALUE``, where PLACE must belong to one of
     ``improvements``. A value with % is a share of staff cost, and any other value is an amount.

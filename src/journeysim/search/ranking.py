@@ -55,7 +55,7 @@ def usual_metric(scenario: Scenario) -> str:
 
 
 def earns_money(option: Option) -> bool:
-    """Return whether a what-if option models any revenue for the bank.
+    """Return whether an option includes any revenue for the bank.
 
     Revenue comes from customer margins or from outcomes such as approved loans.
     """
@@ -81,7 +81,7 @@ def describe_confirmation(scenario: Scenario) -> str:
 
 
 def for_a_year(answer: str, scenario: Scenario, language: Language | None = None) -> str:
-    """Add a caveat to an answer if its annual figures are extrapolated from atypical days.
+    """Add a caveat if annual figures are extrapolated from days with altered demand.
 
     A run repeats its days for the whole horizon, even a pay day that really occurs only once a month.
     """
@@ -144,7 +144,7 @@ def build_perturbed_option(
 def build_comparison_scenario(
     scenario: Scenario, label: str, base_options: Sequence[Option], perturbed: Mapping[str, Mapping[str, Any]]
 ) -> Scenario:
-    """Build and validate a scenario that contains both the original and the perturbed options.
+    """Build a scenario that compares the original options with modified copies.
 
     Parameters
     ----------

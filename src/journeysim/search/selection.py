@@ -84,7 +84,7 @@ _MIN_STAGE_SIZE = 10
 
 @dataclass(frozen=True)
 class SelectionCandidate:
-    """One what-if option's result in the procedure that selects the best option."""
+    """One option's result in a search for the best option."""
 
     name: str
     replications: int
@@ -163,11 +163,9 @@ class Selected:
             )
 
     def _format_lead(self) -> str:
-        """Format the smallest difference between what-if options that is worth detecting.
+        """Format the selection's tolerance, such as ``1 percentage point``.
 
-        The text is in the metric's display unit.
-
-        This is the indifference zone, ``rule.lead``.
+        This is the indifference zone, ``rule.lead``, in the metric's display unit.
         """
         metric = METRICS[self.metric]
         lead = f"{self.rule.lead * metric.display_factor:,.10g}"
@@ -341,9 +339,9 @@ def _run_selection(selection: Selection, cache: ReplicationCache, file: str) -> 
 
 
 def _check_log_length(scenario: Scenario, file: str) -> list[Problem]:
-    """Report a problem if the replayed log of arrivals is shorter than the simulation's warm-up.
+    """Report an error if the arrival log is too short to rank options.
 
-    The longest customer journeys could not finish within such a log.
+    The log must cover the warm-up, or the longest customer journeys could not finish within it.
     """
     logs = (detect_short_log(option.journey, option.days) for option in scenario.options)
     log = None if scenario.baseline_option.market is not None else next(filter(None, logs), None)
@@ -386,8 +384,7 @@ def usual_lead(scenario: Scenario, metric: str) -> float:
     """Return the default indifference zone (the smallest difference worth detecting) for a metric.
 
     Assumption: 1 percentage point for shares, 0.5 min for times, 1% of our customers, and 1% of the annual
-    staff
-    cost for money. For successful cases and their daily value, it is 1 more success per 100 arrivals.
+    staff cost for money. For successful cases and their daily value, it is 1 more success per 100 arrivals.
 
     Raises
     ------
@@ -477,11 +474,10 @@ class ReplicationCache:
         return build_run_data(Run, self.scenario, metrics, engine=ENGINES[0])
 
     def compute_part_deviations(self) -> dict[str, FloatArray]:
-        """Return how much each what-if option's result depends on which historical days are replayed.
+        """Estimate each option's sampling error due to the limited historical data.
 
-        The values are jackknife pseudovalues minus their mean.
-
-        The result is empty unless the scenario replays recorded days.
+        The values are jackknife pseudovalues minus their mean. The result is empty unless the scenario
+        replays recorded days.
         """
         leave_one_out = pl.concat(self._leave_one_out).unique(["option", "replication", "month"])
         spreads = compute_pseudovalue_deviations(leave_one_out).group_by("option").agg("value")

@@ -111,7 +111,7 @@ class End:
 
 @dataclass(frozen=True)
 class Swing:
-    """The sensitivity results for one parameter, simulated at a low and a high value."""
+    """The results of simulating one parameter at a low and a high value."""
 
     title: str
     path: str
@@ -122,7 +122,7 @@ class Swing:
 
     @property
     def ends(self) -> tuple[End, ...]:
-        """The simulation results for a parameter's low and high values, omitting any skipped value."""
+        """The available results for the parameter's low and high values."""
         return tuple(end for end in (self.low, self.high) if end is not None)
 
     @property
@@ -312,7 +312,7 @@ def sensitivity(
 
 @dataclass(frozen=True)
 class PlannedRangeEnd:
-    """A low or high parameter value that a sensitivity analysis will simulate.
+    """One end of a parameter's range, to be simulated in a sensitivity analysis.
 
     ``options`` holds the what-if options that simulate the value. See also `End`.
     """
@@ -682,7 +682,7 @@ def _serialise_value(value: Difference) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class SampleHalf:
-    """A summary of the replications in which an uncertain parameter was below (or above) its median.
+    """The mean result for the lower or upper half of a parameter's samples.
 
     ``least`` and ``most`` are the parameter's range in that half, and ``mean`` is the mean of the metric.
     """

@@ -32,7 +32,10 @@ _MAX_ERROR_SHARE, _MAX_ERROR_RATIO = 0.2, 0.5
 
 @dataclass(frozen=True)
 class CallingRatioFit:
-    """The estimated ratio in which a queue serves customer types, such as two VIPs per other customer."""
+    """An estimate of how customer types take turns in a queue.
+
+    For example, two VIPs are served, then one other customer.
+    """
 
     calls: Mapping[str, int]  # calls in a row by segment or need, in the order of their turns
     choices: int  # number of choices between two waiting types
@@ -40,7 +43,7 @@ class CallingRatioFit:
 
     @property
     def explained_share(self) -> float:
-        """The share of recorded calls that the fitted ratio predicts correctly."""
+        """The share of choices between waiting customers that the model predicts correctly."""
         return 1 - self.errors / self.choices
 
 
@@ -68,7 +71,7 @@ def detect_calling_ratios(steps: pl.DataFrame) -> dict[str, CallingRatioFit]:
 
 
 def _list_groupings(types: pl.Series, count_in_map: int) -> Iterator[tuple[str, ...]]:
-    """Yield the ways in which a ticket machine might group customer types when choosing whom to call.
+    """Yield plausible ways to group customer types for taking turns in a queue.
 
     A journey map must cover all its types, so the last name is `OTHER_TYPES` unless every type is listed.
     """
@@ -157,7 +160,7 @@ class _CallSequence:
         )
 
     def _count_head_start_errors(self, passed_over: BoolArray) -> int:
-        """Count the decisions on whom to serve next that a priority rule cannot explain.
+        """Count the customers who were served out of priority order.
 
         Priority is modelled as the best-fitting head start between each pair of customer types.
         """

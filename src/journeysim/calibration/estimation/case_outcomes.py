@@ -64,5 +64,8 @@ def assign_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> None
 
 
 def rename_built_in(names: pl.Expr) -> pl.Expr:
-    """Capitalise the names of logged results that clash with reserved names, such as ``withdrawn``."""
+    """Rename a log's outcomes so that they differ from the built-in outcomes.
+
+    For example, ``withdrawn`` becomes ``Withdrawn``.
+    """
     return names.replace({name: name.capitalize() for name in BUILT_IN_OUTCOMES})

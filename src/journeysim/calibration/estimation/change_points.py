@@ -169,10 +169,9 @@ def detect_changes(tickets: pl.DataFrame) -> tuple[ChangePoint, ...]:
 
 
 def find_stable_period_start(begins: Iterable[date], dates: pl.Series) -> date | None:
-    """Return the date on which a branch's current period of stable operation began.
+    """Return the date of the latest change at a branch.
 
-    This is the date of the latest change that is followed by enough recorded days. At least
-    `MIN_STABLE_DAYS` days are required.
+    A change counts only if it is followed by at least `MIN_STABLE_DAYS` recorded days.
 
     Parameters
     ----------
@@ -479,9 +478,9 @@ def match_renamed_needs(before: Journey, now: Journey) -> dict[str, str]:
 
 
 def _match_nearest_pairs(pairs: Iterable[tuple[float, str, str]]) -> dict[str, str]:
-    """Pair old names with new names one-to-one, taking the most similar pairs first.
+    """Match each renamed request type to its most similar new name.
 
-    The candidate pairs must be sorted by distance.
+    The matching is greedy and one-to-one. The candidate pairs must be sorted by distance.
     """
     successors: dict[str, str] = {}
     for _, old, new in pairs:
@@ -516,7 +515,7 @@ def _compute_proportions(values: pl.Series) -> Proportions:
 
 
 def _compute_distance(old: _NeedProfile, new: _NeedProfile, last_days: Mapping[str, int]) -> float:
-    """Measure how much two types of customer request differ in the records.
+    """Return a dissimilarity score for two request types, where 0 means identical.
 
     Daily volume, arrival hours, durations and servers are compared. ``last_days`` gives the last recorded day
     of each server.

@@ -122,9 +122,8 @@ class BranchFit:
     def rule(self) -> Rule | None:
         """An obsolete setting for how staffing is inferred, kept for backward compatibility.
 
-        It can be passed as the ``rule`` argument of `back_test`, which ignores it.
-
-        The value is None if the records say who was on duty.
+        It can be passed as the ``rule`` argument of `back_test`, which ignores it. The value is None if the
+        records say who was on duty.
         """
         return Rule.WAITING if self.told_by_services else None
 
@@ -224,7 +223,7 @@ def _normalise_pace(steps: pl.DataFrame, time_factor: Mapping[str, float], rules
 
 
 def _build_too_few_error(tickets: pl.DataFrame, services: int) -> InputError:
-    """Build the error for a log with too few served customers, with a hint on what to export."""
+    """Build the error for a log with too few served customers."""
     problem = lazy_format(
         "at least {} services with a start time and an end time are required", MIN_SAMPLE_SIZE
     )
@@ -341,9 +340,7 @@ def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
     """Count how many customer cases, such as loan applications, ended with each outcome.
 
-    The most common outcome comes first.
-
-    Only cases whose last step was served are counted.
+    The most common outcome comes first. Only cases whose last step was served are counted.
     """
     if "exit" not in steps.columns:
         return {}
@@ -395,7 +392,7 @@ def _find_group_lines(steps: pl.DataFrame) -> dict[str, frozenset[str]]:
 def _rank_group_lines(
     groups: Mapping[str, frozenset[str]], steps: pl.DataFrame
 ) -> tuple[dict[str, tuple[str, ...]], frozenset[str]]:
-    """Rank the queues that each staff group serves, starting with the queue that it attends to first.
+    """Sort each staff group's queues by priority, highest first.
 
     Also return the groups that serve the longest-waiting customer first.
     """

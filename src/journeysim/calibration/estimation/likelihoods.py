@@ -187,7 +187,7 @@ class PatienceFit:
 
     @property
     def mean_s(self) -> IntervalEstimate | None:
-        """The mean of the fitted distribution in seconds, or None if it is empirical."""
+        """The mean of the fitted distribution in seconds, if one was fitted."""
         return None if self.fitted is None else self.fitted.mean_s
 
     @property

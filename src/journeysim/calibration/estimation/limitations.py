@@ -31,7 +31,7 @@ _MAX_HISTORY_TOUCHPOINTS = 12
 
 
 def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
-    """Find the process patterns in a log that a journey map cannot represent.
+    """Find logged behaviour that cannot be simulated, such as serving two customers at once.
 
     Parameters
     ----------
@@ -59,13 +59,10 @@ def find_limitations(steps: pl.DataFrame) -> dict[Limitation, str]:
 
 
 def _measure_overlap(steps: pl.DataFrame, owner: str, *, per_owner: bool) -> float:
-    """Return the share of logged services that overlap the following service in time.
+    """Return the share of logged services that overlap in time.
 
-    The following service is that of the same server or case.
-
-    The share can also be taken over servers or cases instead of services.
-
-    ``owner`` is the column that identifies the server or case. A negligible share is returned as 0.
+    Each service is compared with the next one of the same server or case, as identified by the column
+    ``owner``. With ``per_owner``, the share is of servers or cases. A negligible share is returned as 0.
     """
     length_s = (pl.col("ended") - pl.col("started")).dt.total_seconds()
     was_closed = pl.col("service_s").is_not_null() | (length_s <= MAX_DURATION_S)
@@ -115,9 +112,8 @@ def _find_history_dependence(steps: pl.DataFrame) -> Iterator[str]:
 def _predicts_route(steps: pl.DataFrame, feature: str, min_misrouted: float, significance: float) -> bool:
     """Test whether a customer's earlier steps help to predict their next step.
 
-    The test uses one feature of the case's history and controls for need and segment.
-
-    This is the G-test of conditional independence (Agresti 2013, Categorical Data Analysis, chapter 3).
+    The test uses one feature of the case's history and controls for need and segment. This is the G-test of
+    conditional independence (Agresti 2013, Categorical Data Analysis, chapter 3).
     """
     stratum, route, count = ("need", "segment"), ("next", "exit"), pl.col("len").cast(pl.Float64)
     cells = steps.group_by(*stratum, feature, *route).len()

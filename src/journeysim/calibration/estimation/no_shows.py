@@ -45,9 +45,9 @@ def add_call_times(steps: pl.DataFrame) -> pl.DataFrame:
 
 
 def _add_next_calls(steps: pl.DataFrame) -> pl.DataFrame:
-    """Add log columns about the next customer whom the same staff member called.
+    """Add columns to a log that describe each employee's next customer.
 
-    The columns hold the time of that call and the customer's arrival time.
+    The columns hold the times at which that customer was called and arrived.
     """
     is_known = pl.col("server").is_not_null() & pl.col("call").is_not_null()
     following = (
@@ -82,7 +82,7 @@ def detect_no_show_times(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 
 
 def _measure_recorded_calls(tickets: pl.DataFrame) -> IntervalEstimate | None:
-    """Estimate the time that staff lose calling an absent customer, from a log that records such calls.
+    """Estimate the time lost announcing a ticket whose holder has left.
 
     The best evidence is the time until the server called the next waiting customer, because a ticket can be
     closed at once or left open. Without enough such evidence, the recorded durations are used.
@@ -154,7 +154,7 @@ def _measure_pauses(tickets: pl.DataFrame) -> IntervalEstimate | None:
 
 
 def bound_no_show_waits(waited: pl.DataFrame, lines: Collection[str]) -> pl.DataFrame:
-    """Replace the estimated waits of no-shows with upper bounds.
+    """Set an upper bound on the wait of customers who left unnoticed.
 
     The bound is the time from arrival until the customer was called, which is what a log records. The added
     column ``left_earlier`` marks these waits as upper bounds on the customers' patience.
@@ -206,7 +206,7 @@ def append_no_show_calls(steps: pl.DataFrame, no_show_s: Mapping[str, float]) ->
 
 
 def _list_recorded_calls(tickets: pl.DataFrame, lost_s: float) -> pl.DataFrame:
-    """Return the log rows in which staff called a customer who had already left.
+    """Return the tickets that were announced after their holders had left.
 
     ``started`` and ``service_s`` are set to the start and the length of the time lost.
     """

@@ -63,7 +63,7 @@ class Presence:
     notes: tuple[str, ...] = ()  # how a roster file was interpreted, and which parts were ignored
 
     def within(self, hours: Mapping[int, Span]) -> Presence:
-        """Return a copy of the staffing data in which headcounts change only during opening hours.
+        """Return a copy with headcounts held constant outside opening hours.
 
         Weekdays without opening hours are left unchanged, because a back office may work on earlier cases
         then.
@@ -198,9 +198,9 @@ def _infer_group_headcount(busy: IntArray, waited: BoolArray, weekday: IntArray)
 
 
 def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArray, FloatArray]:
-    """Count the busy servers at moments when customers were waiting.
+    """Estimate the staff on duty from the number busy while customers waited.
 
-    Each time of day gets the counts of the nearest earlier and the nearest later such moment.
+    Each time of day gets the counts of the nearest earlier and the nearest later moment with a wait.
 
     Parameters
     ----------
@@ -222,7 +222,7 @@ def count_at_nearest_waits(busy: IntArray, waited: BoolArray) -> tuple[FloatArra
 
 
 def compute_rolling_peak(busy: IntArray) -> IntArray:
-    """Return the highest number of busy servers seen around each time of day.
+    """Return the rolling maximum of the number of busy employees.
 
     The maximum is over all days and all times within `EVIDENCE_WINDOW_S`. The result has shape (cells,).
     """

@@ -40,7 +40,7 @@ class ReturnVisitFit:
 
     @property
     def is_pooled(self) -> bool:
-        """Whether the time until customers return was estimated jointly for several rare routes."""
+        """Whether the return delay was estimated from other routes' data as well."""
         return self.delay.mean_s.n > self.count
 
 
@@ -158,7 +158,7 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
 
 
 def select_uncensored(steps: pl.DataFrame) -> pl.DataFrame:
-    """Select the log rows that are old enough for nearly all return visits to have been recorded."""
+    """Drop the last days of a log, whose return visits may be missing."""
     delays = steps["later_s"].drop_nulls()
     if delays.is_empty():
         return steps

@@ -66,7 +66,7 @@ def infer_lines_by_need(tickets: pl.DataFrame) -> dict[str, str]:
 
 @dataclass(frozen=True)
 class _SkillMatrix:
-    """A table of the request types that a server handled in each shift, with service counts."""
+    """A table of the request types that each employee handled in each shift."""
 
     has_skill: BoolArray
     work: FloatArray
@@ -250,7 +250,9 @@ def compare_server_speeds(steps: pl.DataFrame) -> ServerSpeeds | None:
 def split_off_slow_servers(
     steps: pl.DataFrame, groups: Mapping[str, tuple[str, ...]], slower: frozenset[str]
 ) -> tuple[pl.DataFrame, dict[str, str]]:
-    """Add each server's staff ``group`` to the log, with separate groups for slower servers.
+    """Assign employees to staff groups, putting slower employees in separate groups.
+
+    The groups are in the column ``group``.
 
     Returns
     -------
@@ -406,10 +408,9 @@ def infer_priorities(steps: pl.DataFrame) -> PriorityFit:
 
 
 def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
-    """Estimate the queue priority of each customer segment, as a head start in seconds.
+    """Estimate the queue priority of each customer segment.
 
-    A customer with this head start is treated as having joined the queue that much earlier.
-
+    Priority is a head start in seconds: a customer is treated as having joined the queue that much earlier.
     Whenever two customers waited in the same queue, one was called first. The estimate is the head start that
     contradicts the fewest of these choices. Its confidence interval comes from separate estimates on batches
     of days.
@@ -443,10 +444,9 @@ def estimate_head_starts(steps: pl.DataFrame) -> dict[str, IntervalEstimate]:
 def _find_head_start_bounds(
     waited: pl.DataFrame, segment: str, reference: str
 ) -> tuple[FloatArray, FloatArray, IntArray, IntArray]:
-    """Return lower and upper bounds on the head start of priority customers, in seconds.
+    """Return lower and upper bounds on the queue priority of a customer segment.
 
-    The bounds follow from the order of service, and each call gives one. The days of the calls are also
-    returned.
+    Priority is a head start in seconds. Each call gives one bound. The days of the calls are also returned.
     """
     line = _WaitArrays.from_tickets(waited, "segment", (segment, reference))
     reference_joined, segment_joined = line.find_earliest_join(1), line.find_earliest_join(0)

@@ -38,7 +38,7 @@ class SpeedUpFit:
 
 
 def count_others_waiting(steps: pl.DataFrame) -> IntArray:
-    """Count the other customers who were waiting in the same queue when each wait in a log ended.
+    """Return the queue length at the moment each customer left the queue.
 
     Parameters
     ----------
@@ -137,7 +137,7 @@ def _fit_speed_up(services: pl.DataFrame) -> SpeedUpFit | None:
 
 
 def _remove_group_means(values: FloatArray, groupings: Sequence[IntArray]) -> FloatArray:
-    """Subtract the additive effects of several categorical variables from some values, by backfitting."""
+    """Subtract group means from an array, for several groupings at once."""
     for _ in range(_BACKFITTING_ROUNDS):
         for group in groupings:
             values = values - (np.bincount(group, values) / np.bincount(group))[group]

@@ -434,9 +434,7 @@ def drop_later_rows(rows: pl.DataFrame, day: pl.Expr, until: date | None) -> tup
 def clean_outcomes(cleaning: LogCleaner, case: pl.Expr, order: pl.Expr) -> list[str]:
     """Clean the log column that records how each customer's case ended.
 
-    Return the column's name in a list, or an empty list if there is no such column.
-
-    See `assign_outcomes`.
+    Return the column's name in a list, or an empty list if there is no such column. See `assign_outcomes`.
     """
     if CASE_OUTCOME not in cleaning.rows.columns:
         return []
@@ -518,9 +516,9 @@ def _clean_text_column(key: str) -> pl.Expr:
 
 
 def compute_business_date(arrived: pl.Series) -> pl.Series:
-    """Return the business date of each arrival.
+    """Return the date of the working day on which each customer arrived.
 
-    If the branch operates overnight, a business day ends in the quiet hours of the morning.
+    If the branch operates overnight, a working day ends in the quiet hours of the morning.
     """
     import numpy as np
 

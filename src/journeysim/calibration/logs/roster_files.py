@@ -212,9 +212,9 @@ def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountG
 
 
 def _read_counts(path: Path, rows: pl.DataFrame, inferred: Presence) -> tuple[list[_RosterPart], int]:
-    """Read the roster rows that give a team's headcount from a given time of day.
+    """Read each team's headcount over time from a roster file.
 
-    The usable rows are also counted.
+    The number of usable rows is also returned.
     """
     people = parse_numbers(rows["people"])
     if wrong := rows["people"].filter(people.is_null()).drop_nulls().to_list():

@@ -421,7 +421,7 @@ def _read_column_names(path: Path) -> list[str]:
 def read_own_steps(
     paths: Sequence[Path], place: str | None = None, until: date | None = None, outcome: str | None = None
 ) -> pl.DataFrame:
-    """Read logs of simulated steps written by journeysim, in the format of a ticket log.
+    """Read exported simulation results as if they were a branch's own records.
 
     See `exported_steps_to_tickets`.
 
@@ -481,7 +481,7 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
 
 
 def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
-    """Convert steps exported from a simulation to the format of a ticket log.
+    """Convert simulation output to the table format used for real queue records.
 
     Only the first option is used. See `fit_branch` for the columns. Replications are independent histories.
     They are laid end to end, shifted by whole weeks to preserve weekdays. The wait is unknown for customers

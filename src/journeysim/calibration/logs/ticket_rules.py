@@ -107,7 +107,7 @@ def _infer_served_and_left(cleaning: LogCleaner, log_columns: set[str]) -> None:
 
 
 def _discard_reset_times(cleaning: LogCleaner) -> None:
-    """Discard departure times that were written by the ticket machine's daily reset.
+    """Discard the false departure times that a ticket machine records when reset.
 
     A reset shows as a leaving time that many unserved tickets share.
     """
@@ -159,7 +159,10 @@ def _merge_repeated_calls(cleaning: LogCleaner) -> None:
 
 
 def _fix_transfer_arrivals(cleaning: LogCleaner) -> None:
-    """Set a transferred ticket's arrival at the next counter to the end of its previous service."""
+    """Correct the arrival times of customers who were transferred between queues.
+
+    They count as arriving when their previous service ended.
+    """
     if not cleaning.rows.drop_nulls("id").select("id", "arrived").is_duplicated().any():
         return
     called = pl.col("started").fill_null(pl.col("arrived") + pl.duration(days=1))
@@ -319,7 +322,7 @@ def _mark_as_reneged(cleaning: LogCleaner, slack_s: int, what: str, which: pl.Ex
 
 
 def _discard_overlaps(cleaning: LogCleaner, slack_s: int) -> None:
-    """Discard the times of services that were still open when the same server began the next one."""
+    """Discard service times that overlap the same employee's next service."""
     rows = cleaning.rows.with_columns(place=pl.int_range(pl.len()))
     # A call recorded before the arrival has a wrong time, so it is not evidence of an overlap.
     is_reliable = (pl.col("started") - pl.col("arrived")).dt.total_seconds() >= -slack_s

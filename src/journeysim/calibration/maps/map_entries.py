@@ -93,7 +93,7 @@ def _parse_mapping(node: yaml.MappingNode, lines: Sequence[str], end: int) -> tu
 
 
 def _dedent(line: str, column: int) -> str:
-    """Remove the indentation of the enclosing YAML key from a line of text."""
+    """Remove up to ``column`` characters of indentation from a line."""
     return line[:column].lstrip() + line[column:].rstrip()
 
 
@@ -361,7 +361,7 @@ def detect_map_language(log: Log, existing_map: Path) -> Language:
 
 
 def detect_language_from_names(existing_map: Path, *names: Sequence[str]) -> Language:
-    """Return the language of an existing journey map, or guess a language from the given names.
+    """Return a journey map's language, or guess it from names in the records.
 
     The names are used only if there is no map.
     """
@@ -382,14 +382,14 @@ _CALL_CENTRE_WORDS = re.compile(
 
 
 def choose_channel_wording(log: Log, language: Language) -> Language:
-    """Choose between call centre wording and branch wording, depending on the kind of log."""
+    """Return a language setting with call centre or branch terms, to suit the log."""
     variant = MapLanguage(language)
     variant.waiting_style = "phone" if any(map(_CALL_CENTRE_WORDS.search, log.names)) else "ticket"
     return cast(Language, variant)
 
 
 def translate_fit_names(language: Language, fit: BranchFit) -> BranchFit:
-    """Translate the generated names in a fitted model into the given language.
+    """Translate the default names of queues and other parts of a fitted model.
 
     Names that come from the records are left unchanged.
     """

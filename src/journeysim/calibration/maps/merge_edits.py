@@ -197,7 +197,7 @@ def _restore_referenced(entries: dict[str, MapEntry], edited: MapEntry) -> dict[
 
 
 def _copy_trust(edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Copy a journey map's ``trust`` rating into the merge base.
+    """Copy the reliability rating from an edited journey map to the original.
 
     Otherwise, the merge would mistake the rating for an edit by the user.
     """
@@ -338,7 +338,7 @@ def _iter_comment_lines(entry: MapEntry) -> Iterator[str]:
 
 
 def _drop_generated_comments(edited: MapEntry, base: MapEntry, generated: frozenset[str]) -> MapEntry:
-    """Remove auto-generated YAML comments that ended up above a key that the user inserted."""
+    """Remove generated YAML comments from the keys that the user added."""
     entries = {
         key: _drop_generated_comments(entry, base.entries[key], generated)
         if key in base.entries
@@ -368,7 +368,7 @@ def _drop_needs(entry: MapEntry, needs: frozenset[str]) -> MapEntry:
 
 
 def _scale_down_arrivals(root: MapEntry, needs: Iterable[str]) -> MapEntry:
-    """Reduce a journey map's arrival rates to exclude customers with the given request types."""
+    """Subtract the given request types from a journey map's arrival rates."""
 
     def get_share(need: str) -> float:
         of_need = root.data["needs"].get(need, {}).get("share", 0)

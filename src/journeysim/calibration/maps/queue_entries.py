@@ -99,7 +99,7 @@ def expand_flow_mapping(entry: MapEntry) -> MapEntry:
 
 
 def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntry) -> MapEntry:
-    """Give the customer types that the user added a turn in each queue that serves types in turns.
+    """Add the user's new customer types to each queue's order of service.
 
     The types are the segments or needs in the journey map. A calling ratio must cover every type of customer,
     so the user's types get one turn under ``other``.
@@ -124,9 +124,9 @@ def cover_added_customer_types(fitted: MapEntry, edited: MapEntry, base: MapEntr
 
 
 def list_newly_hurried_touchpoints(edited: MapEntry, merged: MapEntry) -> list[str]:
-    """Return the touchpoints where an updated journey map newly lets staff work faster under load.
+    """Return the service points whose staff now speed up when queues are long.
 
-    The ``service`` of these touchpoints used to be the mean time, and now means the unhurried time.
+    The ``service`` of these touchpoints was the mean time before the merge, and is now the unhurried time.
     """
     former_staff = edited.data.get("staff", {})
     queues = {

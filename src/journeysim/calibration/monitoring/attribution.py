@@ -79,7 +79,7 @@ class Diagnosis:
 
     @property
     def ongoing_cause_dates(self) -> list[date]:
-        """The start dates of the ongoing changes that significantly affect a branch's service level."""
+        """The start dates of the significant, ongoing causes of a change in waits."""
         return [impact.cause.since for impact in self.impacts if impact.is_significant and not impact.is_over]
 
     def find_further_impacts(self, main: CauseImpact) -> list[CauseImpact]:
@@ -262,7 +262,7 @@ class MonthReplay:
 
 
 class _PoolReplay:
-    """A simulation of one recorded month for one group of staff who cover for each other."""
+    """A simulator that replays a month of real arrivals for one team."""
 
     def __init__(self, branch: BranchHistory, pool: ServerPool, dates: Sequence[date]) -> None:
         self._month, self._pool, self._dates, tickets = branch.month, pool, dates, pool.tickets
@@ -378,9 +378,9 @@ class _PoolReplay:
         return shifts
 
     def _sample_reference_spans(self, day: date, who: Sequence[str], u: float) -> Spans:
-        """Pick a staff member's working hours at random from the same weekday in an earlier week.
+        """Sample an employee's working hours from past records for one weekday.
 
-        The server is one of the given servers, or any server if none are given.
+        The employee is one of ``who``, or anyone if ``who`` is empty.
         """
         of_days = self._reference_spans[day.weekday()]
         spans = [own for of_day in of_days for name, own in of_day.items() if not who or name in who]

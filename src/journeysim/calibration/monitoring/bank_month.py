@@ -232,7 +232,7 @@ def review_branch_month(
 def _validate_existing_map(
     path: Path, records: CleanedRecords
 ) -> tuple[AnyVerdict | None, AnyVerdict | Trust | None]:
-    """Test a branch's existing journey map against records that are newer than the map's source data.
+    """Test a branch's existing journey map against new records.
 
     Return the verdict and the basis for the new trust rating. Either result is None if it is unknown. A map
     fitted to the same days keeps its trust rating. A map whose data files are missing cannot be validated and
@@ -278,7 +278,7 @@ class FlaggedBranch:
 
     @property
     def more_late_per_day(self) -> float:
-        """How many more customers per day waited too long than in the reference period.
+        """The increase in the daily number of customers who waited too long.
 
         The increase is measured over the days since all the causes began. A wait is too long if the customer
         is not served within the target wait.

@@ -55,7 +55,7 @@ class ServiceLevelGap:
 
     @property
     def lost_per_day(self) -> float:
-        """How many more customers per day waited too long than in an earlier period."""
+        """The increase in the daily number of customers who waited too long."""
         return self.arrivals_per_day * (self.expected - self.share)
 
 

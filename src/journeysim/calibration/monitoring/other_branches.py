@@ -59,10 +59,9 @@ def _compute_daily_median(levels: pl.DataFrame, min_branches: int = _MIN_OTHER_B
 def find_review_month(
     arrivals: ArrivalsByBranch, target_min: float, before: date = date.max
 ) -> ReviewMonth | None:
-    """Find the latest month that has enough recorded days for a review of the bank's branches.
+    """Find the latest month with at least `MIN_REPORTED_DAYS` days of records.
 
-    Return the month with its bank-wide demand, or None. A month needs at least `MIN_REPORTED_DAYS` days of
-    records.
+    Return the month with its bank-wide demand, or None.
     """
     levels = _tabulate_log_arrivals(arrivals)
     months = levels.filter(pl.col("date") < before).group_by(first=pl.col("date").dt.month_start())

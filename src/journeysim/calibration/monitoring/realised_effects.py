@@ -76,7 +76,7 @@ class OptionForecast:
 
     @property
     def change(self) -> float:
-        """The forecast effect of a proposed branch change on the share of customers served on time."""
+        """The predicted change in the share of customers served on time."""
         return self.share - self.today
 
     def estimate_npv(self, *changes: float) -> tuple[float, float, float] | None:
@@ -316,7 +316,7 @@ class RealisedEffect:
 
     @property
     def change(self) -> float:
-        """The estimated effect of an implemented branch change on the share of customers served on time."""
+        """The estimated actual change in the share of customers served on time."""
         return self.recorded - self.counterfactual
 
 
@@ -383,7 +383,7 @@ class _ReplayPeriod:
 
     @classmethod
     def from_journey(cls, journey: Journey, target_min: float) -> _ReplayPeriod:
-        """Collect a journey map's recorded customers and rosters for a replay."""
+        """Load the historical arrivals and rosters that a journey map refers to."""
         recorded = build_journey(use_recorded_days(journey.document))
         arrivals = recorded.arrivals.recorded
         assert arrivals is not None
@@ -535,7 +535,7 @@ def _resample_month(
     control_arrivals: Mapping[date, float],
     replication: int,
 ) -> _ReplayPeriod:
-    """Generate a month of arrivals as they would have been without a change at the branch.
+    """Simulate a month's arrivals by resampling days from before a change.
 
     Customers are drawn from the same weekdays before the change. If ``needs`` is not empty, only the
     customers with those needs are resampled.

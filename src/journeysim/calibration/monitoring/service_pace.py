@@ -81,9 +81,9 @@ def estimate_paces(tickets: pl.DataFrame, first: date) -> TeamPaces:
 
 
 def _estimate_shrunk_paces(services: pl.DataFrame) -> dict[str, float]:
-    """Estimate each staff member's service time relative to the typical time.
+    """Estimate how slow each employee is compared with the others.
 
-    The mean is shrunk towards the typical time, most strongly for staff with few services.
+    The mean is shrunk towards the typical service time, most strongly for staff with few services.
     """
     return dict(
         services.group_by("server").agg(pl.col("work").sum() / (pl.len() + _PRIOR_SERVICES)).iter_rows()
@@ -101,7 +101,7 @@ class _Baseline:
 
 @dataclass(frozen=True)
 class _Shift:
-    """The difference between some servers' recent service times and their expected service times."""
+    """A change in how long employees take to serve customers."""
 
     since: date
     services: int = 0
@@ -119,7 +119,7 @@ class _Shift:
 
 @dataclass(frozen=True)
 class _TeamMonth:
-    """A team's service times in the reviewed month, compared with each server's earlier service times."""
+    """One team's service times for a month, relative to earlier months."""
 
     baselines: Mapping[str, _Baseline]
     # by server and date, the number of services and the sum of their log differences from the baseline
@@ -180,7 +180,7 @@ class _TeamMonth:
         )
 
     def detect_change(self, sign: int) -> Iterator[PaceChange]:
-        """Yield a change in a team's speed of service, if the records show one.
+        """Detect whether a team's service has become slower or faster.
 
         A ``sign`` of 1 looks for a slowdown, and -1 for a speed-up.
         """

@@ -204,7 +204,7 @@ def _describe_source(source: Any) -> str:
 
 
 def _read_source(source: Any, name: str, notes: list[str]) -> tuple[list[FittedParameter], list[LifeTable]]:
-    """Estimate customer behaviour parameters from the tables in one file or DataFrame.
+    """Estimate customer behaviour parameters from one file or DataFrame.
 
     Both monthly tables and life tables are used.
     """

@@ -71,9 +71,8 @@ class LifeTable:
 def read_life_tables(rows: Sheet, file: str, notes: list[str]) -> list[LifeTable] | None:
     """Read life tables of customer churn from a spreadsheet.
 
-    Return None if the sheet has neither cohorts nor one row per customer.
-
-    Notes on assumptions and skipped rows are appended to ``notes``.
+    Return None if the sheet has neither cohorts nor one row per customer. Notes on assumptions and skipped
+    rows are appended to ``notes``.
 
     Raises
     ------
@@ -99,12 +98,10 @@ def parse_number(cell: Cell) -> float | None:
 
 
 def _find_cohorts(rows: Sheet) -> Sheet | None:
-    """Find a table of customer retention by joining date in a spreadsheet, or return None.
+    """Find a customer retention table in a spreadsheet, or return None.
 
-    The first column of the result holds the periods, starting from 0.
-
-    The sheet can also have one cohort per row, with the years or months across the top, optionally after a
-    column of cohort sizes.
+    The first column of the result holds the periods, starting from 0. The sheet can also have one cohort per
+    row, with the years or months across the top, optionally after a column of cohort sizes.
     """
     if len(rows) < 2 or not rows[0]:
         return None
@@ -136,7 +133,7 @@ def _parse_period(cell: Cell) -> float | None:
 
 
 def _read_cohorts(rows: Sheet, file: str) -> list[LifeTable]:
-    """Return a life table of churn for each cohort of customers in a sheet.
+    """Read how many customers of each cohort left in each period.
 
     Each cohort is a column. Blank cells are periods not yet reached.
     """

@@ -68,7 +68,7 @@ class RetentionFit:
         return np.asarray((values - quantity(self.curve)) / _DIFFERENCE_STEP)
 
     def compare_survival(self) -> pl.DataFrame:
-        """Return a table of observed and fitted survival by cohort and tenure, flagging poor fits.
+        """Return a table that compares observed and predicted customer retention.
 
         The columns are ``cohort``, ``tenure_months``, ``observed``, ``fitted`` and ``is_poor``.
         """

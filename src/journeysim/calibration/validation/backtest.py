@@ -155,7 +155,7 @@ class CounterSetup:
 
     @classmethod
     def from_journey(cls, journey: Journey) -> CounterSetup:
-        """Find the queue and mean service time for each type of customer request in a journey map.
+        """Find where each request type is served and how long it takes on average.
 
         Each need is assigned to the staffed touchpoint at which it takes longest.
         """
@@ -398,7 +398,7 @@ def aggregate_waits(customers: pl.DataFrame, dates: Sequence[date], needs: Seque
 def match_tickets_to_map(
     journey: Journey, tickets: pl.DataFrame, counters: CounterSetup
 ) -> tuple[pl.DataFrame, tuple[str, ...]]:
-    """Select the tickets that a journey map can simulate, and label each with its queue.
+    """Select the logged visits that match a journey map, and add their queues.
 
     The queue is in the column ``line``. See `match_customers_to_map` for the selection.
     """
@@ -507,7 +507,7 @@ def _extract_customers(steps: pl.DataFrame, counters: CounterSetup) -> pl.DataFr
 
 
 def _look_up_by_kind(tickets: pl.DataFrame, value: Mapping[tuple[str, str], float]) -> FloatArray:
-    """Look up a value for each ticket by its customer segment and type of request."""
+    """Map each ticket's customer segment and request type to a number, using a dictionary."""
     rows = [(segment, need, number) for (segment, need), number in value.items()]
     table = pl.DataFrame(rows, schema=["segment", "need", "value"], orient="row")
     known = tickets.join(table, on=["segment", "need"], how="left", maintain_order="left")

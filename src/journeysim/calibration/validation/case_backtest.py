@@ -164,7 +164,7 @@ def _aggregate_previous_period(
 
 
 def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
-    """Reject a log in which most activities are missing from the journey map."""
+    """Raise an error if most logged steps are not in the journey map."""
     is_known = steps["place"].is_in(list(journey.touchpoints))
     if is_known.sum() < steps.height / 2:
         examples = ", ".join(steps.filter(~is_known)["place"].unique().sort().head(3).to_list())
@@ -177,7 +177,7 @@ def _check_activities(journey: Journey, steps: pl.DataFrame) -> None:
 
 
 def aggregate_cases(steps: pl.DataFrame, dates: Sequence[date], activities: Sequence[str]) -> FloatArray:
-    """Compute daily totals for customer cases, such as the number of times each activity occurs.
+    """Compute daily totals, such as step counts and waiting times, from a log.
 
     Each case counts on the date on which it began; see `CaseTest`.
     """
@@ -254,7 +254,7 @@ class CaseVerdict:
 
     @cached_property
     def measures(self) -> dict[str, int]:
-        """The row index of each statistic that can be compared with the log, by name.
+        """A mapping from the names of the available statistics to array indices.
 
         The names are those in `document`, and the indices refer to the array of sums.
         """
@@ -350,7 +350,7 @@ class CaseVerdict:
         return {name: getattr(self.test, name) for name in ("observed", "simulated", "before")}
 
     def _compute_means(self, row: int) -> dict[str, float]:
-        """Return the mean of one statistic in the log, in the simulation and in the previous period."""
+        """Return the observed, simulated and historical means of one statistic."""
         return {name: float(by_row(sums.sum(axis=1), TOTAL)[row]) for name, sums in self._sums.items()}
 
     @property

@@ -287,7 +287,7 @@ def _make_gamma_service(mean_s: IntervalEstimate) -> ServiceFit:
 
 
 def _group_queues_by_counter(snapshots: pl.DataFrame) -> dict[str, tuple[str, ...]]:
-    """Group the queues that are served by the same counters.
+    """Group the queues that share the same service desks.
 
     Each group is named after its longest queue.
     """
@@ -415,9 +415,9 @@ def backtest_displays(journey: Journey, snapshots: pl.DataFrame, replay: Replay)
 def aggregate_queue_lengths(
     snapshots: pl.DataFrame, dates: Sequence[date], needs: Sequence[str]
 ) -> FloatArray:
-    """Sum the customer-hours of waiting seen in queue snapshots, by date, hour and queue.
+    """Estimate total waiting time from queue lengths, by date, hour and queue.
 
-    The hours observed are also summed.
+    The time is in customer-hours. The hours observed are also summed.
 
     Returns
     -------

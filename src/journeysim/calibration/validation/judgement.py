@@ -28,7 +28,7 @@ BENCHMARK_NAMES = (gettext_noop("a simple formula (Erlang A)"), gettext_noop("re
 
 
 def by_row(sums: FloatArray, which: int) -> FloatArray:
-    """Compute the mean wait or the abandonment rate from each row of a table of totals.
+    """Divide totals, such as waiting time, by the number of customers.
 
     A row without customers gives NaN.
     """
@@ -46,7 +46,7 @@ def over_days(sums: FloatArray, which: int) -> Estimate:
 
 
 def jackknife_relative_error(simulated: FloatArray, observed: FloatArray) -> Estimate:
-    """Return the relative error of a simulated mean, with a jackknife confidence interval over days.
+    """Return the relative error of a simulated mean, with a confidence interval.
 
     Parameters
     ----------
@@ -218,7 +218,7 @@ class BacktestAssessment:
 
     @cached_property
     def _wait_at_observed_pace(self) -> Closeness:
-        """The accuracy of the simulated mean wait when the simulation uses the recorded speed of service.
+        """The accuracy of the simulated mean wait, given the actual service speed.
 
         Service times are scaled to those of the test days.
         """
@@ -256,7 +256,7 @@ class BacktestAssessment:
 
     @property
     def _has_non_queue_waits(self) -> bool:
-        """Whether recorded waits were just as long when a server was idle as when all were busy."""
+        """Whether customers waited even when staff were free."""
         return self.test.free_ratio >= _NO_QUEUE_THRESHOLD
 
     @property
@@ -272,7 +272,7 @@ class BacktestAssessment:
 
     @property
     def _is_inconclusive(self) -> bool:
-        """Whether the error in the simulated mean wait could be within tolerance, allowing for noise."""
+        """Whether random variation could explain an inaccurate simulated mean wait."""
         error = self.wait.off_by
         return (
             abs(error.mean) - _MULTIPLE_TESTING_FACTOR * _FIT_ERROR_FACTOR * error.half_width
@@ -300,13 +300,13 @@ class BacktestAssessment:
 
     @cached_property
     def worst_hours(self) -> tuple[int, ...]:
-        """The hours of the day that contribute most to the error in waits, worst first."""
+        """The hours in which simulated and observed waits differ most, worst first."""
         worst = np.argsort(-self._hourly_errors, kind="stable")[:_MAX_LISTED_HOURS]
         return tuple(int(hour) for hour in worst if self._hourly_errors[hour] > 0)
 
     @property
     def worst_share(self) -> float:
-        """The share of the total wait error that comes from `worst_hours`."""
+        """The share of the error in simulated waits that comes from the worst hours."""
         return float(self._hourly_errors[list(self.worst_hours)].sum() / max(self._hourly_errors.sum(), 1e-9))
 
     @cached_property
@@ -320,7 +320,7 @@ class BacktestAssessment:
 
 
 def _is_hourly_error_significant(observed: FloatArray, simulated: FloatArray) -> bool:
-    """Return whether the errors in hourly mean waits are larger than day-to-day variation explains.
+    """Return whether simulated and observed hourly waits differ significantly.
 
     Assumption: the hourly errors are normal and independent, so their expected absolute size is known.
     """

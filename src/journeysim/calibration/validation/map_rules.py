@@ -24,9 +24,9 @@ def append_map_no_show_calls(journey: Journey, tickets: pl.DataFrame) -> pl.Data
 
 
 def compute_map_speed_factors(journey: Journey, tickets: pl.DataFrame) -> FloatArray:
-    """Return a service time multiplier for each ticket, for staff who work faster when queues are long.
+    """Return factors that shorten service times when queues are long.
 
-    The multipliers come from the journey map.
+    There is one factor per ticket. The factors come from the journey map.
     """
     speed_ups = {
         line: (group.speeds_up.from_length, group.speeds_up.time_factor)

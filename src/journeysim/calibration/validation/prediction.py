@@ -102,7 +102,7 @@ def kept_verdicts(verdict: AnyVerdict, path: Path) -> list[dict[str, Any]]:
 
 
 def months_line(kept: Sequence[dict[str, Any]]) -> str:
-    """Summarise a journey map's latest monthly validation results in one line of text.
+    """Summarise a model's accuracy in recent months in one line of text.
 
     Each verdict is shown as a symbol with the map's relative error.
     """
@@ -132,7 +132,7 @@ def predict_days(
     seed: int = 1,
     progress: Callable[[int, int], None] | None = None,
 ) -> BackTest | CaseTest:
-    """Simulate the days in a log with a journey map, and compare the results with the log.
+    """Simulate the days in a log and compare the results with reality.
 
     Parameters
     ----------
@@ -181,7 +181,7 @@ def validate_map(
 
 
 def get_fitted_days(journey: Journey) -> tuple[date, ...]:
-    """Return the known dates of the log records from which a journey map was estimated.
+    """Return the dates of the records used to fit a journey map.
 
     The result holds all of the dates, only the last one, or none.
     """

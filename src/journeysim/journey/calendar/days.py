@@ -94,7 +94,7 @@ _DATE = r"(\d{4}-\d\d-\d\d)"
 
 
 class Calendar:
-    """A calendar that tests dates against day selectors such as ``mon-fri``.
+    """A calendar that matches dates to patterns such as ``mon-fri``.
 
     Parameters
     ----------
@@ -135,7 +135,7 @@ class Calendar:
 
     @cached_property
     def open_weekdays(self) -> list[date]:
-        """The dates in a sample week on which the branch is open."""
+        """One example date for each weekday on which the branch is open."""
         return [day for day in REFERENCE_WEEK if get_value_for_date(self._hours.lines, self, day) is not None]
 
     def is_known(self, term: str) -> bool:
@@ -151,7 +151,7 @@ class Calendar:
         return term in self.names or is_country_term or _compile_date_predicate(term) is not None
 
     def sample(self, keys: Iterable[str]) -> list[date]:
-        """Return example dates that cover each type of day selected by keys such as ``mon-fri``.
+        """Return example dates for testing day patterns such as ``mon-fri``.
 
         The result is one week if the keys refer only to days of the week. Otherwise it is whole years: the
         years of the dates in the keys (at most 4), or 2027 if the keys contain no dates.
@@ -326,7 +326,7 @@ def get_value_for_date(value: Any, calendar: Calendar, day: date) -> Any:
 
 
 def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tuple[str, ...]]) -> list[str]:
-    """Return the existing day keys that should take precedence over a new one.
+    """Return the schedule entries, such as holidays, that override a new entry.
 
     A user who changes Thursdays does not mean to change a holiday or a specific date that falls on a
     Thursday. Such entries therefore stay below the new one, unless the map already overrides them with an
@@ -342,9 +342,10 @@ def find_overriding_keys(key: str, lines: Iterable[str], names: Mapping[str, tup
 
 
 class _DayKeyScope:
-    """A set of days, ranked by how specific it is.
+    """The days covered by a schedule key such as ``mon-fri``.
 
-    The ranks run from days of the week (0) to exact dates (3). Days of the month and holidays are in between.
+    ``specificity`` runs from 0 (days of the week) to 3 (exact dates), with days of the month and holidays in
+    between.
     """
 
     def __init__(self, key: str, names: Mapping[str, tuple[str, ...]]) -> None:
@@ -484,7 +485,7 @@ def parse_spans(value: object) -> tuple[Span, ...]:
 
 
 def _check_overnight_spans(written: Sequence[Span], spans: Sequence[Span]) -> None:
-    """Raise an error if opening hours that appear to run into the next day overlap or are out of order."""
+    """Raise an error if overnight opening hours overlap or are out of order."""
     by_clock = sorted(written)
     next_opening = by_clock[0][0] + MINUTES_PER_DAY
     if any(opens < closes for (_, closes), (opens, _) in pairwise([*by_clock, (next_opening, next_opening)])):
@@ -554,14 +555,14 @@ class OpeningHours:
 
     @property
     def nearer_to_opening_min(self) -> int:
-        """The first minute that is nearer to the next opening than to the previous closing.
+        """The time just after the midpoint between closing and reopening.
 
-        It is counted from midnight, assuming the same hours every day.
+        It is in minutes after midnight, assuming the same hours every day.
         """
         return (self.close_min + self.open_min + MINUTES_PER_DAY) // 2 + 1
 
     def minute(self, time: Minute) -> Minute:
-        """Convert a clock time to minutes since 00:00 of the day on which the branch opened.
+        """Convert a clock time to minutes since 00:00 of the working day.
 
         If the opening hours run overnight, 1440 is added to a time on the next morning.
         """
@@ -583,10 +584,10 @@ class OpeningHours:
         return tuple(sorted(steps))
 
     def holds_at_opening(self, times: list[int]) -> int | None:
-        """Return the start time of the schedule entry that still applies when the branch opens.
+        """Return the time at which the rate or headcount at opening was last set.
 
-        Return None if there is no such entry, or if one of the times is at or before opening on this working
-        day.
+        Return None if no entry carries over to opening time, or if one of the times is at or before opening
+        on this working day.
 
         Parameters
         ----------
@@ -600,7 +601,7 @@ class OpeningHours:
         return max(times) if max(times) >= self.evening_min else None
 
     def while_open(self, steps: StepFunction) -> StepFunction:
-        """Return a copy of a daily schedule with its values set to 0 during midday closures."""
+        """Set a daily rate or headcount to 0 during midday closures, returning a copy."""
         for (_, closes), (opens, _) in pairwise(self.spans):
             outside = [step for step in steps if not closes <= step[0] <= opens]
             steps = tuple(sorted([*outside, (closes, 0), (opens, get_step_value(steps, opens))]))

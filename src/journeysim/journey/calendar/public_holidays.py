@@ -65,7 +65,7 @@ def _load_holidays(code: str, language: str, category: str = "public") -> Holida
 
 
 def _follows_federal_reserve(code: str) -> bool:
-    """Return whether banks close on US federal holidays only, regardless of their state's own holidays."""
+    """Return whether a region follows the US Federal Reserve's holiday calendar."""
     country, _, region = code.partition("-")
     return country in ("US", "USA") and region not in _US_TERRITORIES
 
@@ -113,7 +113,7 @@ def find_regions_on_holiday(code: str, day: date) -> list[str]:
 
 
 def is_weekend_schedule_missing(code: str, year: int) -> bool:
-    """Return whether the holiday data lacks the working weekends of a given year.
+    """Return whether a year's list of weekend working days is missing.
 
     This applies only to countries, such as China, where people work on some weekends to make up for holidays.
     """
@@ -163,7 +163,7 @@ def is_working_weekend(code: str, day: date) -> bool:
 
 
 def compute_days_per_workday(code: str) -> float:
-    """Return the mean calendar days per working day in a country, ignoring holidays; usually 7/5."""
+    """Return 7 divided by the number of days in a country's working week."""
     code = (
         code if code and is_supported_country(code) else ""
     )  # validation continues after an unknown country has been reported

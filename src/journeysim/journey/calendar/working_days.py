@@ -58,9 +58,9 @@ class WorkingDays:
         return max(ends, (ends + (MINUTES_PER_DAY if own is None else own.open_min)) // 2)
 
     def of_moments(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Return the working day and time of each timestamp.
+        """Assign each timestamp to a working day.
 
-        The time is in minutes from 00:00 of the working day.
+        Return the days and the minutes from 00:00 of each day.
         """
         begins = {day: self.begins_min(day) for day in dates.unique().drop_nulls()}
         if not any(begins.values()):
@@ -70,9 +70,9 @@ class WorkingDays:
         return dates.dt.offset_by("-1d").zip_with(night, dates), since
 
     def of_arrivals(self, dates: pl.Series, minutes: pl.Series) -> tuple[pl.Series, pl.Series]:
-        """Return the working day and time of each customer arrival.
+        """Assign each customer arrival to a working day.
 
-        The time is in minutes from 00:00 of the working day. Unlike in `of_moments`, an arrival in the
+        Return the days and the minutes from 00:00 of each day. Unlike in `of_moments`, an arrival in the
         evening before an after-midnight opening is assigned to the next day, with a negative time.
         """
         dates, minutes = self.of_moments(dates, minutes)
@@ -106,7 +106,7 @@ class WorkingDays:
         return replace(grid, counts=counts, unknown=unknown)
 
     def of_rosters(self, rosters: CountsByDay) -> CountsByDay:
-        """Regroup staff rosters by working day, which may run past midnight.
+        """Convert rosters from calendar dates to working days, which may pass midnight.
 
         Each roster gives the number of staff on duty from each minute on. If a date has no entry for opening
         time, the last earlier count applies. A final date that only describes the end of the previous night
@@ -132,7 +132,7 @@ class WorkingDays:
         return by_day
 
     def _regroup_by_working_day(self, table: CountsByDay) -> CountsByDay:
-        """Move the counts for hours after midnight to the working day that began on the previous date.
+        """Assign arrivals after midnight to the working day that began the day before.
 
         The counts may be listed by calendar date or by the night's start date.
         """
@@ -167,7 +167,7 @@ class WorkingDays:
         return REFERENCE_WEEK[later.weekday()] if self._are_weekdays else later
 
     def _sum_outside_hours(self, table: CountsByDay) -> float:
-        """Sum the values in a table that fall outside the opening hours."""
+        """Count the arrivals that fall outside the opening hours."""
         return sum(
             number
             for day, numbers in table.items()
@@ -190,10 +190,10 @@ class WorkingDays:
         return not grid.counts[day] or bool(counts.get(working_day))
 
     def _for_typical_week(self) -> WorkingDays:
-        """Return a converter that assigns times to working days, using a typical week's opening hours.
+        """Return a copy that uses the opening hours of a typical week.
 
-        The converter is for data given by weekday instead of by date. It uses each weekday's most common
-        opening hours over a year.
+        The copy is for data given by weekday instead of by date. It uses each weekday's most common opening
+        hours over a year.
         """
         typical = [
             Counter(self._hours_on(day + 7 * week * _DAY) for week in range(_WEEKS_PER_YEAR)).most_common(1)

@@ -162,7 +162,7 @@ def _check_measured(checker: MapChecker) -> None:
 
 
 def _is_always_in_files(journey: Journey, key: str) -> bool:
-    """Return whether data files state the segment or request type of every arriving customer.
+    """Return whether every customer's segment or request type comes from a file.
 
     ``key`` says which of the two columns to look for.
     """
@@ -278,7 +278,7 @@ _DISTRIBUTION_SELECTORS = {
 
 
 def _check_distributions(checker: MapChecker) -> None:
-    """Check the names in distributions that vary by request type or by segment.
+    """Check that distributions refer to the right request types and customer segments.
 
     Every name must be defined, and every defined name must be covered.
     """
@@ -416,10 +416,9 @@ def _check_loads(checker: MapChecker) -> None:
 
 
 def _find_share_like_runs(rules: tuple[RoutingRule, ...]) -> Iterator[tuple[int, int]]:
-    """Find consecutive routing rules whose probabilities sum to 1.
+    """Find routing rules whose probabilities look like shares of one total.
 
-    Yield the index range of each such sequence. Its rules have the same condition, and their probabilities
-    were probably meant as shares of the same total.
+    Yield the index range of each run of rules that have the same condition and whose probabilities sum to 1.
     """
     for (_, is_share), run in groupby(
         enumerate(rules), lambda rule: (rule[1].when, 0 < rule[1].probability < 1)
@@ -568,9 +567,9 @@ _KIND_ERRORS_AND_HINTS = {
 
 
 def _check_servers(checker: MapChecker) -> None:
-    """Check that each group of employees or machines has a size and suitable settings.
+    """Validate the settings of each group of employees or machines.
 
-    Some settings apply only to employees, and others only to machines.
+    Each group needs a size. Some settings apply only to employees, and others only to machines.
     """
     for name, group in checker.journey.staff.items():
         loc: Loc = ("staff", name)
@@ -612,9 +611,9 @@ def _check_breakdown(checker: MapChecker, loc: Loc, breakdown: Breakdown) -> Non
 def _check_minimum_mean(
     checker: MapChecker, loc: Loc, distribution: Distribution, scale: float = 1.0
 ) -> None:
-    """Check that a distribution's mean duration is not too short.
+    """Check that a mean duration is at least `MIN_UPTIME_MIN` minutes.
 
-    The minimum is `MIN_UPTIME_MIN`. The check is skipped if the data file is unreadable.
+    The check is skipped if the data file is unreadable.
     """
     files = [part.empirical for _, part in distribution.walk() if part.empirical is not None]
     if all(file.is_read for file in files) and distribution.mean_min() / scale < MIN_UPTIME_MIN:
@@ -627,10 +626,9 @@ def _check_minimum_mean(
 
 
 def _check_holds_and_delays(checker: MapChecker) -> None:
-    """Check a touchpoint's settings for what happens after a customer has been served.
+    """Validate the settings for wrap-up time, reserved staff and return visits.
 
-    These are wrap-up time (``wrap_up``), keeping a server (``keep_server``) and returning on a later day
-    (``after``).
+    These are ``wrap_up``, ``keep_server`` and ``after``.
     """
     journey = checker.journey
     for name, touchpoint in journey.touchpoints.items():
@@ -703,7 +701,7 @@ def _require_touchpoint_target(checker: MapChecker, loc: Loc, rule: RoutingRule,
 
 
 def _check_blocking(checker: MapChecker) -> None:
-    """Warn if servers who are held for a customer could end up in a deadlock.
+    """Warn if staff could deadlock by waiting for each other.
 
     This happens if all servers are held for customers whom only they can serve.
     """
@@ -743,9 +741,9 @@ def _check_blocking(checker: MapChecker) -> None:
 
 
 def _check_population(checker: MapChecker) -> None:
-    """Check the time between visits for a fixed population of returning customers.
+    """Check that the time between a regular customer's visits is valid.
 
-    The time must be long enough and must not depend on the need.
+    The time applies to a fixed population. It must be long enough and must not depend on the need.
     """
     arrivals = checker.journey.arrivals
     for inner, part in () if arrivals.population is None else arrivals.population.back_after.walk():

@@ -199,7 +199,7 @@ def _format_part_of_week(term: str, country: str) -> str:
 
 
 def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
-    """Return the start and length of the first run of consecutive days in a cyclic week."""
+    """Return the first weekday and the length of the working week."""
     first = min((day for day in weekdays if (day - 1) % 7 not in weekdays), default=0)
     return first, next((length for length in range(7) if (first + length) % 7 not in weekdays), 7)
 
@@ -219,7 +219,7 @@ def _to_map_notation(term: str) -> str:
 
 
 def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None:
-    """Warn if overnight hours overlap the next day's hours, which counts customers and staff twice."""
+    """Warn if overnight opening hours overlap the next day's hours."""
     journey = checker.journey
     for day in dates:
         before, hours = journey.hours_on(day - timedelta(days=1)), journey.hours_on(day)
@@ -240,7 +240,10 @@ def _check_overnight_overlap(checker: MapChecker, dates: Sequence[date]) -> None
 
 
 def _check_weekends(checker: MapChecker) -> None:
-    """Warn if opening hours for a long date range also apply to days that are normally closed."""
+    """Warn if a date range accidentally opens the branch at weekends.
+
+    Any weekday on which the branch is normally closed counts as part of the weekend.
+    """
     open_weekdays = {day.weekday() for day in checker.journey.calendar.open_weekdays}
     closed = [weekday for weekday in range(7) if weekday not in open_weekdays]
     for key, hours in checker.journey.hours.lines.items():

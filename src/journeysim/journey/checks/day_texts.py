@@ -174,7 +174,7 @@ CALENDAR_DAYS = 28
 
 
 def format_calendar(journey: Journey, first: date) -> str:
-    """Format a 4-week calendar with each day's hours, expected arrivals, staffing and day names."""
+    """Format a 4-week calendar with opening hours, arrivals, staffing and holidays."""
     lines = []
     for day in (first + timedelta(days=number) for number in range(CALENDAR_DAYS)):
         named = [name for name in journey.days if journey.calendar.holds(name, day)]
@@ -233,7 +233,7 @@ def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:
 
 
 def _format_roster(name: str, steps: StepFunction, hours: OpeningHours) -> str:
-    """Format a staff group's headcount at opening time and each later change, as in "3, 2 from 12:00"."""
+    """Format a staff group's headcount through the day as text."""
     before = get_step_value(steps, hours.open_min)
     parts = [f"{before:g}"]
     for minute, count in steps:

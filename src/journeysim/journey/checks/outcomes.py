@@ -15,7 +15,7 @@ from journeysim.language import gettext_noop, lazy_format
 
 
 def list_named_outcomes(journey: Journey) -> list[str]:
-    """Return the endings of a customer journey that have a category, such as success or loss.
+    """Return the outcomes that are classed as a success or a failure.
 
     The other outcomes count as unnamed.
     """
@@ -33,7 +33,7 @@ def has_outcome_values(journey: Journey) -> bool:
 
 
 def flag_tracked_needs(journey: Journey) -> list[bool]:
-    """Flag each type of customer request that is included in the reported success rate.
+    """Return whether each request type counts towards the share of successful cases.
 
     The funnel includes the same types of request. A need counts if it can reach a named outcome or, if no
     outcome has a ``kind``, any outcome of the map.
@@ -42,7 +42,7 @@ def flag_tracked_needs(journey: Journey) -> list[bool]:
 
 
 def flag_valued_needs(journey: Journey) -> list[bool]:
-    """Flag each type of customer request whose result, such as a sale, can have a monetary value."""
+    """Return whether each request type can earn or lose money."""
     return flag_needs_reaching_outcomes(
         journey, [name for name in list_named_outcomes(journey) if journey.outcomes[name].value]
     )
@@ -123,7 +123,7 @@ def check_working_days(checker: MapChecker) -> None:
 
 
 def note_cost_free_delays(journey: Journey) -> list[Problem]:
-    """Return a note for each delay that has no effect on customers.
+    """Return a note for each wait between visits that customers do not mind.
 
     These are delays between visits that have neither ``patience`` nor ``acceptable_wait``.
     """
@@ -138,7 +138,7 @@ def note_cost_free_delays(journey: Journey) -> list[Problem]:
 
 
 def warn_of_uncounted_outcomes(checker: MapChecker) -> None:
-    """Warn about endings of a customer journey that are unused or not marked as success or loss.
+    """Warn about outcomes that are unused or not classed as success or failure.
 
     A map with no success outcome also causes a warning. The map must be free of errors.
     """

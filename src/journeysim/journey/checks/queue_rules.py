@@ -59,7 +59,7 @@ def check_queue_rules(checker: MapChecker) -> None:
 
 
 def _check_calls(checker: MapChecker, queue: str, names: list[str]) -> None:
-    """Check the names of the customer types that take turns in a queue.
+    """Check that a queue's order of service lists valid customer types.
 
     The calling ratio must cover either all customer segments or all types of request.
     """
@@ -147,7 +147,7 @@ def _check_last_ticket(checker: MapChecker, queue: str) -> None:
 
 
 def _check_no_show_time(checker: MapChecker, name: str) -> None:
-    """Warn if ``no_show_time`` is set for a queue that customers never abandon."""
+    """Warn if time is allowed for no-shows although nobody abandons the queue."""
     queue, segments = checker.journey.queues[name], checker.journey.segments.values()
     has_patience = queue.patience is not None or any(segment.patience for segment in segments)
     if (queue.never_reneges or not has_patience) and not checker.invalid_locs:
@@ -208,9 +208,9 @@ def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
 
 
 def _check_thresholds(checker: MapChecker) -> None:
-    """Warn if a backup counter can never open, or is the only counter that serves a queue.
+    """Warn about unworkable rules for opening an extra desk when queues are long.
 
-    Such an overflow window opens only when the queue or a customer's wait is long.
+    Such a desk must be able to open, and must not be the only one that serves a queue.
     """
     journey = checker.journey
     for name, group in journey.staff.items():

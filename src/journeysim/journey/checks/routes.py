@@ -48,7 +48,7 @@ class RuleDestination:
 def compute_destination_shares(
     touchpoint: Touchpoint, segment: str, need: str, *, failed_before: bool, waited_min: float = 0.0
 ) -> dict[RuleDestination, float]:
-    """Return the probability of each place that a customer can go after being served successfully.
+    """Return the probability of each next destination after a successful service.
 
     Parameters
     ----------
@@ -75,7 +75,7 @@ def _sum_by_destination(shares: Iterable[RuleShare]) -> dict[RuleDestination, fl
 
 
 class RuleShare(NamedTuple):
-    """The share of served customers that one rule sends to one target."""
+    """The share of served customers who go on to one destination."""
 
     position: int  # index of the rule in ``next``; ``len(next)`` for customers who match no rule
     rule: RoutingRule
@@ -213,9 +213,10 @@ def compute_case_state_steps(journey: Journey, start: str | None = None) -> Floa
 
 
 def compute_case_contacts(journey: Journey) -> tuple[float, float]:
-    """Return the expected number of visits or calls per request, and the mean days between them.
+    """Return the expected number of visits per case and their spacing in days.
 
     Both values are for the segment and need with the most contacts. They are infinite if a case never ends.
+    Calls count as visits.
     """
     states = compute_case_state_steps(journey)
     kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
@@ -238,10 +239,11 @@ def compute_case_contacts(journey: Journey) -> tuple[float, float]:
 def compute_fundamental_matrix(
     journey: Journey, segment: str, need: str, *, contacts: bool = False
 ) -> FloatArray:
-    """Return the fundamental matrix of the Markov chain that routes one type of customer.
+    """Return the expected number of times a customer passes through each routing state.
 
-    A type of customer is one segment with one need. Entry (i, j) is the expected number of steps in state j
-    for a visit that is now in state i. The states and ``contacts`` are as in `build_routing_matrix`.
+    This is the fundamental matrix of the Markov chain for one segment and need. Entry (i, j) is the expected
+    number of steps in state j for a visit that is now in state i. The states and ``contacts`` are as in
+    `build_routing_matrix`.
     """
     matrix = build_routing_matrix(journey, segment, need, contacts=contacts)
     # Damping keeps the matrix invertible when states that these customers never reach form a closed loop.
@@ -356,7 +358,7 @@ _BALKED, _RENEGED, _REJECTED = lazy_format("balked"), lazy_format("reneged"), la
 
 @dataclass(frozen=True)
 class _StateTransition:
-    """One possible result of serving a customer, with the probability of each next step.
+    """The probabilities of a customer's next states after one service outcome.
 
     Next states on the same day and on later days are kept separately.
     """
@@ -366,7 +368,7 @@ class _StateTransition:
     later_targets: tuple[tuple[int, float], ...] = ()
 
     def scale(self, factor: float) -> _StateTransition:
-        """Return a copy of this routing step with all its probabilities multiplied by a given factor."""
+        """Return a copy with all probabilities multiplied by a factor."""
         return _StateTransition(
             self.outcome,
             tuple((state, probability * factor) for state, probability in self.targets),
@@ -581,9 +583,9 @@ class RouteAnalysis:
 
 
 def _find_successors(transitions: list[list[_StateTransition]], state: int) -> set[int]:
-    """Return the steps that can directly follow a given step of a customer's journey.
+    """Return the states that a customer can reach in one transition.
 
-    The steps are routing states, on the same day or a later one.
+    Transitions to a later day are included.
     """
     return {
         target
@@ -613,9 +615,9 @@ def _find_cyclic_components(
 def _compute_worst_survival(
     transitions: list[list[_StateTransition]], group: list[int]
 ) -> tuple[dict[int, float], dict[int, _StateTransition]]:
-    """Compute an upper bound on the probability that a customer is still in a loop after many steps.
+    """Compute the worst-case probability that a customer gets stuck in a routing loop.
 
-    The loop is a set of states, and the number of steps is `MAX_STEPS`.
+    The loop is a set of states. A customer who is still in it after `MAX_STEPS` steps counts as stuck.
 
     Returns
     -------

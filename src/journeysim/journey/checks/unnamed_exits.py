@@ -36,7 +36,7 @@ _TOLERANCE = 1e-6
 
 
 class _ExitShares(NamedTuple):
-    """The shares of a touchpoint's customers who leave there, leave at a later step or return another day."""
+    """The shares of customers who leave now, leave later or return another day."""
 
     exits_here: float = 0.0  # leave at this touchpoint without a named outcome
     exits_downstream: float = 0.0  # leave without a named outcome after steps with no later contact
@@ -59,7 +59,7 @@ class _ExitRouting:
 
 
 def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str, ...]:
-    """Find the unnamed exits whose share of customers differs between an option and the baseline.
+    """Find where an option changes how many customers leave without an outcome.
 
     An exit is unnamed if it has no outcome, such as a signed contract, or an outcome without a ``kind``. Only
     places where other cases continue on a later day are considered. Shares are compared for each segment and
@@ -78,9 +78,9 @@ def find_changed_unnamed_exits(baseline: Journey, option: Journey) -> tuple[str,
 
 @lru_cache(maxsize=256)
 def _find_changed_exits(maps: IdentityKey) -> tuple[tuple[str, str], ...]:
-    """Find the unnamed exits whose share of customers differs between two journey maps.
+    """Find where two models differ in how many customers leave without an outcome.
 
-    Return the (touchpoint, need) pair of each such exit.
+    Return the (touchpoint, need) pair of each such unnamed exit.
     """
     baseline, option = maps.objects
     has_delays = any(
@@ -113,7 +113,7 @@ def _build_routing_key(journey: Journey) -> tuple[object, ...]:
 
 
 def _without_patience(journey: Journey) -> Journey:
-    """Return a copy of a journey map in which customers always come back for their follow-up visits.
+    """Return a modified journey map where customers never give up between visits.
 
     A withdrawal is a named outcome and not a routing share.
     """
@@ -127,9 +127,9 @@ def _without_patience(journey: Journey) -> Journey:
 
 
 def _has_only_losses(journey: Journey, need: str) -> bool:
-    """Return whether every outcome defined for a type of customer request counts as a loss.
+    """Return whether a request type can only end in failure.
 
-    The result is False if the need can reach no named outcome.
+    Only named outcomes are considered. The result is False if the need can reach none.
     """
     successes = [name for name, outcome in journey.outcomes.items() if outcome.kind == "success"]
     number = list(journey.needs).index(need)
@@ -138,7 +138,7 @@ def _has_only_losses(journey: Journey, need: str) -> bool:
 
 
 def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str]:
-    """Yield the touchpoints whose unnamed exits are used differently in two journey maps.
+    """Yield the steps where a changed share of customers leave without an outcome.
 
     The routings are those of one segment and need.
     """
@@ -164,7 +164,7 @@ def _compare_routings(before: _ExitRouting, after: _ExitRouting) -> Iterator[str
 
 
 def _is_share_changed(old_share: float, new_share: float, old: _ExitShares, new: _ExitShares) -> bool:
-    """Return whether an exit's share of customers differs between two journey maps.
+    """Return whether the share of customers who leave at a step has changed.
 
     A change that only follows from a change at a preceding named exit does not count.
     """
@@ -289,16 +289,16 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
 
 @dataclass
 class _ExitNamer:
-    """A helper that assigns outcome names to the exits of a journey map."""
+    """A helper that labels each way of ending a case as success or failure."""
 
     baseline: Journey
     changed: set[str]  # touchpoints of the changed exits
     kinds: dict[str, str] = field(default_factory=dict)  # kinds of the new outcomes, by name
 
     def name_exits(self, journey: Journey, needs: set[str]) -> dict[str, list[dict[str, Any]]]:
-        """Assign an outcome name to each unnamed exit that the given types of request can reach.
+        """Add an outcome to each rule that lets customers leave without one.
 
-        Return the changed rules by touchpoint, as plain data.
+        Only rules that ``needs`` can reach are changed. They are returned by touchpoint, as plain data.
         """
         data, named = journey.document.data["touchpoints"], list_named_outcomes(journey)
         rules: dict[str, list[dict[str, Any]]] = {}
@@ -317,7 +317,7 @@ class _ExitNamer:
         return rules
 
     def guess_kinds(self) -> dict[str, str]:
-        """Guess whether each generated outcome is a success or a loss.
+        """Guess whether each new way of ending a case is a success or a failure.
 
         If none is guessed to be a success, the last one becomes one.
         """
@@ -337,7 +337,7 @@ _MAX_STEM_LENGTH = 60
 
 
 def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool:
-    """Return whether a what-if option keeps the baseline's routing rules at a touchpoint.
+    """Return whether an option leaves the routing after a given step unchanged.
 
     The targets of the rules must be the same too.
     """

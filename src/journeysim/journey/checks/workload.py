@@ -113,7 +113,7 @@ def _build_file_source(
     similar_dates: Collection[date],
     attendance: float = 1.0,
 ) -> ArrivalSource:
-    """Describe the customers listed in a data file as an `ArrivalSource`.
+    """Compute hourly arrival rates and the customer mix from a data file.
 
     Only the share ``attendance`` of these customers arrive. See `list_arrival_sources` for ``similar_dates``.
     """
@@ -255,10 +255,10 @@ class Overload:
 
 
 def find_overloads(journey: Journey) -> list[Overload]:
-    """Find the touchpoints whose workload exceeds staff capacity if no customer balks or reneges.
+    """Find the service points that have more work than their staff can handle.
 
     For each type of day, the workload of every queue, line group and set of queues with shared staff is
-    compared with the capacity of all staff who can serve it.
+    compared with the capacity of all staff who can serve it. Nobody is assumed to balk or renege.
 
     Assumption: a log is averaged over its dates, and appointments over the dates of the same type that have
     any. Machines count in proportion to their long-run uptime, and a server who takes twice as long counts as
@@ -373,7 +373,7 @@ def _compute_busy_min(
 
 
 def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple[frozenset[str], float]]:
-    """Return the queues and the staff workload of each touchpoint at which customers queue."""
+    """Pair each service point's queues with its workload."""
     return [
         (frozenset(journey.lines_of(touchpoint)), work[name])
         for name, touchpoint in journey.touchpoints.items()
@@ -382,7 +382,7 @@ def _group_work_by_lines(journey: Journey, work: dict[str, float]) -> list[tuple
 
 
 def _iter_queue_sets(journey: Journey) -> Iterator[frozenset[str]]:
-    """Yield each set of queues whose combined workload must be compared with staff capacity.
+    """Yield the sets of queues to check for overload.
 
     Each queue and line group comes first, followed by each set of queues that are connected by shared staff.
     """

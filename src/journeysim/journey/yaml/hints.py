@@ -363,7 +363,7 @@ def _find_unclosed_quote(lines: list[str], line: int) -> SyntaxMistake | None:
 
 
 def _find_bad_indentation(lines: list[str], line: int) -> SyntaxMistake | None:
-    """Return a mistake if a line's indentation matches none of the blocks that are open above it."""
+    """Detect a YAML line whose indentation matches no enclosing block."""
     indent = len(_get_indent(lines[line - 1]))
     open_blocks: dict[int, int] = {}
     begins_block = False

@@ -38,7 +38,7 @@ from journeysim.units import format_end_time
 
 
 class FieldConstraint(NamedTuple):
-    """A constraint across the fields of one model, with the error to report if it is violated."""
+    """A validation rule that involves several fields, with its error message."""
 
     is_violated: bool
     problem: str
@@ -282,7 +282,7 @@ def _strip_commas(match: re.Match[str]) -> str:
 
 
 def _build_count_hint(value: object) -> str:
-    """Return a hint with the plain number for a text such as ``1,200``, if that number is whole."""
+    """Suggest how to write a whole number, such as ``1200`` for ``1,200``."""
     hint = _build_number_hint(value)
     return "" if "." in hint else hint
 
@@ -412,7 +412,7 @@ def discriminate_by_shape(
     words: frozenset[str] | None = None,
     numbers_as_text: bool = False,
 ) -> Discriminator:
-    """Create a discriminator that selects a union member by type: number, text, mapping or list.
+    """Create a pydantic discriminator that tells numbers, text, mappings and lists apart.
 
     Parameters
     ----------

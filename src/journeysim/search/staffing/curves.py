@@ -177,7 +177,7 @@ def smooth(values: FloatArray) -> FloatArray:
 def flag_steps_within_target(
     steps: pl.DataFrame, kinds: Sequence[RosterDayKind], targets: Sequence[Target]
 ) -> pl.DataFrame:
-    """Mark each wait in a queue according to whether the customer was served within the target time.
+    """Add a column that says whether each wait met the target.
 
     Only queueing steps that have a target are returned. ``in_time`` is the flag. ``decided_min``, halfway
     through the target wait, assigns a step to a half hour.

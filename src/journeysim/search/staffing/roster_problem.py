@@ -85,9 +85,9 @@ class RosterPlan:
 
     @property
     def broken_rules(self) -> float:
-        """The total amount by which the roster falls short of the staffing rules.
+        """A score for how badly a roster breaks the staffing rules.
 
-        Unused contracted hours are excluded.
+        The score is the sum of all shortfalls, except unused contracted hours.
         """
         return sum(shortfall.missing for shortfall in self.lacks if shortfall.rule != "hours")
 
@@ -185,7 +185,7 @@ class Illness:
 
     @property
     def other_days(self) -> list[date]:
-        """The dates of the sick day's week, except the sick day itself.
+        """The other six dates of the week in which an employee is off sick.
 
         Weeks run from Monday to Sunday.
         """
@@ -239,7 +239,7 @@ def list_planning_dates(
 
 @dataclass(frozen=True)
 class RosterSettings:
-    """The settings for planning the shifts of named employees."""
+    """The settings for assigning shifts to individual employees."""
 
     shift_rule: ShiftRule  # the allowed shifts
     from_scratch: bool = False  # whether to ignore a roster that the map already has for the week
@@ -272,7 +272,7 @@ def list_workers(
 
 @dataclass(frozen=True)
 class _WorkerBuilder:
-    """A builder that derives employees' availability from their contracts, leave and existing rosters."""
+    """A helper that works out when each employee is available."""
 
     journey: Journey
     planned: Mapping[date, RosterDayKind]
@@ -344,7 +344,7 @@ class _WorkerBuilder:
     def _list_shifts_in_window(
         self, hours: Sequence[Span], window: Span, groups: Collection[str]
     ) -> set[PlannedShift]:
-        """Return the allowed shifts within an employee's available hours, on the half-hour grid."""
+        """Return the allowed shifts within an employee's available hours."""
         spans = []
         for opened, closed_min in hours:
             late = -(-max(window[0] - opened, 0) // HALF_HOUR_MIN) * HALF_HOUR_MIN
@@ -392,7 +392,7 @@ TODAY, SHIFTS_FOUND = gettext_noop("Today"), gettext_noop("Shifts found")
 
 @dataclass(frozen=True)
 class Staffing:
-    """The result of a search for the cheapest shifts (`staff`).
+    """The cheapest staff schedule found, as returned by `staff`.
 
     Parameters
     ----------
