@@ -30,10 +30,11 @@ _DUE_SHARE = 0.2
 
 
 def compute_due_losses(balance: FloatArray, expected: CustomerFlows) -> FloatArray:
-    """Return the part of the balance that is added to this month's losses, shape (cohorts, segments).
+    """Return this month's correction to the number of customers lost, shape (cohorts, segments).
 
-    The same limit applies to both signs, so that it introduces no bias: the losses can neither become
-    negative nor exceed the number of customers. Anything beyond the limit remains in the balance.
+    The correction is a share of ``balance``, up to a limit. The limit keeps the losses from becoming negative
+    or exceeding the number of customers, and anything beyond it remains in the balance. In a group of only a
+    few customers, the limit makes the losses slightly too low.
     """
     staying = np.maximum(expected.before - expected.to_bank.sum(axis=2), 0.0)
     limit = np.minimum(expected.by_reason[:, :, FIRST_VOLUNTARY:].sum(axis=2), staying)
@@ -41,7 +42,7 @@ def compute_due_losses(balance: FloatArray, expected: CustomerFlows) -> FloatArr
 
 
 def add_losses(flows: CustomerFlows, losses: FloatArray) -> CustomerFlows:
-    """Return a copy of the flows in which more of our customers switch to rival banks.
+    """Add extra customer losses to a copy of the month's counts of moves between banks.
 
     ``losses``, shape (cohorts, segments), is split among the voluntary reasons and among the rivals in
     proportion to the existing flows. Negative values reduce the flows.
