@@ -107,7 +107,7 @@ class InputError(JourneySimError):
         super().__init__("\n".join(str(problem) for problem in self.problems))
 
     def in_language(self, language: str) -> str:
-        """Return the problems in the given language, one per line, summarising frequent repeats."""
+        """Return the error messages in a given language, one per line, summarising similar ones."""
         by_kind: dict[tuple[str, str], list[Problem]] = {}
         for problem in self.problems:
             kind = problem.problem.template if isinstance(problem.problem, LazyMessage) else problem.problem

@@ -459,7 +459,7 @@ class FormerModuleFinder:
     """An import hook for former module names, which Python tries after its standard finders."""
 
     def find_spec(self, fullname: str, *_: object) -> ModuleSpec | None:
-        """Return the specification of a former module, or None for any other name."""
+        """Return an import spec if ``fullname`` is the old name of a module, and otherwise None."""
         if not fullname.startswith(_PREFIX):
             return None
         is_former = fullname.removeprefix(_PREFIX) in FORMER_NAMES or _find_moved_module(fullname)

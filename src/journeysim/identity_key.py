@@ -7,7 +7,7 @@ from typing import Any
 
 
 class IdentityKey:
-    """A cache key that equals another only if both hold the identical (``is``) objects."""
+    """A cache key that compares objects by identity instead of by value."""
 
     __slots__ = ("objects",)
 

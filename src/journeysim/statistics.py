@@ -119,10 +119,9 @@ def paired_difference(option: FloatArray, baseline: FloatArray) -> Difference:
     Notes
     -----
     If all differences equal d, the interval is [d, d], and the p-value is 1 if d is 0 and otherwise 0.
-    However,
-    only 2 or 3 equal non-zero differences get no interval or p-value, because counts of customers can be
-    equal
-    by chance. A spread within floating-point error (1e-12 of the largest value) counts as no variance.
+    However, only 2 or 3 equal non-zero differences get no interval or p-value, because counts of customers
+    can be equal by chance. A spread within floating-point error (1e-12 of the largest value) counts as no
+    variance.
 
     References
     ----------
@@ -139,9 +138,9 @@ def paired_differences(option: FloatArray, baseline: FloatArray) -> list[Differe
 def difference_of_differences(
     first: FloatArray, second: FloatArray, third: FloatArray, fourth: FloatArray
 ) -> Difference:
-    """Estimate the difference between two paired differences, under common random numbers.
+    """Estimate ``(first - second) - (third - fourth)``, with a confidence interval.
 
-    The contrast is (first - second) - (third - fourth).
+    The four options are assumed to use common random numbers.
 
     Parameters
     ----------
@@ -229,7 +228,7 @@ def _estimate_differences(deltas: FloatArray, *options: FloatArray) -> list[Diff
 def _build_difference(
     count: int, mean: float, std: float, unpaired: tuple[float, ...], scale: float
 ) -> Difference:
-    """Build one metric's `Difference` from the mean and standard deviation of its paired differences.
+    """Compute the confidence interval and p-value of a mean difference between two options.
 
     ``unpaired`` holds the standard deviation of each option, and ``scale`` their largest absolute value.
     """
@@ -279,7 +278,7 @@ def is_significant(adjusted_p: FloatArray) -> BoolArray:
 
 
 def _group_by_count(known: BoolArray, *tables: FloatArray) -> Iterator[tuple[list[int], list[FloatArray]]]:
-    """Group the rows of an array by how many of their values are not NaN.
+    """Group the rows of an array by their number of non-missing values.
 
     Yield the row indices and the known values of each group. Each table's values have the shape
     (rows, count).

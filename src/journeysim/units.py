@@ -32,7 +32,7 @@ MAX_DURATION_TICKS = 3660 * MINUTES_PER_DAY * TICKS_PER_MINUTE
 
 
 def to_ticks(minutes: float) -> int:
-    """Convert a duration or time of day from minutes to the nearest whole tick."""
+    """Convert minutes to the nearest number of ticks, the integer time unit (2**20 per minute)."""
     return round(minutes * TICKS_PER_MINUTE)
 
 

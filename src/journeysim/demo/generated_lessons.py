@@ -191,7 +191,7 @@ def _add_absence_option(scenario: Scenario) -> Scenario:
 
 
 def _count_peak_staff(option: Option, group: str) -> int:
-    """Return the peak number of staff on duty in a group on the day shown."""
+    """Return a staff group's largest headcount on the first simulated day."""
     journey, date = option.journey, option.days[0].date
     hours = journey.hours_on(date)
     roster = journey.staff[group].roster_on(journey.calendar, date, hours) if hours else ()
@@ -262,9 +262,9 @@ def _build_pile_lesson(
 
 
 def _describe_invisible_change(journey: Journey, other: Journey) -> str:
-    """Return a caption for a change to a branch that a training lesson's animation cannot show.
+    """Return a caption that states a changed failure rate or service time.
 
-    Such a change is a failure rate or a service time.
+    A lesson's animation cannot show such a change.
     """
     for name, point in journey.touchpoints.items():
         there, shown = other.touchpoints[name], translate_name(name).replace("_", " ")

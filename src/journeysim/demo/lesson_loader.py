@@ -75,7 +75,7 @@ class Lesson:
 
     @property
     def changed(self) -> Option:
-        """The changed branch, which a training lesson shows on the right of the page."""
+        """The bank branch after the proposed change, shown on the right of the page."""
         return self.day.options[1]
 
     @property
@@ -232,9 +232,9 @@ def _to_scenario_document(lesson: Document, *, in_market: bool) -> Document:
         data |= {"days": 1, "replications": 1}
 
     def remap_marks(marks: Mapping[Loc, NodePosition]) -> dict[Loc, NodePosition]:
-        """Carry line numbers over from a training lesson's file to the scenario generated from it.
+        """Return the source positions that let scenario errors point to lines in the lesson file.
 
-        The changed branch maps to two options.
+        The scenario is generated from the lesson, whose changed branch becomes two options.
         """
         moved_marks = {}
         for loc, place in marks.items():
@@ -300,7 +300,7 @@ def _check_texts(document: Document) -> Iterator[Problem]:
 
 
 def _check_placeholder(placeholder: str, key: str, counted: tuple[str, ...]) -> tuple[str, str] | None:
-    """Return the problem and hint for an invalid placeholder, or None if it is valid."""
+    """Check a ``{...}`` field in a lesson's text, and return (error, hint) or None if it is valid."""
     known = YEAR_METRICS if key == "year" else counted
     kind, _, rest = placeholder.partition(":")
     name, _, side = rest.partition(":")

@@ -47,7 +47,7 @@ LunchPlan = str
 
 
 class UnplayableGameError(InputError):
-    """An error that explains why the lunch game cannot be played with a map."""
+    """An error raised when a branch is unsuitable for the lunch break scheduling game."""
 
 
 class LunchGame:
@@ -143,7 +143,7 @@ class LunchGame:
     def build_game_data(
         self, pack: Callable[[Sequence[PlaybackDay]], int] = lambda _days: 0, progress: Progress | None = None
     ) -> dict[str, Any]:
-        """Simulate every lunch plan on several days and return the game's page data.
+        """Simulate all lunch break schedules, and return the data for a game that compares them.
 
         Parameters
         ----------
@@ -211,7 +211,7 @@ class LunchGame:
         }
 
     def request_year(self, plan: LunchPlan) -> dict[str, float]:
-        """Request the number of customers lost in a year under a lunch break schedule.
+        """Look up how many customers a lunch break schedule loses in a year.
 
         If the result is not known yet, start the simulation and return its progress.
         """

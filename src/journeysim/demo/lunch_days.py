@@ -64,7 +64,7 @@ class LunchCrowd:
 
     @cached_property
     def winners(self) -> BoolArray:
-        """A mask of the lunch break schedules that have the best score in the game.
+        """A mask of the lunch break schedules under which the fewest players abandon the queue.
 
         The shape is (plans, audience sizes).
         """
@@ -100,9 +100,9 @@ class LunchPlanResults:
         return paired_difference(tested[plan], tested[other]).low > least
 
     def count_reversals(self, plan: int) -> list[int]:
-        """Count how often a lunch break schedule ties with or beats the one that is best on average.
+        """Count the games in which a lunch break schedule does at least as well as the overall best.
 
-        For each day, the count is the number of audience sizes for which this happens.
+        There is one count for each day, with one game for each audience size.
         """
         return [int((crowd.scores[plan] <= crowd.scores[self.best_plan]).sum()) for crowd in self.crowds]
 
@@ -184,9 +184,7 @@ def simulate_lunch_plans(journeys: Sequence[Journey], day: OpenDay, group: str) 
 def find_contrasting_days(
     journeys: Sequence[Journey], day: OpenDay, group: str
 ) -> tuple[LunchPlanResults, LunchPlanResults] | None:
-    """Find two demand patterns, an early and a late peak, that need different lunch break plans.
-
-    The results of both are returned.
+    """Find an early-peak day and a late-peak day whose best lunch break schedules differ.
 
     Returns
     -------
@@ -245,7 +243,7 @@ def _find_abandoned_visits(batch: SimulatedDays, lines: Sequence[int]) -> BoolAr
 
 
 def _build_crowds(batch: SimulatedDays, abandoned: BoolArray, lines: Sequence[int]) -> Iterator[LunchCrowd]:
-    """Yield the customers who queue at lunchtime on each simulated day."""
+    """Yield one group of lunchtime customers per simulated day, sorted by patience."""
     steps, came = batch.steps, batch.arrivals.tick
     patience = np.full(came.size, -1, dtype=np.int64)
     in_line = np.isin(steps.queue, lines)

@@ -54,7 +54,10 @@ _TEMPERS = (VisitReaction.GRUMBLES, VisitReaction.COMPLAINS, VisitReaction.GOES_
 
 @dataclass(frozen=True)
 class VisitAftermath:
-    """The complaints and word of mouth that follow each visit; all arrays have shape (visits,)."""
+    """Customers' reactions to their visits: whether they complain and how many people they tell.
+
+    All arrays have shape (visits,).
+    """
 
     temper: IntArray  # the `VisitReaction`, which says whether and how the visitor complains
     is_answered: BoolArray  # whether the visitor complained to the bank and got a same-day answer
@@ -138,7 +141,7 @@ people told about a bad visit, and the complaints of each kind.
 
 @dataclass(frozen=True)
 class PlaybackDay:
-    """A simulated day to animate on the trainer's page, with a score for each customer visit."""
+    """A simulated day prepared for animation, with a satisfaction score for each visit."""
 
     simulated: SimulatedDays  # the engine's output for this one day
     # visit scores; a customer whose complaint is answered at once counts as satisfied
@@ -149,13 +152,13 @@ class PlaybackDay:
 
     @cached_property
     def departure_ticks(self) -> IntArray:
-        """The time at which each visitor left, in ticks after midnight, shape (visits,)."""
+        """The time of day at which each visitor left, in integer time units (ticks), shape (visits,)."""
         steps = self.simulated.steps
         return np.asarray(steps.ended[np.append(steps.step, 1)[1:] == 1])
 
     @cached_property
     def pile(self) -> IntArray:
-        """An array that says whether each visitor gave up, left unhappy or left satisfied.
+        """The category of each visit: abandoned, unhappy or satisfied.
 
         The values are members of `Pile`, and the shape is (visits,). The visit's outcome determines the
         category first, and then its score.
@@ -254,9 +257,9 @@ class PlaybackCase:
     contacts: tuple[PlaybackContact, ...]  # in order
 
     def compute_metrics(self) -> Mapping[str, float]:
-        """Return the summary metrics of one customer's multi-visit case, keyed by name.
+        """Summarise the repeated visits that one customer makes about a single request.
 
-        `CASE_METRICS` lists the metrics.
+        The result is keyed by the names in `CASE_METRICS`.
         """
         weeks = (self.contacts[-1].day - self.contacts[0].day).days / DAYS_PER_WEEK
         faults = [sum(contact.fault == party for contact in self.contacts) for party in FAULT_PARTIES]
@@ -301,7 +304,7 @@ def simulate_resolved_cases(
 def _build_contacts(
     batch: SimulatedDays, fault: Mapping[str, str], in_front: Collection[str]
 ) -> Iterator[PlaybackContact]:
-    """Yield the day, the touchpoints and the party at fault for each simulated visit."""
+    """Yield each simulated visit's date, service points and who, if anyone, caused a mistake."""
     steps, names = batch.steps, batch.plan.touchpoints
     first = np.flatnonzero(steps.step == 1)
     for start, end, day in zip(first, np.append(first[1:], steps.step.size), batch.arrivals.day, strict=True):
@@ -332,7 +335,7 @@ def pack_days(days: Sequence[PlaybackDay]) -> bytes:
 
 
 def _build_columns(day: PlaybackDay) -> dict[str, dict[str, IntArray]]:
-    """Return a simulated day's data as table columns for the animation on the trainer's page.
+    """Convert a simulated day to integer columns for animation in the browser.
 
     The tables are ``visits``, ``steps`` and ``changes``.
 

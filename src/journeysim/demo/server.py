@@ -69,9 +69,9 @@ class PageServer(ThreadingHTTPServer):
         self.what_if = what_if
 
     def set_complete_page(self, page: str) -> None:
-        """Start serving the complete trainer's page once all its lessons have been simulated.
+        """Replace the partial web page with the version that has all lessons.
 
-        It replaces the page with only the first lesson, and waiting requests are answered.
+        Requests that are waiting for it are answered.
         """
         self.page = page.encode()
         self.is_complete.set()
@@ -131,7 +131,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
             self._respond(HTTPStatus.UNPROCESSABLE_ENTITY, explanation.encode(), _TEXT)
 
     def _stream_what_if_results(self, what_if: LivePage, query: str) -> None:
-        """Stream simulation results to the browser, sending each more precise estimate when it is ready."""
+        """Stream simulation results to the browser as the estimates improve."""
         try:
             lines = what_if.stream_results(query)
         except InvalidQueryError:
@@ -154,7 +154,7 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         return "\n".join(render_message(language, sentence) for language in LANGUAGES)
 
     def _is_same_origin(self) -> bool:
-        """Return whether the request comes from the local user or from the page itself."""
+        """Return whether the request's headers show that no other website sent it."""
         port = self.server.server_port
         hosts = {f"{name}:{port}" for name in (LOOPBACK, "localhost")}
         origins = {None, *(f"http://{host}" for host in hosts)}
@@ -165,7 +165,10 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         )
 
     def _handle_year_request(self) -> dict[str, float] | None:
-        """Return the response to ``/year?game=KEY&plan=0310``, or None for any other request."""
+        """Answer a request for the yearly customer losses under a lunch break schedule.
+
+        The URL has the form ``/year?game=KEY&plan=0310``. Any other request gives None.
+        """
         target = urlsplit(self.path)
         query = dict(parse_qsl(target.query))
         lunch, plan = self.server.lunch_games.get(query.get("game", "")), query.get("plan")
@@ -182,4 +185,4 @@ class _PageRequestHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, format: str, *args: Any) -> None:  # noqa: A002 -- the base class's own name
-        """Suppress the request log, which would clutter the trainer's terminal."""
+        """Suppress the request log, which would clutter the terminal."""

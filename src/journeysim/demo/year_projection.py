@@ -35,11 +35,10 @@ Interval = tuple[float, float, float]
 
 @dataclass(frozen=True)
 class YearProjection:
-    """The mean one-year results of the two branches that a training lesson compares.
+    """The mean results of simulating a branch for a year with and without a change.
 
-    These are the current branch and the changed branch. In a lesson about bad stories, both sides are the
-    changed branch, with negative word of mouth switched off on the left. The difference is then the effect of
-    the stories alone.
+    In a lesson about bad stories, both sides are the changed branch, with negative word of mouth switched off
+    on the left. The difference is then the effect of the stories alone.
     """
 
     run: str  # see `compute_year_id`
@@ -122,7 +121,7 @@ def compute_year_id(scenario: Scenario, *details: object) -> str:
 
 
 def _compute_batch_id(lesson: Lesson) -> str:
-    """Return a hash for grouping training lessons that can share a single one-year simulation run."""
+    """Return a hash that is equal for lessons that can be simulated together."""
     year = lesson.year
     assert year is not None
     options = year.resolved["options"]
@@ -135,7 +134,7 @@ def _compute_batch_id(lesson: Lesson) -> str:
 
 
 def _merge_years(lessons: Sequence[Lesson]) -> tuple[Scenario, list[tuple[str, str]]]:
-    """Merge the one-year scenarios of several training lessons into one scenario.
+    """Combine several lessons into one scenario, so that one run simulates a year for all.
 
     The lessons must have the same baseline.
 
@@ -212,7 +211,7 @@ def load_saved_year(lesson: Lesson, year_id: str) -> dict[str, Any]:
 
 
 def save_year(lesson: Lesson, year: Mapping[str, Any]) -> None:
-    """Save a lesson's one-year results in its folder; do nothing if the lesson has no folder."""
+    """Save the results of a year-long simulation in the lesson's folder, if there is one."""
     if lesson.document.folder is None:
         return
     # The lessons that a scenario generates are named after its options, which other scenarios may share.
@@ -234,7 +233,7 @@ def write_saved_years(file: Path, years: Mapping[str, Any]) -> None:
 
 
 def _read_saved_years(lesson: Lesson) -> dict[str, Any]:
-    """Return the saved one-year results of all lessons in a lesson's folder."""
+    """Read all cached one-year simulation results from a lesson's folder."""
     if lesson.document.folder is None:
         return {}
     try:

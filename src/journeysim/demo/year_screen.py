@@ -26,7 +26,7 @@ _CUSTOMER_DIFFERENCE = "difference:customers_end"
 
 
 def build_year_data(lesson: Lesson, year: YearProjection) -> dict[str, Any]:
-    """Return the page data for a lesson's simulated year, with texts in the current language."""
+    """Return the translated texts and numbers for a quiz on a change's effect after one year."""
     file, before, gain = lesson.file, count_initial_customers(lesson), year.get_clear_difference()
     left, right = year.today["customers"], year.changed["customers"]
     ask, answer, unclear = _write_default_texts(len(left), gain)

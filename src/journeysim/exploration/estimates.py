@@ -55,10 +55,10 @@ def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenari
 
 
 def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -> dict[str, float]:
-    """Estimate a what-if option's metrics from the baseline's metrics and two short simulations.
+    """Estimate the metrics after a change by adding its approximate effect to the baseline.
 
-    The difference between the two previews is added to ``today``. The two rows of figures then differ only by
-    the option's effect, although today's are already final.
+    The effect is the difference between the two previews. The result then differs from ``today`` only by that
+    effect, although today's figures are already final.
     """
     shifted = {}
     for name, value in after.metrics.items():
@@ -70,9 +70,9 @@ def shift_metrics(today: Mapping[str, float], before: Preview, after: Preview) -
 
 
 def average_what_if(replications: Sequence[Mapping[str, float]], scenario: Scenario) -> dict[str, float]:
-    """Return a what-if option's mean metrics, adjusted to be comparable with the baseline's.
+    """Average an option's metrics over replications, and scale them for comparison with the baseline.
 
-    The what-if option is the scenario's last option, and the adjustment is the same as in `run`.
+    The option is the scenario's last, and the factors come from `compute_metric_factors`, as in `run`.
     """
     factors = compute_metric_factors(scenario).get(scenario.options[-1].name, {})
     return {name: mean * factors.get(name, 1.0) for name, mean in average_metrics(replications).items()}
@@ -139,7 +139,7 @@ class MarketEstimator:
         *,
         is_constant: bool = False,
     ) -> FloatArray:
-        """Return a what-if option's effect in each replication, estimated where it is not yet simulated.
+        """Return the effect of a change in every replication, estimating the unfinished ones.
 
         The effect is the difference from the baseline.
 

@@ -139,7 +139,7 @@ class Explorer:
 
     @property
     def scenario(self) -> Scenario:
-        """The scenario that describes the bank and its customer market before any what-if change."""
+        """The simulation settings before any change is applied."""
         return self._baseline.scenario
 
     @property
@@ -148,7 +148,7 @@ class Explorer:
         return self._sliders
 
     def describe(self) -> dict[str, Any]:
-        """Return the journey map's name, the market's size and the sliders, as data for a user interface."""
+        """Describe the model and its adjustable parameters, as data for a user interface."""
         baseline, today = self._baseline, self.scenario.baseline_option
         market, journey = today.market, today.journey
         return {
@@ -272,7 +272,7 @@ class Explorer:
                 self.close()
 
     def cancel(self) -> None:
-        """Cancel the current evaluation, but let the warm-up continue in the background."""
+        """Cancel the simulation of the current change, but let background preparation continue."""
         with self._lock:
             self._cancellation.set()
             self._cancellation = threading.Event()
@@ -298,7 +298,7 @@ class Explorer:
         return convert_to_changes(self._sliders, values, self.scenario.baseline_option) | further
 
     def _open_pool(self, checkpoint: Checkpoint) -> WarmPool:
-        """Return the worker pool, starting a new pool and its warm-up if necessary.
+        """Return the worker pool, starting a new one if necessary.
 
         The pool simulates the current word-of-mouth model.
         """

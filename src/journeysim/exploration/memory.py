@@ -54,11 +54,11 @@ class CacheSweeper:
     _uses: int = 0
 
     def count_use(self) -> None:
-        """Record that one more simulation has used the caches."""
+        """Count one more simulation towards the next clearing of the caches."""
         self._uses += 1
 
     def sweep_if_due(self) -> None:
-        """Empty the caches of journey maps if enough simulations have run since they were emptied."""
+        """Clear the package's size-limited caches once every ``interval`` simulations."""
         if self._uses < self.interval:
             return
         self._uses = 0

@@ -37,7 +37,7 @@ _TYPICAL_QUANTILE = 0.4
 
 @dataclass(frozen=True)
 class WarmUp:
-    """The baseline's results in all replications, available once the warm-up has finished."""
+    """The baseline results that are computed in advance, before any change is simulated."""
 
     replications: tuple[PreparedReplication, ...]
     order: tuple[int, ...]  # the replications, starting with those that are quickest and most typical
@@ -45,7 +45,7 @@ class WarmUp:
 
 
 class WarmPool:
-    """A pool of workers that simulates the warm-up period in advance and what-if options on request.
+    """A pool of workers that prepare the baseline once and then simulate changes on request.
 
     Parameters
     ----------
@@ -74,7 +74,7 @@ class WarmPool:
         threading.Thread(target=self._run_warm_up, args=(task,), daemon=True).start()
 
     def follow_warm_up(self, checkpoint: Checkpoint) -> Iterator[int]:
-        """Yield the number of finished warm-up steps whenever it changes, until the warm-up ends."""
+        """Yield progress counts until the workers have finished preparing the baseline."""
         reported = -1
         while self.warm_up is None:
             checkpoint()
@@ -103,7 +103,7 @@ class WarmPool:
         yield from self._run_jobs(jobs, checkpoint)
 
     def close(self) -> None:
-        """Stop all simulations, end the worker processes and release the warmed-up replications."""
+        """Stop all simulations, end the worker processes and free their cached state."""
         self._closed.set()
         for worker in self._workers:
             worker.close()
@@ -128,9 +128,9 @@ class WarmPool:
             self.error = error
 
     def _run_jobs(self, jobs: Mapping[int, Job[T]], checkpoint: Checkpoint) -> Iterator[T]:
-        """Run each replication's job on the replication's worker, and yield the results as they arrive.
+        """Run jobs on their assigned workers, and yield the results as they arrive.
 
-        Closing the iterator cancels the remaining jobs.
+        ``jobs`` is keyed by replication. Closing the iterator cancels the remaining jobs.
         """
         results: SimpleQueue[T | Exception] = SimpleQueue()
         abandoned = threading.Event()
@@ -173,7 +173,7 @@ def _start_workers(jobs: int, people: int) -> Sequence[LocalWorker | ProcessWork
 
 
 def _order_replications(prepared: Sequence[PreparedReplication]) -> tuple[int, ...]:
-    """Sort replications so that the first few give a quick and representative estimate.
+    """Order the replications so that cached and typical ones come first.
 
     The first replication supplies the town, so its numbers of good and bad stories must be typical too.
     """

@@ -83,7 +83,7 @@ def select_overall(metrics: Iterable[Metric]) -> dict[str, float]:
 
 
 def average_metrics(replications: Sequence[Mapping[str, float]]) -> dict[str, float]:
-    """Return the mean of each metric over the replications that observed the metric, or NaN if none did."""
+    """Average each metric over the replications, ignoring missing values (NaN if all are missing)."""
     means = {}
     for name in dict.fromkeys(name for metrics in replications for name in metrics):
         observed = [each[name] for each in replications if not isnan(each.get(name, nan))]

@@ -46,7 +46,7 @@ class Measurement:
 
 @dataclass(frozen=True)
 class PreparedReplication:
-    """One replication's results for the baseline and for a reference option with worse service."""
+    """The results of one replication with normal service and with deliberately worse service."""
 
     today: Measurement
     reference: Measurement  # shows how strongly customers react to worse service in this replication
@@ -55,7 +55,7 @@ class PreparedReplication:
 
 @dataclass
 class ReplicationStore:
-    """A cache of simulated baselines that lets what-if options skip the warm-up period.
+    """A cache of baseline simulations, kept to avoid repeating their warm-up.
 
     A replication that does not fit into the budget is warmed up again whenever it is needed.
     """
@@ -66,10 +66,9 @@ class ReplicationStore:
     _sweeper: CacheSweeper = field(default_factory=lambda: CacheSweeper(_SWEEP_INTERVAL))
 
     def prepare(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> PreparedReplication:
-        """Simulate the warm-up, the baseline and a reference option for one replication.
+        """Simulate the baseline, and measure how strongly customers react to worse service.
 
-        The reference option is the task's last one. It makes service worse, to show how strongly customers
-        react.
+        The task's last option, called the reference option, provides the worse service.
         """
         simulator = self._create_simulator(checkpoint, task, replication)
         today, reference = simulator.measure(0), simulator.measure(len(task.alternatives) - 1)
@@ -77,7 +76,7 @@ class ReplicationStore:
         return PreparedReplication(today, reference, is_stored)
 
     def find_town(self, checkpoint: Checkpoint, task: MarketTask, replication: int) -> Town:
-        """Return the word-of-mouth stories that a typical neighbourhood hears in the baseline.
+        """Choose a typical neighbourhood, and return who told whom about our bank in the baseline.
 
         The neighbourhood is typical both in the baseline and in the task's what-if option.
         """
@@ -114,9 +113,9 @@ class ReplicationStore:
 
 @dataclass
 class _ReplicationSimulator:
-    """A simulator of what-if options within one replication of a customer market.
+    """A simulator that runs different what-if options with the same random numbers.
 
-    The market is warmed up at most once for each number of simulated months.
+    It covers one replication, whose market is warmed up at most once for each number of simulated months.
     """
 
     store: ReplicationStore
@@ -141,7 +140,7 @@ class _ReplicationSimulator:
         return Measurement(self.replication, metrics, retained, town)
 
     def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
-        """Simulate one what-if option with the parameter values drawn for this replication."""
+        """Simulate one what-if option month by month, starting from the cached baseline."""
         task, months = self.task, options[0].market.months
         sampled, _ = apply_parameter_sample(options, 0, task.seed, self.replication, task.sampling)
         baseline = self._baselines.get(months) or self.store.get_baseline(self.replication, months)

@@ -42,7 +42,7 @@ class BranchFigures:
 
 @dataclass(frozen=True)
 class Town:
-    """A simulated neighbourhood and the stories that its people hear about our bank.
+    """A record of who told whom about our bank in one simulated neighbourhood.
 
     The stories are rows of ``run.trace(replication).stories``. Stories in the media are left out.
 
@@ -62,7 +62,7 @@ class Town:
 
 @dataclass(frozen=True)
 class MarketFigures:
-    """The word of mouth and churn of a bank's customers during the simulated months.
+    """Simulated totals of the people who hear about a bank and the customers who leave it.
 
     Attributes
     ----------

@@ -56,7 +56,7 @@ class Baseline:
 
     @property
     def model(self) -> str | None:
-        """The name of the word-of-mouth model, or None without a market."""
+        """The name of the word-of-mouth model, or None if only the branch is simulated."""
         market = self.scenario.baseline_option.market
         return None if market is None else market.word_of_mouth.model
 
@@ -171,7 +171,7 @@ def load_baseline(source: Source, customers: int | None, replications: int | Non
 
 
 def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any], Document]:
-    """Return the settings of a scenario's baseline as plain data, with their source document.
+    """Return a scenario's baseline settings as a dict, and the parsed file that they came from.
 
     The baseline's own changes become changes for all options. ``file`` is the file that was loaded, if any.
     """
@@ -199,10 +199,9 @@ def _extract_today(original: Scenario, file: Path | None) -> tuple[dict[str, Any
 
 
 def _move_market_changes(data: dict[str, Any], original: Scenario) -> dict[str, Any]:
-    """Move some overrides from a scenario's ``set`` section to its ``market`` section.
+    """Move overrides of customer count, duration and word of mouth from ``set`` to ``market``.
 
-    The overrides of size, duration and word of mouth are moved, because they would otherwise replace the
-    explorer's own settings. The merged market settings are returned.
+    They would otherwise replace the explorer's own settings. The merged market settings are returned.
     """
     market, loaded = dict(data["market"]), original.baseline_option.market
     assert loaded is not None

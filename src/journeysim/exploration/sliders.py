@@ -95,7 +95,10 @@ def _list_staff_sliders(
 
 
 def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
-    """Return the total time that a staff group spends at each staffing level above zero, in ticks."""
+    """Return how long a staff group works with each number of people on duty.
+
+    Durations are in ticks, and times with nobody on duty are left out.
+    """
     durations = Counter[int]()
     for plan in plans:
         roster = plan.paid_rosters[group]

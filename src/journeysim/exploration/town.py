@@ -16,7 +16,7 @@ _MEDIA = -1
 
 
 def choose_neighbourhood(projections: Sequence[Projection]) -> range:
-    """Choose a neighbourhood with typical word of mouth, and return the indices of its people.
+    """Return the people of a neighbourhood that hears an average amount of praise and criticism.
 
     People with consecutive numbers are neighbours in a small-world network. A neighbourhood is judged by the
     shares of people who last heard a bad or a good story, and by the number of bad stories per person.
@@ -41,7 +41,7 @@ def choose_neighbourhood(projections: Sequence[Projection]) -> range:
 
 
 def build_town(projection: Projection, replication: int, neighbours: range) -> Town:
-    """Return the word of mouth about our bank that reaches a given group of neighbours.
+    """Build the monthly record of who told whom about our bank in one neighbourhood.
 
     ``projection`` must have been simulated with its stories traced.
     """
@@ -55,7 +55,7 @@ def build_town(projection: Projection, replication: int, neighbours: range) -> T
 
 
 def _list_our_stories(projection: Projection) -> list[dict[str, Any]]:
-    """Return the word of mouth about our bank, as a dictionary of columns for each month."""
+    """Return one table per month of who told whom about our bank."""
     trace = projection.option_state.trace
     assert trace is not None
     assert trace.stories is not None

@@ -43,7 +43,7 @@ def make_checkpoint(*cancellations: threading.Event) -> Checkpoint:
 
 
 class LocalWorker:
-    """A worker that keeps its replications in this process and runs one job at a time."""
+    """A worker that runs simulation jobs one at a time in the current process."""
 
     def __init__(self, budget_bytes: int) -> None:
         self._store = ReplicationStore(budget_bytes)
@@ -60,12 +60,12 @@ class LocalWorker:
         return self._thread.submit(run_unless_cancelled).result()
 
     def close(self) -> None:
-        """Release the stored replications."""
+        """Free the cached simulation state."""
         self._store = ReplicationStore(0)
 
 
 class ProcessWorker:
-    """A worker that keeps its replications in a process of its own and runs one job at a time.
+    """A worker that runs simulation jobs one at a time in a separate process.
 
     The process runs each job in a thread, so that it can receive a cancellation in the meantime.
 

@@ -29,7 +29,7 @@ _TARGET: ContextVar[TargetAxes | None] = ContextVar("target", default=None)
 
 @dataclass
 class TargetAxes:
-    """The axes supplied by the caller, together with the caller's matplotlib style."""
+    """User-supplied matplotlib axes to draw on, with the user's plot style."""
 
     axes: list[Axes]
     style: Any = field(default_factory=mpl.rcParams.copy)  # applied to any panels that are added
@@ -113,5 +113,5 @@ def use_target_axes(target: TargetAxes) -> Iterator[None]:
 
 
 def get_target_axes() -> TargetAxes | None:
-    """Return the caller's axes for the figure being drawn, or None if the caller gave none."""
+    """Return the user-supplied matplotlib axes to draw on, or None if there are none."""
     return _TARGET.get()

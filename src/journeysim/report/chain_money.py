@@ -107,7 +107,7 @@ def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int
 
 
 def _build_net_results(context: ChainContext) -> ChainPart | None:
-    """Build the report section that compares the income minus costs of the what-if options.
+    """Build the report section that compares the net income of the what-if options.
 
     The section is for runs that have an income but no NPV.
     """

@@ -37,7 +37,7 @@ class ChainPart:
 
 @dataclass(frozen=True)
 class OptionSelection:
-    """The what-if options that one picture shows besides the baseline."""
+    """The what-if options chosen for comparison with the baseline in a report chart."""
 
     options: tuple[OptionResult, ...]  # in the order of the scenario
     named: OptionResult | None  # the option that the sentence is about; None without what-if options

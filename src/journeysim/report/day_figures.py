@@ -171,8 +171,7 @@ def queue_lengths_by_time(
     -------
     The figure, with one panel per option. The line is the median across all days in ``steps``. The dark band
     runs from the 25th to the 75th percentile and the light band from the 5th to the 95th. A day on which
-    nobody
-    joined the queue counts as 0. Customers in service are not counted.
+    nobody joined the queue counts as 0. Customers in service are not counted.
 
     Raises
     ------
@@ -424,7 +423,7 @@ def _compute_hourly_utilisation(
 def _count_present(
     moments: FloatArray, since: FloatArray, until: FloatArray, counts: FloatArray
 ) -> FloatArray:
-    """Count how many time intervals are active between each pair of consecutive time points."""
+    """Count the services or shifts in progress between consecutive points in time."""
     arrivals, departures = (
         np.bincount(np.searchsorted(moments, at), counts, minlength=moments.size) for at in (since, until)
     )
@@ -446,8 +445,7 @@ def plot_backtest(verdict: Verdict) -> Figure:
     Returns
     -------
     The figure. Dots show the observed values with 95% confidence intervals across days. The solid line shows
-    the
-    simulation and the dashed line the stationary Erlang A formula.
+    the simulation and the dashed line the stationary Erlang A formula.
     """
     test = verdict.test
     unit = _(verdict.wait_unit)

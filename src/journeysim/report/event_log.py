@@ -22,7 +22,7 @@ from journeysim.units import MINUTES_PER_DAY
 
 
 class StepEventKind(StrEnum):
-    """The kinds of event in a step: joining the queue, starting or ending service, or leaving unserved."""
+    """The kinds of event at a service point: joining the queue, starting, ending or leaving unserved."""
 
     JOINED = "joined"
     STARTED = "started"
@@ -44,7 +44,7 @@ class StepEvent:
 
 @dataclass(frozen=True)
 class ExportedStep:
-    """One step of a visit, as read from a row of the steps table for export.
+    """One step of a customer's visit, ready to be exported to an event log.
 
     ``visit``, ``case`` and ``customer`` are ids as strings. If there are several branches, the first two are
     prefixed with the branch. A string is empty if it does not apply: the branch of a single-branch bank, an

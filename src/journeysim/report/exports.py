@@ -412,7 +412,7 @@ def format_event_type(touchpoint: str, moment: StepEventKind) -> str:
 
 
 def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
-    """List the event types for an object-centric event log (OCEL), in touchpoint order."""
+    """List the event types and their attributes for export in the OCEL event log format."""
     branches = log.steps["branch"].unique().to_list() if "branch" in log.steps.columns else [""]
     names = dict.fromkeys(name for branch in branches for name in log.get_journey(branch).touchpoints)
     logged = {(step.touchpoint, event.kind) for step in log.iter_steps() for event in step.iter_events()}
@@ -455,9 +455,9 @@ def _build_ocel_events(log: ExportedLog, objects: dict[str, dict[str, Any]]) -> 
 def _add_objects(
     log: ExportedLog, step: ExportedStep, objects: dict[str, dict[str, Any]], wait_min: float, outcome: str
 ) -> dict[str, str]:
-    """Register the objects involved in a journey step for an OCEL event log.
+    """Record the customer, staff and other objects that take part in a step of a visit.
 
-    New objects are added to ``objects``. Return each related object's id and qualifier.
+    New objects are added to ``objects``, in OCEL format. Return each related object's id and qualifier.
     """
     journey, prefix = log.get_journey(step.branch), f"{step.branch}/" if step.branch else ""
     queue, staff = journey.queues.get(step.queue), journey.staff.get(step.staff_group)

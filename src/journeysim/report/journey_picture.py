@@ -60,7 +60,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
 
 
 def _encode_figure(figure: Figure) -> str:
-    """Encode a figure as a reproducible SVG data URI."""
+    """Convert a figure to an SVG data URI, leaving out the date so that output is reproducible."""
     figure.set_facecolor("white")
     buffer = io.BytesIO()
     with quiet_style():

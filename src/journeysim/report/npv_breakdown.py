@@ -17,7 +17,7 @@ from journeysim.report.page_sections import add_unit
 
 
 def explain_npv(adviser: Adviser, option: OptionResult) -> str:
-    """Explain a what-if option's net present value (NPV) by changes in customers, income and costs.
+    """Return a text that breaks down an option's net present value into customers, income and costs.
 
     A reason follows if the income and the number of customers move in opposite directions.
     """
@@ -54,7 +54,7 @@ def explain_npv(adviser: Adviser, option: OptionResult) -> str:
 
 
 def describe_discounting(adviser: Adviser) -> str:
-    """Return a note that says how the NPV follows from income and costs."""
+    """Return a note that explains how the net present value (NPV) is calculated."""
     rate = adviser.run.scenario.behaviour.behaviour.money.discount
     return _(
         "The NPV is the change in income minus the change in costs, discounted at {rate} a year."

@@ -43,7 +43,7 @@ class Tick:
 
 @dataclass(frozen=True)
 class Marker:
-    """A dot on a line, with a value printed at the height ``text_y``."""
+    """A labelled point on a line chart, with its label at the height ``text_y``."""
 
     x: float
     y: float

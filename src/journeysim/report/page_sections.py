@@ -100,7 +100,7 @@ _HYPHEN_BEFORE_NUMBER = re.compile(r"(?<![\w.-])-(?=\d)")
 
 
 def fit_table_to_page(table: DataTable) -> DataTable:
-    """Return a table with only the columns that fit a printed page, and with typographic minus signs."""
+    """Format a table for printing: drop columns that do not fit, and use proper minus signs."""
     if table.importance:
         table = table.with_columns(table.importance[:MAX_COLUMNS])
     return replace(

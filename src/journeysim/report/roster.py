@@ -173,7 +173,7 @@ def _find_typical_duties(option: Option) -> dict[str, dict[str, Duties]]:
 
 
 def _format_duty(duty: Duty, *, is_one: bool = False) -> str:
-    """Format a work shift as text, such as ``2 × 09:00-17:00, break 12:00 and 12:30``."""
+    """Format a work shift as text, with its headcount, hours and break times."""
     line = f"{format_time(duty.start)}\N{EN DASH}{format_end_time(duty.end)}"
     if not is_one:
         line = f"{duty.people} × {line}"
@@ -370,7 +370,7 @@ def _list_normally_open_days(week: RosterWeek) -> list[date]:
 
 
 def _describe_open_holidays(week: RosterWeek, holidays: Mapping[date, str]) -> Iterator[str]:
-    """Yield a warning for each public holiday on which the branch may be open by mistake.
+    """Yield a warning for each public holiday that the opening hours treat as a normal day.
 
     These are holidays on which only the normal weekday hours make the branch open.
     """
@@ -409,7 +409,7 @@ def _limit_notes(notes: Sequence[str]) -> list[str]:
 
 
 def _mark_changes(now: RosterCell, before: RosterCell) -> RosterCell:
-    """Mark a roster cell as changed or off sick by comparing it with the previous roster.
+    """Compare a roster entry with its previous version, and flag a changed shift or sick leave.
 
     A different lunch time does not count as a change.
     """
@@ -508,7 +508,7 @@ def _build_workbook(week: RosterWeek) -> bytes:
 
 
 def _make_sheet_names(week: RosterWeek) -> Iterator[tuple[str, str]]:
-    """Yield each staff group with a unique sheet name that is valid in Excel."""
+    """Give each staff group a unique, valid Excel sheet name, and yield the pairs."""
     taken: set[str] = set()
     for group in dict.fromkeys(employee.group for employee in week.people):
         name = re.sub(r"[][:*?/\\]", " ", group)[:_MAX_SHEET_NAME_LENGTH].strip("' ") or "1"

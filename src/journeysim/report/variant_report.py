@@ -49,7 +49,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 
 def _describe_variant(changes: Mapping[str, Any]) -> str:
-    """Describe a model variant and list the settings that it changes or removes."""
+    """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
         f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"

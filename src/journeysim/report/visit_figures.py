@@ -70,8 +70,7 @@ def emotion_curve(
     Returns
     -------
     The figure. Touchpoints without a score are omitted. Vertical lines are 95% confidence intervals of the
-    mean
-    across replications (omitted for a single replication).
+    mean across replications (omitted for a single replication).
 
     Raises
     ------
@@ -140,10 +139,8 @@ def wait_against_score(
     Returns
     -------
     The figure, with one panel per option. Visits with no wait form one dot. The others are split into 10 bins
-    of
-    equal size (fewer if many waits are tied), each plotted at its mean wait and mean score. The band runs
-    from
-    the 10th to the 90th percentile. All options use the same bins.
+    of equal size (fewer if many waits are tied), each plotted at its mean wait and mean score. The band runs
+    from the 10th to the 90th percentile. All options use the same bins.
 
     Raises
     ------
@@ -284,11 +281,9 @@ def outcome_flows(
     Returns
     -------
     The figure, with one column per step of the visit. Heights are shares of all visits. A stub to the right
-    of
-    a touchpoint shows the visits that end there. Stubs and onward flows are shaded by outcome. Touchpoints
-    with
-    less than 1% of visits at a step are merged into "others". Visits with more than 6 steps continue off the
-    right edge.
+    of a touchpoint shows the visits that end there. Stubs and onward flows are shaded by outcome. Touchpoints
+    with less than 1% of visits at a step are merged into "others". Visits with more than 6 steps continue off
+    the right edge.
 
     Raises
     ------
@@ -368,7 +363,7 @@ def _arrange_columns(flows: Sequence[_StepFlow]) -> list[list[_FlowNode]]:
 
 
 def _compute_barycentre(arriving: Sequence[_StepFlow], name: str, place: Mapping[str, int]) -> float:
-    """Return the flow-weighted mean position of the boxes that lead to the named box."""
+    """Return the mean position of the boxes that lead to a given box, weighted by their visits."""
     into = [flow for flow in arriving if flow.target == name]
     return sum(place[flow.source] * flow.share for flow in into) / sum(flow.share for flow in into)
 
@@ -379,8 +374,7 @@ def _place_nodes(columns: Sequence[Sequence[_FlowNode]]) -> tuple[_FlowNodes, fl
     Also return the tallest column's height, both as a share of visits and in inches.
 
     Each slot is tall enough for its label, however small its box. The line height (in shares of visits) and
-    the
-    height of the tallest column depend on each other, so they are found by iteration.
+    the height of the tallest column depend on each other, so they are found by iteration.
     """
     room = int((WIDTH_IN - 0.2) / _compute_total_width(len(columns)) * _BOX_WIDTH * 14)
     labelled = [[replace(box, label=_format_node_label(box, room)) for box in boxes] for boxes in columns]

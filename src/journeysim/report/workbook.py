@@ -182,7 +182,7 @@ class _SheetWriter:
     def _write_headline_table(
         self, sheet: Worksheet, table: HeadlineTable, row: int, best: str | None
     ) -> None:
-        """Write the table that accompanies the recommendation, with its headings in ``row``."""
+        """Write the main table of results to a worksheet, with its headings in ``row``."""
         sheet.set_row(row, 3 * _LINE_HEIGHT)
         for place, name in enumerate(table.options, start=row + 1):
             self._write_cell(sheet, place, 0, name, "best" if name == best else "plain")

@@ -51,9 +51,9 @@ def find_changed_days(scenario: Scenario) -> dict[str, ChangedDays]:
 
 
 def group_set_names_by_date(changed: Mapping[str, ChangedDays]) -> dict[date, tuple[str, ...]]:
-    """Map each date to the names of the groups of days to which it belongs.
+    """Map each date to the labels of all proposed changes that apply on it.
 
-    Each group holds the days that an option changes.
+    Each label names the set of days that an option changes.
     """
     names: dict[date, tuple[str, ...]] = {}
     for days in dict.fromkeys(changed.values()):

@@ -149,7 +149,7 @@ def connect_to_cluster(address: str) -> Iterator[Cluster]:
 
 
 def get_results_version() -> int:
-    """Return the version number that identifies which simulation results this code produces.
+    """Return the version number of the simulation's results.
 
     This is the constant `RESULTS` of the calling process, which can be a cluster worker.
     """

@@ -49,7 +49,7 @@ def migrate_metric_names(metrics: pl.DataFrame, results: int, *, in_market: bool
 
 
 def add_server_column(steps: Frame) -> Frame:
-    """Add a null ``server`` column to the steps of a run that was saved without that column."""
+    """Add an empty ``server`` column to an older table of visit steps that lacks it."""
     names = steps.collect_schema().names()
     if "server" in names:
         return steps
@@ -86,7 +86,7 @@ DEMAND_SHIFT_SINCE = 10
 
 
 def disable_legacy_demand_shift(scenario: Document, results: int) -> Document:
-    """Stop customers from moving their visits to other hours in scenarios that predate this feature.
+    """Turn off the rescheduling of visits when loading a scenario from an older version.
 
     This sets ``another_time`` to 0.
     """

@@ -67,7 +67,7 @@ def build_rosters_table(options: Sequence[Option]) -> pl.DataFrame:
 
 
 def _iter_daily_maps(option: Option) -> Iterator[tuple[str | None, date, Journey]]:
-    """Yield the journey map in effect at each of our bank's branches on each open day.
+    """Yield the settings of each of our branches for every business day.
 
     Items are (branch name, date, map).
     """
@@ -111,9 +111,9 @@ class RunData:
     _jackknife_samples: pl.DataFrame | None = field(default=None, repr=False)
 
     def __getstate__(self) -> dict[str, Any]:
-        """Return the state for pickling, without cached tables but with the steps loaded.
+        """Return the state for pickling, with the log of visits loaded and without cached tables.
 
-        The steps are included because a pickle can outlive the run's folder.
+        The log (``steps``) is included because a pickle can outlive the run's folder.
         """
         state = {each.name: getattr(self, each.name) for each in fields(self)}
         if self._steps is not None:
@@ -122,18 +122,17 @@ class RunData:
 
     @property
     def samples(self) -> pl.DataFrame:
-        """The observations from which the confidence interval of each metric is computed.
+        """The metric values from which the confidence intervals are computed.
 
-        The table is laid out like ``metrics``.
-
-        Normally these are the values of the replications. For recorded days they are jackknife pseudo-values,
-        with each group of days in place of a replication. The means are the same either way.
+        The table is laid out like ``metrics``, and normally holds the values of the replications. For
+        recorded days it holds jackknife pseudo-values, with each group of days in place of a replication. The
+        means are the same either way.
         """
         return self.metrics if self._jackknife_samples is None else self._jackknife_samples
 
     @property
     def recorded_days(self) -> int:
-        """The number of replayed historical days on which the confidence intervals are based.
+        """The number of days of real data behind the confidence intervals.
 
         It is 0 if the intervals are computed from replications.
         """
@@ -141,7 +140,7 @@ class RunData:
 
     @cached_property
     def worlds(self) -> pl.DataFrame:
-        """The values drawn for the uncertain parameters in each replication of a market simulation.
+        """The randomly sampled values of the uncertain parameters, by replication.
 
         There is a row for each replication, from 0, and a column for each uncertain parameter, named as under
         ``worlds`` in the behaviour. The value is that of the entry's first parameter, or a factor on values
@@ -239,7 +238,7 @@ class RunData:
 
     @property
     def document(self) -> dict[str, Any]:
-        """The run's summary as plain data, which is saved last to mark the run as finished."""
+        """The run's summary as a dict. Saving it marks the run as finished."""
         document = {
             "scenario": self.scenario.name,
             "seed": self.scenario.seed,

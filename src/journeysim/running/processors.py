@@ -32,7 +32,7 @@ def read_cpu_quotas(root: Path) -> Iterator[float]:
 
 
 def _list_control_groups(root: Path) -> Iterator[Path]:
-    """Yield the folders of this process's CPU control groups and of all their ancestors."""
+    """Yield the Linux cgroup directories that may limit this process's CPU use."""
     try:
         lines = (root / "proc/self/cgroup").read_text(errors="replace").splitlines()
     except OSError:

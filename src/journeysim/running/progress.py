@@ -53,7 +53,7 @@ class Watchers:
                 self.stage(words())
 
     def best(self, words: Callable[[], str]) -> None:
-        """Report a search's best answer so far to the progress callbacks.
+        """Report the best solution so far of an optimisation to the progress callbacks.
 
         ``words`` is called in the watchers' language.
         """

@@ -31,7 +31,7 @@ _METRIC_KEYS = ("option", "scope", "name", "metric")
 
 
 def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
-    """Assign each recorded date to a jackknife group, numbered from 1, keeping consecutive days together.
+    """Split the dates of the recorded data into consecutive blocks, numbered from 1.
 
     The result is empty for fewer than `MIN_JACKKNIFE_DAYS` days, which are too few to generalise from.
     """
@@ -45,18 +45,17 @@ def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
 
 
 def tag_leave_one_out_metrics(metrics: Iterable[Iterable[Metric]]) -> Iterator[Metric]:
-    """Label jackknife metrics with the group of days that was left out, and yield them.
+    """Yield metrics computed with a block of days left out, labelled with that block's number.
 
-    The ``month`` field is set to minus the number of the omitted group.
-
-    The tag lets these rows be stored in the same table as the ordinary metrics.
+    The ``month`` field is set to minus that number, so that these rows can be stored in the same table as the
+    ordinary metrics.
     """
     for part, rows in enumerate(metrics, 1):
         yield from (row._replace(month=-part) for row in rows)
 
 
 def is_leave_one_out_row() -> pl.Expr:
-    """Return a polars expression that selects the leave-one-out rows of a metrics table.
+    """Return a polars filter for metrics that were computed with some days left out.
 
     `tag_leave_one_out_metrics` tags these rows.
     """
@@ -64,7 +63,7 @@ def is_leave_one_out_row() -> pl.Expr:
 
 
 def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl.DataFrame:
-    """Return the jackknife pseudo-value of each metric for each group of recorded days.
+    """Estimate each metric for each block of days, as a jackknife pseudo-value.
 
     Parameters
     ----------
@@ -102,7 +101,10 @@ def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl
 
 
 def to_leave_one_out(values: FloatArray) -> FloatArray:
-    """Convert jackknife pseudo-values to leave-one-out estimates."""
+    """Return the mean of the values with each one left out in turn.
+
+    For jackknife pseudo-values, these means are the leave-one-out estimates.
+    """
     mean = values.mean()
     return np.asarray(mean - (values - mean) / (values.size - 1))
 
@@ -114,7 +116,7 @@ def to_pseudovalues(leave_one_out: FloatArray) -> FloatArray:
 
 
 def compute_pseudovalue_deviations(leave_one_out: pl.DataFrame) -> pl.DataFrame:
-    """Return the deviation of each jackknife pseudo-value from its metric's mean."""
+    """Return how far each block of days is from the overall mean, as estimated by the jackknife."""
     left = (
         _group_into_lists(leave_one_out, (*_METRIC_KEYS, "month"))
         .with_columns(pl.col("value").list.mean())
@@ -129,9 +131,9 @@ def compute_pseudovalue_deviations(leave_one_out: pl.DataFrame) -> pl.DataFrame:
 
 
 def _group_into_lists(metrics: pl.DataFrame, keys: Sequence[str]) -> pl.DataFrame:
-    """Group values into sorted lists, so that sums over them are reproducible.
+    """Group a table by ``keys``, collecting the values into lists in a fixed order.
 
-    A plain ``group_by`` aggregation would add the values in an arbitrary order.
+    A plain ``group_by`` aggregation would add the values in an arbitrary order, so rounding would vary.
     """
     order = [name for name in ("month", "replication") if name in metrics.columns and name not in keys]
     return metrics.sort(*keys, *order).group_by(keys, maintain_order=True).agg("value", *order)

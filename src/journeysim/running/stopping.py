@@ -25,7 +25,7 @@ from journeysim.units import FloatArray
 
 @dataclass(frozen=True)
 class MetricPrecision:
-    """The widest confidence interval half-width of a metric across all what-if options."""
+    """The precision reached for one metric, in the option where it is worst."""
 
     metric: str  # the metric's name
     asked: float  # the target half-width
@@ -52,7 +52,7 @@ class MetricPrecision:
 
 @dataclass(frozen=True)
 class StopResult:
-    """The number of replications at which a stop rule ended a run, and the reason."""
+    """A record of why a run stopped and how many replications it had."""
 
     replications: int  # number per option
     # ``reached``, ``ceiling``, ``unobserved`` (a metric has no values), ``days`` (the recorded days vary too
@@ -141,7 +141,7 @@ class StopResult:
 
 @dataclass
 class StopRuleMonitor:
-    """Tracker of finished replications that applies the stop rule to decide how many are needed."""
+    """A monitor that decides when a run has enough replications."""
 
     rule: StopRule | None  # None for a fixed number of replications
     requested: int  # the fixed number, or the rule's maximum
@@ -206,9 +206,10 @@ class StopRuleMonitor:
         self.stop = StopResult(self.goal, reason, precisions)
 
     def _compute_jackknife_values(self) -> dict[tuple[str, str], FloatArray]:
-        """Return the centred jackknife pseudo-values for each what-if option and metric.
+        """Return how much each metric deviates from its mean in each block of days, by option.
 
-        The result is empty if the run does not replay recorded days.
+        These are centred jackknife pseudo-values. The result is empty if the run does not replay recorded
+        days.
         """
         if not self._leave_one_out:
             return {}

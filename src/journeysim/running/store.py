@@ -262,7 +262,7 @@ class RunFolder:
         return False
 
     def begin(self, header: RunHeader, files: Mapping[str, bytes]) -> None:
-        """Write the run's header and data files, where these are missing or damaged.
+        """Write the run's metadata and input files, if they are missing or damaged.
 
         Parameters
         ----------
@@ -335,7 +335,7 @@ class RunFolder:
         return notes
 
     def committed(self) -> list[Chunk]:
-        """Return the saved batches of replications, sorted by task and replication."""
+        """Return a sorted list of the chunks of work whose results are saved."""
         return sorted(self._list_chunks("metrics"))
 
     def has_steps(self) -> bool:
@@ -441,7 +441,7 @@ def read_chunk(path: Path) -> pl.DataFrame:
 
 
 def count_complete_replications(done: Sequence[Chunk], tasks: int) -> int:
-    """Count the consecutive replications, starting from 0, that are finished for every task.
+    """Count the replications that all options have finished, from 0 up to the first gap.
 
     Parameters
     ----------
@@ -645,7 +645,7 @@ def _update_labels(folder: RunFolder, saved: Mapping[str, Any], scenario: Scenar
 
 
 def extend_finished_run(folder: RunFolder, scenario: Scenario) -> None:
-    """Reopen a finished run if the scenario now has more replications or different ``contrasts``."""
+    """Reopen a finished run if more replications or different comparisons are now requested."""
     document = _read_saved_scenario(folder)
     have = 0 if document is None else document.data.get("replications", 0)
     contrasts = scenario.resolved.get("contrasts")

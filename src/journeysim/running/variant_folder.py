@@ -43,7 +43,7 @@ class SavedVariant:
 
 @dataclass(frozen=True)
 class VariantIndex:
-    """The content of ``variants.json``."""
+    """The metadata of a run with several sets of assumptions, saved as ``variants.json``."""
 
     id: str  # hash of the resolved scenario with its variants, see `compute_run_id`
     results: int  # the RESULTS version of the program that started the run
@@ -103,7 +103,7 @@ def list_variant_folders(folder: Path, index: VariantIndex) -> dict[str, Path]:
 
 @dataclass(frozen=True)
 class VariantFolder:
-    """The locked folder of a run that compares several sets of assumptions (variants)."""
+    """The output folder of a run with several sets of assumptions, locked while in use."""
 
     path: Path
     index: VariantIndex
@@ -112,7 +112,7 @@ class VariantFolder:
     def write_result(
         self, document: dict[str, Any], tables: Mapping[str, pl.DataFrame], replications: int
     ) -> None:
-        """Save the combined results of all model variants, unless the saved ones have more replications."""
+        """Save the results for all sets of assumptions, unless a longer run is already saved."""
         if self.is_outdated:
             # A time limit or a stop rule may have ended the run early.
             write_json(self.path / _INDEX_FILE, asdict(replace(self.index, replications=replications)))

@@ -136,7 +136,10 @@ class WorkerExecutor(Executor):
 
 @contextlib.contextmanager
 def _defer_sigint() -> Iterator[None]:
-    """Block SIGINT until the end of the block. Processes started inside it never receive the signal."""
+    """Postpone Ctrl-C (SIGINT) until the ``with`` statement ends.
+
+    Processes started in the meantime never receive the signal.
+    """
     if sys.platform == "win32":
         yield  # `_spawn_worker` shields workers from Ctrl-C on Windows
         return
@@ -223,7 +226,10 @@ def _run_worker_loop(requests: IO[bytes], responses: IO[bytes], parent: int) -> 
 
 
 def _send(stream: IO[bytes], packed: bytes) -> None:
-    """Send pickled bytes as one frame, so that a payload that fails to load does not corrupt the stream."""
+    """Write already pickled bytes to a stream as one message.
+
+    They are pickled again, so that a payload that fails to load does not corrupt the stream.
+    """
     pickle.dump(packed, stream)
     stream.flush()
 

@@ -87,7 +87,7 @@ def _measure_extent(positions: Collection[int]) -> int:
 
 
 def _iter_xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:
-    """Yield the type and data offset of each .xlsb record; types and sizes use 7 bits per byte."""
+    """Yield the type and data offset of each record in an Excel .xlsb file."""
     at = 0
     with suppress(IndexError):
         while True:

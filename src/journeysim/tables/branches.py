@@ -163,9 +163,9 @@ def _flag_note_rows(cells: pl.DataFrame) -> pl.Series:
 
 
 def _find_time_columns(cells: pl.DataFrame, given: Mapping[str, str]) -> Mapping[str, Any]:
-    """Identify the timestamp columns of a log from the rows of all branches together.
+    """Identify the timestamp columns of a log that covers several branches.
 
-    A quiet branch alone has too few waits.
+    All rows are used together, because a quiet branch alone has too few waits.
     """
     by_role = TicketColumnMatcher(cells, given).by_role
     return {

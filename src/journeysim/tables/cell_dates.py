@@ -125,7 +125,7 @@ def parse_day_headers(row: Sequence[Cell]) -> dict[int, date]:
 
 
 def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
-    """Return whether a sheet looks like an event log because timestamps fill many rows and columns."""
+    """Return whether a sheet has enough timestamps to look like an event log."""
 
     def is_timestamp(cell: Cell) -> bool:
         return isinstance(cell, str | datetime) and _DATE_AND_TIME.search(str(cell)) is not None
@@ -135,7 +135,7 @@ def is_timestamp_log(sheet: Sequence[Sequence[Cell]]) -> bool:
 
 
 def is_weekday_placeholder(day: date) -> bool:
-    """Return whether a date is a dummy value that stands for a day of the week.
+    """Return whether a date is in the dummy week that represents headings such as "Monday".
 
     See `parse_day_headers`.
     """
@@ -143,9 +143,9 @@ def is_weekday_placeholder(day: date) -> bool:
 
 
 def format_day(day: date) -> str:
-    """Format a date in ISO format, or as a weekday name if it is a placeholder.
+    """Format a date as YYYY-MM-DD, or as a weekday name if only the weekday is known.
 
-    Such placeholder dates come from `parse_day_headers`.
+    `parse_day_headers` represents such days by placeholder dates.
     """
     return lazy_format(WEEKDAYS[day.weekday()]) if is_weekday_placeholder(day) else day.isoformat()
 
@@ -198,10 +198,7 @@ def parse_title_dates(titles: Sequence[str], context: str, saved: date) -> list[
 
 
 def _parse_nearby_dates(texts: Sequence[str]) -> list[date]:
-    """Parse texts as dates, provided that the dates are all different and close together.
-
-    Return an empty list if the dates repeat or are far apart.
-    """
+    """Parse texts as distinct dates less than `_MAX_TITLE_SPAN_DAYS` days apart, or return an empty list."""
     days = [day for text in texts if (day := parse_loose_date(text))]
     are_distinct = len(set(days)) == len(texts) > 0
     return days if are_distinct and (max(days) - min(days)).days < _MAX_TITLE_SPAN_DAYS else []

@@ -299,7 +299,7 @@ _MAX_NO_SHOW_SERVICE_S = 60
 
 
 def build_status_expr() -> pl.Expr:
-    """Build a polars expression for each log row's status, with a label for blank statuses."""
+    """Return a polars expression for a log's status column, with nulls replaced by "empty"."""
     return pl.col("outcome").cast(pl.String).fill_null("empty")
 
 

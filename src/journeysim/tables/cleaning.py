@@ -160,7 +160,7 @@ def drop_stray_dates(cleaner: LogCleaner, key: str) -> None:
 
 
 def _find_stray_dates(arrived: pl.Series) -> list[date]:
-    """Return the dates of small groups of rows that are far from the rest of the log."""
+    """Return outlier dates, which have few rows and are much earlier or later than the rest."""
     counts = arrived.dt.date().value_counts().sort(arrived.name)
     if counts.height < 2:
         return []

@@ -96,9 +96,9 @@ class ColumnMapping:
         return all(name in (names.get(key), names.get(others.get(key, ""))) for key, name in roles.items())
 
     def is_similar(self, other: ColumnMapping, rows: IntArray) -> bool:
-        """Return whether two interpretations of a log's columns give nearly the same mean durations.
+        """Return whether two guesses at a log's time columns give similar waits and service times.
 
-        The mean wait and service time are compared in the given rows.
+        The means are compared in the given rows.
         """
         pairs = (
             (self.started - self.arrived, other.started - other.arrived),
@@ -120,7 +120,10 @@ def strip_unit(role: str) -> str:
 
 
 def infer_column_mapping(cells: pl.DataFrame) -> ColumnMapping | None:
-    """Infer the time columns of a log with one row per customer from its values, or return None."""
+    """Guess which columns of a log hold the arrival, start and end times, or return None.
+
+    The guess uses the values, and assumes one row per customer.
+    """
     with np.errstate(all="ignore"):
         names = choose_likeliest_columns(cells.columns, MAX_COLUMNS_COMPARED)
         columns = _CandidateColumns(pl.DataFrame([cells[name] for name in names]))
@@ -247,7 +250,7 @@ class _CandidateColumns:
         self.timestamps[name], self._aliases[name] = timestamps, [name]
 
     def _add_durations(self, column: pl.Series) -> None:
-        """Record a log column as one that may hold durations, once for each plausible time unit.
+        """Register a column as a possible source of durations, in each plausible time unit.
 
         Counters and implausible columns are skipped.
         """
@@ -373,7 +376,7 @@ def _score_unused_columns(
     start: FloatArray,
     end: FloatArray,
 ) -> dict[str, float]:
-    """Score how well a choice of time columns agrees with the other columns of a log."""
+    """Score a guess at a log's time columns by checking it against the unused columns."""
     rows, scores = columns.sample, dict[str, float]()
     arrived, start, end = arrived[rows], start[rows], end[rows]
     is_named = _score_name(used.get("started", ""), "started") > 0
@@ -435,9 +438,9 @@ def _median(values: FloatArray) -> float:
 
 
 def score_time_order(early: FloatArray, late: FloatArray, step_s: float) -> float:
-    """Return a penalty for log rows in which two timestamps are in the wrong order.
+    """Score how plausible it is that one time column precedes another, with 0 as the best score.
 
-    A row counts if ``late`` precedes ``early`` by more than the resolution.
+    A row lowers the score if ``late`` precedes ``early`` by more than the resolution.
     """
     later = (late - early)[np.isfinite(late - early)]
     wrong = max(share_true(later < -step_s - 1), share_true(later < -1) - 0.2)
@@ -445,7 +448,7 @@ def score_time_order(early: FloatArray, late: FloatArray, step_s: float) -> floa
 
 
 def _score_completeness(*times: FloatArray) -> float:
-    """Return a score penalty for a time column that is empty in more than 40% of the log's rows."""
+    """Score how complete some time columns are: 0, or negative if over 40% of rows have gaps."""
     known = share_true(np.all([np.isfinite(time) for time in times], axis=0))
     return 4 * min(math.log(max(known, 0.01) / 0.6), 0.0)
 
@@ -536,12 +539,12 @@ def _score_server_overlap(
 
 
 def _shuffle(values: Values) -> Values:
-    """Return the values in a deterministic order that is unrelated to their original order."""
+    """Shuffle an array, in the same way every time."""
     return values[np.argsort(np.arange(len(values)) * _GOLDEN_FRACTION % 1)]
 
 
 def _compute_time_since_last(ends: FloatArray, at: FloatArray) -> FloatArray:
-    """Return the seconds between each given time and the most recent end of a service.
+    """For each time in ``at``, return the seconds since the latest preceding time in ``ends``.
 
     The result is NaN if no end precedes the time.
     """

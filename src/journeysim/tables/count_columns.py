@@ -80,7 +80,7 @@ def sum_counts(cells: Sequence[Cell]) -> Cell:
 
 
 def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, ...]:
-    """Return a note that tells the user which columns of a table were used as the counts.
+    """Return a note that says which columns were read as the numbers of customers.
 
     There is no note if the table had only one such column.
     """

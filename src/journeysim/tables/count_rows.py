@@ -138,9 +138,9 @@ def merge_day_columns(
 def pivot_rows(
     transposed: Sequence[Cells], fill_value: float | None, choose: ChooseColumns
 ) -> DayColumnTable | None:
-    """Reshape a table of counts with one row per date and time to have one column per day.
+    """Pivot a long table of customer counts into one column per day.
 
-    Return None if the table has another layout.
+    The input has one row per date and time. Return None if it has another layout.
 
     Parameters
     ----------

@@ -177,9 +177,9 @@ def resolve_date_formats(column: pl.Series) -> pl.Series:
 def _add_title_dates(
     cells: pl.DataFrame, saved: date, titles: Sequence[SheetTitle], file: str
 ) -> tuple[pl.DataFrame, str]:
-    """Add a date column to a table that records only times of day.
+    """Add a missing date column, taking the dates from titles, sheet names or the file name.
 
-    The dates come from the table's titles, sheet names or file name.
+    This applies only to a table that records times of day without dates.
     """
     own = cells.select(pl.exclude("sheet"))
     texts = [column.drop_nulls().head(20) for column in own if column.dtype == pl.String]

@@ -65,7 +65,7 @@ def check_width(columns: int) -> None:
 
 
 class CellBudget:
-    """A limit on the total number of cells in a file's sheets, checked before they are loaded."""
+    """A limit on how many spreadsheet cells may be loaded from one file."""
 
     def __init__(self, limit: int) -> None:
         self.limit = limit

@@ -117,7 +117,7 @@ class LogSources:
 
     @property
     def folder(self) -> Path:
-        """The folder in which to look for user-defined column names: that of the log's first file."""
+        """The folder of the first log file, which is searched for user-defined column names."""
         return self.files[0].path.parent
 
     @property
@@ -305,9 +305,9 @@ class LogFileReader:
         return frozenset({"day", *self._times})
 
     def derive_times(self, parsed: dict[str, pl.Series]) -> None:
-        """Compute the times that are missing from a log, in subclasses that support this.
+        """Add any times that can be computed from other columns to ``parsed``.
 
-        The default implementation does nothing. Subclasses add the derived times to ``parsed``.
+        The default implementation does nothing.
         """
 
     def _read_table(self) -> RawTable:

@@ -42,7 +42,7 @@ _SAMPLE_ROWS = 200
 
 
 class RowReader:
-    """A reader that parses and validates the columns of a data file named in a journey map.
+    """A reader that parses and validates the columns of an input data file.
 
     Parameters
     ----------
@@ -83,7 +83,7 @@ class RowReader:
         return self._frame[key]
 
     def report_rows(self, key: str, rows: pl.Series, problem: str, hint: str = "") -> None:
-        """Record a problem for each row that is selected by the mask ``rows``."""
+        """Record the given error message for each row where ``rows`` is true."""
         raw = self._frame[key]
         bad_cells = [(self._frame["row"][row], raw[row]) for row in rows.arg_true().to_list()]
         self.problems += build_row_problems(self._file, self._names[key], bad_cells, problem, hint)

@@ -558,11 +558,9 @@ def _parse_numbers(rows: Sequence[Sequence[Cell]], separator: str) -> Sheet:
 def _load_sheets(
     path: Path, kind: str, budget: CellBudget, wanted: str | None = None, max_rows: int | None = None
 ) -> tuple[dict[str, RawRows], str]:
-    """Load the cells of a workbook or web page by sheet.
+    """Load the sheets of a workbook, or the tables of a web page, by name.
 
-    Also return the separator to pass to `detect_decimal_mark`.
-
-    See `read_workbook` for the parameters.
+    Also return the separator to pass to `detect_decimal_mark`. See `read_workbook` for the parameters.
     """
     if kind == "web page":
         raw = path.read_bytes()

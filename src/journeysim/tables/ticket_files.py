@@ -218,7 +218,7 @@ class TicketFileReader(LogFileReader):
         return durations
 
     def _derive_leg_times(self, timestamps: dict[str, pl.Series], durations: dict[str, pl.Series]) -> None:
-        """Derive the arrival time, answer time and talk time of each stage of a phone call."""
+        """Derive arrival, answer and talk times for a call log with one row per connection attempt."""
         first = "called" if "called" in timestamps else "started"
         _rename_timestamp(timestamps, first, "arrived")
         self.names["arrived"] = self.names.pop(first)
@@ -386,9 +386,9 @@ class TicketFileReader(LogFileReader):
         raise DataFileError("arrived", problem, lazy_format("only {}", known), hint)
 
     def _reject_hidden_waits(self, names: Mapping[str, str]) -> None:
-        """Raise `DataFileError` if a call log counts waiting time as talk time.
+        """Raise `DataFileError` if talk time nearly always equals total time in a call log.
 
-        This happens when calls are answered automatically.
+        Waits then count as talk time, which happens when calls are answered automatically.
         """
         if {"called", "started", "wait"} & names.keys() or not {"service", "total"} <= names.keys():
             return
@@ -479,7 +479,7 @@ def infer_fifo_starts(arrived: pl.Series, ended: pl.Series) -> pl.DataFrame | No
 
 
 def infer_starts_by_server(arrived: pl.Series, ended: pl.Series, server: pl.Series) -> pl.Series:
-    """Infer when each service started from the customer's arrival and when the server became free."""
+    """Estimate each service's start as the later of the arrival and the server's previous finish."""
     stays = pl.DataFrame({"arrived": arrived, "ended": ended, "server": server})
     free = pl.col("ended").shift(1).over("server", order_by="ended")
     start = pl.when(pl.col("server").is_not_null()).then(pl.max_horizontal("arrived", free))

@@ -147,7 +147,7 @@ def _drop_invalid_arrivals(cleaner: LogCleaner, times: Collection[str]) -> None:
 
 
 def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
-    """Drop rows without any time, reporting unreadable times separately from missing ones."""
+    """Drop rows that have no valid timestamp, and report unreadable and missing ones separately."""
     cleaner.drop_rows(UNREADABLE_TIME, timeless & pl.col("unread"))
     rows = cleaner.rows.filter(timeless).select("file", "row")
     records = pl.lit(value=False)
@@ -238,7 +238,7 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
 
 
 def _strip_leg_numbers(rows: pl.DataFrame) -> pl.DataFrame:
-    """Remove the suffix that numbers the parts of a phone call from ids such as 1-17000-0."""
+    """Remove the part number from call ids, so that 1-17000-0 becomes 1-17000."""
     if "id" not in rows.columns:
         return rows
     calls = rows["id"].cast(pl.String).str.extract_groups(r"^(?<call>.*\d)-(?<leg>\d)$").struct.unnest()
@@ -263,7 +263,7 @@ def _join_agent_rows(rows: pl.DataFrame) -> pl.DataFrame | None:
 
 
 def _classify_events(rows: pl.DataFrame, folder: Path) -> dict[str, str]:
-    """Map each event name in a log, such as "called", to the timestamp that it represents.
+    """Map each event name in a log to a standard name, such as "arrived" or "started".
 
     The result is empty if the log is not an event log.
     """

@@ -217,7 +217,7 @@ def _normalise_spelling(column: pl.Series) -> pl.Series:
 
 
 def _join_examples(texts: pl.Series) -> str:
-    """Join the first values of a text column with newlines."""
+    """Join up to `_SAMPLE_SIZE` values of a column into one text, for detecting their format."""
     return "\n".join(texts.drop_nulls().head(_SAMPLE_SIZE))
 
 
@@ -375,7 +375,7 @@ def _build_zoned_times(
 def _parse_numeric_times(
     text: pl.Series, order: DateOrder, zone: str | None, *, has_date_column: bool
 ) -> ParsedTimes | None:
-    """Parse numbers as dates or times, choosing the representation by their magnitude."""
+    """Parse numbers as dates or times, guessing the format (such as Excel dates) from their size."""
     values = text.cast(pl.Float64, strict=False)
     known = values.drop_nulls()
     median, is_integer = float(known.median() or 0), bool((known == known.round()).all())  # type: ignore[arg-type]
@@ -506,7 +506,7 @@ def is_clock_format(column: pl.Series) -> bool:
 
 
 def _sample_distinct(column: pl.Series) -> pl.Series:
-    """Return the first distinct texts of a column, excluding dashes and markers such as n/a."""
+    """Return up to `_SAMPLE_SIZE` distinct texts from a column, excluding markers such as n/a."""
     values = (
         column.drop_nulls().head(_SAMPLE_SIZE * _SAMPLE_SIZE).unique(maintain_order=True).head(_SAMPLE_SIZE)
     )
@@ -514,7 +514,7 @@ def _sample_distinct(column: pl.Series) -> pl.Series:
 
 
 def parse_durations(column: pl.Series) -> tuple[pl.Series, float | None]:
-    """Parse a column of durations, and return the values and the length of their unit in seconds.
+    """Parse a column of durations, and return (values, seconds per unit).
 
     The unit is None if it is unknown.
     """

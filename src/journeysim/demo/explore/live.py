@@ -29,7 +29,7 @@ class InvalidQueryError(ValueError):
 
 
 class LivePage:
-    """The what-if page and its results, for `PageServer` to serve.
+    """An interactive web page that simulates changes to a branch as the user moves sliders.
 
     Parameters
     ----------

@@ -30,7 +30,7 @@ _Slider = Mapping[str, Any]
 
 
 def build_offline_page(explorer: Explorer, language: str | None, progress: Progress | None = None) -> str:
-    """Simulate every setting of the offline what-if page, and return the page as HTML.
+    """Build a standalone HTML page with precomputed results for its sliders.
 
     Parameters
     ----------
@@ -104,17 +104,17 @@ def _thin_stops(slider: _Slider) -> _Slider:
 
 
 def _remove_town(row: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a row of results without the data for the word-of-mouth animation.
+    """Return a copy of the results without the record of who told whom.
 
-    That data compresses better when it is stored together for all rows.
+    That record compresses better when it is stored together for all rows.
     """
     return {**row, "market": row["market"] and {**row["market"], "town": None}}
 
 
 def _halve_town(town: Mapping[str, Any]) -> dict[str, Any]:
-    """Shrink a simulated neighbourhood to the first half of its residents.
+    """Halve the number of people in a word-of-mouth animation.
 
-    Senders of word of mouth from the other half count as outsiders.
+    The lower-numbered half is kept, and senders from the other half count as outsiders.
     """
     people = town["people"] // 2
     stories = [

@@ -42,7 +42,7 @@ class VisitReaction(IntEnum):
 
 @dataclass(frozen=True)
 class Visits:
-    """The visits of one month, ordered by bank and then by time.
+    """One month's customer visits to all banks, sorted by bank and then by time.
 
     Arrays have shape (visits,) unless stated otherwise.
     """
@@ -114,7 +114,7 @@ def is_resolving_complaints(rules: ComplaintRules) -> bool:
 
 
 def compute_learning_bonus(resolved: int, customers: int, before: float, rules: ComplaintRules) -> float:
-    """Return the improvement in service quality that a bank has gained by resolving complaints.
+    """Return the bonus to customer satisfaction that a bank earns by learning from complaints.
 
     The bonus is added to visit scores, and ranges from 0 to ``rules.lessons_most``.
 

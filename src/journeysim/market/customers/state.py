@@ -52,7 +52,7 @@ class State:
 
     @property
     def heard_of_own(self) -> FloatArray:
-        """Each person's word-of-mouth impression of their own bank, shape (people,)."""
+        """Each person's opinion of their own bank, based on what others say, shape (people,)."""
         return self.heard[self.bank, np.arange(self.people)]
 
     def copy(self) -> State:

@@ -18,7 +18,7 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ReputationSnapshot:
-    """A month-end copy of the banks' reputations and of customers' recent bank switches.
+    """A month-end record of the banks' reputations and of who recently left each bank.
 
     Word of mouth acts through these two quantities.
     """
@@ -31,7 +31,7 @@ class ReputationSnapshot:
 
     @classmethod
     def from_option(cls, option: OptionState) -> ReputationSnapshot:
-        """Take a snapshot of bank reputations and recent bank switches under a what-if option."""
+        """Copy the banks' current reputations and the record of who left which bank."""
         state = option.state
         return cls(
             state.heard.copy(),
@@ -42,7 +42,7 @@ class ReputationSnapshot:
         )
 
     def matches(self, option: OptionState) -> bool:
-        """Return whether a what-if option agrees with this snapshot on reputations and on who left a bank."""
+        """Return whether the saved reputations and customer departures equal those in ``option``."""
         # Compare one bank at a time, because the first bank usually differs already.
         mine = self.public_reputation, *self.reputation, self.left_bank, self.left_month
         theirs = (
@@ -55,7 +55,7 @@ class ReputationSnapshot:
 
 
 def share_snapshot(memo: DrawCache, month: int, take: Callable[[], ReputationSnapshot]) -> ReputationSnapshot:
-    """Return a cached snapshot of the banks' reputations in one month of the baseline.
+    """Return the banks' baseline reputations for a given month, using a cache.
 
     If the cache has no snapshot yet, ``take`` is called to create one.
     """
@@ -71,7 +71,7 @@ def compute_counterfactual_flows(
     streams: RandomStreams,
     memo: DrawCache,
 ) -> CustomerFlows | None:
-    """Return the expected customer flows of a what-if option without its effect on word of mouth.
+    """Return expected customer gains and losses as if a change had not affected word of mouth.
 
     The baseline's word of mouth is used instead. In each month, the first call must be for the baseline.
 

@@ -43,7 +43,7 @@ _ANDERSON_DEPTH = 5
 
 @dataclass(frozen=True)
 class BankChoiceSet:
-    """The attributes of the banks that affect choice, other than word of mouth.
+    """The banks that customers can choose from, with their size, availability and brand image.
 
     Arrays have shape (banks,).
     """
@@ -94,9 +94,10 @@ def compute_preference_shares(
 def fit_images(
     state: State, target: FloatArray, image: FloatArray, is_open: BoolArray, rules: BankChoiceRules
 ) -> FloatArray:
-    """Fit a constant for each bank, its brand image, so that the bank has the specified reputation.
+    """Fit a fixed offset to people's opinions of each bank, to match its target reputation.
 
-    A permanent image is needed because an initial value of word of mouth would fade within two years.
+    This permanent brand image is needed because an initial value of word of mouth would fade within two
+    years.
 
     Parameters
     ----------
@@ -134,7 +135,7 @@ def fit_images(
 
 
 def _odds_against_undecided(share: FloatArray) -> FloatArray:
-    """Return each bank's share of preferences divided by the share of undecided people.
+    """Return the ratio of people who prefer each bank to people with no preference.
 
     These odds are bounded away from 0.
     """
@@ -165,7 +166,7 @@ def build_choice_inputs(
     *,
     has_closed: bool = False,
 ) -> market_loops.ChoiceInputs:
-    """Collect the inputs to the choice of bank, other than reputation, for the compiled code.
+    """Collect the arrays that the C code needs to compute which bank people choose.
 
     See `build_attraction` for reputation. A customer who has no other bank to switch to stays.
 
@@ -212,11 +213,12 @@ def _build_choice_sets(is_open: tuple[bool, ...], *, has_closed: bool) -> BoolAr
 
 @dataclass(frozen=True)
 class BankChoosers:
-    """The people who might choose a bank at the end of a month, sorted by segment.
+    """The potential switchers and new residents who may need a new bank this month.
 
-    Arrays have shape (choosers,) unless stated otherwise. Each person has one entry, weighted by the share
-    who choose by reputation. All customers of a bank and segment behave identically when they choose by
-    strength or by convenience, so they are pooled into one entry for each of these criteria.
+    They are sorted by segment, and arrays have shape (choosers,) unless stated otherwise. Each person has one
+    entry, weighted by the share who choose by reputation. All customers of a bank and segment behave
+    identically when they choose by strength or by convenience, so they are pooled into one entry for each of
+    these criteria.
     """
 
     weight: FloatArray  # shape (banks, choosers), exp(utility) of each bank, without constants
@@ -282,7 +284,7 @@ def calibrate_choice_constants(
     rules: BankChoiceRules,
     recruited: FloatArray | None = None,
 ) -> tuple[FloatArray, FloatArray]:
-    """Calibrate the bank choice model so that every bank gains as many customers as it loses.
+    """Calibrate each bank's attractiveness so that market shares stay stable.
 
     Parameters
     ----------

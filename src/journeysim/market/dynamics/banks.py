@@ -68,7 +68,7 @@ class DisplacedCustomers(NamedTuple):
 
 @dataclass
 class SimulatedBranch:
-    """A branch of a bank whose visits are simulated day by day."""
+    """A bank branch that is simulated in detail, day by day."""
 
     bank: int  # index of the branch's bank
     branch: MarketBranch  # the branch's journey maps
@@ -138,7 +138,7 @@ class SimulatedBranch:
 
     @cached_property
     def demand(self) -> BranchDemand:
-        """A comparison of the expected visits to this branch with those in the baseline.
+        """The expected number of visits to this branch, before and after the proposed change.
 
         For the baseline itself, the comparison covers no months.
         """
@@ -149,7 +149,7 @@ class SimulatedBranch:
 
     @property
     def has_pending_contacts(self) -> bool:
-        """Whether any customer still has a follow-up contact scheduled."""
+        """Whether any customer is still due to visit or call again."""
         return self._pending is not None and self._pending.has_pending()
 
     def drop_pending(self, is_gone: BoolArray) -> None:
@@ -195,7 +195,7 @@ class SimulatedBranch:
         return Visits.together(visits) if visits else Visits.none()
 
     def _group_days_by_map(self, month: int, streams: RandomStreams) -> list[tuple[Journey, list[OpenDay]]]:
-        """Split a month's open days into consecutive groups that use the same journey map.
+        """Group a month's consecutive business days that have the same branch settings.
 
         The groups stay in date order, because follow-up contacts depend on earlier days.
         """
@@ -265,9 +265,9 @@ class SimulatedBranch:
         self.walk_ins.append(market.customers.count_walk_ins(candidates))
 
     def get_potential_visits(self, month: int, streams: RandomStreams, memo: DrawCache) -> CandidateArrivals:
-        """Return the month's candidate arrivals, which are the same for all banks.
+        """Return the times in a month at which a customer might arrive, using a cache.
 
-        Each arrival can become a visit to any bank.
+        All banks share these arrivals, and each one can become a visit to any bank.
         """
         points: CandidateArrivals = memo.get_or_compute(
             (month, id(self)), lambda: self._sample_potential_visits(month, streams, memo)
@@ -277,7 +277,7 @@ class SimulatedBranch:
     def _sample_potential_visits(
         self, month: int, streams: RandomStreams, memo: DrawCache
     ) -> CandidateArrivals:
-        """Sample the potential customer arrivals of one month, sorted by time."""
+        """Sample the times in one month at which a customer might arrive, in order."""
         parts = [
             self.catchment.draw_candidates(plan, batch, streams, memo)
             for journey, days in self._group_days_by_map(month, streams)
@@ -358,7 +358,7 @@ class SimulatedBranch:
 
 @dataclass(frozen=True)
 class ScoreSample:
-    """A sample of a bank's simulated visits, with each visit's score and the dissatisfaction caused.
+    """A sample of simulated visits, with satisfaction scores and causes of dissatisfaction.
 
     The visits are sorted by segment and then by score.
     """
@@ -369,7 +369,7 @@ class ScoreSample:
 
     @classmethod
     def from_visits(cls, visits: Visits, disposition: FloatArray, segment: IntArray) -> ScoreSample:
-        """Build a sample of visit scores from simulated visits.
+        """Build a sample of satisfaction scores from simulated visits.
 
         ``disposition`` and ``segment`` give each visitor's personal score offset and segment.
         """
@@ -378,7 +378,7 @@ class ScoreSample:
         return cls(score[order], visits.harm[:, order], segment[order])
 
     def sample_rows(self, u: FloatArray, segment: IntArray) -> IntArray:
-        """Pick a previously simulated visit at random for each visitor, from the same customer segment.
+        """For each visitor, pick a random stored visit by a customer in the visitor's segment.
 
         The result holds row indices, drawn by inverse transform. A larger ``u`` selects a better visit. A
         segment without any visits draws from the whole sample.
@@ -392,7 +392,7 @@ class ScoreSample:
         return np.where(size > 0, first + u * size, u * self.score.size).astype(np.int64)
 
     def estimate_harm(self, score: FloatArray) -> FloatArray:
-        """Convert visit scores to estimates of dissatisfaction by cause, shape (causes, visits).
+        """Split the dissatisfaction with each visit among its likely causes, shape (causes, visits).
 
         The negative part of each score is split among the causes in the same proportions as in this sample.
         """
@@ -423,7 +423,7 @@ class _SampledVisits:
 
 @dataclass
 class ScoredBank:
-    """A bank whose visit scores are drawn from a distribution instead of being simulated.
+    """A simplified bank with no queues, where satisfaction with each visit is drawn at random.
 
     Its customers visit as often as ours do.
     """
@@ -462,7 +462,7 @@ class ScoredBank:
     def score_visits(
         self, person: IntArray, state: State, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> Visits:
-        """Sample a satisfaction score for a visit by each of the given people.
+        """Draw a random satisfaction score for each person's visit.
 
         A larger random number gives a better score.
 
@@ -478,7 +478,7 @@ class ScoredBank:
     def _sample_scores(
         self, person: IntArray, segment: IntArray, draw_id: DrawId, time: IntArray, streams: RandomStreams
     ) -> _SampledVisits:
-        """Sample satisfaction scores for visits, before adding each customer's personal bias.
+        """Draw satisfaction scores, ignoring each customer's tendency to rate high or low.
 
         The result is shared by all options, and by all banks with the same score distribution.
         """
@@ -496,7 +496,7 @@ class ScoredBank:
         return _SampledVisits(person, score, harm, time, draw_id)
 
     def _add_dispositions(self, sampled: _SampledVisits, state: State) -> Visits:
-        """Return visits whose scores are adjusted for how generously each visitor rates."""
+        """Add each customer's tendency to rate high or low to their satisfaction scores."""
         added, harm = state.disposition.take(sampled.person), sampled.harm
         if self.distribution is None:
             score = np.clip(sampled.score + added, -1.0, 1.0)
@@ -509,7 +509,7 @@ class ScoredBank:
         return Visits(sampled.person, bank, score, harm, always, always, sampled.time, sampled.draw_id)
 
     def _limit_disposition_sd(self, distribution: ScoreDistribution) -> float:
-        """Return the standard deviation of customers' personal rating biases.
+        """Return the standard deviation of customers' tendency to rate high or low.
 
         It is capped at the standard deviation of the bank's visit scores.
         """

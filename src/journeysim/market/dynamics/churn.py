@@ -78,7 +78,7 @@ class ChurnProbabilities:
 
     @classmethod
     def from_hazards(cls, hazard: FloatArray) -> ChurnProbabilities:
-        """Convert competing monthly hazards, shape (reasons, people), to churn probabilities."""
+        """Convert monthly rates of leaving (hazards), shape (reasons, people), to churn probabilities."""
         total, involuntary = hazard.sum(axis=0), hazard[:FIRST_VOLUNTARY].sum(axis=0)
         p_any = -np.expm1(-total)
         p_involuntary = p_any * np.divide(involuntary, total, out=np.zeros_like(total), where=total > 0)
@@ -129,7 +129,7 @@ def compute_hazards(
     calibration: ChurnCalibration,
     rules: ChurnRules,
 ) -> FloatArray:
-    """Return each person's monthly churn hazard for each reason.
+    """Return each person's monthly rate (hazard) of leaving their bank, by cause.
 
     Parameters
     ----------
@@ -183,10 +183,10 @@ def calibrate_churn(
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
 ) -> ChurnCalibration:
-    """Calibrate the churn model, treating the current month as a typical month.
+    """Fit the churn model's scale factors to the customers' current state.
 
-    ``curves`` gives the churn of some segments, by segment index, and overrides `ChurnRules.per_year` for
-    them. See also `compute_hazards` and `ChurnCalibration`.
+    The current month is taken to be typical. ``curves`` gives the churn of some segments, by segment index,
+    and overrides `ChurnRules.per_year` for them. See also `compute_hazards` and `ChurnCalibration`.
     """
     pull = _compute_mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
     unscaled = ChurnCalibration(pull, np.ones((state.banks, segments)))
@@ -222,7 +222,7 @@ def calibrate_churn(
 def _compute_target_hazard(
     state: State, rules: ChurnRules, curves: Mapping[int, TenureCurve]
 ) -> float | None:
-    """Return the baseline's target monthly churn hazard, or None if no churn rate is given."""
+    """Convert the configured churn rate to a monthly hazard, or return None if it is unknown."""
     if not curves:
         return None if rules.per_year == UNKNOWN else compute_annual_hazard(rules) / 12
     size = np.bincount(state.segment[state.bank == OURS])
@@ -305,7 +305,7 @@ def _compute_mean_pull(state: State, pull: FloatArray) -> FloatArray:
 
 
 def _fit_reason_factors(hazard: FloatArray, rules: ChurnRules, total: float | None) -> FloatArray:
-    """Fit weights for the churn reasons, so that a given share of churn is due to poor service.
+    """Fit multipliers for the causes of churn, so that poor service accounts for a given share.
 
     The result is `ChurnCalibration.by_reason`. Total voluntary churn is unchanged.
 
@@ -357,6 +357,6 @@ def solve_hazard_factor(hazard: FloatArray, target_hazard: float) -> float:
 
 
 def record_churn(state: State, churned: IntArray, month: int) -> None:
-    """Record in ``state`` which bank each switching customer left and when, for churn contagion."""
+    """Record in ``state`` which bank each switching customer left, and when."""
     state.left_bank[churned] = state.bank[churned]
     state.left_month[churned] = month

@@ -40,12 +40,15 @@ def count_cells(
 
 
 def find_cells(state: State, is_retained: BoolArray, people: IntArray | slice) -> tuple[IntArray, IntArray]:
-    """Return the row (cohort) and column (segment) of each given person in a table of customer counts."""
+    """Return the row and column in which each person is counted in a table of customers.
+
+    Columns are segments. Rows are cohorts: one for each bank, and one for our retained customers.
+    """
     return np.where(is_retained[people], RETAINED_COHORT, state.bank[people]), state.segment[people]
 
 
 def merge_our_cohorts(by_cohort: FloatArray) -> FloatArray:
-    """Convert counts by cohort to counts by bank, adding up our retained and new customers."""
+    """Add up our bank's original and new customers, to give one row of counts per bank."""
     merged = by_cohort[:RETAINED_COHORT].copy()
     merged[OURS] += by_cohort[RETAINED_COHORT]
     return merged

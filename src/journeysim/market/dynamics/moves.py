@@ -47,7 +47,7 @@ class BankMoves:
 
     @property
     def is_voluntary(self) -> BoolArray:
-        """Whether each mover switches banks, as opposed to dying or moving away."""
+        """Whether each departing customer chose to switch banks, as opposed to dying or relocating."""
         return self.reason >= FIRST_VOLUNTARY
 
 
@@ -64,7 +64,7 @@ class MoveProbabilities:
 
 @dataclass(frozen=True)
 class MonthEndMoves:
-    """The sampled and the expected moves of customers between banks at the end of a month.
+    """The customers who change banks in a month, as a random sample and as expected counts.
 
     The moves have not yet been applied to the state.
     """
@@ -78,7 +78,7 @@ class MonthEndMoves:
 
 @dataclass(frozen=True)
 class ChurnChoiceModel:
-    """The model of one month's churn and choice of bank, with all its inputs."""
+    """A model of which customers leave in a month and which banks they join."""
 
     state: State
     # shape (people,), whether each has been our customer since the start of the horizon
@@ -98,9 +98,9 @@ class ChurnChoiceModel:
         return self._evaluate(np.full(self.state.people, -1.0))[1]
 
     def sample_churn_and_choice(self, month: int, streams: RandomStreams, memo: DrawCache) -> MonthEndMoves:
-        """Sample which customers churn, their reasons and their next banks, using common random numbers.
+        """Draw the customers who leave this month, with their reasons and their next banks.
 
-        The result also includes the expected flows.
+        The draws use common random numbers. The result also includes the expected flows.
         """
         state = self.state
         u = memo.get_or_compute(
@@ -158,7 +158,7 @@ class ChurnChoiceModel:
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers, out
 
     def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
-        """Return the expected number of people who incur a cost in each retention programme this month.
+        """Return how many people each marketing programme is expected to spend money on this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
         people to ``customers``, shape (cohorts, segments).
@@ -232,7 +232,7 @@ def build_interventions(
     penalties: FloatArray | None = None,
     effects: ProgrammeEffects | None = None,
 ) -> market_loops.Interventions:
-    """Collect the inputs that the C code needs to apply what-if options and programmes to churn.
+    """Collect the effects of proposed changes on churn, as arrays for the C code.
 
     These are hazard factors, an option's churn penalties and programme effects.
     """
@@ -254,7 +254,7 @@ def find_custom_hazard_factor(
     month: int,
     streams: RandomStreams,
 ) -> FloatArray | None:
-    """Return the factors that scale the built-in churn rates to those of a user-defined rule.
+    """Return each person's ratio of user-defined to built-in churn rate.
 
     The factors apply to the voluntary hazards only. Returns None if the custom rules do not define
     ``churn_hazard``.

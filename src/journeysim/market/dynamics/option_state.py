@@ -43,7 +43,7 @@ class MarketCalibration:
 
     @classmethod
     def create_neutral(cls, banks: int, segments: int) -> MarketCalibration:
-        """Return default constants that have no effect on churn or on the choice of bank.
+        """Return an initial calibration that leaves churn and the choice of bank unadjusted.
 
         The choice constants are 0 and the hazard factors are 1.
         """
@@ -52,7 +52,7 @@ class MarketCalibration:
 
     @classmethod
     def average(cls, monthly: Sequence[MarketCalibration]) -> MarketCalibration:
-        """Average the calibrated constants of several months."""
+        """Average several monthly calibrations into one."""
         return cls(
             np.mean([calibration.choice_constants for calibration in monthly], axis=0),
             ChurnCalibration(
@@ -114,7 +114,7 @@ class OptionState:
 
     @property
     def market(self) -> Market:
-        """The settings of the simulated customer market under this what-if option."""
+        """The settings for the population and the competing banks in this what-if option."""
         return self.spec.market
 
     @property

@@ -96,7 +96,7 @@ def assign_population(market: Market, streams: RandomStreams) -> PopulationLayou
 
 
 def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None:
-    """Fill in missing categories in place, so that their shares come close to the targets.
+    """Fill in missing category codes in place, aiming for the proportions in ``shares``.
 
     The missing values are filled in following ``order``.
     """
@@ -108,7 +108,7 @@ def _fill_missing(values: IntArray, order: IntArray, shares: FloatArray) -> None
 
 
 def _interleave(counts: IntArray) -> IntArray:
-    """Return a sequence in which each index ``i`` appears ``counts[i]`` times, evenly interleaved."""
+    """Repeat each index ``i`` ``counts[i]`` times, spreading the repeats evenly over the result."""
     position = np.concatenate([(np.arange(count) + 0.5) / max(count, 1) for count in counts])
     return np.repeat(np.arange(counts.size), counts)[np.argsort(position, kind="stable")]
 

@@ -58,7 +58,7 @@ def is_active(programme: Programme, market: Market, elapsed: int) -> bool:
 
 
 def count_win_back_warm_up_months(market: Market) -> int:
-    """Return the months of warm-up needed by programmes that win back former customers.
+    """Return the months to simulate in advance so that there are former customers to win back.
 
     Only the baseline's delayed programmes count, and the result is 0 if there are none.
     """
@@ -126,7 +126,7 @@ def mark_referred(
     month: int,
     streams: RandomStreams,
 ) -> None:
-    """Lower the churn hazard of the new customers won by a referral programme, in place.
+    """Adjust the churn rate of new customers who joined because of a referral programme.
 
     A customer who would have joined anyway earns the reward, but churns like any other customer.
 
@@ -150,7 +150,7 @@ def mark_referred(
 def edit_reviews(
     option: OptionState, elapsed: int, person: IntArray, bank: IntArray, stars: FloatArray
 ) -> FloatArray:
-    """Apply our bank's review campaigns to new online reviews, and return the star ratings.
+    """Return the star ratings of new online reviews, adjusted for our efforts to improve them.
 
     The number of reviews that each programme affects is stored in ``option.treated_counts``.
     """
@@ -165,7 +165,7 @@ def edit_reviews(
 def _iter_active_programmes(
     option: OptionState, effect: str, elapsed: int
 ) -> Iterator[tuple[str, Programme, float]]:
-    """Yield the running retention or marketing programmes that have a given kind of effect.
+    """Yield the active marketing programmes that have a given kind of effect.
 
     Each item is (name, programme, effect size).
     """

@@ -149,7 +149,7 @@ def _find_recommendations(stories: StoryBatch, exposures: Exposures) -> tuple[In
 def compute_custom_hazard_factor(
     option: OptionState, state: State, voluntary: FloatArray, month: int, streams: RandomStreams
 ) -> FloatArray:
-    """Return the per-person multipliers that turn the built-in churn hazard into a custom one.
+    """Evaluate the user's churn rule, and return each person's rate as a multiple of the built-in rate.
 
     The multiplier applies to the voluntary hazards only.
 
@@ -198,7 +198,7 @@ def compute_custom_hazard_factor(
 def _fit_rival_factors(
     option: OptionState, customers: Customers, segment: IntArray, built_in: FloatArray, custom: FloatArray
 ) -> FloatArray:
-    """Return factors that scale the churn rates of rival banks to match our bank's baseline.
+    """Return multipliers that make rival banks lose customers in step with our custom churn rule.
 
     Each customer segment has one factor on its hazards. Without this factor, too few people would switch
     banks to replace the customers that we lose, and the baseline would shrink. The factor is calibrated

@@ -64,7 +64,7 @@ class TenureCurve:
         return cls(1.0, variance, rules.newcomer, rules.newcomer_months, rules.died + rules.moved)
 
     def cumulative_hazard(self, months: FloatArray | IntArray) -> FloatArray:
-        """Return the cumulative hazard of switching banks, by time as a customer.
+        """Return the accumulated risk (hazard) of switching banks after ``months`` as a customer.
 
         The hazard is that of a customer with a churn propensity of 1.
         """
@@ -72,7 +72,7 @@ class TenureCurve:
         return np.asarray(self.level * weighted / MONTHS_PER_YEAR)
 
     def log_survival(self, months: FloatArray | IntArray) -> FloatArray:
-        """Return the logarithm of the share of customers who stay for at least each number of months."""
+        """Return the log probability that a new customer stays for at least ``months``."""
         hazard = self.cumulative_hazard(months)
         if self.variance > _MIN_VARIANCE:
             hazard = np.log1p(self.variance * hazard) / self.variance
@@ -100,7 +100,7 @@ class TenureCurve:
         return float(1 - self.retained_share(1) ** MONTHS_PER_YEAR)
 
     def solve_level(self, churn: Callable[[TenureCurve], float], target: float) -> TenureCurve:
-        """Rescale a customer survival curve to match a target churn rate.
+        """Return a copy of this retention curve, scaled to give a target churn rate.
 
         For the returned curve, ``churn(curve)`` equals ``target``.
         """

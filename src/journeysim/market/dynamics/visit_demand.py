@@ -60,9 +60,9 @@ class BranchDemand:
 
     @property
     def visits_by_month(self) -> dict[int, ExpectedVisits]:
-        """Expected visits per month, before any visits are rescheduled around closures.
+        """Expected visits per month, assuming that customers come at their usual times.
 
-        They are computed even if demand is unchanged.
+        Visits are not yet rescheduled around closures. They are computed even if demand is unchanged.
         """
         return self._monthly_visits[0]
 
@@ -119,7 +119,7 @@ class BranchDemand:
 
     @cached_property
     def first_unserved_month(self) -> int | None:
-        """The first month with visits that no staff can serve, or None if that never happens."""
+        """The first month in which customers need a service that is unstaffed, or None."""
         return min(
             (month for month, visits in self.changed_visits.items() if visits.unserved.any()), default=None
         )

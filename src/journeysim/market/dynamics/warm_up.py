@@ -28,9 +28,9 @@ _MIN_CHURN_FACTOR = 0.01
 def calibrate_to_steady_state(
     option: OptionState, effects: ProgrammeEffects | None, month: int, elapsed: int, streams: RandomStreams
 ) -> FloatArray:
-    """Calibrate the model for one warm-up month, so that each bank's number of customers stays steady.
+    """Recalibrate the model so that each bank's number of customers stays steady.
 
-    The banks' brand images and ``option.calibration`` are fitted.
+    This is done in each warm-up month, and fits the banks' brand images and ``option.calibration``.
 
     Parameters
     ----------
@@ -75,7 +75,7 @@ def calibrate_to_steady_state(
 
 
 def _compute_log_churn_factor(effects: ProgrammeEffects) -> FloatArray:
-    """Return the logarithm of the factor by which retention programmes change each person's churn.
+    """Return the effect of retention programmes on each person's churn, as a log multiplier.
 
     Win-back programmes are included.
     """

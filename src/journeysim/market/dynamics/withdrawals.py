@@ -14,7 +14,7 @@ from journeysim.units import BoolArray
 
 @dataclass(frozen=True)
 class PendingWithdrawals:
-    """The future withdrawals of customers from multi-visit cases, such as loan applications.
+    """The customers who are going to abandon a slow process, such as a loan application.
 
     A withdrawal is decided at the contact before the delay, but experienced when the customer's patience
     ends. It then counts like a visit that was abandoned after waiting.
@@ -25,7 +25,7 @@ class PendingWithdrawals:
     def add(
         self, batch: SimulatedDays, bank: int, score: float, streams: RandomStreams
     ) -> PendingWithdrawals:
-        """Return a copy that also includes the withdrawals from newly simulated days.
+        """Return a new collection that includes the applications abandoned in newly simulated days.
 
         Each new withdrawal has the given ``score``.
         """
@@ -48,7 +48,7 @@ class PendingWithdrawals:
         return PendingWithdrawals((*self.pending, added))
 
     def split(self, last_day: int, is_customer: BoolArray) -> tuple[Visits, PendingWithdrawals]:
-        """Split the withdrawals into those due by a given day and those due later.
+        """Split the abandoned applications into those that end by a given day and those that end later.
 
         Those due by ``last_day`` are sorted by time. Withdrawals of people who are no longer customers are
         dropped.
@@ -62,7 +62,7 @@ class PendingWithdrawals:
         )
 
     def drop_people(self, is_gone: BoolArray) -> PendingWithdrawals:
-        """Return a copy without the withdrawals of people who have died or moved away.
+        """Return a new collection without the people who have died or moved away.
 
         ``is_gone`` marks those people, shape (people,).
         """

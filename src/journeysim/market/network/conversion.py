@@ -26,7 +26,9 @@ _WEIGHTS = ("weight", "strength", "strong")
 
 
 def attach_networks(settings: Any, attached: dict[str, bytes], key: str = "") -> Any:
-    """Replace every network that is given as a Python object with references to data files.
+    """Convert the graphs and DataFrames that describe social networks to in-memory data files.
+
+    The settings are returned with references to these files in place of the networks.
 
     Parameters
     ----------
@@ -59,7 +61,7 @@ def _is_table(value: Any) -> bool:
 
 
 def _attach(network: Mapping[str, Any], attached: dict[str, bytes]) -> dict[str, Any]:
-    """Attach a social network to a scenario as data files.
+    """Convert a social network to in-memory data files, and add them to ``attached``.
 
     The network is a graph or a table. The ``network`` entry that refers to the files is returned. Other keys,
     such as ``strong_from``, are preserved.
@@ -100,7 +102,7 @@ def _add_file(stem: str, table: pl.DataFrame, attached: dict[str, bytes]) -> str
 
 
 def _split_graph(graph: Any, weight: str | None) -> tuple[pl.DataFrame, pl.DataFrame]:
-    """Convert a networkx graph to a table of ties and a table of nodes.
+    """Convert a networkx graph to a table of edges and a table of nodes.
 
     As in networkx, an edge without a weight has weight 1.
     """
@@ -150,7 +152,7 @@ def _split_table(table: pl.DataFrame, names: Mapping[str, str | None]) -> tuple[
 
 
 def _add_nodes(nodes: pl.DataFrame, table: pl.DataFrame) -> pl.DataFrame:
-    """Merge a user's table of node attributes with the nodes that are known from the ties."""
+    """Extend a table of node attributes with the nodes that appear only in the edge list."""
     others = [name for name in table.columns if name not in _ATTRIBUTES]
     if not others:
         problem, hint = (

@@ -25,7 +25,7 @@ STRENGTHS = ["strong", "weak"]
 
 @dataclass(frozen=True, eq=False)
 class EdgeList:
-    """A social network as read from the user's files, before it is placed in a market.
+    """A social network as read from the user's files, with its original node ids.
 
     The nodes are numbered in order of their ids.
     """
@@ -93,7 +93,7 @@ def read_edge_list(form: NetworkForm, document: Document, loc: Loc) -> tuple[Edg
 def read_network(
     form: NetworkForm, document: Document, loc: Loc, people: int
 ) -> tuple[Network | None, list[Problem]]:
-    """Read a network with `read_edge_list` and place it in a market of the given size."""
+    """Read a social network from files, and map its nodes to the simulated population."""
     edges, problems = read_edge_list(form, document, loc)
     if edges is None:
         return None, problems

@@ -34,7 +34,7 @@ class DegreeStatistics:
 
 @dataclass(frozen=True, eq=False)
 class Nodes:
-    """The people listed in a user's network, with their ids, banks and segments."""
+    """The ids, banks and customer segments of the people in an imported social network."""
 
     person: IntArray  # shape (nodes,), each node's number in the market, ascending
     ids: IntArray | tuple[str, ...]  # the user's id of each node
@@ -76,10 +76,9 @@ class Network:
 
     @property
     def onward_ties(self) -> float:
-        """The mean number of people to whom a listener could pass on a story.
+        """The mean number of other friends that a person's friend has.
 
         This is the network's mean excess degree: a friend's ties, excluding the tie by which the story came.
-
         The value is 0 for a network without ties.
 
         References
@@ -233,7 +232,7 @@ def _build_from_rows(
 def sample_tie_strengths(
     person: PersonArray, other: PersonArray, streams: RandomStreams, weak_share: float
 ) -> BoolArray:
-    """Sample whether each tie is strong, with a draw that depends only on the pair of people."""
+    """Draw whether each friendship is close, using one fixed random number per pair of people."""
     if weak_share == 0:
         return np.ones(person.size, dtype=np.bool_)
     draw_id = DrawId.of(

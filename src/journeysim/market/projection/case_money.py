@@ -41,11 +41,10 @@ class CaseCashFlow:
         )
 
     def project_cash(self, baseline: CaseCashFlow, in_force: FloatArray) -> FloatArray:
-        """Project the monthly cash flow from multi-visit cases, such as loans, over the NPV period.
+        """Forecast the monthly cash flow from slow processes, such as loan applications.
 
-        The period has `NPV_MONTHS` months, and open cases are added to the last month.
-
-        Without the open cases, a faster decision would seem to create sales when it only brings them forward.
+        The forecast has `NPV_MONTHS` months, and open cases are added to the last month. Without them, a
+        faster decision would seem to create sales when it only brings them forward.
 
         Parameters
         ----------
@@ -67,10 +66,9 @@ class CaseCashFlow:
 
 
 def count_case_warm_up_months(market: Market) -> int:
-    """Return how many warm-up months are needed for multi-visit cases, such as loan applications.
+    """Return the months that slow processes, such as loan applications, need to reach a steady state.
 
-    The warm-up lets the cases reach a steady state. The slowest type of case at any bank determines the
-    result.
+    The slowest type of case at any bank determines this length of warm-up.
     """
     maps = (journey for bank in range(len(market.banks)) for journey in _iter_maps(market, bank))
     days = max(map(count_warm_up_days, maps), default=0)
@@ -78,7 +76,7 @@ def count_case_warm_up_months(market: Market) -> int:
 
 
 def has_unsettled_cases(option: Market, baseline: Market) -> bool:
-    """Return whether cash flow from multi-visit cases, such as loans, is too unstable to extrapolate.
+    """Return whether income from slow processes, such as loans, may not yet have reached a steady state.
 
     After a change, cases that began earlier keep closing for a while. A shorter delay, for example, causes a
     single wave of successes, which must not be carried forward as a monthly gain.

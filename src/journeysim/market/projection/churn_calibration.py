@@ -64,7 +64,7 @@ def calibrate_segment_churn(baseline: OptionState, streams: RandomStreams) -> No
 
 
 def _run_pilot(baseline: OptionState, months: int, streams: RandomStreams) -> OptionState:
-    """Run a short trial simulation on a copy of the baseline, and return the copy.
+    """Run a short trial simulation and return its final state, leaving the baseline unchanged.
 
     The trial covers the first months of the horizon.
     """

@@ -20,7 +20,7 @@ from journeysim.units import FloatArray
 def compute_lifetime_values(
     projection: Projection, ledger: CustomerLedger, perceived: FloatArray
 ) -> FloatArray:
-    """Return the lifetime value of one of today's customers in each segment, shape (segments,).
+    """Return the mean lifetime value of an existing customer, by segment, shape (segments,).
 
     After the simulated months, churn is that of the baseline's last year plus the option's recent difference,
     to the extent that the option still applies. Margins after the third year are those of the third year.
@@ -77,18 +77,16 @@ def _mark_programme_changes(market: Market, baseline: Market) -> FloatArray:
 
 
 def _extend_to_lifetime(monthly: FloatArray) -> FloatArray:
-    """Extend a monthly series to a customer's lifetime by repeating the mean of its last 12 months.
-
-    The result has `LIFETIME_MONTHS` months.
-    """
+    """Pad an array of monthly values to `LIFETIME_MONTHS` with the mean of its last 12 months."""
     shape = (LIFETIME_MONTHS - len(monthly), *monthly.shape[1:])
     return np.concatenate([monthly, np.broadcast_to(monthly[-MONTHS_PER_YEAR:].mean(axis=0), shape)])
 
 
 def _compute_ageing_factor(baseline: Projection) -> FloatArray:
-    """Return factors that extrapolate the decline in churn as high-risk customers leave first.
+    """Return multipliers for the gradual decline of churn in later years.
 
-    The factors apply after the simulated period, and have the shape (later months, segments).
+    Churn declines because high-risk customers leave first. The factors apply after the simulated period, and
+    have the shape (later months, segments).
     """
     option, simulated = baseline.option_state, len(baseline.months)
     factor = np.ones((LIFETIME_MONTHS - simulated, len(option.market.segments)))

@@ -30,7 +30,7 @@ def needs_long_horizon(option: Market, baseline: Market) -> bool:
 
 
 def _has_interventions(market: Market) -> bool:
-    """Return whether any publicity event or retention programme falls within the 3-year NPV period."""
+    """Return whether any news event or marketing programme takes place in the first three years."""
     return any(1 <= event.horizon_month <= NPV_MONTHS for event in market.scheduled_events) or any(
         is_active(programme, market, month)
         for programme in market.programmes.values()
@@ -39,7 +39,7 @@ def _has_interventions(market: Market) -> bool:
 
 
 def extend_horizon(options: Sequence[MarketOption], baseline: int) -> tuple[MarketOption, ...]:
-    """Return copies of the what-if options that run for the full 3-year NPV period.
+    """Copy the what-if options, setting their simulated period to three years.
 
     The horizon of each copy is `NPV_MONTHS` months. If the baseline's rosters end with the scenario's
     horizon, their last year is repeated.
@@ -113,9 +113,9 @@ def _report_programme_cost(projection: Projection) -> list[Metric]:
 
 
 def _compute_npv_metrics(projection: Projection) -> dict[tuple[str, str], float]:
-    """Return a projection's net present value (NPV) metrics, keyed by scope and name.
+    """Return the net present value (NPV) metrics of one simulated option.
 
-    The metrics are the 3-year NPV and the cumulative NPV of each month.
+    They are the 3-year NPV and the cumulative NPV of each month, keyed by (scope, name).
     """
     return {
         (each.scope, each.name): each.value

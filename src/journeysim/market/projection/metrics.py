@@ -284,7 +284,7 @@ def _get_programme_costs(projection: Projection) -> FloatArray:
 
 
 def _compute_awareness_rate(baseline: Projection) -> float:
-    """Return how quickly customers notice a change in service, as a fraction per month."""
+    """Return the share of a change in service that customers notice within a month."""
     visits = _safe_divide(
         sum_metric(baseline.months, "visits"), sum_metric(baseline.months, "customer_months")
     )
@@ -428,10 +428,11 @@ def reproduction(
     contagion_months: float,
     relay: float,
 ) -> ReproductionNumbers:
-    """Return how many further people each case of churn or word of mouth affects, on average.
+    """Return the reproduction numbers of churn and word of mouth, as for an epidemic.
 
-    A customer who follows a friend to another bank was reached through a tie, and that friend has already
-    left. Contagion therefore uses the mean excess degree, ``network.onward_ties``.
+    Each is the mean number of further people whom one departure or one listener affects. A customer who
+    follows a friend to another bank was reached through a tie, and that friend has already left. Contagion
+    therefore uses the mean excess degree, ``network.onward_ties``.
 
     Parameters
     ----------
@@ -473,7 +474,7 @@ def contagion_reproduction_number(
 
 
 def relay_reproduction_number(network: Network | DegreeStatistics, relay: float) -> float:
-    """Return the mean number of people to whom a listener retells a word-of-mouth story.
+    """Return the mean number of people to whom someone passes on what they hear about a bank.
 
     Recipients are reached through ties, so they have more ties than the average person.
 

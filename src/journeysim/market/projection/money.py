@@ -96,9 +96,9 @@ class CustomerLedger:
     def extrapolate(
         self, baseline: CustomerLedger, changed: FloatArray, perceived: FloatArray
     ) -> CustomerLedger:
-        """Return the customer ledger extended or truncated to the length of the NPV period.
+        """Extend or truncate the monthly customer figures to three years.
 
-        The period has `NPV_MONTHS` months. See `extrapolate_rates` for the method.
+        The result has `NPV_MONTHS` months. See `extrapolate_rates` for the method.
 
         Parameters
         ----------
@@ -157,7 +157,7 @@ class CustomerLedger:
         return np.asarray(new * rules.acquisition * rules.retention_share * self._margins)
 
     def compute_cash_flow(self, rules: MoneyRules) -> FloatArray:
-        """Return each month's profit margin minus retention and acquisition costs, shape (months,)."""
+        """Return the income from customers minus the cost of keeping and winning them, shape (months,)."""
         return np.asarray(
             (
                 self.compute_margins(rules)
@@ -200,9 +200,10 @@ def extrapolate_amounts(option: FloatArray, baseline: FloatArray, in_force: Floa
 
 
 def smooth_perception(changed: FloatArray, awareness_rate: float) -> FloatArray:
-    """Model customers' growing awareness of a change in service by exponential smoothing.
+    """Return how much of a change in service customers have noticed by each month.
 
-    Customers learn only through their visits that a change has begun or ended.
+    Customers learn only through their visits that a change has begun or ended, which is modelled by
+    exponential smoothing.
 
     Parameters
     ----------

@@ -144,7 +144,7 @@ def _simulate_satisfaction(option: OptionState, visits: Visits, streams: RandomS
 
 
 def _learn_from_complaints(option: OptionState, visits: Visits, reactions: IntArray) -> None:
-    """Improve the service at our branches according to the number of complaints resolved this month."""
+    """Update the satisfaction bonus that our branches earn by resolving complaints."""
     resolved = int(((visits.bank == OURS) & (reactions == VisitReaction.COMPLAINS)).sum())
     customers = int((option.state.bank == OURS).sum())
     for branch in option.get_our_branches():

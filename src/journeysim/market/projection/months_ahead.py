@@ -36,7 +36,7 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """A monthly forecast of a what-if option's staff cost and the share of days that it affects.
+    """A monthly forecast of staff costs and of how often a proposed change applies.
 
     The forecast covers the first `NPV_MONTHS` months.
     """
@@ -46,7 +46,7 @@ class OptionOutlook:
 
     @classmethod
     def from_option(cls, option: MarketOption, baseline: MarketOption) -> OptionOutlook:
-        """Forecast a what-if option's monthly staff cost and the share of days on which it applies.
+        """Forecast monthly staff costs and the share of days that differ from the baseline.
 
         Both come from the journey maps of our branches.
         """
@@ -64,7 +64,7 @@ class OptionOutlook:
 
 
 def _dump_simulated(option: MarketOption) -> dict[str, Any]:
-    """Return the customer behaviour parameters that a what-if option can affect, as a dict.
+    """Return the customer behaviour parameters as a dict, for comparing what-if options.
 
     Keys that only describe the behaviour or calibrate the baseline are left out.
     """
@@ -101,12 +101,12 @@ def _compute_branch_outlook(branch: MarketBranch, baseline: MarketBranch, market
 
 @lru_cache(maxsize=256)
 def _get_cache_slot(*key: object) -> list[OptionOutlook]:  # noqa: ARG001
-    """Return the list in which a branch's monthly forecast is cached across replications."""
+    """Return a cached list, initially empty, in which to store the result for a key."""
     return []
 
 
 def find_calendar_months(branch: MarketBranch, market: Market) -> list[int]:
-    """Choose which month's roster to use for each month of the 3-year financial forecast.
+    """For each month of a 3-year forecast, return the month from which to take the staff roster.
 
     This is the month itself or, if the branch is open but has no roster yet, the same month a year earlier.
     There are `NPV_MONTHS` months, counted from 0.
@@ -169,7 +169,7 @@ def _differs_on_day(journey: Journey, other: Journey, day: date) -> bool:
 
 @lru_cache(maxsize=256)
 def _differs_every_day(maps: IdentityKey) -> bool:
-    """Return whether two journey maps differ in a setting that applies to every day."""
+    """Return whether two branch models differ in more than their day-specific settings."""
     lasting, others = (_drop_daily_sections(journey.document.data) for journey in maps.objects)
     return bool(lasting != others)
 

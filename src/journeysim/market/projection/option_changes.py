@@ -47,9 +47,7 @@ def add_new_customers(option: OptionState, streams: RandomStreams, month: int) -
 
 
 def update_prices_and_access(option: OptionState, streams: RandomStreams, month: int, elapsed: int) -> None:
-    """Apply a what-if option's prices and branch availability for the coming month.
-
-    ``option`` is updated with the prices and with which customers can still use our branches.
+    """Update the prices for the coming month, and which customers can still use our branches.
 
     Parameters
     ----------
@@ -114,7 +112,7 @@ def _update_distances(option: OptionState, streams: RandomStreams, month: int, *
 
 
 def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None:
-    """Redirect the customers of each closing branch to the next branch in the list that is still open."""
+    """Redirect the customers of each closing branch to the next open one in ``branches``."""
     for number, branch in enumerate(branches):
         others = (*branches[number:], *branches[:number])
         still_open = (other for other in others if not other.demand.has_closed(month))
@@ -123,7 +121,7 @@ def _redirect_customers(branches: Sequence[SimulatedBranch], month: int) -> None
 
 
 def _build_displaced_customers(closed: SimulatedBranch, other: SimulatedBranch) -> DisplacedCustomers:
-    """Return the customers who move from a closed branch to another, keeping their own visit rate."""
+    """Return the customers who transfer from a closed branch, with their original visit rate."""
     closed_visits, other_visits = closed.demand.total_visits, other.demand.total_visits
     assert closed_visits is not None
     assert other_visits is not None
@@ -164,7 +162,7 @@ def compute_visit_ratio(option: OptionState) -> FloatArray:
 
 
 def _rank_within_cells(cell: IntArray, streams: RandomStreams) -> FloatArray:
-    """Rank people randomly within each group, with ranks scaled from 0 to 1."""
+    """Give each person a random rank from 0 to 1 among those with the same ``cell`` value."""
     order = np.lexsort((_draw_uniforms(np.arange(cell.size), "stays away", streams), cell))
     size = np.bincount(cell)
     before = np.cumsum(size) - size

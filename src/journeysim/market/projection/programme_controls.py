@@ -37,11 +37,10 @@ def find_added_programmes(option: Market, baseline: Market) -> dict[str, Program
 def add_controls(
     options: Sequence[MarketOption], baseline: int
 ) -> tuple[tuple[MarketOption, ...], dict[int, int]]:
-    """Add a placebo version of each what-if option that introduces retention programmes.
+    """Add control options for measuring the effect of new marketing programmes.
 
-    This control is a copy of the option in which the new programmes have no effect.
-
-    Returns the extended options, and a mapping from each such option's index to its control's index.
+    Each option that adds programmes gets a copy in which they have no effect. Returns the extended options,
+    and a mapping from each such option's index to its control's index.
     """
     extended, controls = list(options), {}
     for number, option in enumerate(options):

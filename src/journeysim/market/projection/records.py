@@ -242,7 +242,7 @@ def sum_metric(records: Sequence[MonthRecord], metric: str, scope: str = "all", 
 
 
 def _estimate_served_cases(option: OptionState, visits: Visits, ours: slice) -> FloatArray:
-    """Return the month's served cases by segment, corrected for how often customers happened to come.
+    """Estimate the requests served this month by segment, removing random variation in arrivals.
 
     The share of first visits that were served is applied to the expected number of first visits.
     """

@@ -96,7 +96,7 @@ def project_options(
     threads: int = 1,
     trace: str = "",
 ) -> list[Projection]:
-    """Simulate one replication of every what-if option, starting from a shared warm-up.
+    """Simulate each what-if option once, from the same starting state and random numbers.
 
     Parameters
     ----------
@@ -135,9 +135,9 @@ def project_options(
 
 @dataclass(frozen=True)
 class WarmMarket:
-    """The state of a customer market after its warm-up, from which every what-if option starts.
+    """The starting state of customers and banks that all what-if options share.
 
-    The state belongs to one replication.
+    It is the state of one replication at the end of its warm-up.
     """
 
     option_state: OptionState  # the baseline's state, which later simulations never modify
@@ -212,7 +212,7 @@ def _count_warm_up_months(baseline: MarketOption) -> int:
 
 
 def _set_warm_up(option: MarketOption, months: int) -> MarketOption:
-    """Return a what-if option whose market has a warm-up period of the given length."""
+    """Return the what-if option with its warm-up set to a given number of months."""
     if option.market.burn_in_months == months:
         return option
     return replace(option, market=replace(option.market, burn_in_months=months))
@@ -247,7 +247,7 @@ def _calibrate_churn_level(
 
 
 def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomStreams) -> FloatArray:
-    """Simulate the baseline's warm-up period, which calibrates the customer market model.
+    """Simulate the warm-up months, and calibrate churn and the choice of bank along the way.
 
     The calibrated constants are then frozen. The return value becomes `Projection.baseline_cases`.
 
@@ -281,7 +281,9 @@ def _run_warm_up(option_state: OptionState, timeline: Timeline, streams: RandomS
 def build_initial_state(
     option: MarketOption, timeline: Timeline, streams: RandomStreams, target_wait_min: float
 ) -> OptionState:
-    """Build the baseline's state at the start of the warm-up, including each person's past visits.
+    """Create the people, social network and branches with which a simulation starts.
+
+    This is the baseline's state before the warm-up, and includes each person's past visits.
 
     Parameters
     ----------
@@ -351,7 +353,7 @@ def build_network(market: Market, streams: RandomStreams, layout: PopulationLayo
 
 
 def _build_draw_ids(people: int, number: int = 0) -> DrawId:
-    """Return the counters from which one random number per person is generated.
+    """Return the ids that select one random number for each person.
 
     ``number`` distinguishes several draws for the same person.
     """
@@ -416,7 +418,7 @@ def _build_branches(
 def _simulate_pilot_visits(
     branches: list[list[SimulatedBranch]], state: State, timeline: Timeline, streams: RandomStreams
 ) -> list[Visits]:
-    """Simulate a pilot month and return each bank's visits.
+    """Simulate a trial month to get a sample of visits to each bank.
 
     This is the first month with visits to our bank, or a later month if cases have follow-up contacts.
     """
@@ -442,7 +444,7 @@ def _simulate_pilot_visits(
 
 
 def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample]:
-    """Return a sample of visit scores for each bank.
+    """Return a sample of customer satisfaction scores for each bank.
 
     A bank without simulated visits uses our bank's sample.
     """
@@ -460,7 +462,7 @@ def _build_score_samples(visits: list[Visits], state: State) -> list[ScoreSample
 def _estimate_visit_rates(
     person: IntArray, layout: PopulationLayout, state: State, market: Market
 ) -> FloatArray:
-    """Estimate each person's monthly visits as the mean of those with the same segment and branch.
+    """Estimate each person's visits per month from the average for their segment and branch.
 
     Parameters
     ----------
@@ -507,7 +509,7 @@ def _simulate_history(
 
 
 def _derive_history_seed(seed: int) -> int:
-    """Derive a separate random seed for simulating the customers' past visits.
+    """Derive an independent seed for generating visits that precede the simulation.
 
     Its random streams are independent of those of every replication.
     """

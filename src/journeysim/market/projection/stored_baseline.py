@@ -62,7 +62,7 @@ class StoredBaseline:
         return self.warm.build_projection(option_state, records, self.projection)
 
     def _share_rival_maps(self, option: MarketOption) -> MarketOption:
-        """Return a what-if option whose rival banks share the baseline's journey map objects.
+        """Return the option with its rivals' branch models replaced by the baseline's equal objects.
 
         The options of a single run share these objects too. No option can change a rival's map, and the
         projection recognises an unchanged map by its identity.
@@ -84,7 +84,7 @@ class StoredBaseline:
 
 
 def _convert_switches(snapshot: ReputationSnapshot, dtype: type[np.integer]) -> ReputationSnapshot:
-    """Return a copy of a snapshot whose arrays of bank switches have the given integer type.
+    """Copy a snapshot, converting ``left_bank`` and ``left_month`` to another integer type.
 
     The simulation needs 64 bits, but 16 bits hold every value and save 30% of a snapshot's memory.
     """

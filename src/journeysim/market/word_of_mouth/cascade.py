@@ -110,10 +110,7 @@ def _to_integer_below(limit: int, draw: bytes) -> int:
 
 
 def _compute_relay_threshold(network: Network, relay: float) -> int:
-    """Return the probability that a story is passed on to a friend, as a fixed-point integer.
-
-    The probability is multiplied by ``2 ** _RELAY_BITS``.
-    """
+    """Return the probability of passing news on to a friend, scaled by ``2 ** _RELAY_BITS``."""
     return round(min(relay / network.mean_ties, 1.0) * (1 << _RELAY_BITS)) if network.tie.size else 0
 
 
@@ -187,7 +184,7 @@ def _trace_cascade(stories: StoryBatch, network: Network, relay: float, streams:
 
 @dataclass(frozen=True, eq=False)
 class CascadeCache:
-    """A month's word-of-mouth stories and listeners, cached for reuse by other what-if options."""
+    """A cache of who heard about which visit in a month, shared by the what-if options."""
 
     stories: market_loops.StoryKeys  # the keys that identify the stories
     # shape (2, stories), the start and length of each story's entries in ``recipient``: row 0 for first-hand
@@ -262,7 +259,7 @@ def simulate_cascade(
     streams: RandomStreams,
     cached: list[CascadeCache] | None = None,
 ) -> CombinedExposures:
-    """Simulate only the word of mouth that results from the given branch visits.
+    """Simulate how news of the given visits spreads through a social network.
 
     The rest of the customer market is not simulated. Both stories and public complaints are spread.
     """

@@ -25,7 +25,7 @@ from journeysim.units import FloatArray, IntArray
 
 @dataclass(frozen=True)
 class ScheduledEvent:
-    """A publicity event from the scenario, with its date and bank name converted to indices."""
+    """A news event that gives a bank good or bad publicity in a given month."""
 
     horizon_month: int  # the month in which the event appears, from 1
     bank: int
@@ -38,7 +38,7 @@ class ScheduledEvent:
 def advance_events(
     events: Sequence[ScheduledEvent], month: MarketMonth, exposures: Exposures
 ) -> tuple[list[Broadcast], list[StoryBatch]]:
-    """Return this month's publicity events and the word-of-mouth stories to be retold next month.
+    """Return this month's news about banks, and what people will retell next month.
 
     Parameters
     ----------
@@ -78,7 +78,7 @@ def advance_events(
 
 
 def _draw_uniforms(month: MarketMonth, stream: str, person: IntArray, event: ScheduledEvent) -> FloatArray:
-    """Draw one uniform random number per person for a publicity event.
+    """Draw the uniform random numbers that decide each person's response to a news event.
 
     The numbers are the same in every month.
     """

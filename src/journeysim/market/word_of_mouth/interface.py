@@ -82,10 +82,10 @@ def compute_story_ids(key: DrawId, streams: RandomStreams) -> IntArray:
 
 @dataclass(frozen=True)
 class Exposures:
-    """The result of a word-of-mouth model: the people who hear each story in a month.
+    """A record of who heard which story about a bank in one month.
 
-    All arrays except ``public`` have shape (exposures,). Each exposure changes the recipient's opinion of the
-    bank that the story is about.
+    A word-of-mouth model returns this record. All arrays except ``public`` have shape (exposures,). Each
+    exposure changes the recipient's opinion of the bank that the story is about.
 
     Parameters
     ----------
@@ -122,10 +122,7 @@ class Exposures:
         return cls(np.zeros(0, dtype=np.int64), np.zeros(0, dtype=np.int32), public=public)
 
     def __getitem__(self, rows: Integers | BoolArray | slice) -> Exposures:
-        """Select some of the records of who heard each word-of-mouth story.
-
-        ``rows`` is a mask, an array of row numbers or a slice.
-        """
+        """Select rows by a boolean mask, an array of row numbers or a slice."""
         columns = {
             name: value for name, value in vars(self).items() if value is not None and name != "public"
         }
@@ -166,7 +163,7 @@ class MarketMonth:
     shared: list[Any] = field(default_factory=list, repr=False)  # the cascade's cache across options
 
     def uniform(self, stream: str, person: Integers, story: Integers | None = None) -> FloatArray:
-        """Draw uniform random numbers that are identical across what-if options.
+        """Draw one uniform random number per person, reproducible across what-if options.
 
         The same arguments always give the same numbers.
 

@@ -64,7 +64,7 @@ class ReviewModel:
     edit: ReviewEditor | None = None  # the effect of our programmes
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Add this month's online reviews, and return the change in each bank's star rating.
+        """Simulate this month's online reviews, and return the change in each bank's star rating.
 
         The change is returned as a public reputation.
         """
@@ -131,7 +131,7 @@ class ReviewModel:
 
 
 def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: FloatArray) -> FloatArray:
-    """Return how much our bank's review campaigns would raise the ratings of the given visits.
+    """Return how many stars our bank's marketing would add to reviews of the given visits.
 
     The increases are summed by star rating and visit score, with shape (whole stars, score bins).
     """
@@ -140,7 +140,7 @@ def _sum_edits(edit: ReviewEditor, person: IntArray, bank: IntArray, score_bin: 
 
 
 def _sum_added_stars(edits: FloatArray | None, offsets: FloatArray) -> FloatArray:
-    """Return the expected total increase in star ratings due to our bank's review campaigns.
+    """Return the expected number of stars that our bank's marketing adds to its reviews.
 
     There is one total for each candidate rating offset.
     """

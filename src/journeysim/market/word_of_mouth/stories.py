@@ -35,7 +35,7 @@ _TYPICAL_SCORE = 0.5
 
 @dataclass(frozen=True)
 class VisitStories:
-    """The visits that customers tell others about in a month, as arrays of shape (stories,)."""
+    """One month's word-of-mouth stories, each about a visit to a bank; arrays have shape (stories,)."""
 
     visit: IntArray  # index of the visit among the month's visits
     # The customer who tells the story, and the bank that it is about.
@@ -105,12 +105,12 @@ class StoryAudience:
 
     @property
     def story(self) -> IntArray:
-        """The index of the story that is told, with one element for each time that somebody hears one."""
+        """The index of the story that each listener hears."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property
     def offsets(self) -> IntArray:
-        """The index at which each word-of-mouth story's listeners start in the array of all listeners.
+        """The cumulative number of listeners before each story.
 
         The last entry is the total number of listeners, so the shape is (stories + 1,).
         """

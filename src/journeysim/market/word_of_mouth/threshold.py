@@ -34,9 +34,7 @@ class ThresholdModel:
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return the word-of-mouth stories that convince their listeners this month.
-
-        A listener is convinced once enough senders have told them.
+        """Return who changes their opinion of a bank this month after hearing from enough people.
 
         Only first-hand exposures are returned.
         """

@@ -14,7 +14,7 @@ from journeysim.market.word_of_mouth.reputation import Broadcast, CombinedExposu
 
 @dataclass
 class ReplayTrace:
-    """A log of the word-of-mouth stories and bank switches in one replayed simulation.
+    """A detailed log of who told whom about a bank and who changed banks.
 
     The log covers one replication of one what-if option.
     """

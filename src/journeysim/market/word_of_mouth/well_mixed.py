@@ -28,7 +28,7 @@ _MAX_RELAY = 0.9
 
 
 class WellMixedModel:
-    """The well-mixed word-of-mouth model, which ignores the structure of the social network."""
+    """A word-of-mouth model in which everyone is equally likely to hear from anyone."""
 
     def spread(self, month: MarketMonth) -> Exposures:
         """Choose this month's listeners for each word-of-mouth story at random from the whole population."""

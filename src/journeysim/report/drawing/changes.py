@@ -64,7 +64,7 @@ def choose_options(
 
 @dataclass(frozen=True)
 class OptionFacts:
-    """The planned and simulated values of one what-if option that a journey diagram shows or compares."""
+    """The inputs and simulation results needed to draw one what-if option."""
 
     journey: Journey
     planned: Mapping[str, PlannedTouchpoint]
@@ -142,6 +142,6 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
 
 
 def _describe(template: str, texts: Sequence[str], **names: str) -> Iterator[str]:
-    """Yield a text such as ``fail 8% → 4%`` if a value looks different after a proposed change."""
+    """Yield a before-and-after label for a value, unless both texts are the same."""
     if texts[0] != texts[1]:
         yield template.format(change=ShownValue(0.0, texts[0], before_text=texts[1]), **names)

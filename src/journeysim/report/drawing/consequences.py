@@ -24,7 +24,7 @@ _TYPICAL_SCORE = 0.5
 
 @dataclass(frozen=True)
 class Consequences:
-    """The word-of-mouth and churn numbers in the last column of a customer journey slide."""
+    """The number of people who hear about customers' visits, and of customers who leave."""
 
     told_good: ShownValue  # people who hear a good story, per 100 of the persona's customers
     told_bad: ShownValue

@@ -304,9 +304,10 @@ def _describe_basis(run: Run, result: OptionResult) -> str:
 def _select_starred_touchpoints(
     journey: Journey, planned: Mapping[str, PlannedTouchpoint], simulated: Mapping[str, SimulatedTouchpoint]
 ) -> list[str]:
-    """Return the most visited key touchpoints (moments of truth), which the diagram marks with stars.
+    """Choose the key service points to mark with stars, starting with the most visited.
 
-    Simulated visits are used if available, and otherwise expected visits.
+    They are chosen from the moments of truth, by simulated visits if available and otherwise by expected
+    visits.
     """
     visits = simulated or planned
     moments = [name for name, point in journey.touchpoints.items() if point.moment_of_truth]
@@ -349,7 +350,7 @@ def _build_card(
 
 
 def _format_group_name(journey: Journey, key: str, lines: Sequence[str]) -> str:
-    """Return a staff group's label, with the condition under which the group helps out, if it has one."""
+    """Return a staff group's label, including any condition for helping at a queue."""
     group, name = journey.staff[key], format_display_name(key)
     thresholds = [group.get_threshold(line) for line in lines if line in group.serves]
     if None in thresholds:
@@ -499,7 +500,7 @@ def describe_visit_outcome(visit: LostVisit) -> str:
 
 
 def _describe_lost_visit(visit: LostVisit) -> str:
-    """Return a note that explains the example of an unserved visit shown in the journey diagram.
+    """Return a diagram caption about one customer who left without being served.
 
     The note also says how the example was chosen.
     """

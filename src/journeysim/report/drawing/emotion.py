@@ -136,7 +136,7 @@ def build_emotion_lane(content: DrawingContent, row: CardRow) -> Lane:
 
 
 def _format_lost_visit_scores(visit: LostVisit, boxes: Mapping[str, Box]) -> dict[str, tuple[str, ...]]:
-    """Return the labels that show an unserved customer's satisfaction score at each touchpoint.
+    """Return satisfaction labels for the steps of a visit that ended without service.
 
     The last label also gives the outcome.
     """
@@ -156,13 +156,13 @@ def _build_lost_face(point: tuple[float, float], mood: float) -> Icon:
 
 @dataclass(frozen=True)
 class _ScoreScale:
-    """The vertical scale of the emotion curve, with a score of 1 at the top and -1 at the bottom."""
+    """The vertical axis of a satisfaction chart, from -1 at the bottom to 1 at the top."""
 
     top: float
     height: float
 
     def to_y(self, score: float) -> float:
-        """Return the y position of a score, clipped to the range of the scale."""
+        """Convert a satisfaction score to a y position, clipping the score to between -1 and 1."""
         return self.top + (1 - min(max(score, -1.0), 1.0)) / 2 * self.height
 
 

@@ -117,7 +117,7 @@ class ShownValue:
 
 
 def build_shown_count(counts: Sequence[int], shares: Sequence[ReplicatedValue]) -> ShownValue:
-    """Format a customer count, together with the count before a proposed change if there is one.
+    """Format a customer count, adding its earlier value if the count has changed.
 
     A share that was rounded to 0 is shown as ``<1``.
     """

@@ -267,7 +267,7 @@ def build_staff_lane(row: CardRow) -> Lane:
 
 @dataclass(frozen=True)
 class _LaneLevels:
-    """Vertical positions within the strip of the journey diagram that shows the touchpoints.
+    """The y coordinates of the boxes and arrows in one row of a journey diagram.
 
     ``channels`` maps each channel to the position of its first track and the spacing between its tracks.
     """
@@ -396,7 +396,7 @@ def _iter_straight_routes(routing: RowRouting, card_boxes: Sequence[Box]) -> Ite
 
 
 def _list_arrival_ports(routing: RowRouting) -> list[tuple[RoutePort, DrawnRoute]]:
-    """Return a (port, route) pair for each arrow that ends at a touchpoint box."""
+    """List the arrows that end at a diagram box, as (attachment point, route) pairs."""
     return [
         (port, port.route) for ports in routing.ports.values() for port in ports if port.route is not None
     ]

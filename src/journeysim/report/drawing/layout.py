@@ -236,9 +236,7 @@ BarValues = tuple[float, float, float]
 
 
 def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
-    """Yield the diagram strips that compare planned and simulated values at each touchpoint.
-
-    The values are waits, service times and customer counts.
+    """Yield the diagram's rows of bars for waits, service times and customer counts.
 
     Simulated bars appear below planned bars, or to-be bars below as-is bars if two options are compared. All
     rows of the diagram, and all diagrams of a run, use the same scales.

@@ -138,7 +138,7 @@ def _iter_annoyances(
 
 
 def _find_peak(late: pl.DataFrame) -> tuple[str, str] | None:
-    """Return the time of day, as a start and an end, when most long waits begin.
+    """Return the start and end of the daily peak in long waits.
 
     The result is None if the long waits are spread over the day.
     """

@@ -63,7 +63,7 @@ _FEW_CASES = 100
 
 @dataclass(frozen=True)
 class PersonaStep:
-    """The content of one column (one journey step) on a customer journey slide.
+    """The text and numbers shown for one step of a customer's journey.
 
     The customers who arrive from the previous column are those who finish, are lost or continue here. If
     several touchpoints share the column, the counts cover them all, and the rest describes the main one.
@@ -236,7 +236,7 @@ def parse_persona(text: str | None, journey: Journey) -> tuple[str | None, str |
 def _complete_persona(
     segment: str | None, need: str | None, common: Mapping[tuple[str, str], int], text: str
 ) -> tuple[str, str]:
-    """Return the most common simulated customer type that matches a segment and a type of request.
+    """Fill in a missing customer segment or request type with the most common match.
 
     A ``segment`` or ``need`` of None matches any.
     """
@@ -251,7 +251,7 @@ def _complete_persona(
 def _build_step(
     column: PathColumn, options: Sequence[PersonaCases], counts: Sequence[ColumnCounts]
 ) -> PersonaStep:
-    """Build the content of one column of the slide that shows a customer type's journey.
+    """Build the text and numbers shown for one step of a customer's journey.
 
     ``options`` holds the to-be option, followed by any as-is option.
     """

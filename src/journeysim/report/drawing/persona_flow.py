@@ -132,7 +132,7 @@ def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
 
 @dataclass(frozen=True)
 class PathColumn:
-    """One or more consecutive touchpoints that share a column on a customer journey slide."""
+    """One or more consecutive service points that a diagram shows as a single step."""
 
     touchpoints: tuple[str, ...]
     main: str  # the touchpoint that matters most, which gives the column its name
@@ -213,7 +213,7 @@ def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -
 
 @dataclass(frozen=True)
 class ColumnCounts:
-    """The outcomes of one journey step, as counts per 100 customers.
+    """How many of every 100 customers reach a step, finish there, are lost or continue.
 
     The customers who continue include those who skip the column.
     """

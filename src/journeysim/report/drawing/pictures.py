@@ -38,7 +38,7 @@ def draw_journey(
     ax: Axes | None = None,
     language: Language | None = None,
 ) -> Figure:
-    """Draw a journey map, adding the emotion curve and simulated values if a simulation run is given.
+    """Draw a diagram of the customer journey, with simulation results if a run is given.
 
     Parameters
     ----------
@@ -158,12 +158,12 @@ def render_sheets(content: DrawingContent) -> list[Figure]:
 
 
 def render_persona_map(content: PersonaMap, *, with_heading: bool = True) -> Figure:
-    """Draw the slide of one customer type's journey, optionally without its heading and footnote."""
+    """Draw a one-page summary of a customer type's journey, with or without heading and footnote."""
     return paint_drawing(lay_out_slide(content, with_heading=with_heading))
 
 
 def save_drawing(content: DrawingContent | PersonaMap, path: Path) -> None:
-    """Save a journey diagram or a persona map, always producing the same bytes for the same content.
+    """Save a customer journey diagram to a file, with the same bytes for the same content.
 
     In a PDF, the rows of touchpoints are spread over pages. See `save_figure` for the errors raised.
     """

@@ -142,9 +142,9 @@ def compute_planned_flows(journey: Journey) -> tuple[dict[str, PlannedTouchpoint
 
 
 def group_into_chains(points: Iterable[str], routes: Iterable[DrawnRoute]) -> list[list[str]]:
-    """Split an ordered list of touchpoints into chains that customers normally visit in sequence.
+    """Split a list of service points into runs that are connected by regular routes.
 
-    The list is split wherever no regular route leads from one touchpoint to the next.
+    The list is split between neighbours that have no route, or only an occasional one.
     """
     taken = {(route.source, route.target) for route in routes if route.kind is not RouteKind.OCCASIONAL}
     chains: list[list[str]] = []
@@ -266,7 +266,7 @@ def count_unserved_by_touchpoint(
 
 
 def _compute_unserved_exit_shares(journey: Journey, routes: tuple[DrawnRoute, ...]) -> Mapping[str, float]:
-    """Return the probability that an unserved customer goes home without queueing again.
+    """Return the probability that a customer who was not served leaves without joining another queue.
 
     There is one probability for each touchpoint, for the customers who are sent there unserved. Assumption:
     they follow the same routes as the average customer at that touchpoint.
@@ -301,13 +301,12 @@ class LostVisit:
 
 
 def find_median_lost_visit(run: Run, option: str, touchpoint: str, replication: int) -> LostVisit | None:
-    """Find the visit with the median wait among those that ended unserved at a touchpoint.
+    """Among the customers who left a service point unserved, find the visit with the median wait.
 
     Returns
     -------
     The visit. None if there is no such visit, if it has no score at that touchpoint, or if the run used
-    custom
-    rules and did not save its steps.
+    custom rules and did not save its steps.
     """
     if run.has_own_rules and not run.has_steps:
         return None

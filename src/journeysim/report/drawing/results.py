@@ -24,7 +24,7 @@ _METRICS = ("service_mean_min", "wait_mean_min", "wait_p90_min", "score_mean")
 
 
 def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedValue]]:
-    """Return one what-if option's results by touchpoint and quantity, with NaN where nothing was observed.
+    """Return the simulated metrics of each service point, with NaN for missing values.
 
     The quantities are the `_METRICS`, the steps ``per_hundred`` visits, and the shares of the customers who
     ``gave_up``, were ``turned_away``, were ``withdrawn`` during the next delay or were ``unhappy``.

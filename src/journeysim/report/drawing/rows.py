@@ -83,7 +83,7 @@ class RowRouting:
     ports: Mapping[tuple[int, TrackChannel], Sequence[RoutePort]]
 
     def compute_min_width(self, column: int) -> float:
-        """Return the minimum width of a diagram box that fits all its arrow endpoints, in inches."""
+        """Return the width in inches that a diagram box needs for all its arrows."""
         most = max(len(self.ports.get((column, channel), ())) for channel in TrackChannel)
         return 2 * CORNER_MARGIN + max(0, most - 1) * PORT_GAP
 
@@ -167,8 +167,7 @@ def _get_port_sort_key(port: RoutePort) -> tuple[int, int]:
     Arrows arriving from the left come first, then the outgoing line, then arrows from the right.
 
     Among the routes from one side, the one with the nearest source is outermost. Its track is also the
-    nearest,
-    so its branch crosses no other track on that side.
+    nearest, so its branch crosses no other track on that side.
     """
     source = port.bus.source
     if source == port.column:

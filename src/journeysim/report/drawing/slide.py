@@ -251,7 +251,7 @@ def _lay_out_cards(columns: Sequence[_Column], row: Box) -> Iterator[Shape]:
 
 
 def _fit_channel(step: PersonaStep, width: float) -> StyledLines:
-    """Return the label of a journey step's service channel, shortened to fit the given width.
+    """Return a label for where a step takes place, such as the counter, shortened to fit.
 
     The label also counts any further touchpoints in the column.
     """
@@ -343,7 +343,7 @@ def _lay_out_emotion(
 
 
 def _lay_out_counts(columns: Sequence[_Column], y: float) -> Iterator[Shape]:
-    """Yield the slide rows that show what happens to 100 customers at each step.
+    """Yield the shapes that show what percentage of customers finish or are lost at each step.
 
     A band below the rows shows the customers who continue.
     """

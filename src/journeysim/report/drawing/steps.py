@@ -53,7 +53,7 @@ def find_largest_branch(scenario: Scenario) -> int:
 
 
 def select_largest_branch(scenario: Scenario, option: Option) -> Option:
-    """Return a copy of a what-if option that describes our bank's largest branch."""
+    """Return the option with its branch settings taken from our bank's largest branch."""
     if option.market is None or not (index := find_largest_branch(scenario)):
         return option
     journey = option.market.banks[0].branches[index].journey
@@ -116,7 +116,7 @@ def _collect_steps(run: Run, option: Option) -> StepSample:
 
 
 def _count_market_days(scenario: Scenario) -> int:
-    """Return the number of business days to simulate for a journey diagram.
+    """Return how many business days to simulate to collect sample visits for a diagram.
 
     A run with a customer market needs 4 weeks, or enough days to see whole multi-visit cases.
     """
@@ -168,7 +168,7 @@ class ReplicatedValue:
         return difference.low > 0 or difference.high < 0
 
     def scale(self, factor: float) -> ReplicatedValue:
-        """Return this measurement multiplied by a constant factor."""
+        """Return a copy with the estimate and all its samples multiplied by ``factor``."""
         return ReplicatedValue(self.value * factor, self.by_replication * factor)
 
 
