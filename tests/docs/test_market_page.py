@@ -13,9 +13,9 @@ PAGE = (ROOT / "docs" / "explanation" / "market.md").read_text(encoding="utf-8")
 
 BEHAVIOUR = default_behaviour()
 QUOTED = [
-    (r"moves their satisfaction (\d+%) [^.]+\. Each later visit moves satisfaction (\d+%)", "satisfaction",
+    (r"first visit closes (\d+%) [^.]+\. Every visit after the first closes (\d+%)", "satisfaction",
      ("first_visit", "later_visit")),
-    ((r"\(a score below (−\S+)\), a customer grumbles privately with probability (\S+), "
+    ((r"\(below (−\S+) on the scale from −1 to 1\), a customer grumbles privately with probability (\S+), "
      r"complains to the bank with probability (\S+)"), "complaints", (None, "grumble", "complain")),
     ((r"visit with probability (\S+)\. On average, a customer who talks about a visit "
      r"tells (\d+) people if it was bad and (\S+)"), "telling",
@@ -24,7 +24,7 @@ QUOTED = [
     (r"exp\(-(\S+) \(A - (\S+)\)\)", "leaving", ("satisfied", "usual_satisfied")),
     (r"exp\((\S+) \\cdot \\max\(0, 1 \+ (\d+) A\)", "leaving", ("pull", "pull_if_satisfied")),
     (r"satisfaction is (\S+) times as large as an upward one", "satisfaction", ("downwards",)),
-    (r"\(utility\) is (\d+) times its reputation", "choosing", ("reputation",)),
+    (r"utility is (\d+) times the reputation", "choosing", ("reputation",)),
 ]  # fmt: skip
 
 
