@@ -121,12 +121,12 @@ front of its name.
 
 Each parameter on this page is shown with its value in the default preset, `rules-of-thumb`. A parameter is in
 **bold** if its value [differs between the two presets](../explanation/training-and-evidence.md),
-`rules-of-thumb` and `evidence`. A value that is listed without a source is an assumption. The value `unknown`
-means that you can enter your own bank's figure. Customers' ratings (scores) and their satisfaction range from
-−1 to 1.
+`rules-of-thumb` and `evidence`. A value that is listed without a source is an assumption. A parameter shown
+as `unknown` has no built-in value; enter your own bank's figure if you have one. Customers' ratings (scores)
+and their satisfaction range from −1 to 1.
 
-Some values come only from the customer-service courses that bank staff attend. Because nobody has measured
-those values, the `evidence` preset labels them as assumptions.
+Some values come only from the customer-service courses that bank staff attend. The courses' figures
+have not been measured, so the research-based preset, `evidence`, labels them as assumptions.
 """
 _SOURCE_REWRITES = {
     "service training teaches": "customer-service courses for bank staff teach",
@@ -184,14 +184,14 @@ def _format_parameter(by_preset: Mapping[str, Any]) -> str:
         assumed = {"assumption", *(f"assumption; {source}" for source in sources.values())}
         sources = {preset: source for preset, source in sources.items() if source not in assumed}
     if len(set(sources.values())) == 1:
-        notes = [_format_source(next(iter(sources.values())), is_unknown=first.text == "unknown")]
+        notes = [_format_source(first.path, next(iter(sources.values())), is_unknown=first.text == "unknown")]
     else:
-        notes = [_format_source(source, preset) for preset, source in sources.items()]
+        notes = [_format_source(first.path, source, preset) for preset, source in sources.items()]
     meaning = _OWN_MEANINGS.get(first.path, first.meaning)
     return "\n".join([f"- {shown}: {meaning}", *(f"  - {note}" for note in notes if note)])
 
 
-def _format_source(source: str, preset: str = "", *, is_unknown: bool = False) -> str:
+def _format_source(path: str, source: str, preset: str = "", *, is_unknown: bool = False) -> str:
     """Return a note on where a parameter's value comes from, naming the preset if one is given.
 
     The note is empty for an assumption that states no reason.
@@ -205,8 +205,8 @@ def _format_source(source: str, preset: str = "", *, is_unknown: bool = False) -
         return ""
     if is_unknown:
         return f"{capitalise(reason)}."
-    owner = f"The `{preset}` preset's" if preset else "This parameter's"
-    return f"{owner} value is an assumption. Reasoning: {reason}."
+    subject = f"In the `{preset}` preset, the value" if preset else "The value"
+    return f"{subject} of `{path}` is an assumption, with this reasoning: {reason}."
 
 
 _METRICS_INTRO = """\
@@ -221,10 +221,11 @@ whose names end in `_fraction` are shares, and those whose names end in `_min` a
 _METRIC_GROUP_INTROS = {
     "visits": "The wait of a visit is the total time that the customer spends in all queues. A metric that "
     "is reported for one touchpoint, such as the counter, covers only the part of each visit spent there.",
-    "customers": "The customer metrics are reported only if the scenario simulates a customer `market`. The "
-    "metrics `lost` and `acquired` do not count customers that a what-if option [removes or adds at the "
-    "start of the simulation](../explanation/market.md#who-comes-in-an-option).",
-    "money": "The financial metrics are reported only if the scenario simulates a customer `market`. "
+    "customers": "The customer metrics are reported only if the scenario has a `market` section. A what-if "
+    "option can [start with more or fewer customers](../explanation/market.md#who-comes-in-an-option) than "
+    "the baseline, for example through `new_customers`. A different number of customers at the start does "
+    "not count towards the metrics `lost` and `acquired`.",
+    "money": "The financial metrics are reported only if the scenario has a `market` section. "
     "Amounts of money are in the currency of the journey map.",
 }
 """Introductory text for each group of metrics."""
@@ -300,7 +301,7 @@ def _format_keys(part: Schema, kinds: Schema, titles: Mapping[str, str]) -> dict
             limits for leaf in leaves if (limits := _format_limits(leaf)) and limits not in description
         ]
         if key in EXPLAINED_CHOICES:
-            description += f" The page on [records]({EXPLAINED_CHOICES[key]}) explains each possible value."
+            description += f" The page on [records]({EXPLAINED_CHOICES[key]}) explains the values of `{key}`."
         elif not examples and f"`{words[0]}`" not in description:
             allowed.append(_format_choices(words, is_list=_accepts_list(value)))
         for name in _iter_references(value):

@@ -264,9 +264,10 @@ def _list_parameters(command: Any, context: Any, kind: str) -> list[tuple[str, s
 
 
 def split_paragraphs(text: str | None) -> Iterator[tuple[list[str], bool]]:
-    """Yield each paragraph of a help text as (strings to translate, whether it is verbatim).
+    """Split a help text into paragraphs for translation.
 
-    A verbatim paragraph is translated line by line, and any other paragraph as a single string.
+    Each item is (strings to translate, whether the paragraph keeps its line breaks). A verbatim paragraph is
+    translated line by line, and any other paragraph as a single string.
     """
     for paragraph in re.split(r"\n\s*\n", (text or "").strip()):
         if paragraph.startswith(_VERBATIM_MARKER):

@@ -48,9 +48,9 @@ def demo(
         ),
     ] = None,
 ) -> None:
-    """Open or save a training lesson that compares two versions of a branch in a web page.
+    """Show a training lesson in the browser, or save it as a web page.
 
-    Both versions have the same customers.
+    A lesson compares two versions of a branch that have the same customers.
     """
     from journeysim.cli.terminal import print_notes, progress_bar, warn_unused_variants
     from journeysim.demo import FIRST_LESSON, load_lessons

@@ -187,8 +187,9 @@ Examples:
         """Report all errors in journey maps, scenarios, customer behaviour files and training lessons.
 
 Each error is printed on one line that gives its position in the file, the key, what is wrong, the value found
-and a hint. `journeysim check` normally simulates nothing. A training lesson's file states the right answer to
-a quiz, so `journeysim check` simulates 20 days to confirm that answer.
+and a hint. `journeysim check` normally simulates nothing. The exception is a training lesson, which asks
+trainees to predict the effect of a change. For a lesson, `journeysim check` simulates 20 days to test the
+answer given in the file.
 
 \b
 Examples:
@@ -201,11 +202,11 @@ Examples:
         """Estimate a branch's arrival rates from a table of customer counts by date and time of day.
 
 A few weeks of customer counts are enough to estimate arrival rates. `journeysim counts` prints the arrival
-rates for each weekday and their random day-to-day variation (`day_cv`). Special days named in the journey
-map, such as pay days, get their own multipliers on the arrival rate. The arrival rate is also estimated
-separately for the business day after a special day, such as a pay day. On ordinary days, the estimated
-arrival rates depend only on the weekday and the time of day. Paste the output of `journeysim counts` into the
-journey map to replace its arrivals.
+rates for each weekday and their random day-to-day variation (`day_cv`). If the journey map names special
+days, such as pay days, the command estimates how much busier or quieter they are. The arrival rate is also
+estimated separately for the business day after a special day, such as a pay day. On ordinary days, the
+estimated arrival rates depend only on the weekday and the time of day. Paste the output of `journeysim
+counts` into the journey map to replace its arrivals.
 
 \b
 Example, with your own table:

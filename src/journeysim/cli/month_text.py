@@ -143,7 +143,7 @@ def _format_outcome(outcome: ImplementedChange) -> str:
 
 
 def _format_outcome_title(outcome: ImplementedChange) -> str:
-    """Return a title that names the changes that were made and the branch that made them."""
+    """Return a title that names a branch and the what-if options that it put into practice."""
     return _("{options}, {branch}").format(
         options=translate_lazy(join_with_and(outcome.options)), branch=outcome.branch
     )
@@ -266,9 +266,10 @@ def _list_review_items(month: BankMonth) -> Iterator[str]:
 
 
 def describe_edit_conflicts(renewal: MapMerge) -> Iterator[str]:
-    """Yield messages about manual edits of a map that conflict with the records or were overwritten.
+    """Yield warnings about values that the user edited by hand in a journey map.
 
-    Edits are overwritten only in maps that an earlier version wrote.
+    The edits either conflict with the records or were overwritten. Edits are overwritten only in maps that an
+    earlier version wrote.
     """
     for path, typed, recorded in renewal.apart:
         yield lazy_format("{}: you entered {}, but the records now show {}", path, typed, recorded)
@@ -305,7 +306,7 @@ def _describe_preserved_edits(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def _describe_refitted_maps(branches: Sequence[BranchMonth]) -> Iterator[str]:
-    """Yield lines that count the refitted and new maps and summarise the records used."""
+    """Yield lines that say how many journey maps were updated or created, and from which records."""
     made = [branch for branch in branches if branch.dates]
     refitted = sum(branch.merge is not None for branch in made)
     new = len(made) - refitted
@@ -349,7 +350,7 @@ def _describe_backtests(branches: Sequence[BranchMonth]) -> Iterator[str]:
 
 
 def describe_limitations(limitations: Mapping[str, Sequence[Limitation]]) -> Iterator[str]:
-    """Yield a line for each model limitation, naming the branches that it affects."""
+    """Yield a line for each real pattern that the simulation misses, naming the branches affected."""
     for kind, text in LIMITATION_TEXTS.items():
         if names := [name for name, kinds in limitations.items() if kind in kinds]:
             yield translate_lazy(lazy_format("{}: {}", join_with_and(names), lazy_format(text)))

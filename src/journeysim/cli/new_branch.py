@@ -59,8 +59,8 @@ def new(
         Language | None,
         typer.Option(
             "--lang",
-            help="Language of the questions and of the new files; default: the language of the table given "
-            "with --from, or else the system language.",
+            help="Language of the questions and of the new files; default: the language in which your table "
+            "of customer counts (--from) is written, or the system language if you give no table.",
         ),
     ] = None,
 ) -> None:

@@ -50,7 +50,7 @@ def _describe_best_branch(ranking: BranchRanking, target: str) -> Iterator[str]:
 
 
 def _describe_transfer(ranking: BranchRanking, option: str, target: str) -> Iterator[str]:
-    """Describe the total and per-branch gains of a what-if option that changes specific branches."""
+    """Describe the gains of an option that affects only certain branches, such as a staff transfer."""
     total = ranking.together(option)
     sentence = _("{option}: in total, {n} more customers a day ({low} to {high}) are served within {target}.")
     ends = [total.low, total.high]

@@ -66,13 +66,14 @@ ColumnOption = Annotated[
         "--column",
         metavar="MEANING=NAME",
         help="Say what a column of the log contains; repeatable. For example, if the arrival times are in a "
-        "column headed Issued, write `--column arrived=Issued`. For a column of times or dates, MEANING is "
-        "arrived, called, started, ended, left or day. For a column of durations, MEANING is wait_min, "
-        "service_min, total_min, ring_min (phone ringing), hold_min (on hold) or after_min (follow-up work). "
-        "If the durations are in seconds or milliseconds, write wait_s or wait_ms, and so on. Other columns "
-        "can give the type of request (need), customer segment (segment), employee (server), branch (place) "
-        "or direction of a call (direction). A log can also have columns for an identifier (id), the "
-        "customer's rating (rating), and how the visit (outcome) or the whole request (case_outcome) ended.",
+        "column headed Issued, write `--column arrived=Issued`. A column of times or dates can be marked as "
+        "`arrived`, `called`, `started`, `ended`, `left` or `day`. A column of durations can be marked as "
+        "wait_min, service_min, total_min, ring_min (phone ringing), hold_min (on hold) or after_min "
+        "(follow-up work). For durations in seconds or milliseconds, replace `_min` with `_s` or `_ms`, as "
+        "in `--column wait_s=Waited`. Other columns can give the type of request (need), customer segment "
+        "(segment), employee (server), branch (place) or direction of a call (direction). A log can also "
+        "have columns for an identifier (id), the customer's rating (rating), and how the visit (outcome) or "
+        "the whole request (case_outcome) ended.",
     ),
 ]
 ZoneOption = Annotated[
@@ -135,13 +136,14 @@ def fit(
             metavar="FILE",
             help="Estimate customer churn from this file and write the estimates to behaviour.yaml; "
             "repeatable. The file of churn data can have one row per month, per cohort or per customer. A "
-            "monthly file can give the number of customers at the start and end of each month. Monthly data "
-            "can also give the numbers of accounts closed and opened, or the share of satisfied customers. "
-            "Churn data with one row per customer needs the columns tenure_months and churned.",
+            "monthly file can give the number of customers at the start and end of each month. To estimate "
+            "churn, a monthly file can also give the numbers of accounts closed and opened, or the share of "
+            "satisfied customers. Churn data with one row per customer needs the columns tenure_months and "
+            "churned.",
         ),
     ] = None,
 ) -> None:
-    """Fit a journey map of a branch to its records."""
+    """Build a journey map from a branch's ticket logs and other records."""
     if logs and any(log.is_dir() for log in logs):
         if roster or place or customers or until or by_speed:
             problem = "with a bank's folder, only --column, --zone, --date-order and --lang can be used"

@@ -54,8 +54,8 @@ def golden(
         Path,
         typer.Argument(
             metavar="SCENARIO",
-            help="A scenario file that simulates a customer market. Improvements are applied to the "
-            "scenario's baseline.",
+            help="A scenario file with a `market` section. Improvements are applied to the scenario's "
+            "baseline.",
         ),
     ],
     set_: SetOption = None,
@@ -64,12 +64,12 @@ def golden(
         list[str] | None,
         typer.Option(
             metavar="LEVER=VALUE",
-            help="Annual cost of one type of improvement; repeatable. You can give a cost for faster service "
-            "(`service`), more attentive staff (`attentive`), a more pleasant wait (`conditions`) or fewer "
-            "failures (`fails`). An improvement can have its own cost at one touchpoint, staff group or "
-            "queue: `service.counter=20000` prices faster service at the counter. The cost of an improvement "
-            "can be an amount of money, or a percentage of the cost of the staff involved. --details prints "
-            "the default costs.",
+            help="Annual cost (VALUE) of one way to improve the branch (LEVER); repeatable. You can give a "
+            "cost for faster service (`service`), more attentive staff (`attentive`), a more pleasant wait "
+            "(`conditions`) or fewer failures (`fails`). To set the cost at one touchpoint, staff group or "
+            "queue, add its name. With `service.counter=20000`, faster service at the counter costs 20,000 a "
+            "year. The cost of an improvement can be an amount of money, or a percentage of the cost of the "
+            "staff involved. --details prints the default costs.",
         ),
     ] = None,
     budget: Annotated[
@@ -78,16 +78,16 @@ def golden(
             metavar="SUM",
             help="Find the best combination of changes that fits this annual budget, instead of the best "
             "single improvement. With --budget, the candidate changes also include extra shifts and the "
-            "scenario's own what-if options. You can use --budget even if the scenario does not simulate a "
-            "customer market.",
+            "scenario's own what-if options. You can use --budget even if the scenario has no `market` "
+            "section.",
         ),
     ] = None,
     replications: Annotated[
         int | None,
         make_replications_option(
             2,
-            "Number of simulations of each candidate improvement; default: 4. If you use --budget on a "
-            "scenario without a `market` section, each possible change is simulated 10 times by default.",
+            "Number of simulations of each candidate improvement; default: 4. The default rises to 10 if you "
+            "use --budget and the scenario has no `market` section.",
         ),
     ] = None,
     fresh: Annotated[
@@ -107,7 +107,7 @@ def golden(
     json_: JsonOption = False,
     lang: LanguageOption = None,
 ) -> None:
-    """Find the small improvement with the highest 3-year NPV relative to its cost."""
+    """Find the service improvement that returns the most 3-year NPV for its cost."""
     from journeysim.cli.search_texts import format_budget, format_golden, format_golden_tables
     from journeysim.cli.terminal import make_execution, print_notes, read_scenario, show_search_progress
     from journeysim.scenario import is_for_all_branches
@@ -175,9 +175,8 @@ def select(
             metavar="X",
             help="Smallest difference between two what-if options that is worth detecting, in the metric's "
             "units (the indifference zone). By default, a difference is worth detecting if it is at least 1 "
-            "percentage point for a rate, or 0.5 min for a time. By default, a difference in money is worth "
-            "detecting from 1% of the annual staff cost, and a difference in customers from 1% of all "
-            "customers.",
+            "percentage point for a rate, or 0.5 min for a time. For money, the default threshold is 1% of "
+            "the annual staff cost. For numbers of customers, the default threshold is 1% of all customers.",
         ),
     ] = None,
     alpha: Annotated[

@@ -461,7 +461,7 @@ def format_sensitivity_question(result: Sensitivity) -> str:
 
 
 def _format_uncertainty_table(result: Sensitivity, limit: int | None = None) -> list[str]:
-    """Format a table of the metric at low and high values of each uncertain parameter.
+    """Format a table that shows how each uncertain parameter changes the result.
 
     The result is empty if the scenario samples no parameters.
     """

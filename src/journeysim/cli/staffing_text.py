@@ -245,7 +245,7 @@ def _format_weekday(day: date) -> str:
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
-    """Return the staff groups that gain a break in a proposed roster that costs more than today's."""
+    """Return the staff groups whose newly scheduled breaks may explain a more expensive roster."""
     today, cost = staffing.amounts_per_week
     with_break = {
         shift.group

@@ -444,7 +444,7 @@ def _parse_churn_rate(text: str) -> float | None:
 
 
 def _ask_customers(daily_arrivals: float) -> CustomerBase:
-    """Ask the user for the number of customers, their annual profit margin and their churn rate.
+    """Ask the user for the number of customers, the bank's annual profit on each, and the churn rate.
 
     These three inputs affect the NPV most.
     """
@@ -513,7 +513,7 @@ def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
 
 
 def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
-    """Describe a new branch from a table of customer counts, asking the user only about staffing.
+    """Set up a new branch from a table of customer counts, asking the user only about staffing.
 
     The opening hours and arrivals are derived from the table.
     """

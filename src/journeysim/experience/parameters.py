@@ -18,7 +18,7 @@ Score = Annotated[Number, Field(ge=-1, le=1)]
 
 
 class Conditions(StrictModel):
-    """Multipliers for how long a wait feels under each waiting condition that a queue can have."""
+    """Multipliers for how long a wait feels, for example when customers are seated or anxious."""
 
     occupied: Positive = Field(
         description="Multiplier on how long a wait feels when customers have something to do, read or watch."
@@ -73,8 +73,7 @@ class WaitingRules(StrictModel):
         "map specifies its own."
     )
     unnoticed: Duration = Field(
-        description="Customers do not notice a wait up to this long when they are waiting to be greeted or "
-        "to use a machine."
+        description="The longest wait for a greeter or a machine that customers do not notice."
     )
     power: Positive = Field(
         description="Exponent of the curve that converts a waiting time into the customer's rating of the "
@@ -87,13 +86,13 @@ class WaitingRules(StrictModel):
         "customer twice as much as waiting 5 min less pleases them."
     )
     given_up: Score = Field(
-        description="Rating (-1 to 1) that a customer gives, at best, to a wait that ends without service. A "
-        "wait ends without service when, for example, the customer gives up or is turned away."
+        description="The best rating (-1 to 1) that a wait can get if the customer is never served. For "
+        "example, the customer may give up or be turned away."
     )
 
 
 class Quality(StrictModel):
-    """The lowest and highest quality of an employee's service; each service gets a random value between."""
+    """The range, within 0 to 1, from which the quality of each service is drawn."""
 
     low: Share = Field(
         description="Lowest quality of service (0 to 1) that an employee gives when in this frame of mind "
@@ -134,8 +133,8 @@ class EncounterRules(StrictModel):
     nobody: Share = Field(
         0.0,
         description="Dissatisfaction (0 to 1) that a customer feels at a self-service machine because there "
-        "is nobody to talk to. The simulation counts the lack of personal contact at a machine as "
-        "dissatisfaction with the staff.",
+        "is nobody to talk to. Missing the human contact makes a customer more likely to leave the bank, in "
+        "the same way as indifferent staff do.",
     )
     linear: KanoScores = Field(
         description="Scores of linear touchpoints, where satisfaction rises in proportion to quality."
@@ -157,14 +156,14 @@ class EffortRules(StrictModel):
     )
     handover: NonNegative = Field(
         description="How much a customer's rating of a visit falls when staff pass the customer on to a "
-        "colleague. The first two handovers in a visit do not lower the rating."
+        "colleague. A customer can be passed on twice in one visit before the rating starts to fall."
     )
     failure: NonNegative = Field(
         description="Amount subtracted from a customer's rating of a visit for each service that fails."
     )
     most: NonNegative = Field(
-        description="The most that repeat contacts, handovers and failed services together can lower a "
-        "customer's rating of a visit."
+        description="Upper limit on the total amount subtracted from a visit's rating (-1 to 1) for repeat "
+        "contacts, being passed between employees and failed services."
     )
 
 
@@ -179,8 +178,8 @@ class VisitRules(StrictModel):
         description="Weight of the last wait or service in a customer's overall rating of a visit."
     )
     mean: Share = Field(
-        description="How much the visit as a whole (the average rating of its waits and services) counts "
-        "when a customer rates it."
+        description="Weight of the average wait or service in a customer's overall rating of a visit, "
+        "alongside the weights of the peak and the end."
     )
     bad_weight: Positive = Field(
         description="How strongly customers feel a bad experience, compared with an equally good one. If a "

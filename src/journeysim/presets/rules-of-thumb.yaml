@@ -21,7 +21,7 @@ waiting:
     median: 15 min                # assumption; in a 2007 survey, Chinese bank customers said on average that they would tolerate a wait of 21 min
     sigma: 0.4                    # assumption
   unnoticed: 1 min                # assumption
-  power: 0.88                     # in experiments on prospect theory, the felt size of a gain or loss grew as its real size to the power of 0.88 (Tversky & Kahneman 1992)
+  power: 0.88                     # experiments on prospect theory found an exponent of 0.88, so a loss twice as large feels only about 1.8 times as bad (Tversky & Kahneman 1992)
   loss_aversion: 2.25             # people feel a loss 2.25 times as strongly as a gain of the same size (Tversky & Kahneman 1992)
   given_up: -0.6                  # assumption
 
@@ -33,9 +33,9 @@ encounters:
     low: 0.05                     # assumption
     high: 0.6                     # assumption
   attentive_share: 0.8            # assumption
-  machine: 0.7                    # assumption; the quality is chosen so that customers rate a working self-service machine at about 0.2, on a scale of -1 to 1
+  machine: 0.7                    # assumption; it is chosen so that customers rate a working self-service machine at about 0.2, on a scale of -1 to 1
   failed: -0.8                    # assumption
-  nobody: 0.064                   # assumption; customers are taken to be as dissatisfied with a self-service machine as with an average employee
+  nobody: 0.064                   # assumption; a self-service machine is taken to cause the same slight dissatisfaction as an average employee does
   linear:                         # scores of the best and the worst quality, by Kano category
     best: 0.7                     # assumption
     worst: -0.8                   # assumption
@@ -49,7 +49,7 @@ encounters:
 effort:
   contact: 0.1                    # assumption
   handover: 0.02                  # assumption
-  failure: 0.05                   # assumption; the customer already gives a failed service a low rating, so only a little more is subtracted for their wasted effort
+  failure: 0.05                   # assumption; it is small because a failed service already lowers the customer's rating, and this penalty covers only their wasted effort
   most: 0.5                       # assumption
 
 visits:
@@ -77,7 +77,7 @@ telling:
   good_above: 0.2                 # assumption
   bad_below: -0.2                 # assumption
   probability: 0.25               # assumption
-  intensity: 0.0                  # assumption: customers talk about an ordinary visit as often as about an extreme one
+  intensity: 0.0                  # assumption: customers talk about a mildly good or bad visit as often as about a very good or bad one
   told_bad: 9.0                   # service training teaches that a dissatisfied customer tells 8 to 10 people
   told_good: 4.5                  # service training teaches that customers tell half as many people about a good visit as about a bad one
   dispersion: 0.6                 # TARP (a research firm) found that dissatisfied customers tell 9 people on average, but 13% of them tell more than 20
@@ -110,23 +110,23 @@ leaving:                          # annual churn hazards; the mix of reasons dep
   moved: 0.0049                   # service training teaches that 3% of lost customers have moved away
   other_relationships: 0.0068     # service training teaches that 5% of lost customers have personal or business ties to another bank
   rival: 0.0122                   # service training teaches that 9% of lost customers are won over by competitors
-  product: 0.9                    # according to service training, 14% of lost customers leave because of the products. The preset is tuned so that 14% do so in the city branch example
-  indifferent_staff: 0.86         # according to service training, 68% of lost customers leave because of poor service (indifferent staff and long waits). The preset is tuned so that 68% do so in the city branch example
-  waiting: 0.6                    # in 1999, one bank's call centre had some callers who always hung up while on hold. Their odds of leaving the bank were 1.4 to 2.5 times those of callers who never hung up
-  heard: 0.3                      # assumption; for each existing customer that criticism drives away, it puts off about 4 potential customers (East et al., 2017)
-  usual_heard: 0.137              # assumption: when the city branch example is simulated, its reputation is 0.137 on a scale of -1 to 1
+  product: 0.9                    # service training teaches that 14% of lost customers leave because of the products, and this value reproduces that share in the city branch example
+  indifferent_staff: 0.86         # service training teaches that 68% of lost customers leave because of poor service (indifferent staff and long waits), and this value reproduces that share in the city branch example
+  waiting: 0.6                    # at one bank's call centre in 1999, callers who gave up waiting on every call had 1.4 to 2.5 times the odds of leaving the bank, compared with callers who never gave up
+  heard: 0.3                      # assumption; criticism of a company puts off about 4 times as many potential customers as existing ones (East et al., 2017)
+  usual_heard: 0.137              # assumption: normal is taken to be the reputation that the city branch example earns in the simulation
   satisfied: 0.8                  # assumption; research shows that satisfied customers stay longer (Bolton 1998)
-  usual_satisfied: 0.18           # assumption: in the city branch example, mean satisfaction is 0.28 among all customers and 0.13 among the customers who leave
+  usual_satisfied: 0.18           # assumption: it lies between the mean satisfaction (-1 to 1) of all customers (0.28) and of those who leave (0.13) in the city branch example
   price: 1.7                      # assumption; when banks raised their fees, a third of the customers who left blamed the fees (JD Power 2012)
   branch: 1.2                     # assumption; the trade press reports that customers who have no convenient branch leave their bank at 3 to 4 times the usual rate
   contagion: 0.8                  # a customer's risk of leaving rises by 80% when a friend leaves (Nitzan & Libai 2011)
-  contagion_strong: 1.0           # assumption: customers follow an acquaintance to another bank as readily as they follow a close friend
+  contagion_strong: 1.0           # assumption: a customer is influenced equally by a close friend and by an acquaintance who leaves the bank
   contagion_months: 1.0           # a friend's departure matters most in the first month (Nitzan & Libai 2011), but the rate of decay is an assumption
   newcomer_months: 12             # industry surveys report higher churn in a customer's first year
   newcomer: 2.0                   # in industry surveys, annual churn is 20 to 25% among first-year customers and 15% overall
   spread: unknown                 # assumption; to estimate how much your own customers differ in loyalty, run `journeysim fit --customers` on your customer records
   pull: 0.5                       # assumption
-  pull_if_satisfied: 2.0          # research shows that well-served customers value good service most, and are the quickest to move to an even better bank (Buell et al., 2016). The size of the effect is an assumption
+  pull_if_satisfied: 2.0          # customers who are used to good service come to value it most, so they are the quickest to move to an even better bank (Buell et al., 2016). How much quicker they move is an assumption
 
 choosing:
   by_reputation: 0.5              # service training teaches that about half of people choose a bank by its reputation
@@ -144,7 +144,7 @@ money:
 
 survey:                           # results of the bank's own survey, to which the baseline's satisfaction is scaled
   satisfied: unknown              # assumption: if you do not enter the share of satisfied customers, everyone with a simulated satisfaction of 0 or above counts as satisfied
-  promoter_score: unknown         # assumption: if you enter no Net Promoter Score, customers with a simulated satisfaction of 0.3 or above count as promoters, who would recommend the bank. Customers with a satisfaction below 0 count as detractors
+  promoter_score: unknown         # assumption: if you enter no Net Promoter Score, customers with a simulated satisfaction of 0.3 or above count as promoters, who would recommend the bank. Customers with a negative satisfaction count as detractors, who would advise against the bank
 
 # The uncertain parameters. In a market, each replication samples its own values from these ranges and uses them for
 # all options. Values that a bank enters or measures are not sampled. Parameters under the same name are sampled

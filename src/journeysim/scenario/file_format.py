@@ -92,7 +92,7 @@ class OptionFile(StrictModel):
     period: PeriodFile | None = Field(
         None,
         description="First and last day on which a what-if option's changes to the journey map apply. "
-        "`period` works only in a scenario that simulates a customer market.",
+        "`period` works only in a scenario with a `market` section.",
         examples=[{"from": "2027-02-01", "until": "2027-02-28"}],
     )
     cost_per_year: Number = Field(
@@ -111,7 +111,7 @@ class OptionFile(StrictModel):
         0,
         description="Number of customers who switch from rival banks to ours on the first day, for example "
         "because a rival's nearby branch closes. Customers added by `new_customers` visit as often as our "
-        "existing customers. `new_customers` works only in a scenario that simulates a customer market.",
+        "existing customers. `new_customers` works only in a scenario with a `market` section.",
         examples=[2600],
     )
     new_customers_come: PeriodFile | None = Field(
@@ -125,7 +125,7 @@ class OptionFile(StrictModel):
         None,
         description="Number of months after which the effect of staff training has faded by half. If a "
         "what-if option makes staff more attentive or faster, they gradually return to their old habits. The "
-        "effect of staff training can fade over time only in a scenario that simulates a customer market.",
+        "effect of staff training can fade over time only in a scenario with a `market` section.",
         examples=[12],
     )
     since: DateText | None = Field(
@@ -159,14 +159,14 @@ class VariantFile(StrictModel):
     )
     set: Patches = Field(
         {},
-        description="The settings in which this variant of the model differs from the scenario, such as the "
-        "social network or the word-of-mouth model. A variant's settings apply to every what-if option.",
+        description="Assumptions to change, such as the word-of-mouth model, to test whether the scenario's "
+        "conclusion still holds. The changed assumptions apply to every what-if option.",
         examples=[{"market.word_of_mouth.model": "threshold"}],
     )
     remove: tuple[PatchPath, ...] = Field(
         (),
-        description="Settings to leave out, such as online reviews, when the what-if options are compared "
-        "again under these alternative assumptions.",
+        description="Settings to leave out, such as online reviews, to test whether the scenario's "
+        "conclusion holds without them.",
         examples=[["market.word_of_mouth.reviews"]],
     )
 
@@ -303,16 +303,16 @@ class ScenarioFile(StrictModel):
         None,
         description="Number of independent replications of each what-if option, or a rule that stops once "
         f"the results are precise enough. The default is {DEFAULT_REPLICATIONS} replications, or "
-        f"{DEFAULT_MARKET_REPLICATIONS} if the scenario simulates a customer market.",
+        f"{DEFAULT_MARKET_REPLICATIONS} if the scenario has a `market` section.",
         examples=[30, {"until": {"wait_mean_min": 0.2}, "at_most": 200}],
     )
     worlds: SamplingMethod = Field(
         "spread",
-        description="How journeysim picks new values for uncertain assumptions, such as the churn rate, each "
-        "time that it repeats a market simulation. With `spread` (the default), the replications cover the "
-        "plausible range of each assumption evenly (Latin hypercube sampling). With `worlds: random`, each "
-        "replication draws its assumptions independently of the other replications. With `worlds: none`, "
-        "every replication uses the preset's values for customer behaviour.",
+        description="How uncertain assumptions, such as the churn rate, are sampled for each replication (or "
+        '"world") of a market simulation. With `spread` (the default), the replications cover the plausible '
+        "range of each assumption evenly (Latin hypercube sampling). With `worlds: random`, each replication "
+        "draws its assumptions independently of the other replications. To turn off the sampling of "
+        "assumptions, write `worlds: none`; every replication then uses the same fixed values.",
         examples=["none"],
     )
     seed: Annotated[int, Strict(), Field(ge=0, lt=2**63)] = Field(
@@ -353,9 +353,10 @@ class ScenarioFile(StrictModel):
     )
     contrasts: dict[OptionName, ContrastFile] = Field(
         {},
-        description="Named comparisons that show whether one change has a larger effect than another (a "
-        "difference in differences). For example, `{of: [Fifth teller, Today], less: [Kiosk, Today]}` "
-        "calculates the gain from a fifth teller minus the gain from a kiosk.",
+        description="Named comparisons of two effects, such as the gain from a fifth teller and the gain "
+        "from a kiosk (a difference in differences). The `of` and `less` keys each name a pair of what-if "
+        "options. For example, `{of: [Fifth teller, Today], less: [Kiosk, Today]}` calculates (Fifth teller "
+        "− Today) − (Kiosk − Today).",
         examples=[{"Teller or kiosk": {"of": ["Fifth teller", "Today"], "less": ["Kiosk", "Today"]}}],
     )
     variants: Annotated[dict[OptionName, VariantForm], AfterValidator(_check_variant_count)] = Field(

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from importlib.resources import files
+
 import numpy as np
 import pytest
 from tests.support.market.small_markets import make_scenario
@@ -19,7 +22,7 @@ from journeysim.answer.remarks import (
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.files import to_yaml
 from journeysim.language import lazy_format
-from journeysim.market import OVERRIDE_SOURCE
+from journeysim.market import OVERRIDE_SOURCE, PRESETS
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.statistics import Difference
 
@@ -113,6 +116,20 @@ def test_horizon_remark_covers_options_with_a_long_run_effect():
 )
 def test_classify_source(source: str, kind: SourceKind) -> None:
     assert classify_source(source) is kind
+
+
+@pytest.mark.parametrize("preset", PRESETS)
+def test_training_and_assumptions_are_not_classified_as_published(preset: str) -> None:
+    text = (files("journeysim") / "presets" / f"{preset}.yaml").read_text(encoding="utf-8")
+    comments = re.findall(r"^ +[\w.]+: [^#\s][^#\n]*# (.*)$", text, re.MULTILINE)
+    unmeasured = [
+        comment
+        for comment in comments
+        # A study is cited with its year.
+        if re.search("training|assum", comment, re.IGNORECASE) and not re.search(r"(19|20)\d\d", comment)
+    ]
+    assert unmeasured
+    assert [comment for comment in unmeasured if classify_source(comment) is SourceKind.PUBLISHED] == []
 
 
 @pytest.mark.parametrize(

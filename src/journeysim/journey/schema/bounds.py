@@ -18,11 +18,9 @@ Bound = tuple[str, float]
 
 
 def with_tightest_bound(detail: Any, annotation: Any) -> Any:
-    """Rewrite a pydantic out-of-range error so that it states the field's strictest limit.
+    """Make a pydantic out-of-range error quote the strictest of a field's overlapping bounds.
 
-    The limit is the one in the direction that was exceeded.
-
-    Other errors are returned unchanged.
+    The bound is the one in the direction that was exceeded. Other errors are returned unchanged.
     """
     name = next((name for name, kind in _ERROR_TYPES.items() if kind == detail["type"]), None)
     if name is None:
@@ -41,7 +39,7 @@ def get_annotated_type(field: FieldInfo) -> Any:
 
 
 def iter_bounds(annotation: Any, outer: Sequence[Bound] = ()) -> Iterator[list[Bound]]:
-    """Yield the list of numeric bounds for each alternative of a union or annotated type."""
+    """Yield the numeric bounds in a type annotation, as one list per member of a union."""
     if get_origin(annotation) is Annotated:
         yield from iter_bounds(
             annotation.__origin__, [*_iter_metadata_bounds(annotation.__metadata__), *outer]

@@ -49,7 +49,7 @@ class ListedArrivals:
     need: IntArray | None  # shape (rows,), index into the map's needs; None if the file has no such column
 
     def on(self, hours: OpeningHours) -> Self:
-        """Return the arrivals with their times adjusted for overnight opening hours.
+        """Move arrivals after midnight to the end of the working day, if the branch is open overnight.
 
         Early-morning times move to the next day (1440 is added). This includes times after closing that are
         closer to closing than to the next opening; those customers find the branch closed.
@@ -167,17 +167,19 @@ class ArrivalLogFile(StrictModel):
     service: dict[Name, Text] | None = Field(
         None,
         description="The columns that contain the customers' real service times, one column per touchpoint. "
-        "If a customer is served at one touchpoint several times, the recorded time applies only to the "
-        "first service. Write each service time in the file as a percentile between 0 and 1, not in minutes. "
-        "For example, write 0.9 for a customer whose service took longer than 90% of all services at that "
-        "touchpoint. A service time that is left blank in the file of arrivals is drawn at random.",
+        "If a customer is served at one touchpoint several times, the file sets the length of only the first "
+        "service. In the file of arrivals, give each service time as its rank among all service times, from "
+        "0 (shortest) to 1 (longest), not in minutes. A rank of 0.9 means that the service took longer than "
+        "90% of all services at that touchpoint. A service time that is left blank in the file of arrivals "
+        "is drawn at random.",
         examples=[{"counter": "counter service"}],
     )
     instead: dict[Name, dict[Name, NeedShare]] | None = Field(
         None,
-        description="Gives some of the recorded customers a different type of request. With `{cash: {coins: "
-        "0.3}}`, 30% of the customers who really came for cash come for coins in the simulation. journeysim "
-        "adds the `instead` key automatically when a what-if option changes the mix of request types.",
+        description="Changes what some customers in a file of real arrivals come for, to simulate a "
+        "different mix of requests. With `{cash: {coins: 0.3}}`, the simulation turns 30% of the recorded "
+        "`cash` requests into `coins` requests. You rarely need to write `instead` yourself, because "
+        "journeysim fills it in when a what-if option changes the mix of request types.",
         examples=[{"cash": {"coins": 0.3}}],
     )
     place: Text | None = Field(
@@ -231,8 +233,8 @@ class Appointments(StrictModel):
         alias="every",
         description="Interval between regular appointment slots, as an alternative to a file of "
         "appointments. Regular appointment slots start at opening time. At each appointment time, one "
-        "customer can book with each employee on duty. Appointments are booked with the employees at the "
-        "first queue that a booked customer joins, not counting the queue for a greeter.",
+        "customer can book with each employee on duty. The employees who take appointments are those who "
+        "serve the first queue of the visit. A greeter's queue does not count as the first queue of a visit.",
         examples=["1 h"],
     )
     taken: Share = Field(
@@ -265,7 +267,7 @@ class Appointments(StrictModel):
 
     @property
     def missing(self) -> float:
-        """The share of appointments or slots that go unused, because of no-shows or unbooked slots."""
+        """The share of appointment slots that are either not booked or booked by a no-show."""
         return self.no_show if self.taken == 1 else 1 - self.taken * (1 - self.no_show)
 
 
@@ -332,7 +334,7 @@ class CountsFile(StrictModel):
 
     @property
     def grid(self) -> CountGrid | None:
-        """The table of counts, or None until `load_journey` has read the file."""
+        """The customer counts by date and time, or None until `load_journey` has read the file."""
         return self._grid
 
 
@@ -356,16 +358,17 @@ class Arrivals(StrictModel):
     scale: NonNegative = Field(
         1.0,
         description="Multiplier on the number of arriving customers. If the arrivals come from a real log, a "
-        "multiplier of 1.1 adds one extra customer for every 10 real ones. Each customer who is added to a "
-        "log arrives within a few minutes of a customer who was really recorded.",
+        "multiplier of 1.1 adds one extra customer for every 10 real ones. To keep the real peaks in demand, "
+        "each extra customer arrives within a few minutes of a real one.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
-        description="Makes each customer pay more or fewer walk-in visits to the branch (1 means no change). "
-        "With `visit_frequency: 0.8`, every customer of the bank visits 20% less often. To make 20% of the "
-        "bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. Unless the scenario simulates "
-        "a customer market, `visit_frequency` and `arrivals.scale` have the same effect on walk-in visits.",
+        description="Multiplier on how often each customer visits the branch without an appointment (1 means "
+        "no change). With `visit_frequency: 0.8`, every customer of the bank visits 20% less often. To make "
+        "20% of the bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. In a scenario "
+        "without a `market` section, `visit_frequency` and `arrivals.scale` have the same effect on walk-in "
+        "visits.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(
@@ -381,16 +384,16 @@ class Arrivals(StrictModel):
     day_cv: NonNegative = Field(
         0.0,
         le=2,
-        description="How much the arrival rate varies at random from day to day (standard deviation ÷ "
-        "mean). The variation set by `day_cv` comes on top of the usual randomness of Poisson arrivals.",
+        description="How much the arrival rate varies at random from day to day (standard deviation ÷ mean). "
+        "Busy and quiet days add to the variation that random (Poisson) arrivals already have.",
         examples=[0.15],
     )
     steadiness: Annotated[PositiveCount, Field(le=100)] = Field(
         1,
-        description="How evenly spaced the arrivals are, for example when a door admits customers one at a "
-        "time. With `steadiness: 4`, the times between arrivals vary half as much (1 ÷ √4) as with purely "
-        "random (Poisson) arrivals. `steadiness` cannot be used in a scenario that simulates a customer "
-        "market.",
+        description="How evenly spaced the arrivals are, from 1 (purely random) to 100 (almost regular). "
+        "Arrivals are more even if, for example, a door admits customers one at a time. With `steadiness: "
+        "4`, the times between arrivals vary half as much (1 ÷ √4) as with purely random (Poisson) arrivals. "
+        "A scenario with a `market` section cannot use evenly spaced arrivals.",
         examples=[4],
     )
     from_log: ArrivalLogFile | None = Field(
@@ -408,9 +411,8 @@ class Arrivals(StrictModel):
     population: Population | None = Field(
         None,
         description="A fixed group of regular customers who keep coming back, in addition to all other "
-        "arrivals. The `back_after` setting is the time between the end of one visit and the next, counting "
-        "only opening hours. Queueing theory calls a fixed group of returning customers a finite population "
-        "(the machine repair model).",
+        "arrivals. Each regular customer returns a while after leaving, and `back_after` sets how long, "
+        "counting only opening hours.",
         examples=[{"count": 10, "back_after": {"exponential": {"mean": "5 h"}}}],
     )
     _recorded: RecordedArrivals | None = PrivateAttr(None)
@@ -446,16 +448,16 @@ class Arrivals(StrictModel):
         return {**(self.day_of_week or {}), **(self.day_factor or {})}
 
     def factor_on(self, calendar: Calendar, day: date) -> float:
-        """Return the combined day-specific multiplier on the arrival rate for a date.
+        """Return the product of the arrival rate multipliers that apply to a date, such as a pay day's.
 
         The overall ``scale`` is not included.
         """
         return math.prod(factor for key, factor in self.factors.items() if calendar.holds(key, day))
 
     def per_hour_on(self, calendar: Calendar, day: date, hours: OpeningHours) -> StepFunction:
-        """Return a date's hourly arrival rate as a step function, with all multipliers applied.
+        """Return the arrival rate per hour throughout a date, as a step function of time.
 
-        The multipliers are ``scale`` and the day factors.
+        The rate includes ``scale`` and the day factors.
         """
         factor = self.factor_on(calendar, day)
         if self.counts is not None and self.counts.grid is not None:

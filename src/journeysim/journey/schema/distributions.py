@@ -256,7 +256,7 @@ class Erlang(StrictModel):
 
 
 class Weibull(_TwoParameterFamily):
-    """Weibull distribution: the hazard rate rises over time if shape > 1 and falls if shape < 1."""
+    """Weibull distribution, for durations that become more or less likely to end as time passes."""
 
     pairs = (("mean", "shape"), ("scale", "shape"), ("mean", "cv"))
     mean: PositiveDuration | None = _MEAN_FIELD
@@ -265,8 +265,9 @@ class Weibull(_TwoParameterFamily):
         None,
         ge=0.1,
         le=2000,
-        description="Shape parameter of the Weibull distribution. If `shape` is above 1, a duration becomes "
-        "more likely to end the longer it has lasted (below 1, less likely).",
+        description="Shape parameter of the Weibull distribution. With a Weibull shape above 1, the longer a "
+        "service has lasted, the more likely it is to finish in the next minute. With a shape below 1, a "
+        "long service becomes less and less likely to finish in the next minute.",
         examples=[1.2],
     )
     scale: PositiveDuration | None = Field(
@@ -427,7 +428,7 @@ class MixtureComponent(StrictModel):
 
 
 class Distribution(DistributionBase):
-    """A probability distribution of durations, which can differ by type of request or customer segment."""
+    """A distribution says how a duration varies at random, optionally by request type or customer segment."""
 
     constant: Duration | None = Field(None, description="A fixed duration.", examples=["5 min"])
     exponential: Exponential | None = Field(
@@ -487,7 +488,7 @@ class Distribution(DistributionBase):
     mixture: Annotated[tuple[MixtureComponent, ...], Field(min_length=1, max_length=20)] | None = Field(
         None,
         description="Mixture of several distributions, each chosen with its own probability (`share`). The "
-        "shares in a mixture must sum to 1.",
+        "probabilities of all the mixed distributions must sum to 1.",
         examples=[[{"share": 0.9, "of": {"constant": "4 min"}}, {"share": 0.1, "of": {"constant": "9 min"}}]],
     )
     by_need: dict[Name, Distribution] | None = Field(
@@ -579,7 +580,7 @@ class Distribution(DistributionBase):
         return self.empirical is not None and self.empirical.is_read and min(self.empirical.values_min) == 0
 
     def children(self) -> Iterator[tuple[tuple[str | int, ...], Distribution]]:
-        """Yield (relative location, distribution) for each distribution directly nested in this one."""
+        """Yield (key path, distribution) for each distribution directly nested in this one."""
         for key in ("by_need", "by_segment"):
             for name, child in (getattr(self, key) or {}).items():
                 yield (key, name), child

@@ -118,9 +118,9 @@ class Segment(StrictModel):
     )
     encounter_weight: Annotated[Positive, Field(le=10)] = Field(
         1.0,
-        description="How much the quality of service counts, relative to waiting, when a customer rates a "
-        "visit. Set `encounter_weight` above 1 for customers who care more about personal service than about "
-        "waiting.",
+        description="Multiplier on the importance of service quality when a customer rates a visit (1 is "
+        "normal). The importance of waiting is not multiplied. Set `encounter_weight` above 1 for customers "
+        "who care more about personal service than about waiting.",
         examples=[1.5],
     )
     head_start: Duration | None = Field(
@@ -136,10 +136,10 @@ class Need(StrictModel):
 
     share: NeedShare | None = Field(
         None,
-        description="Share of customers who come with this type of request. The share can differ by customer "
-        "segment, such as 70% of regular customers but 40% of VIPs. Within each customer segment, the shares "
-        "of all types of request must sum to 1. A type of request needs a `share` unless a file of arrivals "
-        "says what every customer came for.",
+        description="Share of customers who come with this type of request, as one number or as one number "
+        "per customer segment. For example, 70% of regular customers but only 40% of VIPs may come for cash. "
+        "Within each customer segment, the shares of all types of request must sum to 1. A type of request "
+        "needs a `share` unless a file of arrivals says what every customer came for.",
         examples=[0.7, {"regular": 0.7, "vip": 0.4}],
     )
     start: Name = Field(
@@ -170,7 +170,7 @@ class RecordedArrivalsSection(StrictModel):
 
 
 class RecordedRosterSection(StrictModel):
-    """These keys say how many employees of a staff group were on duty, according to the branch's records."""
+    """A recorded roster says how many employees of a staff group were on duty at the real branch."""
 
     count: Roster = Field(
         description="How many staff were on duty at the real branch. You can give one number, a number for "
@@ -179,16 +179,17 @@ class RecordedRosterSection(StrictModel):
     )
     usual: Roster | None = Field(
         None,
-        description="The typical number of staff on duty, as estimated from the branch's records. If a staff "
-        "group's `count` still equals this estimate, the simulation uses the real roster of each recorded "
+        description="The typical number of staff on duty, as estimated from the branch's records. journeysim "
+        "compares a staff group's `count` with the typical number to detect whether you have edited it. If "
+        "you have not edited the staff group's `count`, the simulation uses the real roster of each recorded "
         "day. If you edit the staff group's `count`, the simulation uses your number and ignores the real "
         "roster.",
         examples=[{"09:00": 2, "12:00": 3}],
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The typical shifts, as estimated from the branch's records. A recorded roster can have "
-        "the `shifts` key or the `usual` key, but not both.",
+        description="The typical shifts, as estimated from the branch's records. Give a staff group's "
+        "typical staffing either as shifts (`shifts`) or as a headcount (`usual`), but not both.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
 
@@ -205,8 +206,8 @@ class RecordedDays(StrictModel):
     )
     staff: dict[Id, RecordedRosterSection] = Field(
         {},
-        description="The real roster of each staff group on the days that were recorded. If no real roster "
-        "was recorded for a staff group, the simulation uses the group's usual roster.",
+        description="The real roster of each staff group on the days that were recorded. If the records do "
+        "not say who was on duty in a staff group, the simulation uses the staffing given under `staff`.",
         examples=[{"tellers": {"count": {"file": "data/agents.csv", "day": "date"}}}],
     )
 
@@ -231,8 +232,8 @@ class TouchpointMeasurements(StrictModel):
     )
     served: ServedWithin | None = Field(
         None,
-        description="Service level: the share of all customers at this touchpoint who were served within a "
-        "target wait.",
+        description="The service level measured at this touchpoint, such as 85% of all customers served "
+        "within 10 min.",
         examples=[{"share": 0.85, "within": "10 min"}],
     )
     gave_up: Share | None = Field(
@@ -341,17 +342,17 @@ class Journey(StrictModel):
         None,
         description="The real arrivals and staff rosters from which the journey map was built. If a journey "
         "map has recorded days, simulated customers normally arrive exactly when the real customers did. If "
-        "the scenario makes a change for which there are no records, such as longer opening hours, arrivals "
-        "are drawn at random instead.",
+        "a scenario changes something that the real arrivals cannot reflect, such as longer opening hours, "
+        "the simulation generates random arrivals.",
         examples=[{"arrivals": {"from_log": {"file": "data/day.csv", "time": "arrived_at"}}}],
     )
     assumed: tuple[Literal["margin_per_year", "arrivals", "service"], ...] = Field(
         ("arrivals", "service"),
-        description="The inputs of the journey map that you have guessed rather than measured: customer "
-        "margins, arrival rates or service times. When a customer market is simulated, each replication "
-        "varies any guessed margins, arrival rates and service times at random, to show how much they "
-        "matter. By default, journeysim treats service times as guesses, and arrival rates too unless they "
-        "come from real data.",
+        description="The inputs of the journey map that you have guessed rather than measured: profit "
+        "margins per customer, arrival rates or service times. In a market simulation, each replication "
+        "varies the guessed inputs at random, so that the results reflect your uncertainty. If you omit the "
+        "`assumed` key, service times count as guessed. Arrival rates count as guessed by default, unless "
+        "they come from real data.",
         examples=[["margin_per_year", "arrivals", "service"]],
     )
     trust: Trust | None = Field(
@@ -364,8 +365,8 @@ class Journey(StrictModel):
     limitations: tuple[Limitation, ...] = Field(
         (),
         description="Patterns in the branch's real records that the journey map cannot reproduce, such as "
-        "one employee serving several customers at once. `journeysim fit` lists any patterns that it cannot "
-        "reproduce, and the simulation's summary warns which results may be wrong.",
+        "one employee serving several customers at once. `journeysim fit` notes where the real branch "
+        "behaves differently from the model, and the simulation's summary warns which results may be wrong.",
         examples=[["shared-servers"]],
     )
     rating: Share | None = Field(
@@ -416,7 +417,7 @@ class Journey(StrictModel):
         return self
 
     def _propagate_leave(self) -> None:
-        """Share the leave records among all staff groups.
+        """Give every staff group access to the days off of all named employees.
 
         An employee's leave then also applies in groups where the employee helps out.
         """
@@ -475,7 +476,7 @@ class Journey(StrictModel):
 
     @property
     def size(self) -> str:
-        """A text that counts the journey map's customer segments, request types and other elements.
+        """A summary of how many segments, request types, touchpoints and staff groups there are.
 
         An example is ``2 segments, 3 needs, 5 touchpoints, 1 staff group``.
         """
@@ -494,7 +495,7 @@ class Journey(StrictModel):
 
     @cached_property
     def calendar(self) -> Calendar:
-        """The calendar that tests dates against the journey map's day selectors, such as ``mon-fri``."""
+        """The calendar that decides which dates match terms such as ``mon-fri`` or a named holiday."""
         names = {name: (keys,) if isinstance(keys, str) else keys for name, keys in self.days.items()}
         return Calendar(names, self.hours, self.country)
 
@@ -597,11 +598,11 @@ class Journey(StrictModel):
 
     @cached_property
     def open_dates(self) -> tuple[date, ...]:
-        """A sample of open dates, in ascending order, that covers every type of day in the map."""
+        """Sorted example dates on which the branch is open, covering each kind of day that it has."""
         return tuple(self.hours_of(self.calendar.sample(self.day_keys)))
 
     def hours_of(self, dates: Iterable[date]) -> dict[date, OpeningHours]:
-        """Return the opening hours for each of the given dates on which the branch is open."""
+        """Return the opening hours by date, leaving out dates on which the branch is closed."""
         return {day: hours for day in dates if (hours := self.hours_on(day)) is not None}
 
     def hours_on(self, day: date) -> OpeningHours | None:
@@ -615,7 +616,7 @@ class Journey(StrictModel):
         return hours
 
     def newly_open(self, usual: Journey, day: date) -> Iterator[tuple[int, int, int]]:
-        """Yield the periods of a date in which the branch is open outside its usual opening hours.
+        """Yield the extra opening periods that this journey map has on a date, compared with ``usual``.
 
         ``usual`` is the journey map with the usual hours. Each period is (start, end, time at which ``usual``
         last closed), in minutes after midnight.
@@ -664,7 +665,7 @@ class Journey(StrictModel):
         return () if hours is None else self.staff[group].roster_on(self.calendar, day, hours)
 
     def count_of(self, group: str) -> dict[str, Any] | None:
-        """Return a staff group's headcount over time in the format of a journey map file.
+        """Return a staff group's roster as data that can be written to a YAML file.
 
         The result is a ``count`` value, by time or by weekday and time. Absences are ignored. Return None if
         the roster differs between dates on the same weekday.
@@ -714,7 +715,7 @@ class Journey(StrictModel):
         return BookedArrivals((), None, minutes, None, need)
 
     def groups_with_slots(self) -> tuple[str, ...]:
-        """Return the staff groups whose rosters determine the number of appointment slots."""
+        """Return the staff groups that offer one appointment per employee on duty at each slot time."""
         rule = self.arrivals.appointments
         if rule is None or rule.every_min is None:
             return ()
@@ -771,12 +772,12 @@ class Journey(StrictModel):
         return (*conditions, "seated") if has_seats and "seated" not in conditions else conditions
 
     def is_calling_by_segment(self, queue: str) -> bool:
-        """Return whether a queue alternates between customer segments rather than between request types."""
+        """Return whether staff call a queue's customers in turns by segment, rather than by request type."""
         names = set(self.queues[queue].calls or ()) - {FALLBACK_KEY}
         return len(names & set(self.segments)) >= len(names & set(self.needs))
 
     def find_call_turn(self, queue: str, segment: str, need: str) -> int:
-        """Return the position of a customer type in a queue's order of turns."""
+        """Return the index of a customer's segment or request type in a queue's ``calls`` setting."""
         names, name = (
             list(self.queues[queue].calls or ()),
             segment if self.is_calling_by_segment(queue) else need,
@@ -791,7 +792,7 @@ class Journey(StrictModel):
         return any(limit is not None for limit in limits)
 
     def is_reserve_line(self, queue: str) -> bool:
-        """Return whether a queue is an overflow line that opens only when its parallel queues are long."""
+        """Return whether a queue is an extra line that opens only when the other lines are long."""
         groups = [self.staff[name] for name in self.groups_serving([queue])]
         return (
             self.queues[queue].line_group is not None
@@ -848,7 +849,7 @@ class Journey(StrictModel):
                 yield loc, part
 
     def with_other_hours(self) -> Self:
-        """Return a copy of the journey map with a flag saying that its opening hours were changed."""
+        """Return a copy that records that the opening hours changed after the shifts were planned."""
         changed = self.with_sections()
         changed._has_other_hours = True
         return changed
@@ -914,7 +915,10 @@ class Journey(StrictModel):
 
 
 def _walk_models(value: object, loc: Loc = ()) -> Iterator[tuple[Loc, BaseModel]]:
-    """Yield (location, model) for a model and all nested models, without descending into distributions."""
+    """Yield (key path, model) for a pydantic model and every model nested in it.
+
+    The models inside a `Distribution` are skipped.
+    """
     entries: Iterable[tuple[str | int, object]] = ()
     if isinstance(value, BaseModel):
         yield loc, value

@@ -70,7 +70,7 @@ class Patch:
 
     @property
     def path_place(self) -> FilePosition:
-        """The file position of the patch's key, for error messages."""
+        """The file position of the YAML key that this patch changes, for error messages."""
         if self.source is not None:
             return self.source.where_key(self.loc)
         return self.place or FilePosition("patch")
@@ -273,7 +273,7 @@ class _Patcher:
             del section["count"]
 
     def _insert_key(self, section: dict[str, Any], key: str, value: Any, loc: Loc) -> None:
-        """Set a key in a mapping, keeping keys for general days before those for specific days.
+        """Set a key in a mapping, placing broad days such as ``mon-fri`` before narrower ones.
 
         Specific keys, such as holidays, therefore still take precedence.
         """
@@ -440,7 +440,10 @@ def _parse_staff_delta_by_day(
 
 
 def sort_roster_removals_first(patches: Iterable[Patch]) -> list[Patch]:
-    """Sort changes so that a staff group's old headcount is removed before its new roster is set."""
+    """Sort patches so that those that delete a staff group's ``count`` come first.
+
+    The old ``count`` must be gone before a new roster is set.
+    """
     return sorted(
         patches,
         key=lambda patch: not (patch.value is REMOVE and re.fullmatch(r"staff\..+\.count", patch.path)),
@@ -470,7 +473,7 @@ def _has_explicit_count(group: dict[str, Any]) -> bool:
 
 
 def _merge_staff_deltas(more: Any, by_day: Mapping[str, int | None]) -> dict[str, int]:
-    """Add daily headcount changes to a staff group's ``more`` setting."""
+    """Add new headcount changes to the extra staff that a group already has on each day."""
     lines = dict(more) if isinstance(more, dict) else {"every day": more}
     return lines | {day: lines.get(day, 0) + (people or 0) for day, people in by_day.items()}
 
@@ -481,7 +484,7 @@ def _can_differ_by_day(loc: Loc) -> bool:
 
 
 def _prepare_day_entry(section: dict[str, Any], key: str, day: str, *, removing: bool) -> None:
-    """Convert a setting to a mapping by day, so that one day's value can be changed."""
+    """Expand a setting into one value per kind of day, so that a single day can be changed."""
     if key == "count" and section.keys() & {"shifts", "people"} and not section["count"]:
         raise _PathError(
             "this group has shifts instead of a count",

@@ -357,12 +357,15 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
 
 
 def strip_union_tags(loc: Iterable[str | int]) -> Loc:
-    """Convert a pydantic error location to a document location by removing its union tags."""
+    """Convert a pydantic error location to a path of YAML keys.
+
+    The tags that pydantic inserts to name a member of a union are removed.
+    """
     return tuple(part for part in loc if not (isinstance(part, str) and part.startswith(TAG_PREFIX)))
 
 
 def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
-    """Return a model's fields by their YAML keys, or an empty dictionary if ``model`` is None."""
+    """Return a pydantic model's fields by YAML key, or an empty dictionary for None."""
     return {
         field_info.alias or name: field_info
         for name, field_info in (model.model_fields if model else {}).items()

@@ -28,7 +28,7 @@ DEFAULT_CALLBACK_WAIT = "30 min"
 
 
 class ExtraWait(StrictModel):
-    """A fixed delay before a queue, which customers incur on every entry or once per visit.
+    """A fixed delay before customers can join a queue, either each time or once per visit.
 
     Both kinds of delay can be combined.
     """
@@ -62,7 +62,7 @@ class LastTicket(StrictModel):
 
     before_close_min: PositiveDuration = Field(
         alias="before_close",
-        description="How long before the branch closes for the day this queue stops issuing tickets.",
+        description="The time between this queue's last ticket and the end of the day's opening hours.",
         examples=["30 min"],
     )
 

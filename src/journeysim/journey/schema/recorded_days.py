@@ -107,7 +107,7 @@ def _with_roster(group: Mapping[str, Any], recorded: Mapping[str, Any]) -> dict[
 
 
 def can_patch_recorded_days(document: Document, patches: Iterable[Patch]) -> bool:
-    """Return whether recorded historical days can still be replayed after a journey map is changed.
+    """Return whether a changed journey map can still be simulated with its real, logged arrivals.
 
     Recorded days do not support other arrival rates, other segment shares, longer opening hours or changes to
     only part of a roster. They support other need shares if every need has a share; see
@@ -157,7 +157,7 @@ def _is_replayable(patch: Patch) -> bool:
 
 
 def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
-    """Return the share of each request type by customer segment; None marks an invalid share.
+    """Return the share of each request type by customer segment, or None where it is not numeric.
 
     A missing share is also None.
     """
@@ -178,7 +178,7 @@ _SHARE_DRIFT_TOLERANCE = 0.05
 
 
 def reassign_recorded_needs(before: Document, after: Document) -> Document:
-    """Change recorded customers' request types to match a modified mix of request types.
+    """Reassign request types among logged customers after a patch changes the mix of requests.
 
     This makes an option such as ``needs.cash.share: 0.4`` work on a map created by `fit`.
 
@@ -226,7 +226,7 @@ _MEASUREMENT_SECTIONS = {("measured",): ("queue",), ("arrivals", "from_log", "se
 
 
 def drop_orphaned_measurements(before: Document, after: Document) -> Document:
-    """Remove a journey map's measured values for touchpoints that were deleted or lost their queue."""
+    """Remove real-world measurements that refer to a deleted touchpoint or queue."""
     points = get_nested(before.data, ("touchpoints",))
     orphaned = [
         Patch(join_path(*section, name), REMOVE)
@@ -240,7 +240,7 @@ def drop_orphaned_measurements(before: Document, after: Document) -> Document:
 
 
 def _rescale_changed_shares(old: dict[str, float], new: dict[str, float]) -> dict[str, float]:
-    """Make the shares of request types sum to 1 by rescaling those that the user edited.
+    """Correct a small error in the total of the edited request shares, so that all shares sum to 1.
 
     This allows for drift since the last fit.
     """

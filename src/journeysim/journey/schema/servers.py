@@ -84,7 +84,7 @@ class RosterTable:
         return [known for known in self.by_date if known.weekday() == day.weekday()]
 
     def on(self, day: date) -> StepFunction:
-        """Return the headcount on a date as a step function; see `StaffGroup.roster_on`."""
+        """Return the number of staff on duty at each time of a date; see `StaffGroup.roster_on`."""
         if self.every_day is not None:
             return self.every_day
         return self.by_date.get(self._find_source_date(day) or day, ())
@@ -159,9 +159,10 @@ class RosterFile(StrictModel):
     )
     instead_of: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="The regular shifts that the roster file replaces. journeysim compares the staff group's "
-        "current `shifts` with these replaced shifts to see what you have changed. For example, if you add a "
-        "lunch shift, the simulation adds it on top of the staff listed in the roster file.",
+        description="A copy of the staff group's regular shifts, for which the roster file stands in. "
+        "journeysim compares the copy with the staff group's current `shifts` to see what you have changed. "
+        "For example, if you add a lunch shift, the simulation adds it on top of the staff listed in the "
+        "roster file.",
         examples=[{"full day": {"people": 4, "on": "mon-fri"}}],
     )
     _table: RosterTable | None = PrivateAttr(None)
@@ -198,7 +199,7 @@ class RosterFile(StrictModel):
         return {name: shift for shifts in by_date.values() for name, shift in shifts.items()}
 
     def on(self, day: date) -> StepFunction:
-        """Return the headcount on a date as a step function, including any extra staff (``more``).
+        """Return the number of staff on duty at each time of a date, including any extra staff.
 
         Raises
         ------
@@ -214,7 +215,10 @@ class RosterFile(StrictModel):
 
 
 class Breakdown(StrictModel):
-    """Times between machine breakdowns and times to repair. Both carry over from one day to the next."""
+    """How long a machine runs between breakdowns, and how long repairs take.
+
+    A running period or a repair that is unfinished at closing time continues on the next day.
+    """
 
     uptime: Distribution = Field(
         description="Time until a machine breaks down, counting opening hours only.",
@@ -329,9 +333,9 @@ class StaffGroup(StrictModel):
         | None
     ) = Field(
         None,
-        description="Number of extra staff on particular days (negative for fewer staff). Extra employees "
-        "work the same hours as the day's most common shift, including its break. If several entries for "
-        "extra staff apply to the same date, their numbers are added together.",
+        description="Number of extra staff on particular days (negative for fewer staff). Staff added with "
+        "`more` get the same hours and break as the shift that most employees work that day. If several "
+        "entries for extra staff apply to the same date, their numbers are added together.",
         examples=[{"mon": 1}],
     )
     absent: Annotated[dict[DayKey, Absentees], Field(min_length=1)] | None = Field(
@@ -342,8 +346,8 @@ class StaffGroup(StrictModel):
     )
     sick: Share | None = Field(
         None,
-        description="Probability that an employee is off sick on any given day, in addition to `absent`. "
-        "Sick staff are still paid.",
+        description="Probability that an employee is off sick on any given day. Random sickness comes on top "
+        "of the known absences listed under `absent`. Sick staff are still paid.",
         examples=[0.05],
     )
     served: Annotated[tuple[ServedQueue, ...], *ONE_OR_MANY] = Field(
@@ -418,7 +422,7 @@ class StaffGroup(StrictModel):
         return next((threshold for _, served, threshold in self.served_from() if served == queue), None)
 
     def served_from(self) -> Iterator[tuple[Loc, str, QueueThreshold | None]]:
-        """Yield each queue that the staff group serves, with any threshold for serving it.
+        """Yield each queue that the staff group serves, with any rule for when the group helps there.
 
         Each item is (location under ``serves``, queue, threshold or None).
         """
@@ -438,7 +442,7 @@ class StaffGroup(StrictModel):
         with_absent: bool = False,
         ill_on: Callable[[date], Collection[StaffMemberId]] = lambda _: (),
     ) -> StepFunction:
-        """Return the number of servers on duty on an open day, as a step function.
+        """Return the number of servers on duty at each time of a day on which the branch is open.
 
         With ``with_absent``, absent staff are counted as present. ``ill_on`` returns the members of
         `people_on` who are off sick on a date. No servers are on duty between two opening periods, except in
@@ -606,7 +610,7 @@ class StaffGroup(StrictModel):
         *,
         with_absent: bool,
     ) -> StepFunction:
-        """Return the number of staff working in a date's shifts, as a step function."""
+        """Return the number of shift workers on duty at each time of a date."""
         shifts = self._get_attended_shifts(calendar, day, hours, with_absent=with_absent)
         sick_by_shift = Counter(shift for shift, _ in sick)
         # Staff who are off sick take no break, so the others need not cover one.

@@ -98,7 +98,7 @@ DaysOfWork = Annotated[
 
 
 class WorkRules(StrictModel):
-    """Working-time rules that apply to all named employees."""
+    """Working-time rules for employees who are listed by name in a roster."""
 
     rest: PositiveDuration = Field(
         660.0,
@@ -109,7 +109,8 @@ class WorkRules(StrictModel):
         None,
         description="Number of employees with keys to the safe who must be present when the branch opens and "
         "closes. By default, 2 employees with keys to the safe must be present at opening and closing. If "
-        "the branch has too few keyholders to schedule 2 every day, the default falls to 1 keyholder.",
+        "too few employees hold keys to the safe for 2 to be present every day, only 1 is required by "
+        "default.",
         examples=[1],
     )
 
@@ -240,7 +241,7 @@ class Shift(StrictModel):
 
     @property
     def everybody(self) -> Sequence[int | str]:
-        """The shift's staff, as names or as numbers starting at 1."""
+        """The names of the shift's employees, or 1, 2, 3 and so on if they have no names."""
         return self.names or range(1, self.size + 1)
 
     @property
@@ -331,7 +332,7 @@ def _round_to_half_hour(minutes: float) -> int:
 
 
 def adjust_shift_headcount(shifts: dict[str, Shift], more: int) -> dict[str, Shift]:
-    """Add staff to, or remove staff from, the most common shift on a date.
+    """Change the headcount of the shift whose hours are worked by the most employees.
 
     Staff are removed if ``more`` is negative.
     """

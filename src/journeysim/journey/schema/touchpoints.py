@@ -144,16 +144,16 @@ class Queue(StrictModel):
     extra_wait: ExtraWaitForm | None = Field(
         None,
         description="A fixed delay before a customer can join this queue, even if staff are free. Customers "
-        "can give up and leave during an `extra_wait`. The fixed delay counts as waiting, so it can lower "
-        "the share of customers who are served within the target time.",
+        "can give up and leave during an `extra_wait`. An `extra_wait` counts as waiting time, so it can "
+        "lower the share of customers who are served within the target time.",
         examples=["5 min", {"once_per_visit": "5 min"}],
     )
     calls: Annotated[dict[Name, PositiveCount], Field(min_length=1)] | None = Field(
         None,
         description="Makes staff serve the customer segments (or types of request) in one queue by turns, "
-        "such as 1 VIP and then 3 regular customers. If it is the turn of the VIPs but no VIP is waiting, "
-        "the employee calls a customer from the next segment. Under `calls`, the name `other` stands for all "
-        "customer segments or types of request that are not listed.",
+        "such as 1 VIP and then 3 regular customers. If staff serve segments by turns and nobody from one "
+        "segment is waiting, its turn passes to the next segment. Under `calls`, the name `other` stands for "
+        "all customer segments or types of request that are not listed.",
         examples=[{"vip": 1, "regular": 3}],
     )
     no_show_time_min: Duration = Field(
@@ -187,17 +187,17 @@ class Queue(StrictModel):
 
     @property
     def extra_waits_min(self) -> tuple[float, float]:
-        """The two fixed delays before joining this queue, in minutes.
-
-        The first applies on every entry, and the second once per visit.
-        """
+        """The fixed delays before joining this queue (each time, once per visit), in minutes."""
         if isinstance(self.extra_wait, ExtraWait):
             return self.extra_wait.every_time_min, self.extra_wait.once_per_visit_min
         return self.extra_wait or 0.0, 0.0
 
     @property
     def last_ticket_min(self) -> int | None:
-        """The time of day of this queue's last ticket, in minutes after midnight, if that time is fixed."""
+        """The time at which this queue stops admitting customers, in minutes after midnight.
+
+        The value is None unless a fixed time of day is set.
+        """
         return None if isinstance(self.last_ticket, LastTicket) else self.last_ticket
 
     @property
@@ -318,7 +318,7 @@ class CaseOutcome(StrictModel):
 
 
 def _replace_working_days(value: Any, units: set[str]) -> Any:
-    """Replace "working days" with "days" in nested data.
+    """Rewrite durations in "working days" as plain "days", so that they can be parsed.
 
     For each duration found, ``"working"`` or ``"calendar"`` is added to ``units``.
     """
@@ -339,8 +339,8 @@ class RoutingRule(StrictModel):
 
     to: RouteTarget = Field(
         description="Where the customer goes next: a touchpoint, several touchpoints with shares that sum to "
-        "1, or `leave` to end the visit. A routing rule with `to: leave` cannot set a delay until the next "
-        "visit (`after`) or keep the employee occupied (`keep_server`).",
+        "1, or `leave` to end the visit. A customer who leaves has no next step, so `to: leave` cannot be "
+        "combined with the `after` or `keep_server` settings.",
         examples=["counter", {"kiosk": 0.6, "counter": 0.4}],
     )
     when: RuleCondition | None = Field(

@@ -73,8 +73,9 @@ class Words(StrictModel):
     )
     staff: WordForms | None = Field(
         None,
-        description='The word to display instead of "teller". If you rename the branch (`place`) but give no '
-        'word for its staff, the results say "employee" instead of "teller".',
+        description='What the results call an employee, such as "nurse" in place of the default "teller". If '
+        'you rename the branch (`place`) but give no word for its staff, the results say "employee" instead '
+        'of "teller".',
         examples=["nurse"],
     )
 
@@ -92,8 +93,8 @@ class Labels(StrictModel):
         description="The text to display in place of each name used in the file. You can translate the name "
         "of the journey map or scenario, and the names of its what-if options, customer segments, banks and "
         "branches. You can also translate the names of touchpoints, stages, channels, queues, staff groups "
-        "and shifts. Names that you define under the YAML keys `needs`, `outcomes`, `variants` and "
-        "`contrasts` can be translated too.",
+        "and shifts. You can give translated labels to request types (`needs`), their results (`outcomes`), "
+        "alternative assumptions (`variants`) and comparisons (`contrasts`).",
         examples=[{"counter": "柜台"}],
     )
     descriptions: dict[Name, Label] = Field(
@@ -177,7 +178,7 @@ _UNUSED_LABEL_PROBLEMS = {
 
 
 def warn_of_unused_labels(document: Document, originals: Originals) -> Iterator[Problem]:
-    """Yield a warning for each display label that refers to a name that does not exist.
+    """Yield a warning for each display label whose touchpoint, queue or other element is not defined.
 
     Labels that are inherited from another file are not checked.
     """

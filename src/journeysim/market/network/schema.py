@@ -59,14 +59,14 @@ class SmallWorldForm(GeneratedNetworkForm):
     """A small-world network: tight local clusters plus some random ties (Watts & Strogatz 1998)."""
 
     rewire: Share = Field(
-        description="Share of social ties that link a person to someone chosen at random instead of to a "
-        "neighbour.",
+        description="Share of social ties that link a person to someone chosen at random, rather than to "
+        "someone in their own local circle.",
         examples=[0.25],
     )
     weak: Literal["rewired"] | None = Field(
         None,
-        description="With `weak: rewired`, neighbours in the social network are close friends, and people "
-        "who are linked at random are only acquaintances.",
+        description="Set this to `rewired` to treat people who are linked at random as mere acquaintances, "
+        "and people in the same local circle as close friends.",
         examples=["rewired"],
     )
     weak_share: Share = _WEAK_SHARE
@@ -79,11 +79,12 @@ class ScaleFreeForm(GeneratedNetworkForm):
 
 
 class BlocksForm(GeneratedNetworkForm):
-    """A block network, in which people mostly know others in their own segment."""
+    """A social network in which people mostly know others in their own customer segment."""
 
     within: Share = Field(
         description="Share of a person's social ties that are chosen from their own customer segment. With "
-        "`within: 0.8`, the other 20% of a person's social ties are chosen from the whole population.",
+        "`within: 0.8`, 80% of a person's ties are chosen from their own segment and 20% from the whole "
+        "population.",
         examples=[0.8],
     )
     weak_share: Share = _WEAK_SHARE
@@ -145,15 +146,16 @@ class NetworkForm(StrictModel):
     from_: Text | None = Field(
         None,
         alias="from",
-        description="Heading of the column with the first person of each pair of friends or acquaintances. "
-        "The default heading is `from`. People can be numbered from 0 or identified by any id.",
-        examples=["from"],
+        description="In a file that lists pairs of people who know each other, the heading of the column for "
+        "one person of each pair. The default heading is `from`. The file of social ties can identify people "
+        "by numbers starting at 0, or by any other ids.",
+        examples=["person"],
     )
     to: Text | None = Field(
         None,
-        description="Heading of the column with the second person of each pair of friends or acquaintances. "
-        "The default heading is `to`.",
-        examples=["to"],
+        description="In a file that lists pairs of people who know each other, the heading of the column for "
+        "the other person of each pair. The default heading is `to`.",
+        examples=["friend"],
     )
     strength: Text | None = Field(
         None,

@@ -124,8 +124,8 @@ class SatisfactionRules(StrictModel):
     )
     downwards: Positive = Field(
         description="How many times faster a customer's satisfaction falls after a disappointing visit than "
-        "it rises after a pleasing one. A disappointing visit never pulls a customer's overall satisfaction "
-        "below the rating that they gave that visit."
+        "it rises after a pleasing one. If a disappointed customer rates a visit at -0.2, their overall "
+        "satisfaction can fall to -0.2 but no further."
     )
 
 
@@ -146,8 +146,8 @@ class LoyaltyTierRules(StrictModel):
     )
     indifferent: Score = Field(
         description="Minimum satisfaction (-1 to 1) for a customer to be in the loyalty tier called "
-        '"indifferent". Customers who are less satisfied than this minimum are classed as at risk of leaving '
-        "the bank."
+        '"indifferent". Customers whose satisfaction is too low for the "indifferent" tier are classed as at '
+        "risk of leaving the bank."
     )
     freezing_gaps: Positive = Field(
         description="How long a customer must stay away to count as inactive (dormant), as a multiple of the "
@@ -157,7 +157,7 @@ class LoyaltyTierRules(StrictModel):
 
 
 class StoryRules(StrictModel):
-    """Parameters for which visits customers talk about, and how many people they tell."""
+    """These parameters set how often customers talk about a visit, and how many people they tell."""
 
     good_above: Score = Field(
         description="A visit counts as good for word of mouth if the customer rates it above this value, on "
@@ -172,10 +172,11 @@ class StoryRules(StrictModel):
     )
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
-        description="How much more often customers talk about very good or very bad visits than about mild "
-        "ones (0 means equally often). If `telling.intensity` is 1, a visit that pleases or annoys a "
-        "customer twice as much is twice as likely to be talked about. The probability of talking about a "
-        "visit is `telling.probability` × |2 × rating| ^ `telling.intensity`.",
+        description="Exponent that makes customers talk more about very good or very bad visits than about "
+        "mild ones (0 means no difference). If `telling.intensity` is 1, a visit that pleases or annoys a "
+        "customer twice as much is twice as likely to be talked about. A visit rated 0.5 or -0.5 is talked "
+        "about with the probability set in `telling.probability`. For other visits, that probability is "
+        "multiplied by (|rating| ÷ 0.5) ^ `telling.intensity`.",
     )
     told_bad: NonNegative = Field(
         description="How many people hear about a bad visit, on average, if the customer talks about it."
@@ -240,8 +241,8 @@ class ComplaintRules(StrictModel):
         description="Share of dissatisfied visitors who complain to the media or the regulator."
     )
     media_reach: Count = Field(
-        description="Number of people who learn of each complaint made to the media or the regulator. A "
-        "media complaint reaches equally many people in a small simulated town and in a large one."
+        description="Number of people who learn of each complaint made to the media or the regulator. The "
+        "number of people who learn of a complaint does not grow with the size of the simulated town."
     )
     recovery: Recovery = Field(
         description="How the bank handles complaints: none (no reply), unresolved (a reply but no "
@@ -252,13 +253,13 @@ class ComplaintRules(StrictModel):
         "complaint."
     )
     lessons: Share = Field(
-        description="How much the bank improves its service by learning from complaints. Customers' ratings "
-        "of their visits rise by `complaints.lessons` each time that the bank has resolved one complaint per "
-        "100 customers."
+        description="How much customers' ratings of their visits (-1 to 1) rise as the bank learns from "
+        "complaints. With a value of 0.0005, a bank with 10,000 customers gains 0.0005 in rating for every "
+        "100 complaints that it resolves."
     )
     lessons_most: Share = Field(
-        description="Upper limit on how far customers' ratings of their visits (-1 to 1) can rise because "
-        "the bank learns from complaints."
+        description="The largest total rise in visit ratings (-1 to 1) that a bank can achieve by learning "
+        "from complaints."
     )
 
 
@@ -278,8 +279,8 @@ class ChurnRules(StrictModel):
     for_service: ShareIfKnown = Field(
         UNKNOWN,
         description="Share of lost customers who leave because of poor service (waiting or indifferent "
-        "staff). Entering `leaving.for_service` changes the mix of reasons for leaving, but not the total "
-        "churn.",
+        "staff). If you enter your bank's share of churn due to poor service, the simulated reasons for "
+        "leaving change but total churn does not.",
     )
     died: NonNegative = Field(description="Annual rate at which customers die.")
     moved: NonNegative = Field(description="Annual rate at which customers move out of the area.")
@@ -292,19 +293,19 @@ class ChurnRules(StrictModel):
         "reputation stays at its normal level."
     )
     product: NonNegative = Field(
-        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
-        "the bank's products. The risk of leaving because of the products is proportional to the customer's "
-        "dissatisfaction."
+        description="Churn hazard per year of customers who are completely dissatisfied with the bank's "
+        "products (0.9 means that about 7% leave each month). The risk of leaving because of the products is "
+        "proportional to the customer's dissatisfaction."
     )
     indifferent_staff: NonNegative = Field(
-        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
-        "the attitude of the staff. The risk of leaving because of the staff is proportional to the "
-        "customer's dissatisfaction."
+        description="Churn hazard per year of customers who are completely dissatisfied with the attitude of "
+        "the staff (0.86 means that about 7% leave each month). The risk of leaving because of the staff is "
+        "proportional to the customer's dissatisfaction."
     )
     waiting: NonNegative = Field(
-        description="Annual rate at which customers leave the bank if they are completely dissatisfied with "
-        "waiting times. The risk of leaving because of waiting is proportional to the customer's "
-        "dissatisfaction."
+        description="Churn hazard per year of customers who are completely dissatisfied with waiting times "
+        "(0.6 means that about 5% leave each month). The risk of leaving because of waiting is proportional "
+        "to the customer's dissatisfaction."
     )
     heard: NonNegative = Field(
         description="How strongly a good reputation (what people have heard about the bank) keeps customers "
@@ -312,14 +313,14 @@ class ChurnRules(StrictModel):
         "by 0.1."
     )
     usual_heard: Score = Field(
-        description="The reputation (-1 to 1) at which a bank loses customers at its usual rate. A bank with "
-        "a better reputation than `leaving.usual_heard` loses fewer customers, and one with a worse "
-        "reputation loses more."
+        description="The reputation (-1 to 1) that counts as normal for a bank, and neither raises nor "
+        "lowers its churn. A better reputation than normal lowers churn, and a worse one raises it."
     )
     satisfied: NonNegative = Field(
         0.0,
-        description="How strongly satisfaction keeps customers from leaving. If `leaving.satisfied` is 0.8, "
-        "a customer's risk of leaving falls by about 8% when their satisfaction rises by 0.1.",
+        description="How strongly satisfaction keeps customers from leaving the bank (0 means not at all). "
+        "If `leaving.satisfied` is 0.8, a customer's risk of leaving falls by about 8% when their "
+        "satisfaction rises by 0.1.",
     )
     usual_satisfied: Score = Field(
         0.0,
@@ -345,16 +346,17 @@ class ChurnRules(StrictModel):
     contagion_strong: Positive = Field(
         1.0,
         description="Influence of a close friend who leaves the bank, compared with that of an acquaintance "
-        "(2 means twice as strong). Giving close friends more influence gives acquaintances less, so that "
-        "their average influence on churn stays the same.",
+        "(2 means twice as strong). If you give close friends more influence, acquaintances get less, and "
+        "the average over all of a customer's contacts stays the same.",
     )
     contagion_months: Positive = Field(
         description="How long a friend's departure from the bank keeps influencing a customer, in months "
         "(the time constant of an exponential decay)."
     )
     newcomer_months: Count = Field(
-        description="Number of months for which a customer counts as new after joining a bank. New "
-        "customers cannot reach the two highest loyalty tiers."
+        description="Number of months for which a customer counts as new after joining a bank. While "
+        'customers count as new, they cannot be classed as "active" or "enthusiast", the two most loyal '
+        "groups."
     )
     newcomer: Positive = Field(
         description="How many times more likely a new customer is to switch banks than an established "
@@ -369,14 +371,15 @@ class ChurnRules(StrictModel):
     )
     pull: NonNegative = Field(
         description=(
-            "How strongly a rival bank's good reputation draws customers away. If `leaving.pull` is 0.5, "
-            "rivals win about 5% more customers when their reputation (-1 to 1) rises by 0.1."
+            "How strongly a rival bank's good reputation draws customers away. With a value of 0.5, a rise "
+            "of 0.1 in a rival's reputation (-1 to 1) draws away about 0.5 × 0.1 = 5% more customers."
         )
     )
     pull_if_satisfied: NonNegative = Field(
-        description="How much more attention satisfied customers pay to a rival bank's reputation than "
-        "neutral customers do. The pull of a rival's reputation is multiplied by 1 + "
-        "`leaving.pull_if_satisfied` × the customer's satisfaction."
+        description="Makes satisfied customers, who have learnt to value good service, more responsive to a "
+        "rival bank's reputation. The effect of a rival's reputation is multiplied by 1 + this value × the "
+        "customer's satisfaction (-1 to 1). With a value of 2, a rival's reputation matters twice as much at "
+        "a satisfaction of 0.5 as at 0."
     )
 
 
@@ -385,14 +388,14 @@ class BankChoiceRules(StrictModel):
 
     by_reputation: Share = Field(description="Share of people who choose the bank with the best reputation.")
     by_strength: Share = Field(
-        description="Share of people who choose a bank for its strength, which the simulation measures by "
-        "its size."
+        description="Share of people who choose a bank because it is large, which they take as a sign of "
+        "financial strength."
     )
     by_convenience: Share = Field(description="Share of people who choose the nearest bank.")
     reputation: NonNegative = Field(
-        description="How strongly a good reputation attracts people who are choosing a bank. If "
-        "`choosing.reputation` is 6, raising a bank's reputation by 0.1 multiplies its odds of being chosen "
-        "by 1.8 (a logit model)."
+        description="How strongly a good reputation attracts people who are choosing a bank (0 means not at "
+        "all). If `choosing.reputation` is 6, raising a bank's reputation by 0.1 multiplies its odds of "
+        "being chosen by 1.8 (a logit model)."
     )
     price: NonNegative = Field(
         0.0,
@@ -402,9 +405,9 @@ class BankChoiceRules(StrictModel):
     another_time: Share = Field(
         0.8,
         description="Share of customers who come at another time if a what-if option closes the branch or a "
-        "counter at their usual time. Customers whose usual time is no longer available, and who cannot come "
-        "at another time, stop visiting the branch. `choosing.another_time` also applies to scenarios that "
-        "do not simulate a customer market.",
+        "counter at their usual time. If the branch closes at a customer's usual time and they cannot come "
+        "at another, they stop visiting. Changes of visiting time are simulated even in a scenario without a "
+        "`market` section.",
     )
 
 
@@ -436,8 +439,8 @@ class MoneyRules(StrictModel):
     )
     served_share: Share = Field(
         description="Share of the bank's income from customers that depends on serving them when they visit. "
-        "If 20% of the income depends on service, the bank earns the other 80% even from customers who leave "
-        "unserved."
+        "With a value of 0.2, a customer who is never served at the branch still brings in 80% of the usual "
+        "income, for example from deposits."
     )
     discount: NonNegative = Field(
         description="Annual discount rate used to calculate the net present value (NPV)."
@@ -598,7 +601,7 @@ def _find_validator(path: str) -> TypeAdapter[Any] | None:
 
 
 def _build_validator(field: FieldInfo) -> TypeAdapter[Any]:
-    """Return a validator for the values of a pydantic field."""
+    """Return a validator that checks a single value against a pydantic field's type and limits."""
     allowed: Any = Annotated[(field.annotation, *field.metadata)] if field.metadata else field.annotation
     return TypeAdapter(allowed)
 
@@ -619,7 +622,7 @@ def _get_numbers(
 
 
 def _locate_error(document: Document, loc: Loc, names: tuple[str, ...], default: str = "") -> Loc:
-    """Return the location at which to report an error that involves several keys.
+    """Choose which of several conflicting YAML keys an error message should point to.
 
     This is the first key that was overridden from outside the file, if any.
     """

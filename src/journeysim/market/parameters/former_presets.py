@@ -31,7 +31,7 @@ _CURRENT_VERSION = 2**31
 
 @dataclass(frozen=True)
 class FormerParameter:
-    """The earlier default values of a behaviour parameter or of its uncertainty range."""
+    """The defaults that earlier releases used for one behaviour parameter or uncertainty range."""
 
     # by the last RESULTS version that had it: the first preset's value, then the second's if it differed
     values_by_version: Mapping[int, tuple[Value, ...]]
@@ -39,7 +39,7 @@ class FormerParameter:
 
     @property
     def values(self) -> tuple[Value, ...]:
-        """All values that the parameter has had in earlier versions of the presets.
+        """All default values that the parameter has had in earlier releases.
 
         Any other value was set by the user.
         """
@@ -128,7 +128,7 @@ def with_added_effects(behaviour: Document, preset: Document) -> Document:
 
 
 def find_replacement(path: str) -> str:
-    """Return what replaces a removed behaviour parameter, or an empty string if it was not removed."""
+    """Return the successor of an obsolete behaviour parameter, or an empty string for other paths."""
     former = FORMER_PARAMETERS.get(path)
     return "" if former is None else former.replacement
 
@@ -219,9 +219,9 @@ def _find_missing_keys(behaviour: Any, preset: Mapping[str, Any], loc: Loc) -> I
 
 
 def _merge_with_preset(behaviour: Mapping[str, Any], preset: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge the user's behaviour parameters with a preset, keeping the user's values and order.
+    """Fill in the behaviour parameters that the user left out with a preset's values.
 
-    The user's values come first.
+    The user's keys come first, in their original order.
     """
     combined = {
         key: _merge_with_preset(value, preset[key])

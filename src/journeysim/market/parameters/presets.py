@@ -279,7 +279,7 @@ def resolve_behaviour(
 
 
 def _mark_known_parameters(document: Document, source: BehaviourSource, patches: Iterable[Patch]) -> Document:
-    """Exclude the behaviour parameters that the user has set from random sampling.
+    """Mark user-supplied behaviour parameters as known, so that they are not sampled at random.
 
     The uncertain parameters concerned are listed under ``known`` in the returned behaviour.
     """
@@ -312,7 +312,7 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
 
 
 def _describe_preset_value(loc: Loc) -> str:
-    """Return a hint for a missing key that gives its value in the default preset."""
+    """Return an error hint that quotes the default value of a missing key."""
     value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
     if isinstance(value, dict):
         return lazy_format("to give only the values that differ, use `preset` with `set`")
@@ -380,9 +380,9 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
 
 def _find_entered_effects(data: Mapping[str, Any], preset: Document) -> frozenset[str]:
-    """Return the key paths of recently added behaviour parameters that the user has set.
+    """Return the key paths in `ADDED_EFFECTS` for which the user has entered a value.
 
-    The parameters are the `ADDED_EFFECTS`. A value taken from the other preset also counts as set.
+    A value taken from the other preset also counts as set.
     """
     return frozenset(
         format_loc(loc)
@@ -585,7 +585,7 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
 
 
 def is_modified_preset(loaded: LoadedBehaviour) -> bool:
-    """Return whether behaviour parameters carry a preset's name but have been edited.
+    """Return whether a behaviour file has the title of a built-in preset but different values.
 
     A value counts as edited if the preset has never had it.
     """
@@ -601,7 +601,7 @@ def is_modified_preset(loaded: LoadedBehaviour) -> bool:
 
 
 def _describe_source(parameter: BehaviourParameter, value: float | str, preset: str) -> str:
-    """Describe the source of a parameter's value, by comparing it with the preset value."""
+    """Return a parameter's citation, or a note that the user has overridden the preset's value."""
     if value == parameter.value:
         return parameter.source
     former = FORMER_PARAMETERS.get(parameter.path)

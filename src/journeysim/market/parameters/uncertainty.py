@@ -50,7 +50,9 @@ Model = TypeVar("Model", bound=BaseModel)
 
 @dataclass(frozen=True)
 class UncertainParameter:
-    """An uncertain parameter, or a group of parameters that are sampled at the same quantile.
+    """An uncertain parameter, or a group of parameters whose sampled values rise and fall together.
+
+    All parameters of a group are sampled at the same quantile of their ranges.
 
     Attributes
     ----------
@@ -172,9 +174,9 @@ def _interpolate(low: float, high: float, quantile: float) -> float:
 
 
 def _interpolate_factor(low: float, high: float, quantile: float) -> float:
-    """Return a quantile of a random factor between ``low`` and ``high``.
+    """Convert a quantile (0 to 1) to a multiplier in the range ``low`` to ``high``.
 
-    The factor scales an uncertain input, such as the arrival rate, and is skewed so that its mean is 1.
+    The multiplier scales an uncertain input, such as the arrival rate, and is skewed so that its mean is 1.
 
     The mean of ``quantile ** n`` is 1 / (n + 1). If the ends are equally far from 1, then n is 1 and the
     distribution is uniform. A range that excludes 1 means that the map's value is biased, and is not skewed.
@@ -185,7 +187,7 @@ def _interpolate_factor(low: float, high: float, quantile: float) -> float:
 
 
 def _sample_quantiles(seed: int, replication: int, method: SamplingMethod) -> list[float]:
-    """Draw where each uncertain parameter lies in its range (0 to 1) for one replication.
+    """Sample one quantile (0 to 1) for each uncertain parameter in a replication.
 
     Each seed permutes the rows and columns of the Latin hypercube, which gives different but equally well
     stratified samples. Every second block of 16 replications is antithetic to the block before, so odd-order

@@ -28,16 +28,16 @@ class ThresholdForm(StrictModel):
     contacts: PositiveCount = Field(
         2,
         description="Number of different people who must say the same thing about a bank before a listener "
-        "believes it. By default, a listener must hear the same opinion from 2 people, the minimum for "
-        '"complex contagion" in research on social networks (Centola & Macy 2007).',
+        "believes it. By default, a listener believes an opinion after hearing it from 2 people. Research on "
+        'social networks calls the need for 2 or more sources "complex contagion" (Centola & Macy 2007).',
         examples=[2],
     )
     share: Share = Field(
         0.0,
         description="A person believes an opinion about a bank only after hearing it from this share of "
-        "their friends and acquaintances. With `share: 0.2`, a person who knows 20 people must hear the same "
-        "opinion from 4 of them. If `contacts` requires more people than `share` does, the larger number "
-        "applies. The default for `share` is an assumption.",
+        "their friends and acquaintances. With `share: 0.2`, a person who knows 20 people believes an "
+        "opinion once 4 of them have voiced it. Even a person with few friends must hear an opinion from at "
+        "least the number of people set in `contacts`. The default for `share` is an assumption.",
         examples=[0.2],
     )
     months: PositiveCount = Field(
@@ -48,15 +48,15 @@ class ThresholdForm(StrictModel):
     )
     retold: Share = Field(
         0.05,
-        description="Probability that a person who has just been convinced by word of mouth passes it on the "
-        "next month. If you omit `retold`, each replication draws a random value from a plausible range, "
-        "which `journeysim assumptions` prints.",
+        description="Probability that a person who has just come to believe an opinion about a bank repeats "
+        "it to others in the following month. If you omit `retold`, each replication draws a random value "
+        "from a plausible range, which `journeysim assumptions` prints.",
         examples=[0.05],
     )
 
 
 class ReviewsForm(StrictModel):
-    """A public star rating for each bank, which people see when they choose a bank."""
+    """The settings for banks' online star ratings, which influence people's choice of bank."""
 
     rating: Annotated[Number, Field(ge=1, le=5)] | None = Field(
         None,
@@ -87,9 +87,10 @@ class ReviewsForm(StrictModel):
     )
     per_star: NonNegative = Field(
         0.25,
-        description="How strongly a bank's online rating attracts people who choose a bank by reputation. "
-        "With `per_star: 0.25`, one more star multiplies the odds that a person chooses the bank by "
-        "exp(0.25) = 1.28. If you omit `per_star`, each replication draws its value from an assumed range.",
+        description="How strongly a bank's online rating attracts people who choose a bank by reputation (0 "
+        "means not at all). With `per_star: 0.25`, one more star multiplies the odds that a person chooses "
+        "the bank by exp(0.25) = 1.28. If you omit `per_star`, each replication draws its value from an "
+        "assumed range.",
         examples=[0.25],
     )
 
@@ -211,7 +212,7 @@ class Programme(StrictModel):
     after_months: Count = Field(
         0,
         description="How many months the bank waits before it tries to win back a customer who has left. "
-        "With `after_months: 0`, the bank contacts customers when they are about to leave.",
+        "With a delay of 0 months, the bank tries to keep customers at the moment when they decide to leave.",
         examples=[3],
     )
     referred_churn: NonNegative = Field(
@@ -223,8 +224,8 @@ class Programme(StrictModel):
     )
     up_to_stars: Annotated[PositiveCount, Field(le=5)] = Field(
         5,
-        description="If a programme adds stars to our bank's online reviews, it improves only reviews with "
-        "at most this many stars.",
+        description="Limits the effect of the `stars` setting to poor online reviews: a value of 2 improves "
+        "only reviews with 1 or 2 stars.",
         examples=[2],
     )
     segments: tuple[Id, ...] = Field(
@@ -278,10 +279,10 @@ class Programme(StrictModel):
 
     @property
     def effect(self) -> str:
-        """The name of a retention or marketing programme's effect, such as ``win_back``."""
+        """The YAML key of the programme's effect: ``churn``, ``win_back``, ``referral`` or ``stars``."""
         return next(name for name in NEUTRAL_EFFECT_SIZES if getattr(self, name) is not None)
 
     @property
     def size(self) -> float:
-        """The size of a retention or marketing programme's effect, such as the value of ``win_back``."""
+        """The number entered for the programme's effect, such as the share of customers won back."""
         return float(getattr(self, self.effect))
