@@ -204,16 +204,19 @@ class BranchCustomers:
         offsets = self.catchment.segment_offsets.tolist()
         is_customer = self.is_customer.take(self.catchment.members)
         share = [np.count_nonzero(is_customer[a:b]) / max(b - a, 1) for a, b in pairwise(offsets)]
-        counts = np.zeros(2 * len(share))
+        counts = np.zeros((2, len(share)))
         for candidates in batches:
-            key = 2 * candidates.segment + self.has_customer(candidates.person)
-            counts += np.bincount(key, minlength=counts.size)
-        others, customers = counts[::2], counts[1::2]
-        return np.array([customers, (others + customers) * share])
+            comes = self.has_customer(candidates.person)
+            for segment in range(len(share)):
+                is_member = candidates.segment == segment
+                counts[0, segment] += np.count_nonzero(is_member & comes)
+                counts[1, segment] += np.count_nonzero(is_member)
+        counts[1] *= share
+        return counts
 
     def has_customer(self, person: IntArray) -> BoolArray:
         """Return whether each given person is a customer of the branch."""
-        comes: BoolArray = self.is_customer[person] & (person >= 0)
+        comes: BoolArray = self.is_customer.take(person) & (person >= 0)
         return comes
 
     def _draw_bookers(self, segment: IntArray, draw_id: DrawId, streams: RandomStreams) -> IntArray:

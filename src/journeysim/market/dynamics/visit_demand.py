@@ -45,7 +45,9 @@ class BranchDemand:
         appointments = option.arrivals.appointments
         if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
             return False
-        if baseline.document.data | {"staff": None} != option.document.data | {"staff": None}:
+        # An option that replaces shifts also drops their display labels.
+        ignored = {"staff": None, "labels": None}
+        if baseline.document.data | ignored != option.document.data | ignored:
             return False
         days = tuple(day for month in self.months for _, day in month.days)
         return baseline is option or not has_unstaffed_touchpoints(baseline, option, days)

@@ -10,6 +10,7 @@ from tests.support.market.small_markets import SMALL, make_scenario
 from journeysim.answer.finished_run import Run, run
 from journeysim.errors import InputError
 from journeysim.market import MarketOption, project_options
+from journeysim.market.dynamics.visit_demand import BranchDemand
 from journeysim.scenario.resolved import to_yaml
 from journeysim.scenario.scenario_loader import parse_scenario
 from journeysim.search.ranking import build_perturbed_option
@@ -287,3 +288,11 @@ def test_adding_a_rival_keeps_the_default_rivals():
     for option in parse_scenario(to_yaml(entry)).options:
         shares = {bank.name: bank.share for bank in option.market.banks}
         assert (shares["Rival A"], shares["Rival B"]) == (0.4, 0.25), option.name
+
+
+def test_staff_option_keeps_the_demand_whatever_its_labels():
+    changes = {"staff.tellers.count": 3, "labels": {"zh": {"names": {"tellers": "柜员"}}}}
+    today, more = (each.market for each in make_scenario({"Today": {}, "More": {"set": changes}}).options)
+    (baseline,), (branch,) = today.banks[0].branches, more.banks[0].branches
+    assert baseline.journey.document.data.get("labels") != branch.journey.document.data.get("labels")
+    assert BranchDemand(baseline, branch, today.timeline.months[-1:], 0.5).is_unchanged
