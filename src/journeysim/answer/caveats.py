@@ -607,7 +607,7 @@ _MIN_PAY_CUT = 0.005
 
 
 def describe_worse_staff_terms(before: Option, after: Option) -> tuple[str, ...]:
-    """Return lines, without full stops, on staff who earn less, work fewer hours or lose a break."""
+    """List the ways in which an option cuts staff pay, hours or breaks, without full stops."""
     lines = [*_describe_pay_cuts(before.journey, after.journey)]
     first = before.days[0].date
     hours_before, hours_after = (_compute_weekly_hours(option.journey, first) for option in (before, after))

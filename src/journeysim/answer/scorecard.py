@@ -127,7 +127,7 @@ class Scorecard(OptionComparer):
 
     @cached_property
     def _changed_days(self) -> dict[str, str]:
-        """A label for the days on which each what-if option differs from the baseline.
+        """For each what-if option, a label for the days whose settings it changes.
 
         It is empty for runs saved by earlier versions.
         """

@@ -76,7 +76,7 @@ class DrawId(ColumnArrays):
 
     @property
     def day_number(self) -> IntArray:
-        """The day part of each identifier, negative before the start of the run."""
+        """The simulated day on which each random number is drawn; warm-up days are negative."""
         return self.day.view(np.int32).astype(np.int64)
 
 

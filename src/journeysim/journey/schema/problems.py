@@ -378,7 +378,7 @@ def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseMod
 
 
 def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
-    """Return the type annotation for a location in a document, or None if there is none.
+    """Return the type that the schema expects for a YAML key, or None if the key is unknown.
 
     The type includes its constraints.
     """

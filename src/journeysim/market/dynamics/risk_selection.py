@@ -10,7 +10,8 @@ Each month, every customer of our bank adds the following amount to a balance:
 
 ``moved`` is 1 or 0. The future risk approximates the probability of switching banks before the customer's
 present risk fades. Each term has mean zero however rough that approximation is, so the reported counts keep
-their mean. The balance is added to the reported losses gradually, as those customers would have left.
+their mean, except in very small groups (see `compute_due_losses`). The balance is added to the reported
+losses gradually, as those customers would have left.
 """
 
 from __future__ import annotations
