@@ -147,6 +147,9 @@ class Sandbox:
             copies.mkdir(exist_ok=True)
             shutil.copyfile(records, copies / records.name)
         write_records(folder)
+        if page == "docs/reference/cli.md":  # the guides to a whole bank create this folder themselves
+            (folder / "bank/records/Station").mkdir(parents=True)
+            shutil.copy(folder / "tickets.csv", folder / "bank/records/Station")
         with (
             mock.patch.dict(os.environ, COLUMNS="100"),
             mock.patch.object(examples, "SHIPPED_DIR", self.shipped),
