@@ -152,7 +152,7 @@ class PlaybackDay:
 
     @cached_property
     def departure_ticks(self) -> IntArray:
-        """The time of day at which each visitor left, in integer time units (ticks), shape (visits,)."""
+        """The time at which each visitor left, in ticks after midnight, shape (visits,)."""
         steps = self.simulated.steps
         return np.asarray(steps.ended[np.append(steps.step, 1)[1:] == 1])
 

@@ -81,7 +81,7 @@ def _check_missing_network(scenario: Document, market: Market) -> Iterator[Probl
 def _check_demand_change(
     scenario: Document, option: Option, market: Market, baseline: Option
 ) -> Iterator[Problem]:
-    """Warn about an option that changes how often the same customers visit."""
+    """Warn if an option changes the number of visits but not the number of customers."""
     expected, loc = option.expected_beside(baseline), ("options", option.name)
     ratio, total_ratio = expected.ratio, expected.ratio_by_arrivals
     if (expected.walk_ins + expected.moved < 0.99 * expected.met).any():

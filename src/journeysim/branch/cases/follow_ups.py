@@ -250,5 +250,5 @@ def compute_arrival_ticks(plan: BranchPlan, u: FloatArray, log: RecordedArrivals
 
 @lru_cache(maxsize=4)
 def _sort_recorded_times(log: RecordedArrivals) -> IntArray:
-    """Return the sorted arrival times in a log, in integer time units after midnight."""
+    """Return the sorted arrival times in a log, in ticks after midnight."""
     return np.sort(array_to_ticks(log.minute))

@@ -151,7 +151,7 @@ class ExpectedVisits:
         )
 
     def crowding(self, kept: FloatArray | float) -> FloatArray:
-        """Return the factor by which rescheduled visits raise the walk-in arrival rate.
+        """Return the factor that scales the walk-in arrival rate to match the expected number of visits.
 
         With this factor, the customers who still come do so as often as expected, rescheduled visits
         included.

@@ -511,7 +511,7 @@ class BranchDay:
         return len(queue.waiting) >= queue.plan.capacity
 
     def balk_or_reject(self, visit: VisitState, queue: QueueState) -> StepOutcome | None:
-        """Decide whether an arriving customer is turned away, refuses to queue, or joins (None)."""
+        """Return REJECTED if a customer is turned away, BALKED if they will not queue, or else None."""
         plan, waiting = queue.plan, len(queue.waiting)
         if self.is_full(visit, queue) or queue.is_closed:
             return StepOutcome.REJECTED
@@ -522,7 +522,7 @@ class BranchDay:
         return StepOutcome.BALKED if balks else None
 
     def get_patience_ticks(self, visit: VisitState) -> int:
-        """Return how long a customer is willing to queue, in integer time units."""
+        """Return how long a customer is willing to queue, in ticks."""
         return visit.steps[-1].draws.patience.item(visit.number)
 
     def enqueue(self, visit: VisitState, queue: QueueState) -> None:
@@ -662,7 +662,7 @@ class BranchDay:
     # -- 7. service, failure and routing -------------------------------------------------------------------
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """Return the duration of the service that starts now, in integer time units."""
+        """Return the duration of the service that starts now, in ticks."""
         return round(visit.steps[-1].draws.service.item(visit.number) * group.time_factor)
 
     def claim_free_server(self, group: GroupState) -> int:

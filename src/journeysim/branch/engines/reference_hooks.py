@@ -112,7 +112,7 @@ class _CustomRulesDay(BranchDay):
         return super().get_patience_ticks(visit) if custom is None else custom
 
     def get_service_ticks(self, visit: VisitState, group: GroupState) -> int:
-        """Return the service time in integer time units, letting a user's rule override it."""
+        """Return the service time in ticks, letting a user's rule override it."""
         custom = self.call_rule("service_min", visit, visit.steps[-1].touchpoint)
         return super().get_service_ticks(visit, group) if custom is None else custom
 

@@ -74,11 +74,11 @@ class StepArrays(ColumnArrays):
 
     @property
     def callback_wait(self) -> IntArray:
-        """Time spent waiting to be called back, in integer time units (0 without a callback)."""
+        """Time spent waiting to be called back, in ticks (0 without a callback)."""
         return np.zeros_like(self.joined) if self.effects is None else self.effects["callback_wait"]
 
     def compute_waits(self) -> IntArray:
-        """Return the waiting time at each stage of a visit, in integer time units.
+        """Return the waiting time at each stage of a visit, in ticks.
 
         A wait ends when service starts or the customer leaves or hangs up.
         """

@@ -47,7 +47,7 @@ class ServerSchedule:
     down: tuple[frozenset[int], ...] = ()
 
     def sum_server_ticks(self, closes: int) -> int:
-        """Sum the on-duty time of all staff or machines until closing, in integer time units."""
+        """Sum the on-duty time of all staff or machines until closing, in ticks."""
         ends = (*self.ticks[1:], closes)
         return sum(
             count * (end - tick) for tick, count, end in zip(self.ticks, self.counts, ends, strict=True)
@@ -126,11 +126,11 @@ class DayPlan:
     absent_ticks: tuple[int, ...]  # by staff group, ticks of paid absence
 
     def sum_paid_ticks(self, index: int) -> int:
-        """Return a staff group's paid time in integer time units, with absence but without overtime."""
+        """Return a staff group's paid time in ticks, with absence but without overtime."""
         return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index]
 
     def is_open(self, tick: IntArray) -> BoolArray:
-        """Return whether the branch is open at each of the given times."""
+        """Return whether the branch is open at each of the given times, which are in ticks."""
         is_open: BoolArray = (tick >= self.opens) & (tick < self.closes)
         for shut, opened in self.pauses:
             is_open &= (tick < shut) | (tick >= opened)
@@ -146,7 +146,7 @@ class DayPlan:
 
     @cached_property
     def cumulative_arrivals(self) -> tuple[IntArray, FloatArray]:
-        """The times at which the arrival rate changes, and the expected arrivals up to each."""
+        """The ticks of opening, of each rate change and of closing, and the expected arrivals up to each."""
         inside = [tick for tick in self.rate_ticks if self.opens < tick < self.closes]
         ticks = np.array([self.opens, *inside, self.closes])
         arrivals = self.get_rate(ticks[:-1]) * np.diff(ticks) / to_ticks(60)
@@ -377,7 +377,7 @@ def is_open(journey: Journey, day: date) -> bool:
 
 
 def count_prior_open_ticks(journey: Journey, day: OpenDay) -> int:
-    """Sum the opening time from the start of the run to a given day, in integer time units.
+    """Sum the opening time from the start of the run to a given day, in ticks.
 
     The result is negative for days before the run.
     """

@@ -368,7 +368,7 @@ def _find_queue_indices(journey: Journey, point: Touchpoint) -> tuple[int, ...]:
 
 
 def _compute_mean_service(journey: Journey, uses_queue: Sequence[bool], expected: FloatArray) -> int:
-    """Return the mean service time of a queue's customers, in integer time units.
+    """Return the mean service time of a queue's customers, in ticks.
 
     ``expected`` is indexed by touchpoint and class, and ``uses_queue`` by touchpoint. If no visits are
     expected, because only customers turned away elsewhere come, all services have equal weight.

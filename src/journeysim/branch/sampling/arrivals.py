@@ -94,7 +94,7 @@ class ArrivalArrays(ColumnArrays):
 
     @property
     def wait_start(self) -> IntArray:
-        """The time at which each customer's wait starts: the later of arrival and appointment."""
+        """The tick at which each customer's wait starts: the later of arrival and appointment."""
         return self.tick + self.early_ticks
 
     @property

@@ -50,7 +50,7 @@ STEP_STREAMS = ("service", "wrap-up", "patience", "failure", "balking", "route")
 
 @dataclass(frozen=True)
 class StepDraws:
-    """Random inputs, such as service time and patience, for every visit to one touchpoint.
+    """Random inputs, such as service time and patience, for one touchpoint, with one value per visit.
 
     Each repetition of the touchpoint within a visit has its own draws.
     """

@@ -76,7 +76,7 @@ class DrawId(ColumnArrays):
 
     @property
     def day_number(self) -> IntArray:
-        """The simulated day on which each random number is drawn; warm-up days are negative."""
+        """The simulated day to which each random number belongs; warm-up days are negative."""
         return self.day.view(np.int32).astype(np.int64)
 
 

@@ -38,7 +38,7 @@ class SpeedUpFit:
 
 
 def count_others_waiting(steps: pl.DataFrame) -> IntArray:
-    """Return the queue length at the moment each customer left the queue.
+    """Return how many other customers were still in the queue when each customer's wait ended.
 
     Parameters
     ----------

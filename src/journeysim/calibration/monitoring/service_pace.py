@@ -81,7 +81,7 @@ def estimate_paces(tickets: pl.DataFrame, first: date) -> TeamPaces:
 
 
 def _estimate_shrunk_paces(services: pl.DataFrame) -> dict[str, float]:
-    """Estimate how slow each employee is compared with the others.
+    """Estimate each employee's service time relative to the typical time.
 
     The mean is shrunk towards the typical service time, most strongly for staff with few services.
     """

@@ -256,7 +256,7 @@ class BacktestAssessment:
 
     @property
     def _has_non_queue_waits(self) -> bool:
-        """Whether customers waited even when staff were free."""
+        """Whether customers waited about as long when a server was idle as when all were busy."""
         return self.test.free_ratio >= _NO_QUEUE_THRESHOLD
 
     @property
@@ -300,7 +300,7 @@ class BacktestAssessment:
 
     @cached_property
     def worst_hours(self) -> tuple[int, ...]:
-        """The hours in which simulated and observed waits differ most, worst first."""
+        """The hours in which simulated and observed total waits differ most, worst first."""
         worst = np.argsort(-self._hourly_errors, kind="stable")[:_MAX_LISTED_HOURS]
         return tuple(int(hour) for hour in worst if self._hourly_errors[hour] > 0)
 

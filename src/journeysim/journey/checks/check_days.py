@@ -199,7 +199,7 @@ def _format_part_of_week(term: str, country: str) -> str:
 
 
 def _find_first_run(weekdays: set[int]) -> tuple[int, int]:
-    """Return the first weekday and the length of the working week."""
+    """Return the start and length of the first run of consecutive weekdays, which can wrap past Sunday."""
     first = min((day for day in weekdays if (day - 1) % 7 not in weekdays), default=0)
     return first, next((length for length in range(7) if (first + length) % 7 not in weekdays), 7)
 

@@ -78,7 +78,7 @@ def _normal_survival(deviates: FloatArray) -> FloatArray:
 
 
 def _discretise(distribution: Distribution) -> FloatArray:
-    """Return 1,000 evenly spaced quantiles of a duration, in minutes."""
+    """Return equally likely values that approximate a bounded distribution, in minutes."""
     u = (np.arange(1000) + 0.5) / 1000
     if distribution.uniform is not None:
         return distribution.uniform.low_min + u * (

@@ -9,7 +9,7 @@ from journeysim.journey.yaml.scalars import format_map_duration
 
 
 def build_extra_wait_changes(journey: Journey, minutes: float) -> dict[str, dict[str, str]]:
-    """Return the journey map changes that add a fixed wait to every visit.
+    """Return the journey map changes that add a fixed wait to every visit that reaches a queue.
 
     The wait is added at the visit's first queue, not counting queues that are used only for greetings or
     back-office work. Extra waits that the journey map already has are kept.

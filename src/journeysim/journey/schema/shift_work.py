@@ -151,7 +151,7 @@ class Employee(StrictModel):
 
 
 def get_required_break_min(worked_min: float) -> int:
-    """Return the legally required break, in minutes, for a given net working time."""
+    """Return the legally required break for a given net working time, both in minutes."""
     return next((pause for longer, pause in _STATUTORY_BREAKS_MIN if worked_min > longer), 0)
 
 

@@ -356,7 +356,7 @@ def _collect_syntax_problems(reader: _YamlReader, error: yaml.MarkedYAMLError | 
 
 
 class _RawEntry(NamedTuple):
-    """The key and raw text of the mapping entry that was parsed last."""
+    """The key and raw text of the latest mapping entry that has a plain scalar value."""
 
     key: str = ""
     text: str = ""

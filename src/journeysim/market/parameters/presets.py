@@ -326,7 +326,7 @@ def _read_preset(name: str) -> BehaviourSource:
 
 
 def _build_source(document: Document, text: str = "", *, is_inline: bool = False) -> BehaviourSource:
-    """Prepare a user's behaviour parameters for validation, filling gaps with default values.
+    """Prepare a user's behaviour parameters for validation, filling gaps from their preset.
 
     The behaviour can have been written for an earlier version, so removed parameters are handled here too.
     """

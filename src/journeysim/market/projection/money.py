@@ -157,7 +157,7 @@ class CustomerLedger:
         return np.asarray(new * rules.acquisition * rules.retention_share * self._margins)
 
     def compute_cash_flow(self, rules: MoneyRules) -> FloatArray:
-        """Return the income from customers minus the cost of keeping and winning them, shape (months,)."""
+        """Return the profit margin minus the cost of keeping and winning customers, shape (months,)."""
         return np.asarray(
             (
                 self.compute_margins(rules)

@@ -36,7 +36,7 @@ _ROSTER_KEYS = frozenset({"count", "shifts", "people", "more", "absent", "cost_p
 
 @dataclass(frozen=True)
 class OptionOutlook:
-    """A monthly forecast of staff costs and of how often a proposed change applies.
+    """A monthly forecast of rostered staff costs and of how often a proposed change applies.
 
     The forecast covers the first `NPV_MONTHS` months.
     """

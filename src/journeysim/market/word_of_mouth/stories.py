@@ -105,7 +105,7 @@ class StoryAudience:
 
     @property
     def story(self) -> IntArray:
-        """The index of the story that each listener hears."""
+        """The index of the story that each listener hears, shape (exposures,)."""
         return np.repeat(np.arange(self.count.size), self.count)
 
     @property

@@ -34,7 +34,7 @@ class ThresholdModel:
     form: ThresholdForm = ThresholdForm.model_construct()  # noqa: RUF009 -- it is frozen
 
     def spread(self, month: MarketMonth) -> Exposures:
-        """Return who changes their opinion of a bank this month after hearing from enough people.
+        """Return this month's exposures whose recipients have heard the same opinion from enough people.
 
         Only first-hand exposures are returned.
         """

@@ -13,7 +13,7 @@ from journeysim.language import describe_os_error
 
 @dataclass(frozen=True)
 class SavedGoldenPoint:
-    """The most profitable improvement that a search found, for display in the journey diagram.
+    """The best improvement that ``journeysim golden`` found, for display in the journey diagram.
 
     It has the touchpoints that are improved and the sentence to show below the diagram.
     """
