@@ -78,7 +78,7 @@ def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
 @pytest.mark.slow
 @pytest.mark.parametrize("level", [{"behaviour.leaving.per_year": 0.12}, {}], ids=["given", "unknown"])
 def test_baseline_is_stationary_with_heterogeneous_churn(level):
-    market = {"replications": 4, "customers": 2000, "burn_in_months": 48}
+    market = {"replications": 8, "customers": 2000, "burn_in_months": 48}
     run = simulate(town(settings={"set": SPREAD | level}, months=36, **market))
     without = simulate(town(settings={"set": level}, **market))
     lost = by_month(run, "lost").reshape(3, 12).sum(axis=1)
