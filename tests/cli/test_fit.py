@@ -2,6 +2,7 @@
 
 import os
 import pty
+import re
 import subprocess
 import sys
 from datetime import date
@@ -128,7 +129,7 @@ def test_column_flag_supports_every_role():
 
 
 def test_column_help_names_every_role(cli):
-    words = cli("fit", "--help").stdout.replace(",", " ").replace("(", " ").replace(")", " ").split()
+    words = re.findall(r"\w+", cli("fit", "--help").stdout)
     assert {role for role in COLUMN_ROLES if not role.endswith(("_s", "_ms"))} <= set(words)
 
 

@@ -54,7 +54,7 @@ def test_parameters_on_the_page_match_the_preset(root: Path, text: str) -> None:
         (found.visits.bad_weight, "a bad experience {} times as strongly"),
         (found.visits.moment_of_truth, "counts {} times as much as an ordinary one"),
         (SATISFIED_THRESHOLD, "visits that the customer rates at {} or more, on"),
-        (PROMOTER_THRESHOLD, "visits rated {} or more minus the share rated below 0"),
+        (PROMOTER_THRESHOLD, "rated {} or more (on a scale of −1 to 1) minus the share rated below 0"),
     ):
         assert phrase.format(f"{value:g}") in combined_text, phrase
     assert DETRACTOR_THRESHOLD == 0
