@@ -82,6 +82,13 @@ class Problem:
         line = " ".join(render_message(without_labels(language), text).splitlines())
         return escape_controls(f"{place}: {line}" if place else line)
 
+    def format_lines(self, language: str) -> str:
+        """Format the problem like `in_language`, but with its hint on a line of its own."""
+        lines = [replace(self, hint="")]
+        if self.hint:
+            lines.append(Problem("", 0, 0, "", lazy_format("hint: {}", lazy_format(self.hint))))
+        return "\n".join(line.in_language(language) for line in lines)
+
 
 class JourneySimError(Exception):
     """Base class of all errors that journeysim raises deliberately. ``str(error)`` is in English."""
@@ -90,9 +97,15 @@ class JourneySimError(Exception):
         """Return the error message in the given language."""
         return render_message(without_labels(language), lazy_format(self.args[0]))
 
+    def list_messages(self, language: str) -> list[str]:
+        """Return one message for each problem, with its hint on a line of its own."""
+        return [self.in_language(language)]
+
     def _render_traceback_(self) -> list[str]:
         """Make Jupyter notebooks show only the error message instead of a full traceback."""
-        return f"{type(self).__name__}: {self}".splitlines()
+        messages = self.list_messages("en")
+        heading = [f"{len(messages)} problems"] if len(messages) > 1 else []
+        return (f"{type(self).__name__}: " + "\n".join([*heading, *messages])).splitlines()
 
 
 _MAX_SIMILAR_PROBLEMS = 10
@@ -108,6 +121,13 @@ class InputError(JourneySimError):
 
     def in_language(self, language: str) -> str:
         """Return the error messages in a given language, one per line, summarising similar ones."""
+        return "\n".join(problem.in_language(language) for problem in self._summarise())
+
+    def list_messages(self, language: str) -> list[str]:
+        """Return one message for each problem, with its hint on a line of its own."""
+        return [problem.format_lines(language) for problem in self._summarise()]
+
+    def _summarise(self) -> list[Problem]:
         by_kind: dict[tuple[str, str], list[Problem]] = {}
         for problem in self.problems:
             kind = problem.problem.template if isinstance(problem.problem, LazyMessage) else problem.problem
@@ -124,17 +144,12 @@ class InputError(JourneySimError):
                 "{} ({} more occurrences from here on)", lazy_format(first.problem), len(others)
             )
             lines.append(replace(first, path="", problem=summary, found="", hint=""))
-        return "\n".join(problem.in_language(language) for problem in lines)
+        return lines
 
     @classmethod
     def at(cls, where: str, problem: str, found: str = "", hint: str = "") -> Self:
         """Create an error with one `Problem` that concerns a whole file, option or argument."""
         return cls([Problem(where, 0, 0, "", problem, found, hint)])
-
-    def _render_traceback_(self) -> list[str]:
-        if len(self.problems) < 2:
-            return super()._render_traceback_()
-        return [f"{type(self).__name__}: {len(self.problems)} problems", *map(str, self.problems)]
 
     def __reduce__(self) -> tuple[type[InputError], tuple[tuple[Problem, ...]]]:
         return type(self), (self.problems,)

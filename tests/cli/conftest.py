@@ -47,7 +47,7 @@ options:
 """
 NO_EFFECT_WARNING = (
     'warning: scenario.yaml:9:3: options."Nothing changed": option Nothing changed cannot affect the '
-    "simulation: it is identical to the baseline, hint: list the option's changes under set\n"
+    "simulation: it is identical to the baseline\nhint: list the option's changes under set\n"
 )
 
 

@@ -76,7 +76,7 @@ def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
 @pytest.mark.parametrize(
     ("argument", "message"),
     [
-        ("evidenc", "evidenc: there is no such file, hint: did you mean evidence?"),
+        ("evidenc", "evidenc: there is no such file\nhint: did you mean evidence?"),
         ("nowhere.yaml", "nowhere.yaml: there is no such file"),
         (".", ".: a file is required, found a folder"),
         ("", "a file is required"),
@@ -112,7 +112,9 @@ def test_run_rejects_a_behaviour_file(cli):
     cli.write("own.yaml", load_preset("evidence").text)
     done = cli("run", "own.yaml")
     assert done.returncode == 2
-    assert done.stderr.startswith("own.yaml:10:1: a scenario or a journey map is required, found a behaviour")
+    assert done.stderr.startswith(
+        "error: own.yaml:10:1: a scenario or a journey map is required, found a behaviour"
+    )
 
 
 def test_saved_run_stores_the_complete_behaviour(cli, printed):
@@ -126,7 +128,7 @@ def test_saved_run_stores_the_complete_behaviour(cli, printed):
     assert by_path["leaving.contagion"]["source"].endswith("(Nitzan & Libai 2011)")
     wrong = cli("run", "s.yaml", "--set", "behaviour.telling.told_bat=12")
     assert wrong.returncode == 2
-    assert "behaviour.telling.told_bat: unknown path, found told_bat, hint: did you mean" in wrong.stderr
+    assert "behaviour.telling.told_bat: unknown path, found told_bat\nhint: did you mean" in wrong.stderr
 
 
 def test_output_is_chinese_for_a_chinese_map(printed):

@@ -142,6 +142,6 @@ def test_invalid_input_is_rejected_before_simulating(tmp_path: Path) -> None:
     (tmp_path / "lesson.yaml").write_text(SMALL_LESSON.replace("right: 2", "right: two"), encoding="utf-8")
     done = journeysim("demo", "lesson.yaml", "--file", "demo.html", folder=tmp_path)
     assert done.returncode == 2
-    assert done.stderr == "lesson.yaml:4:8: right: a whole number is required, found two\n"
+    assert done.stderr == "error: lesson.yaml:4:8: right: a whole number is required, found two\n"
     assert journeysim("demo", "lesson.yaml", "--file", "no/demo.html", folder=tmp_path).returncode == 2
     assert not (tmp_path / "demo.html").exists()

@@ -54,7 +54,7 @@ def test_draws_a_valid_map_and_rejects_an_invalid_one(shared_cli):
     shared_cli.write("wrong.yaml", MAP.replace("discipline", "disciplin"))
     wrong = shared_cli("draw", "wrong.yaml", "-o", "wrong.svg")
     assert wrong.returncode == 2
-    assert wrong.stderr.startswith("wrong.yaml:12:10: queues.line.disciplin: unknown key")
+    assert wrong.stderr.startswith("error: wrong.yaml:12:10: queues.line.disciplin: unknown key")
     assert "Traceback" not in wrong.stderr
     assert not (shared_cli.folder / "wrong.svg").exists()
 

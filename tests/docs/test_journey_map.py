@@ -95,8 +95,8 @@ def test_quoted_error_messages_match_the_program() -> None:
     text = BLOCKS[0].replace("count: 2", "count: -3").replace("gamma", "gama")
     with pytest.raises(InputError) as caught:
         parse_journey(text.replace("tellers", "machines"), "map.yaml")
-    messages = [re.sub(r":\d+:\d+:", ":", str(problem)) for problem in caught.value.problems]
-    shown = re.findall(r"^(map\.yaml):\d+:\d+(:.*)$", PAGE, re.MULTILINE)
+    messages = [re.sub(r":\d+:\d+:", ":", text) for text in caught.value.list_messages("en")]
+    shown = re.findall(r"^error: (map\.yaml):\d+:\d+(:.*(?:\nhint: .*)?)$", PAGE, re.MULTILINE)
     assert ["".join(line) for line in shown] == messages
 
 

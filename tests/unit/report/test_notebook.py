@@ -108,13 +108,13 @@ def test_map_shows_touchpoints_and_staff():
     assert repr(journey) == f"Journey({NASTY!r}: 1 segment, 1 need, 1 touchpoint, 1 staff group)"
 
 
-def test_input_error_shows_one_line_per_problem():
+def test_input_error_shows_each_problem_and_hint_on_a_line():
     wrong = SMALL_MAP.replace("count: 3", "count: -3").replace("40", "many")
     with pytest.raises(journeysim.InputError) as caught:
         parse_journey(wrong)
     first, *lines = caught.value._render_traceback_()
     assert first == "InputError: 2 problems"
-    assert lines == [str(problem) for problem in caught.value.problems]
+    assert lines == str(caught.value).replace(", hint: ", "\nhint: ").splitlines()
     assert journeysim.StoppedEarly("lost")._render_traceback_() == ["StoppedEarly: lost"]
 
 
