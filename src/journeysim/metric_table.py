@@ -1,4 +1,4 @@
-"""The definitions of all metrics (units, labels and meanings), loaded from ``metrics.yaml``.
+"""The catalogue of metrics (names, units, directions and rounding), loaded from ``metrics.yaml``.
 
 The values are computed elsewhere: branch metrics in `journeysim.branch`, satisfaction metrics in
 `journeysim.experience` and market metrics in `journeysim.market`.
@@ -7,7 +7,7 @@ The values are computed elsewhere: branch metrics in `journeysim.branch`, satisf
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import resources
 from typing import Any, TypeVar
@@ -15,38 +15,20 @@ from typing import Any, TypeVar
 import yaml
 
 from journeysim.errors import Problem, find_closest_name, suggest_name
-from journeysim.language import LocalisedText, lazy_format
+from journeysim.language import LocalisedText, get_language, lazy_format
 
 T = TypeVar("T")
 
-_SYNONYMS = {
-    "net_promoter_score visit_promoter_score": "nps, net_promoter, promoter_score",
-    "reneged_fraction": "abandonment, abandon, abandoned, abandonments, reneging, renege, give_up, gave_up",
-    "balked_fraction": "balking, balk, baulking",
-    "utilisation": "utilization, occupancy, staff_utilization, server_utilization, rho, busy",
-    "wait_within_target_fraction": "service_level, sla, served_in_time",
-    "wait_mean_min": "wait, waiting, wait_time, waiting_time, queue_time, asa, speed_of_answer, wq",
-    "wait_p90_min": "p90, p90_wait, wait_p90",
-    "service_mean_min": "service_time, handle_time, handling_time, aht",
-    "time_in_branch_mean_min": "sojourn, sojourn_time, time_in_system, cycle_time, flow_time, length_of_stay",
-    "queue_length_mean": "queue, queue_length, line_length, lq",
-    "visits_per_day": "arrivals, arrival, visits, footfall, traffic, throughput",
-    "churn_per_year": "churn, attrition, annual_churn",
-    "retained_fraction": "retention, survival",
-    "satisfied_fraction good_visits_fraction": "csat, satisfaction, customer_satisfaction",
-    "heard_mean": "reputation",
-    "share_end": "market_share",
-    "worth_3_years": "npv, net_present_value",
-    "success_fraction": "conversion",
-    "net_value_per_year net_value_per_day": "profit",
-}
-"""Standard terms for the metrics. If a term matches several metrics, the first one that a run has is used."""
 _FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
-_METRICS_BY_SYNONYM = {
-    term: metrics.split() for metrics, terms in _SYNONYMS.items() for term in terms.split(", ")
+_DEFAULTS_BY_UNIT: Mapping[str, Mapping[str, Any]] = {
+    "share": {"answer_decimals": (0, 1), "threshold": 0.01},
+    "points": {"answer_decimals": (0, 1), "threshold": 0.01},
+    "count": {"answer_decimals": (0, 0), "threshold": 1.0},
+    "money": {"answer_decimals": (0, 0), "threshold": 1.0, "relative_threshold": 0.01},
 }
+"""The settings that differ from the defaults of `MetricEntry`, by the first word of the unit."""
 
 
 class MetricDict(dict[str, T]):
@@ -68,10 +50,44 @@ class MetricEntry:
     phrases: Mapping[str, str]
     labels: Mapping[str, str]
     meaning: str
-    better: str
+    statements: Mapping[str, str]
+    answer_headings: Mapping[str, str]
+    clauses: Mapping[str, str]  # empty if the general clause serves
+    better: str = ""
+    synonyms: Sequence[str] = ()
+    usual: float | None = None
+    decimals: int = 2
+    answer_decimals: Sequence[int] = (1, 3)
+    threshold: float = 0.1
+    relative_threshold: float = 0.0
 
     @property
-    def display_factor(self) -> float:
+    def heading(self) -> str:
+        """The heading in the answer's table, in the current language."""
+        return self.answer_headings[get_language()]
+
+    @property
+    def phrase(self) -> str:
+        """The name used in sentences, in the current language."""
+        return self.phrases[get_language()]
+
+    @property
+    def direction(self) -> int:
+        """-1 if less is better, and otherwise 1."""
+        return -1 if self.better == "less" else 1
+
+    @property
+    def is_share(self) -> bool:
+        """Whether the metric is shown as a percentage."""
+        return self.unit == "share"
+
+    @property
+    def is_shown_as_change(self) -> bool:
+        """Whether the answer shows options as differences from the baseline."""
+        return self.is_money or self.unit == "count"
+
+    @property
+    def factor(self) -> float:
         """The multiplier for display: 100 for shares (shown in percent) and NPS, and otherwise 1."""
         return 100.0 if self.unit in ("share", "points") else 1.0
 
@@ -84,23 +100,32 @@ class MetricEntry:
 def _load_entries() -> dict[str, MetricEntry]:
     loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     text = (resources.files("journeysim") / "metrics.yaml").read_text(encoding="utf-8")
-    return {
-        name: MetricEntry(
-            name=name,
-            about=entry["about"],
-            unit=entry["unit"],
-            headings=LocalisedText(entry["heading"]),
-            phrases=LocalisedText(entry["phrase"]),
-            labels=LocalisedText(entry.get("label", entry["phrase"])),
-            meaning=entry["meaning"],
-            better=entry.get("better", ""),
-        )
-        for name, entry in yaml.load(text, Loader=loader).items()  # noqa: S506 -- a safe loader
-    }
+    entries = yaml.load(text, Loader=loader)  # noqa: S506 -- a safe loader
+    return {name: _build_entry(name, **entry) for name, entry in entries.items()}
+
+
+def _build_entry(name: str, heading: dict[str, str], phrase: dict[str, str], **keys: Any) -> MetricEntry:
+    plain_heading = {language: text.removesuffix("%").rstrip() for language, text in heading.items()}
+    return MetricEntry(
+        name=name,
+        headings=LocalisedText(heading),
+        phrases=LocalisedText(phrase),
+        labels=LocalisedText(keys.pop("label", phrase)),
+        statements=LocalisedText(keys.pop("statement", {})),
+        answer_headings=LocalisedText(keys.pop("answer_heading", plain_heading)),
+        clauses=LocalisedText(keys.pop("clause", {})),
+        **{**_DEFAULTS_BY_UNIT.get(keys["unit"].split()[0], {}), **keys},
+    )
 
 
 METRICS: Mapping[str, MetricEntry] = MetricDict(_load_entries())
 """All metric definitions by name, in the order in which results list them."""
+_METRICS_BY_SYNONYM = {
+    term: [name for name in reversed([*METRICS]) if term in METRICS[name].synonyms]
+    for entry in METRICS.values()
+    for term in entry.synonyms
+}
+"""The metrics that each standard term can mean, those of a market first."""
 
 
 def list_metric_names(*, in_market: bool) -> tuple[str, ...]:

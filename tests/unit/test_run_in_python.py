@@ -12,7 +12,7 @@ from tests.support.market.small_town import BRANCH, simulate, town
 import journeysim
 from journeysim import InputError, InputWarning, JourneySimError, MarketRules, report, search
 from journeysim.answer.metric_columns import build_column
-from journeysim.metric_table import _METRICS_BY_SYNONYM, METRICS, list_metric_names, suggest_metric
+from journeysim.metric_table import list_metric_names, suggest_metric
 from journeysim.scenario import find_option_effect
 
 OPTIONS = {"Today": {}, "Two": {"staff.tellers.count": 2}}
@@ -88,10 +88,6 @@ def test_progress_can_be_true_or_false(monkeypatch, capsys):
 def test_a_wrong_metric_name_suggests_the_right_one(market, name, meant):
     with pytest.raises(KeyError, match=rf"did you mean {meant}\?"):
         market["Today"][name]
-
-
-def test_every_synonym_maps_to_a_metric():
-    assert {metric for metrics in _METRICS_BY_SYNONYM.values() for metric in metrics} <= METRICS.keys()
 
 
 def test_without_a_market_the_suggestion_is_a_metric_of_visits_or_asks_for_one():

@@ -7,29 +7,14 @@ sentences both take their text from it.
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
 
-from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
-from journeysim.answer.comparison import (
-    ABANDONMENT_RATE,
-    CONTACTS,
-    CUSTOMERS,
-    DAYS_TO_RESOLUTION,
-    DAYS_TO_SUCCESS,
-    MIN_SHARE_CHANGE,
-    OUTCOME_VALUE,
-    SATISFIED_CUSTOMERS,
-    SATISFIED_VISITS,
-    SERVED,
-    SERVICE_LEVEL,
-    SUCCESS_RATE,
-    SUCCESSES,
-    format_signed,
-)
+from journeysim.answer.comparison import format_signed
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
-from journeysim.language import _, gettext_noop
+from journeysim.language import _, get_language
+from journeysim.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
 UNCERTAIN_MARK = "?"
@@ -47,113 +32,7 @@ class EffectSize(IntEnum):
     CLEAR = 3  # significant, and at or above the threshold
 
 
-@dataclass(frozen=True)
-class MetricDisplay:
-    """Settings for displaying a metric: heading, wording, rounding and smallest relevant change."""
-
-    heading: str  # column heading; can contain a line break, ``{target}`` and ``{unit}``
-    phrase: str = ""  # clause with ``{changes}``, ``{before}`` and ``{after}``, or with ``{change}``
-    direction: int = 1  # 1 if more is better, -1 if less is
-    factor: float = 100.0  # multiplies the metric for display; 100 for percentages
-    decimals: tuple[int, int] = (0, 1)  # minimum and maximum decimals in the column
-    threshold: float = MIN_SHARE_CHANGE  # the smallest change that matters, in the unit of the metric
-    relative_threshold: float = 0.0  # threshold as a fraction of the baseline; the larger threshold applies
-    is_shown_as_change: bool = False  # whether the table shows options as differences from the baseline
-
-    @property
-    def is_share(self) -> bool:
-        """Whether the metric is shown as a percentage."""
-        return self.factor == 100
-
-
-def _build_count_display(
-    heading: str, phrase: str, direction: int, threshold: float, relative: float = 0.0
-) -> MetricDisplay:
-    return MetricDisplay(heading, phrase, direction, 1.0, (1, 3), threshold, relative)
-
-
-def _build_money_display(heading: str, phrase: str) -> MetricDisplay:
-    return MetricDisplay(heading, phrase, 1, 1.0, (0, 0), 1.0, 0.01, is_shown_as_change=True)
-
-
-METRIC_DISPLAYS: Mapping[str, MetricDisplay] = {
-    SUCCESS_RATE: MetricDisplay(
-        gettext_noop("success\nrate"), gettext_noop("the success rate {changes} from {before} to {after}")
-    ),
-    SUCCESSES: _build_count_display(
-        gettext_noop("successes\nper day"),
-        gettext_noop("the number of successes a day {changes} from {before} to {after}"),
-        1,
-        0.01,
-        0.01,
-    ),
-    DAYS_TO_SUCCESS: _build_count_display(
-        gettext_noop("days to\nsuccess"),
-        gettext_noop("the time to success {changes} from {before} to {after} days"),
-        -1,
-        0.1,
-        0.05,
-    ),
-    OUTCOME_VALUE: _build_money_display(
-        gettext_noop("daily value\n{unit}"), gettext_noop("the value of outcomes changes by {change} a day")
-    ),
-    DAILY_NET_VALUE: _build_money_display(
-        gettext_noop("daily net result\n{unit}"),
-        gettext_noop("the net result after costs changes by {change} a day"),
-    ),
-    CONTACTS: _build_count_display(
-        gettext_noop("contacts\nper case"),
-        gettext_noop("the number of contacts per case {changes} from {before} to {after}"),
-        -1,
-        0.1,
-    ),
-    DAYS_TO_RESOLUTION: _build_count_display(
-        gettext_noop("days to\nclose a case"),
-        gettext_noop("the time to close a case {changes} from {before} to {after} days"),
-        -1,
-        0.1,
-        0.05,
-    ),
-    SERVICE_LEVEL: MetricDisplay(
-        gettext_noop("served within\n{target}"),
-        gettext_noop("the share of customers served within {target} {changes} from {before} to {after}"),
-    ),
-    SENT_HOME: MetricDisplay(
-        gettext_noop("sent\nhome"), direction=-1, decimals=(1, 1), threshold=MIN_SHARE_CHANGE / 2
-    ),
-    SERVED: MetricDisplay(
-        gettext_noop("served\noverall"),
-        gettext_noop("the overall share of customers served {changes} from {before} to {after}"),
-    ),
-    ABANDONMENT_RATE: MetricDisplay(
-        gettext_noop("abandoned\nthe queue"),
-        gettext_noop("abandonment {changes} from {before} to {after}"),
-        -1,
-        decimals=(1, 1),
-    ),
-    MEAN_WAIT: _build_count_display(
-        "", gettext_noop("the mean wait {changes} from {before} to {after} min"), -1, 0.1
-    ),
-    P90_WAIT: MetricDisplay(
-        gettext_noop("90th-percentile\nwait, min"), direction=-1, factor=1.0, threshold=1.0
-    ),
-    SATISFIED_VISITS: MetricDisplay(
-        gettext_noop("satisfied\nvisits"),
-        gettext_noop("the share of satisfied visits {changes} from {before} to {after}"),
-    ),
-    SATISFIED_CUSTOMERS: MetricDisplay(
-        gettext_noop("satisfied\ncustomers"),
-        gettext_noop("the share of satisfied customers {changes} from {before} to {after}"),
-    ),
-    CUSTOMERS: MetricDisplay(
-        gettext_noop("customers\nat the end"),
-        factor=1.0,
-        decimals=(0, 0),
-        threshold=1.0,
-        is_shown_as_change=True,
-    ),
-}
-"""Display settings by metric name. The thresholds are assumptions about what a planner would act on."""
+METRIC_DISPLAYS = METRICS
 
 
 @dataclass(frozen=True)
@@ -169,9 +48,9 @@ class MetricEffect:
     decimals: int  # shared by all options, so that a column is uniform
 
     @property
-    def display(self) -> MetricDisplay:
-        """The settings for displaying a metric, such as its heading and rounding."""
-        return METRIC_DISPLAYS[self.key.metric]
+    def display(self) -> MetricEntry:
+        """The metric's entry in the catalogue."""
+        return METRICS[self.key.metric]
 
     @property
     def threshold(self) -> float:
@@ -254,7 +133,10 @@ class MetricEffect:
         """
         if self.size is EffectSize.SAME:
             raise ValueError(f"{self.key.metric}: cannot quote an effect that the table shows as 'same'")
-        return _(self.display.phrase).format(
+        clauses = self.display.clauses
+        clause = clauses[get_language()] if clauses else _("{metric} {changes} from {before} to {after}")
+        return clause.format(
+            metric=self.display.phrase,
             changes=_("rises") if self.after > self.before else _("falls"),
             after=self.format_with_unit(self.after),
             before=self.format_with_unit(self.before),
@@ -270,7 +152,7 @@ def compare_options(
 
     The baseline's own effect has size `EffectSize.SAME`.
     """
-    min_decimals, max_decimals = METRIC_DISPLAYS[key.metric].decimals
+    min_decimals, max_decimals = METRICS[key.metric].answer_decimals
     effects = {option.name: _measure_effect(key, baseline, option) for option in (baseline, *others)}
     changes = [
         abs(effect.gain) * effect.display.factor for effect in effects.values() if effect.is_significant
