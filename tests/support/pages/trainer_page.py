@@ -15,6 +15,11 @@ def ready(page: Any) -> None:
     page.evaluate("journeysim.ready")
 
 
+def wait_for_frames(page: Any, count: int = 3) -> None:
+    """Wait until the browser has drawn this many more frames, each of which advances a running playback."""
+    page.evaluate("async (count) => { while (count--) await new Promise(requestAnimationFrame); }", count)
+
+
 def piles(page: Any) -> Any:
     """Return the number of customers in each pile, on the left and on the right."""
     return page.evaluate("journeysim.counts()")
@@ -54,7 +59,7 @@ def record_drawn_texts(page: Any) -> None:
 
 def read_drawn_texts(page: Any) -> list[list[dict[str, Any]]]:
     """Return the texts of the next frame, with their bounding boxes, for the left and the right panel."""
-    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    wait_for_frames(page, 2)
     return list(
         page.evaluate("[...document.querySelectorAll('section canvas')].map((one) => one.texts ?? [])")
     )

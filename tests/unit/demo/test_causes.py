@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from tests.conftest import ROOT
 from tests.support.pages.small_lesson import small_lesson
-from tests.support.pages.trainer_page import go_to
+from tests.support.pages.trainer_page import go_to, wait_for_frames
 
 from journeysim.demo import LessonPage
 from journeysim.demo.generated_lessons import generate_lessons
@@ -103,7 +103,7 @@ def test_cause_is_visible_before_playback_with_equal_staffing(
 ) -> None:
     page = shown(opened, tmp_path, CITY, "Changed", change)
     page.wait_for_function(f"() => !({LOOK_ALIKE})()")
-    page.wait_for_timeout(100)
+    wait_for_frames(page, 6)
     assert not page.evaluate(LOOK_ALIKE)
     assert page.said == []
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 from tests.conftest import ROOT
 from tests.support.pages.small_lesson import small_lesson
-from tests.support.pages.trainer_page import Open, go_to, ready, step
+from tests.support.pages.trainer_page import Open, go_to, ready, step, wait_for_frames
 
 from journeysim.demo import Lesson, LessonPage, PageServer, load_lesson, lunch
 from journeysim.demo.lunch import LunchGame, UnplayableGameError
@@ -255,7 +255,7 @@ def test_space_pauses_playback_and_advances_after_it(shipped: Path, opened: Open
     go_to(page, "stand")
     page.keyboard.press(" ")
     stopped = page.evaluate("journeysim.state.time")
-    page.wait_for_timeout(200)
+    wait_for_frames(page, 10)
     assert page.evaluate("journeysim.state.time") == stopped
     page.keyboard.press(" ")
     page.wait_for_function("time => journeysim.state.time > time", arg=stopped)
@@ -274,7 +274,7 @@ def test_slow_computer_drops_frames_without_slowing_playback(shipped: Path, open
     page.evaluate(f"() => {{ {slow}; }}")
     page.keyboard.press(" ")
     began = page.evaluate("[performance.now(), journeysim.state.time]")
-    page.wait_for_timeout(3000)
+    wait_for_frames(page, 6)
     now = page.evaluate("[performance.now(), journeysim.state.time]")
     seconds = (now[0] - began[0]) / 1000
     # Lunchtime takes 20 seconds.
@@ -336,8 +336,7 @@ def test_other_lessons_load_during_the_game(tmp_path: Path, opened: Open) -> Non
         begin(page, 1, "2")
         assert page.evaluate("journeysim.lessons().length") == 1
         server.set_complete_page(made.build_document().render_html())
-        while page.evaluate("journeysim.lessons().length") < 2:
-            time.sleep(0.1)
+        page.wait_for_function("() => journeysim.lessons().length === 2")
         assert planned(page)[0] == [[1, None, None, None]]
         page.evaluate("journeysim.open(journeysim.lessons()[1].key)")
         assert step(page) == "ask"

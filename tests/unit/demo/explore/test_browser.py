@@ -35,6 +35,12 @@ OVERFLOWING = """() => [...document.querySelectorAll(
 )).map(node => node.outerHTML.slice(0, 120))"""
 """Boxes whose content does not fit. Only on a phone may the stages scroll."""
 
+# Every tick of the town's animation begins by asking whether it is playing.
+WAIT_FOR_TICKS = """() => new Promise((done) => {
+    let ticks = 0;
+    const { isPlaying } = journeysim.state;
+    Object.defineProperty(journeysim.state, "isPlaying", { get: () => (++ticks > 5 && done(), isPlaying) });
+})"""
 SMALLEST_FONT = """() => Math.min(...[...document.querySelectorAll(
     "h1, h2, #details, #causes, .figure, .caption"
 )].map(node => parseFloat(getComputedStyle(node).fontSize)))"""
@@ -199,7 +205,7 @@ def test_town_moves_until_it_is_paused(open_page, server):
     assert page.evaluate(SMALLEST_FONT) >= 15
     page.get_by_role("button", name="Pause").click()
     month = page.evaluate("journeysim.state.month")
-    page.wait_for_timeout(200)
+    page.evaluate(WAIT_FOR_TICKS)
     assert page.evaluate("journeysim.state.month") == month
 
 
