@@ -6,7 +6,7 @@
 #               measured-branch.yaml contains only the branch used in those measurements
 #   Warsaw      ticket numbers at public offices in Warsaw, 2019-20; see data/README.md
 #   FMSI        1,500 appointments at 160 bank branches in North America, February 2017
-#   survey      tolerable waits in Chinese branches: 1,553 customers, 2007
+#   survey      tolerable waits at banks: 1,553 residents of three Chinese cities, 2007 (from a press report)
 #   assumption  a plausible value chosen by us; replace it with your own
 # README.md in this folder describes the results for this branch.
 
@@ -27,7 +27,7 @@ segments:
   regular:
     share: 0.9                    # model
     priority: 2
-    patience:                     # survey: mean 21 min, 47% would wait over 20 min; the shape is assumed
+    patience:                     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
       lognormal:
         median: 19.4 min
         sigma: 0.4

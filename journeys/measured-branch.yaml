@@ -5,7 +5,7 @@
 # records when individual customers arrived at a branch, waited and left.
 # A comment on each number gives its source:
 #   model       measured with a prototype of the full model (12,000 customers, 252 opening days a year)
-#   survey      tolerable waits in Chinese branches: 1,553 customers, 2007
+#   survey      tolerable waits at banks: 1,553 residents of three Chinese cities, 2007 (from a press report)
 #   assumption  a plausible value chosen by us; replace it with your own
 #
 # Results of both the prototype and this map:
@@ -26,7 +26,7 @@ segments:
   regular:
     share: 0.9                    # model
     priority: 2
-    patience:                     # survey: mean 21 min, 47% would wait over 20 min; the shape is assumed
+    patience:                     # survey: mean 21 min, over 30% would wait over 20 min; the shape is assumed
       lognormal:
         median: 19.4 min
         sigma: 0.4

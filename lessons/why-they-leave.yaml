@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# On the right no staff are indifferent, yet most unhappy customers are still unhappy. Indifferent service
-# therefore causes less churn than the 68% that service training teaches.
+# On the right no staff are indifferent, yet most unhappy customers are still unhappy. With this preset,
+# indifferent service causes less churn than the 68% that service training teaches. Neither share was measured.
 #   journeysim demo lessons/why-they-leave.yaml
 
 lesson: Why customers leave
@@ -39,14 +39,14 @@ typical: >-
 market:
   customers: 12000
   months: 12
-year_ask: "Training says: of 100 who leave, 68 do so because of indifferent service. What does research say?"
+year_ask: "Training says: of 100 who leave, 68 do so because of indifferent service. And in our model?"
 year_guesses: [10, 30, 70, 90]
 taught:
   reason: indifferent_staff
   of_100: 68
-year: "Research says: {of_100:indifferent_staff} leave over indifference, {of_100:waiting} over waiting."
+year: "The model assumes: {of_100:indifferent_staff} leave over indifference, {of_100:waiting} over waiting."
 say:
-  - No known study backs the 68.
+  - No known study backs the 68. Our own shares are assumptions too.
   - "Service training lists six reasons. Waiting is not among them."
   - Ask your own customers why they leave. Then you have a number of your own.
 then: six-calls

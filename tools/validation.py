@@ -25,6 +25,7 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT))
 
 from tests.support.branch.markov_network import network_day  # noqa: E402
+from tests.support.market.fader_hardie import FITTED_YEARS, RETAINED_PERCENT, predict_retention  # noqa: E402
 
 from journeysim.branch.theory.transient import ArrivalWaits, Period, queue_day, single_server_day  # noqa: E402
 
@@ -314,6 +315,15 @@ def presets() -> Rows:
         yield [label, *(cells[label].replace("-", "−") for cells in columns.values())]
 
 
+def cohorts() -> Rows:
+    """Yield the retention of Fader and Hardie's cohorts beside the curves fitted to their first years."""
+    curves = {name: (published, predict_retention(name)) for name, published in RETAINED_PERCENT.items()}
+    yield ["year", "", "regular, %: published", "model", "high end, %: published", "model"]
+    for year in range(len(RETAINED_PERCENT["regular"])):
+        cells = [f"{curve[year]:.1f}" for pair in curves.values() for curve in pair]
+        yield [str(year), "fitted" if year <= FITTED_YEARS else "predicted", *cells]
+
+
 _COMPLAINT_KINDS = {
     "grumble": ("shared only with friends and family", "85 to 95"),
     "complain": ("reported to the bank", "5 to 15"),
@@ -327,6 +337,7 @@ TABLES: dict[str, Callable[[], Rows]] = {
     "cascades": cascades,
     "outbreaks": outbreaks,
     "clustering": clustering,
+    "cohorts": cohorts,
     "training": training,
     "presets": presets,
 }

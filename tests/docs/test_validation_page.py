@@ -6,6 +6,8 @@ import re
 
 import pytest
 from bench.speed_page import PAGE as SPEED, load_newest_results, render_speed_page
+from tests.conftest import ROOT
+from tests.support.market.fader_hardie import RETAINED_PERCENT, predict_retention
 from tools.validation import PAGES, QUEUES, TABLES, read_published_table, render_table
 
 
@@ -54,6 +56,25 @@ def test_coverage_and_selection_rates_meet_their_guarantees() -> None:
 @pytest.mark.parametrize("name", ["cascades", "outbreaks", "clustering", "training"])
 def test_table_is_reproducible(name: str) -> None:
     assert render_table(name) == read_published_table(name), f"run: python tools/validation.py {name}"
+
+
+def test_seven_years_of_fader_and_hardies_cohorts_predict_twelve() -> None:
+    assert render_table("cohorts") == read_published_table("cohorts"), (
+        "run: python tools/validation.py cohorts"
+    )
+    for cohort, points in (("regular", 0.3), ("high_end", 0.6)):
+        assert predict_retention(cohort).round(1) == pytest.approx(
+            RETAINED_PERCENT[cohort], abs=points + 1e-9
+        )
+
+
+@pytest.mark.parametrize("readme", ["README.md", "README.zh.md"])
+def test_readme_gives_the_range_of_the_errors_on_real_waits(readme: str) -> None:
+    record = (PAGES / "validation.md").read_text(encoding="utf-8").split("\n## ")[0]
+    errors = [int(error) for error in re.findall(r"(\d+)% \|$", record, re.MULTILINE)]
+    assert (len(errors), sum(error <= 10 for error in errors)) == (8, 2)
+    for text in (record, (ROOT / readme).read_text(encoding="utf-8")):
+        assert re.search(rf"\b{min(errors)}% (to|至) {max(errors)}%", text)
 
 
 def test_simulation_reproduces_the_service_training_figures() -> None:

@@ -58,7 +58,7 @@ RULES_OF_THUMB_PRESET = "Rules of thumb"
 _PRESET_LABELS = {
     RULES_OF_THUMB_PRESET: gettext_noop("rules of thumb"),
     CALIBRATED_PRESET_LABEL: gettext_noop("rules of thumb calibrated to the bank's own figures"),
-    "Evidence": gettext_noop("published research"),
+    "Evidence": gettext_noop("assumptions informed by research"),
 }
 """The names of the presets as they appear in a sentence."""
 

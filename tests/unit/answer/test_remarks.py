@@ -111,6 +111,7 @@ def test_horizon_remark_covers_options_with_a_long_run_effect():
         ("assumption; measured at 1.30 to 1.36 (Stone 2012)", SourceKind.ASSUMPTION),
         (lazy_format(SET_BY_SCENARIO[1], value="9.0"), SourceKind.SCENARIO),
         (lazy_format(OVERRIDE_SOURCE, "9.0", "evidence"), SourceKind.SCENARIO),
+        ("TARP, according to secondary sources: 2 to 20", SourceKind.SECONDARY),
         ("no source given", SourceKind.NONE),
     ],
 )
@@ -130,6 +131,10 @@ def test_training_and_assumptions_are_not_classified_as_published(preset: str) -
     ]
     assert unmeasured
     assert [comment for comment in unmeasured if classify_source(comment) is SourceKind.PUBLISHED] == []
+    unchecked = [
+        comment for comment in comments if re.search("TARP|Stone|industry|call centre|ICBC", comment)
+    ]
+    assert SourceKind.PUBLISHED not in set(map(classify_source, unchecked))
 
 
 @pytest.mark.parametrize(

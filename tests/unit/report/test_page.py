@@ -322,9 +322,8 @@ def test_branch_report_lists_only_experience_parameters(reports: Reports) -> Non
         "map's values"
     )
     assert drawn not in of_visits
-    assert ["money.acquisition", "2 to 20", "TARP: 2 to 20, depending on the industry"] in [
-        list(row) for row in of_market[drawn]
-    ]
+    source = "TARP, according to secondary sources: 2 to 20, depending on the industry"
+    assert ["money.acquisition", "2 to 20", source] in [list(row) for row in of_market[drawn]]
     for kind, shown in (("options", of_visits), ("market", of_market)):
         rows = shown[all_constants][1:]
         assert sum(int(row[1]) for row in shown["Behaviour parameters by type of source"][1:]) == len(rows)
