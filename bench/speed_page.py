@@ -147,9 +147,9 @@ replications are enough to get the sign of an NPV right, by running the `lunch-h
 different seeds. After 4 replications, opening the VIP counter to all customers is valued at {lowest} to
 {highest} CNY, depending on the seed. Of the {seeds} seeds, {losing} gave a negative NPV.
 
-## Compared with the last release
+## Compared with an earlier release
 
-To detect slowdowns, the benchmark times the current code against the last release. The two versions share one
+To detect slowdowns, the benchmark times the current code against an earlier release. The two share one
 core while they are timed, so background load slows both equally. `make bench` fails if the current code needs
 more than {tolerance} times the release's CPU time.
 

@@ -67,7 +67,7 @@ def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     entered = [path for path, number in numbers.items() if number["entered"]]
     assert entered == ["leaving.per_year", "map.margin_per_year", "map.service"]
     assert (numbers["money.acquisition"]["low"], numbers["money.acquisition"]["high"]) == (2, 20)
-    assert numbers["money.acquisition"]["source"] == "TARP: 2 to 20, depending on the industry"
+    assert numbers["money.acquisition"]["source"].startswith("TARP, according to secondary sources: 2 to 20")
     text = printed("s.yaml")
     assert re.search(r"^leaving\.per_year +your own value +CMA 2014", text, re.MULTILINE)
     assert re.search(r"^money\.acquisition +2 to 20 +TARP", text, re.MULTILINE)
@@ -95,8 +95,7 @@ def test_check_validates_behaviour_files(cli):
     wrong = text.replace("told_bad: 9.0", "told_bad: -9").replace("grumble: 0.87", "grumble: 0.8")
     cli.write("own.yaml", text)
     cli.write("bad.yaml", wrong)
-    source = "# TARP (a research firm) found that a dissatisfied customer tells 9 or 10 people"
-    cli.write("bare.yaml", text.replace(source, ""))
+    cli.write("bare.yaml", re.sub(r"(told_bad: 9\.0) +#.*", r"\1", text))
     good = cli("check", "own.yaml", "map.yaml", "scenario.yaml", "bare.yaml").stdout
     count = len(list_parameters(load_preset("evidence").behaviour))
     assert f"own.yaml: ok, Evidence: {count} assumptions\n" in good
@@ -113,7 +112,7 @@ def test_run_rejects_a_behaviour_file(cli):
     done = cli("run", "own.yaml")
     assert done.returncode == 2
     assert done.stderr.startswith(
-        "error: own.yaml:10:1: a scenario or a journey map is required, found a behaviour"
+        "error: own.yaml:11:1: a scenario or a journey map is required, found a behaviour"
     )
 
 

@@ -5,11 +5,10 @@ from __future__ import annotations
 import numpy as np
 import polars as pl
 import pytest
+from tests.support.market.fader_hardie import RETAINED_PERCENT, fit_first_years
 from tests.support.market.small_town import simulate, town
-from tests.support.real_data import find_real_file
 
 from journeysim import MarketRules
-from journeysim.calibration import fit_customers
 
 SPREAD = {"behaviour.leaving.spread": 1.2}
 
@@ -90,8 +89,7 @@ def test_baseline_is_stationary_with_heterogeneous_churn(level):
 @pytest.mark.claims
 @pytest.mark.parametrize("cohort", ["regular", "high_end"])
 def test_fader_hardie_2007_seven_year_fit_predicts_twelve(cohort):
-    table = pl.read_csv(find_real_file("fader_hardie_sbg_table1.csv")).select("year", cohort)
-    fit = fit_customers(table.head(8))
+    fit = fit_first_years(cohort)
     assert not fit.is_poor
     busier = {"arrivals.per_hour": 32, "staff.tellers.count": 6}
     settings = {"behaviour": fit, "worlds": "spread", "set": busier}
@@ -102,4 +100,4 @@ def test_fader_hardie_2007_seven_year_fit_predicts_twelve(cohort):
     duration, churned = joiners["duration"].to_numpy(), joiners["churned"].to_numpy()
     at_risk = np.bincount(duration, minlength=145)[::-1].cumsum()[::-1]
     survival = 100 * np.cumprod(1 - np.bincount(duration[churned], minlength=145) / np.maximum(at_risk, 1))
-    assert survival[::12] == pytest.approx(table[cohort].to_numpy(), abs=2)
+    assert survival[::12] == pytest.approx(RETAINED_PERCENT[cohort], abs=2)

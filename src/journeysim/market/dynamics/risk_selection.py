@@ -9,8 +9,8 @@ Each month, every customer of our bank adds the following amount to a balance:
     (moved - probability of moving) * (future risk - mean future risk of the cohort and segment)
 
 ``moved`` is 1 or 0. The future risk approximates the probability of switching banks before the customer's
-present risk fades. Each term has mean zero however rough that approximation is, so the reported counts keep
-their mean, except in very small groups (see `compute_due_losses`). The balance is added to the reported
+present risk fades. Each term has mean zero however rough that approximation is, so the correction adds no
+bias of its own; it reduces the small-sample bias described in `flows`. The balance is added to the reported
 losses gradually, as those customers would have left.
 """
 
@@ -23,7 +23,7 @@ from journeysim.market.dynamics.churn import FIRST_VOLUNTARY
 from journeysim.market.dynamics.flows import CustomerFlows
 from journeysim.units import FloatArray
 
-# These two rates suit the city branch. They affect the precision of the results, but not their mean.
+# These two rates suit the city branch. They are chosen for the precision of the results.
 RISK_FADING = 0.1
 """Monthly rate at which a customer's high or low risk of churn is taken to return to the average."""
 _DUE_SHARE = 0.2
@@ -34,8 +34,7 @@ def compute_due_losses(balance: FloatArray, expected: CustomerFlows) -> FloatArr
     """Return this month's correction to the number of customers lost, shape (cohorts, segments).
 
     The correction is a share of ``balance``, up to a limit. The limit keeps the losses from becoming negative
-    or exceeding the number of customers, and anything beyond it remains in the balance. In a group of only a
-    few customers, the limit makes the losses slightly too low.
+    or exceeding the number of customers, and anything beyond it remains in the balance.
     """
     staying = np.maximum(expected.before - expected.to_bank.sum(axis=2), 0.0)
     limit = np.minimum(expected.by_reason[:, :, FIRST_VOLUNTARY:].sum(axis=2), staying)

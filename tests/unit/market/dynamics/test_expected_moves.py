@@ -1,4 +1,4 @@
-"""Expected customer flows have the same mean as sampled flows, with less noise, for every effect."""
+"""Expected customer flows agree with sampled flows, with less noise, for every effect."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def reported_and_sampled(result):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", list(CASES))
-def test_reported_counts_are_unbiased(name):
+def test_reported_counts_agree_with_sampled_counts(name):
     seeds = 16
     # Shape (seeds, options, reported or sampled, counts).
     counts = np.array(
