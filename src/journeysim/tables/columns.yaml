@@ -171,6 +171,17 @@ tickets:
       quoted, export, partial, wrap up, wrapup, acw, after call, after contact, connected to system, dequeue,
       customer id, customer name, first name, phone, caller, bill time, 预约, 姓名, 手机, 证件
 
+# Further columns of a ticket log, which only `fit-churn` reads.
+customer_tickets:
+  customer:
+    names: customer, client, cust, member, user id, kunde, 客户
+    words: >-
+      customer id, customerid, customer no, customer number, customer key, customer code, customer ref, cust id,
+      custid, cust no, custno, client id, client no, client number, member id, member no, party id, cif, ecif,
+      kundennummer, kunden nr, kunden id, 客户号, 客户编号, 客户 id, 客户代码, 客户编码, 会员号
+  rating:
+    names: score, survey, survey score, nps, stars, 评分, 得分, 打分, 分数, 调查评分
+
 # Columns that hold one part of a date or time.
 pieces:
   year: year, jahr, année, annee, año, ano, anno, rok, 年, 年份

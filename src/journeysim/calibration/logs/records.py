@@ -332,22 +332,9 @@ def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         ) from None
 
 
-def _clean_tickets(
-    read: CleanRows,
-    until: date | None,
-    place: str | None,
-    country: str,
-) -> Log:
-    """Clean ticket rows into a `Log`, adding waits, service times and data quality findings."""
+def clean_branch_rows(read: CleanRows, place_rows: pl.DataFrame) -> tuple[LogCleaner, list[str]]:
+    """Add business dates, waits and service times to the rows of one branch, with a note on the statuses."""
     log_columns = set(read.rows.columns)
-    reading = list(read.reading)
-    place_rows = filter_place(read.rows, place)
-    places = (
-        place_rows["place"].cast(pl.String).str.strip_chars().drop_nulls().unique().to_list()
-        if "place" in place_rows
-        else []
-    )
-    place_name = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
     place_rows = add_missing_columns(
         add_missing_columns(place_rows, pl.Datetime("us"), (*TIME_COLUMNS, "called")),
         pl.String,
@@ -355,7 +342,6 @@ def _clean_tickets(
     )
     rows = normalise_names(place_rows.with_columns(map(_clean_text_column, _TEXT_COLUMNS)), "need", "segment")
     cleaning = LogCleaner(rows, read.sources)
-    cleaning.findings += read.findings
     if rows["need"].count():
         cleaning.fix_rows(
             "no need recorded",
@@ -366,10 +352,10 @@ def _clean_tickets(
     for key in ("need", "segment"):
         pool_rare_names(cleaning, key)
     step_s = find_time_step_s(cleaning.rows["arrived"])
-    reading += _classify_statuses(cleaning)
+    notes = _classify_statuses(cleaning)
     cleaning.rows = cleaning.rows.with_columns(date=compute_business_date(cleaning.rows["arrived"]))
     add_wait_and_service_columns(cleaning, log_columns, max(step_s, ROUNDING_S))
-    outcome = clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
+    clean_outcomes(cleaning, pl.struct("file", "row"), pl.col("arrived"))
     if step_s > 1:
         written = lazy_format("whole minutes") if step_s == 60 else lazy_format("steps of {} s", step_s)
         done = "kept, so waits and service times are only this precise"
@@ -381,6 +367,26 @@ def _clean_tickets(
         cleaning.flag_rows(
             "a recorded wait that does not match the timestamps", differs, "recalculated from the timestamps"
         )
+    return cleaning, notes
+
+
+def _clean_tickets(
+    read: CleanRows,
+    until: date | None,
+    place: str | None,
+    country: str,
+) -> Log:
+    """Clean ticket rows into a `Log`, adding waits, service times and data quality findings."""
+    log_columns = set(read.rows.columns)
+    place_rows = filter_place(read.rows, place)
+    places = (
+        place_rows["place"].cast(pl.String).str.strip_chars().drop_nulls().unique().to_list()
+        if "place" in place_rows
+        else []
+    )
+    place_name = places[0] if len(places) == 1 and re.search(r"[^\W\d_]", places[0]) else ""
+    cleaning, notes = clean_branch_rows(read, place_rows)
+    reading, outcome = [*read.reading, *notes], log_columns & {CASE_OUTCOME}
     rows = cleaning.rows.with_columns(
         pl.col("need").fill_null(ANY_NEED),
         called=pl.coalesce("called", "started"),
@@ -401,7 +407,7 @@ def _clean_tickets(
     return Log(
         tickets,
         tuple(reading),
-        (*cleaning.findings, *findings),
+        (*read.findings, *cleaning.findings, *findings),
         read.sources.names,
         changes,
         recurring,
