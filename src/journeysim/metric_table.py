@@ -55,6 +55,7 @@ class MetricEntry:
     clauses: Mapping[str, str]  # empty if the general clause serves
     better: str = ""
     synonyms: Sequence[str] = ()
+    target_of: Sequence[str] = ()
     usual: float | None = None
     decimals: int = 2
     answer_decimals: Sequence[int] = (1, 3)

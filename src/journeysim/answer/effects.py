@@ -32,9 +32,6 @@ class EffectSize(IntEnum):
     CLEAR = 3  # significant, and at or above the threshold
 
 
-METRIC_DISPLAYS = METRICS
-
-
 @dataclass(frozen=True)
 class MetricEffect:
     """The difference between an option and the baseline in one metric."""

@@ -37,7 +37,7 @@ from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
 from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
 
-_MAX_COLUMNS, _MAX_ROWS = 8, 30
+_MAX_ROWS = 30
 _MAX_TEXT_LENGTH = 240
 
 _LEFT_STYLE = "text-align:left;vertical-align:top"
@@ -146,8 +146,7 @@ def _render_answer(run: Run) -> list[str]:
 
 
 def _render_data_table(table: DataTable) -> str:
-    """Render a table's most important columns and its notes as HTML."""
-    table = table.with_columns(table.importance[:_MAX_COLUMNS])
+    """Render a table and its notes as HTML."""
     return _render_table(table.caption, table.head, table.rows) + "".join(map(_render_paragraph, table.notes))
 
 

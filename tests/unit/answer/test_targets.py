@@ -1,0 +1,48 @@
+"""The answer shows the metric that an option is meant to change."""
+
+from __future__ import annotations
+
+import pytest
+
+import journeysim
+from journeysim.answer import build_headline_table
+from journeysim.answer.targets import list_target_metrics
+
+MAP = {
+    "journey": "Counter",
+    "hours": {"mon-fri": "09:00-11:00"},
+    "segments": {"everybody": {"share": 1, "margin_per_year": 200}},
+    "needs": {"cash": {"share": 1, "start": "counter"}},
+    "arrivals": {"per_hour": 9},
+    "staff": {"tellers": {"count": 1, "serves": ["line"], "cost_per_hour": 20}},
+    "queues": {"line": {}},
+    "touchpoints": {
+        "counter": {"stage": "Pay", "queue": "line", "service": {"exponential": {"mean": "5 min"}}}
+    },
+}
+CHANGES = {
+    "rating_stars": {"market.programmes.Answers": {"stars": 1, "up_to_stars": 2}},
+    "complaints": {"behaviour.complaints.complain": 0.3, "behaviour.complaints.grumble": 0.67},
+    "lost": {"market.programmes.Calls": {"churn": 0.5}},
+    "acquired": {"market.programmes.Friends": {"referral": 0.2}},
+    "told_bad": {"behaviour.telling.told_bad": 20},
+    "": {"staff.tellers.count": 2},
+}
+
+
+@pytest.fixture(scope="module")
+def scenario():
+    options = {"Today": {}} | {f"For {metric}".strip(): changes for metric, changes in CHANGES.items()}
+    market = {"customers": 600, "months": 2, "word_of_mouth": {"reviews": {"rating": 3.6}}}
+    return journeysim.what_if(journeysim.load_journey(MAP), options, market=market, replications=2)
+
+
+def test_each_option_has_its_own_target(scenario):
+    targets = [list_target_metrics(option, scenario.baseline_option) for option in scenario.options]
+    assert targets == [[], *([metric] if metric else [] for metric in CHANGES)]
+
+
+def test_the_main_table_has_a_column_for_every_target(scenario):
+    run = journeysim.run(scenario, jobs=1, steps=False, progress=None)
+    shown = [column.numbers[0] for column in build_headline_table(run).columns]
+    assert shown[:5] == [run.baseline.metrics[metric].mean for metric in CHANGES if metric]
