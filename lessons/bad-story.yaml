@@ -46,7 +46,7 @@ year: >-
   Hardly anybody leaves over one story. {difference:told_bad} stories:
   about {difference:customers_end} fewer customers.
 say:
-  - Service training says that an unhappy customer tells eight to ten people. How many did Mei tell?
+  - Service training says that a dissatisfied customer tells eight to ten people. How many did Mei tell?
   - Most of those who heard it were not here today. What do they think of us now?
 then: complaints
 expect:

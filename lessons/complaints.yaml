@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# Solving every complaint on the same day hardly reduces the number of unhappy customers, because few of them
+# Solving every complaint on the same day hardly reduces dissatisfaction, because few dissatisfied customers
 # complain to the bank.
 #   journeysim demo lessons/complaints.yaml
 
 lesson: Who complains to whom
 journey: ../journeys/city-branch.yaml
 seed: 2
-ask: Every complaint is solved the same day. How many fewer go home unhappy?
+ask: Every complaint is solved the same day. How many fewer go home dissatisfied?
 guesses:
   - hardly any fewer
   - a third fewer

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# On the right no staff are indifferent, yet most unhappy customers are still unhappy. With this preset,
+# On the right no staff are indifferent, yet most dissatisfied customers are still dissatisfied. With this preset,
 # indifferent service causes less churn than the 68% that service training teaches. Neither share was measured.
 #   journeysim demo lessons/why-they-leave.yaml
 
@@ -9,7 +9,7 @@ journey: ../journeys/city-branch.yaml
 behaviour: evidence               # the default preset was fitted to the 68% that this lesson tests
 worlds: none                      # the ranges of the uncertain parameters would include the rule of thumb
 seed: 3
-ask: All staff greet everybody and look up. How many unhappy customers remain?
+ask: All staff greet everybody and look up. How many dissatisfied customers remain?
 guesses:
   - none
   - one in four
@@ -32,9 +32,9 @@ show:
   seconds: 15
   pile: unhappy
 
-reveal: "{difference:unhappy} fewer are unhappy. The others had another reason."
+reveal: "{difference:unhappy} fewer are dissatisfied. The others had another reason."
 typical: >-
-  On a typical day {median:unhappy:today} go home unhappy.
+  On a typical day {median:unhappy:today} go home dissatisfied.
   When everybody looks up: {median:unhappy:changed}.
 market:
   customers: 12000

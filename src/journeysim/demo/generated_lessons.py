@@ -58,9 +58,10 @@ _TEXTS = {
         ),
     ),
     "unhappy": (
-        gettext_noop("{option}. How many go home unhappy?"),
+        gettext_noop("{option}. How many go home dissatisfied?"),
         gettext_noop(
-            "Unhappy on a typical day: {median:unhappy:today}. With this change: {median:unhappy:changed}."
+            "Dissatisfied on a typical day: {median:unhappy:today}. "
+            "With this change: {median:unhappy:changed}."
         ),
     ),
 }

@@ -38,7 +38,7 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         content = build_persona_map(run)
     except InputError:
         return None  # the run is too short for any case to end
-    head = (_("step"), _("wait"), _("unhappy"), _("lost, of 100"))
+    head = (_("step"), _("wait"), _("dissatisfied"), _("lost, of 100"))
     rows = tuple((step.title, step.wait.text, step.unhappy.text, step.lost.text) for step in content.steps)
     pains = tuple(point.sentence for point in content.pain_points)
     cells = (

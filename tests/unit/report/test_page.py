@@ -196,10 +196,7 @@ def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path:
         for row in table[1:]
     ]
     assert rows
-    # The command omits columns that do not fit the terminal, so not every cell is printed.
-    cells = [cell for row in rows for cell in row[1:]]
-    assert sum(cell in printed for cell in cells) > 0.6 * len(cells)
-    assert all(row[1] in printed for row in rows)
+    assert all(cell in printed for row in rows for cell in row[1:])
 
 
 def test_report_is_deterministic(reports: Reports, tmp_path: Path) -> None:

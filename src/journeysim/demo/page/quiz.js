@@ -5,8 +5,8 @@
 const QUIZ_QUESTIONS = 5;
 const TYPICAL_DAY_QUESTIONS = [
   "{changed}: how many customers give up on a typical day?",
-  "{changed}: how many customers go home unhappy on a typical day?",
-  "{changed}: how many customers go home happy on a typical day?",
+  "{changed}: how many customers go home dissatisfied on a typical day?",
+  "{changed}: how many customers go home satisfied on a typical day?",
   "{changed}: how many people hear a bad story on a typical day?",
 ];
 

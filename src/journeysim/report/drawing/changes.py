@@ -26,7 +26,7 @@ _RESULT_TEXTS = (
     ("gave_up", gettext_noop("give up {change}"), format_share),
     ("turned_away", gettext_noop("turned away {change}"), format_share),
     ("withdrawn", gettext_noop("withdraw {change}"), format_share),
-    ("unhappy", gettext_noop("unhappy {change}"), format_share),
+    ("unhappy", gettext_noop("dissatisfied {change}"), format_share),
     ("score_mean", gettext_noop("score {change}"), format_score),
 )
 """The simulated results that are compared, each with its text and its number format."""

@@ -134,7 +134,7 @@ def _iter_annoyances(
     yield describe(measure(pl.col("outcome") == "failed"), _("{share} of attempts fail"))
     unhappy = measure(IS_UNHAPPY)
     if any(share.value >= _MIN_UNHAPPY_SHARE for share in unhappy):
-        yield describe(unhappy, _("{share} are unhappy"))
+        yield describe(unhappy, _("{share} are dissatisfied"))
 
 
 def _find_peak(late: pl.DataFrame) -> tuple[str, str] | None:

@@ -323,7 +323,7 @@ def _describe_change(name: str, steps: Sequence[PersonaStep], lost: ShownValue) 
         users = step.reached.value / 100
         for shown, weight, template in (
             (step.wait, 1.0, _("{option}: the wait at “{step}” is {now} instead of {before}")),
-            (step.unhappy, 50.0, _("{option}: {now} are unhappy at “{step}” instead of {before}")),
+            (step.unhappy, 50.0, _("{option}: {now} are dissatisfied at “{step}” instead of {before}")),
         ):
             if shown.is_changed and (size := abs(shown.value - shown.before)) > 0:
                 text = template.format(option=name, step=step.title, now=shown.text, before=shown.before_text)

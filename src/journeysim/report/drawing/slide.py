@@ -327,7 +327,7 @@ def _lay_out_emotion(
             yield Polyline(interpolate_curve(points), stroke, width)
     for x, y in before.items():
         yield Panel(Box(x - 0.07, y - 0.07, 0.14, 0.14), PanelKind.BEFORE)
-    yield from _place_title(_("Unhappy"), shares_y + _ROW_HEIGHT / 2, TextRole.WORST)
+    yield from _place_title(_("Dissatisfied"), shares_y + _ROW_HEIGHT / 2, TextRole.WORST)
     numbers = {point.touchpoint: number for number, point in enumerate(content.pain_points, start=1)}
     for column in columns:
         step, x = column.step, column.box.middle
@@ -445,7 +445,7 @@ def _lay_out_pain_points(content: PersonaMap, y: float) -> Iterator[Shape]:
     left = _LEFT + _BADGE_SIZE + 0.16
     width = SLIDE_WIDTH - _MARGIN - left
     if not content.pain_points:
-        text = _("None: hardly anybody is lost, waits too long or is unhappy.")
+        text = _("None: hardly anybody is lost, waits too long or is dissatisfied.")
         yield from _centre([_fit(text, 15, width)], _LEFT + 0.06, y + _PAIN_HEIGHT / 2, Align.LEFT)
         return
     size = int(min(_fit(point.sentence, 15, width)[1].size for point in content.pain_points))

@@ -30,7 +30,7 @@ const STAGES = [
     measure: ({ unhappy }) => ({
       value: unhappy,
       text: formatPercent(unhappy),
-      label: translate("are unhappy afterwards"),
+      label: translate("are dissatisfied afterwards"),
     }),
     caption: (branch) =>
       header.has_outcomes
@@ -38,7 +38,7 @@ const STAGES = [
             n: formatAverage(branch.successes_per_day ?? 0),
             share: formatPercent(branch.success_fraction),
           })
-        : formatMessage("*{share}* are happy", { share: formatPercent(branch.happy) }),
+        : formatMessage("*{share}* are very satisfied", { share: formatPercent(branch.happy) }),
     draw: drawMoods,
   },
   {
