@@ -25,7 +25,7 @@ import numpy as np
 
 from journeysim.compiled import BankAttraction, market_loops
 from journeysim.market.customers.state import OURS, State
-from journeysim.market.dynamics.tenure import TenureCurve
+from journeysim.market.dynamics.tenure import LIFETIME_MONTHS, TenureCurve
 from journeysim.market.network.graph import Network
 from journeysim.market.parameters.behaviour import UNKNOWN, ChurnRules
 from journeysim.units import FloatArray, IntArray
@@ -257,7 +257,7 @@ def _fit_tenure_curves(
         own = state.propensity[members] * (
             curve.cumulative_hazard(tenure + 1) - curve.cumulative_hazard(tenure)
         )
-        target_hazard[members] = np.where(tenure < 12, own, cohort_hazard)
+        target_hazard[members] = np.where((tenure < 12) | (tenure >= LIFETIME_MONTHS), own, cohort_hazard)
         # Segments that share a curve are scaled together, so that they still differ by their experience.
         group[segment] = min(other for other in curves if curves[other] is curve)
     hazard = voluntary * state.propensity
@@ -278,7 +278,12 @@ def _solve_group_factors(
 
     The target is the churn that ``target_hazard`` gives.
     """
-    target, factor = np.bincount(group, -np.expm1(-target_hazard), groups), np.ones(groups)
+    # Start from the ratio of the hazards. People who are sure to leave say nothing about it, and would keep
+    # the iteration from getting there.
+    stays = np.exp(-target_hazard)
+    wanted, given = (np.bincount(group, stays * each, groups) for each in (target_hazard, hazard))
+    factor = np.divide(wanted, given, out=np.ones(groups), where=given > 0)
+    target = np.bincount(group, 1 - stays, groups)
     for _ in range(_NEWTON_STEPS):
         lost = np.bincount(group, -np.expm1(-factor[group] * hazard), groups)
         factor *= np.divide(target, lost, out=np.ones(groups), where=lost > 0)

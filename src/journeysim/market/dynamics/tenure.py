@@ -4,6 +4,10 @@ Each customer draws a propensity to leave on joining a bank, from a gamma distri
 it for as long as they stay. It multiplies their voluntary hazard. Customers with a high propensity leave
 first, so the retention rate of a cohort rises with tenure although no individual changes.
 
+The curve covers the first 60 years. Customers who stay longer leave at the average rate of all customers,
+as people of that age do. Without this rule the loyal would accumulate for centuries, so that a customer base
+of constant size would have no steady state, or one with far less churn than was entered.
+
 References
 ----------
 Vaupel, Manton & Stallard (1979), The impact of heterogeneity in individual frailty on the dynamics of
@@ -25,7 +29,7 @@ from journeysim.market.settings import MONTHS_PER_YEAR, Market
 from journeysim.units import FloatArray, IntArray
 
 LIFETIME_MONTHS = 60 * MONTHS_PER_YEAR
-"""Assumption: the bank acquired the same number of customers in each of this many past months."""
+"""Assumption: after this tenure, customers leave at the average rate of all customers."""
 
 SPREAD_WARM_UP_MONTHS = 48
 """Minimum warm-up when churn propensities vary between customers (``leaving.spread``).
@@ -35,8 +39,8 @@ calibrated. If customers visit once a year, a 12-month warm-up underestimates ch
 by about 25%.
 """
 
-_LOG_LEVEL_BOUNDS = (-20.0, 20.0)
-_BISECTIONS = 40
+_LOG_LEVEL_BOUNDS = (-20.0, 80.0)
+_BISECTIONS = 60
 _MIN_VARIANCE = 1e-9
 _MIN_PROPENSITY = 1e-200
 
@@ -45,7 +49,7 @@ _MIN_PROPENSITY = 1e-200
 class TenureCurve:
     """A survival curve that gives the share of customers who remain after each length of time.
 
-    It also gives the churn of a customer base whose cohorts all follow the curve.
+    It also gives the churn of a customer base in the steady state, whose cohorts all follow the curve.
     """
 
     level: float  # annual voluntary hazard of a customer with propensity 1 who is no longer a newcomer
@@ -79,17 +83,20 @@ class TenureCurve:
         return np.asarray(-hazard - self.involuntary * months / MONTHS_PER_YEAR)
 
     @cached_property
-    def _cumulative_survival(self) -> FloatArray:
-        survival = np.exp(self.log_survival(np.arange(2 * LIFETIME_MONTHS)))
-        return np.concatenate([[0.0], np.cumsum(survival)])
+    def _share_below_tenure(self) -> FloatArray:
+        """The share of all customers whose tenure is below 0, 1, ..., `LIFETIME_MONTHS` months."""
+        log_survival = self.log_survival(np.arange(LIFETIME_MONTHS + 1))
+        months = np.concatenate([[0.0], np.cumsum(np.exp(log_survival[:-1]))])
+        # Those who outlast the curve then stay for another mean lifetime, so they are that share of the base.
+        return np.asarray(months / months[-1] * -np.expm1(log_survival[-1]))
 
     def retained_share(self, months: int | IntArray) -> FloatArray:
         """Return the share of today's customers who are still customers after a given number of months.
 
-        The share covers customers of all tenures.
+        The share covers customers of all tenures. In the steady state, the rest have been replaced by the
+        customers who joined in those months, of which there can be at most `LIFETIME_MONTHS`.
         """
-        total = self._cumulative_survival
-        return np.asarray((total[LIFETIME_MONTHS + months] - total[months]) / total[LIFETIME_MONTHS])
+        return np.asarray(1 - self._share_below_tenure[months])
 
     @property
     def annual_churn(self) -> float:
@@ -112,21 +119,25 @@ class TenureCurve:
         return curve
 
     def sample_tenure(self, u: FloatArray) -> IntArray:
-        """Sample how many whole months existing customers have been with the bank, from uniform numbers."""
-        total = self._cumulative_survival[1 : LIFETIME_MONTHS + 1]
-        return np.asarray(np.searchsorted(total, u * total[-1]), dtype=np.int64)
+        """Sample how many whole months existing customers have been with the bank, from uniform numbers.
+
+        Longer tenures than `LIFETIME_MONTHS` are cut to that length, beyond which they make no difference.
+        """
+        return np.asarray(np.searchsorted(self._share_below_tenure[1:], u), dtype=np.int64)
 
     def sample_propensity(self, u: FloatArray, tenure: IntArray) -> FloatArray:
         """Sample how prone each customer is to churn, given how long they have been a customer.
 
         ``u`` holds one uniform random number per customer.
         """
-        if self.variance <= _MIN_VARIANCE:
-            return np.ones_like(u)
-        from scipy.special import gammaincinv
+        propensity = np.ones_like(u)
+        if self.variance > _MIN_VARIANCE:
+            from scipy.special import gammaincinv
 
-        rate = 1 / self.variance + self.cumulative_hazard(tenure)
-        return np.asarray(np.maximum(gammaincinv(1 / self.variance, u) / rate, _MIN_PROPENSITY))
+            rate = 1 / self.variance + self.cumulative_hazard(tenure)
+            propensity = gammaincinv(1 / self.variance, u) / rate
+        average = (-MONTHS_PER_YEAR * np.log(self.retained_share(1)) - self.involuntary) / self.level
+        return np.maximum(np.where(tenure < LIFETIME_MONTHS, propensity, average), _MIN_PROPENSITY)
 
 
 def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCurve]:
@@ -167,10 +178,11 @@ def sample_initial_tenures(
 def sample_propensities(
     state: State, curves: dict[int, TenureCurve], month: int, streams: RandomStreams
 ) -> None:
-    """Sample each new customer's tendency to churn, and store it in ``state``."""
+    """Set the tendency to churn in ``state`` for new customers and for those who outlast their curve."""
     if state.propensity is None:
         return
-    joiners = np.flatnonzero(state.tenure == 0)
-    u = streams.uniforms("propensity", DrawId.of(joiners, 0, np.full_like(joiners, month)))
-    # All segments have the same spread, and the level does not matter at a tenure of 0.
-    state.propensity[joiners] = curves[0].sample_propensity(u, state.tenure[joiners])
+    due = np.flatnonzero((state.tenure == 0) | (state.tenure == LIFETIME_MONTHS))
+    for segment, curve in curves.items():
+        members = due[state.segment[due] == segment]
+        u = streams.uniforms("propensity", DrawId.of(members, 0, np.full_like(members, month)))
+        state.propensity[members] = curve.sample_propensity(u, state.tenure[members])
