@@ -253,11 +253,12 @@ def _fit_tenure_curves(
         members = state.segment == segment
         tenure = state.tenure[members]
         cohort_hazard = curve.log_survival(tenure) - curve.log_survival(tenure + 1) - curve.involuntary / 12
-        # First-year customers are few, and matching their own propensities keeps sampling noise out.
+        # Matching people's own propensities keeps sampling noise out, but is right only as long as their
+        # experience has had no say in which propensities remain.
         own = state.propensity[members] * (
             curve.cumulative_hazard(tenure + 1) - curve.cumulative_hazard(tenure)
         )
-        target_hazard[members] = np.where((tenure < 12) | (tenure >= LIFETIME_MONTHS), own, cohort_hazard)
+        target_hazard[members] = np.where((tenure == 0) | (tenure >= LIFETIME_MONTHS), own, cohort_hazard)
         # Segments that share a curve are scaled together, so that they still differ by their experience.
         group[segment] = min(other for other in curves if curves[other] is curve)
     hazard = voluntary * state.propensity

@@ -31,14 +31,6 @@ from journeysim.units import FloatArray, IntArray
 LIFETIME_MONTHS = 60 * MONTHS_PER_YEAR
 """Assumption: after this tenure, customers leave at the average rate of all customers."""
 
-SPREAD_WARM_UP_MONTHS = 48
-"""Minimum warm-up when churn propensities vary between customers (``leaving.spread``).
-
-Customers with bad experiences also leave first, and this selection must be complete before churn by tenure is
-calibrated. If customers visit once a year, a 12-month warm-up underestimates churn at tenures of 1 to 8 years
-by about 25%.
-"""
-
 _LOG_LEVEL_BOUNDS = (-20.0, 80.0)
 _BISECTIONS = 60
 _MIN_VARIANCE = 1e-9

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+import pytest
 from numpy.testing import assert_allclose, assert_array_equal
 from tests.support.market.small_markets import behaviour_with, make_move_model, make_state, sample_choices
 
@@ -11,11 +12,13 @@ from journeysim.compiled.market_loops import compute_rival_pull
 from journeysim.market import State
 from journeysim.market.dynamics.bank_choice import (
     BankChoiceSet,
+    BankChoosers,
     build_attraction,
     calibrate_choice_constants,
     compute_opinions,
     compute_preference_shares,
     fit_images,
+    solve_choice_constants,
 )
 from journeysim.market.dynamics.churn import ChurnCalibration, ChurnProbabilities, compute_hazards
 from journeysim.units import FloatArray
@@ -225,3 +228,22 @@ def test_partly_entered_reputations_set_mean_opinions():
 
 def test_bank_tags_are_hashes_of_their_names():
     assert BANKS.tags == tuple(map(hash_name, NAMES))
+
+
+@pytest.mark.parametrize("banks", [2, 3, 5])
+def test_constants_do_not_amplify_rounding_errors(banks):
+    for seed in range(30):  # some of these targets cannot be met
+        random, segment = np.random.default_rng(seed), np.repeat([0, 1], 40)
+        bank, voluntary = random.choice(banks, 80), random.exponential(0.1, 80)
+        weight = np.exp(random.normal(size=(banks, 80)))
+        target = np.bincount(2 * bank + segment, voluntary + 0.005, 2 * banks).reshape(banks, 2)
+        one, other = (
+            solve_choice_constants(
+                BankChoosers(each, np.array([0, 40, 80]), bank, voluntary, np.full(80, 0.005)),
+                target * np.linspace(0.7, 1.3, banks)[:, None],
+                np.ones(banks, dtype=bool),
+                np.zeros((banks, 2)),
+            )
+            for each in (weight, np.nextafter(weight, random.choice([0, np.inf], weight.shape)))
+        )
+        assert_allclose(one, other, rtol=1e-9, atol=1e-12)

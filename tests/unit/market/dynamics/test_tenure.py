@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from journeysim.errors import InputError
-from journeysim.market import TenureCurve, load_behaviour
+from journeysim.market import LIFETIME_MONTHS, TenureCurve, load_behaviour
 
 CURVE = TenureCurve(level=0.4, variance=1.5, newcomer=2.0, newcomer_months=12, involuntary=0.01)
 
@@ -29,6 +29,19 @@ def test_sampled_customers_churn_at_the_steady_state_rate():
 @pytest.mark.parametrize("churn", [0.02, 0.5])
 def test_solve_level_matches_a_churn_rate(churn):
     assert CURVE.solve_level(lambda curve: curve.annual_churn, churn).annual_churn == pytest.approx(churn)
+
+
+@pytest.mark.parametrize("involuntary", [0, 0.0065])
+@pytest.mark.parametrize(("churn", "spread"), [(0.03, 0), (0.12, 2), (0.16, 2.5), (0.12, 3), (0.6, 3)])
+def test_a_base_of_constant_size_keeps_the_entered_churn(churn, spread, involuntary):
+    curve = TenureCurve(1, spread**2, 2, 12, involuntary).solve_level(lambda each: each.annual_churn, churn)
+    oldest = curve.sample_propensity(np.array([0.5]), np.array([LIFETIME_MONTHS])) * curve.level + involuntary
+    stays = np.exp(np.r_[np.diff(curve.log_survival(np.arange(LIFETIME_MONTHS + 1))), -oldest / 12])
+    base = -np.diff(np.r_[curve.retained_share(np.arange(LIFETIME_MONTHS + 1)), 0])  # shares by tenure
+    for _ in range(120):
+        staying = base * stays
+        assert 1 - staying.sum() ** 12 == pytest.approx(churn)
+        base = np.r_[1 - staying.sum(), staying[:-2], staying[-2:].sum()]
 
 
 def test_older_behaviour_without_spread_loads_without_warning():
