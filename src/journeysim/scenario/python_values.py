@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, preview_value
-from journeysim.journey import MAX_COUNT, Document, FilePosition, Journey, Patch, to_plain_data
+from journeysim.journey import MAX_COUNT, Document, Journey, Patch, build_patches, to_plain_data
 from journeysim.language import lazy_format
 from journeysim.market import attach_networks
 from journeysim.tables import normalise_text
@@ -97,7 +97,7 @@ def convert_changes(changes: object, attached: dict[str, bytes]) -> tuple[str | 
     """
     if isinstance(changes, Mapping):
         written = convert_settings(changes, attached)
-        return tuple(Patch(path, value, FilePosition("changes")) for path, value in written.items())
+        return tuple(build_patches(written, "changes"))
     listed = tuple(changes) if isinstance(changes, Iterable) and not isinstance(changes, str) else (changes,)
     if not all(isinstance(each, str) for each in listed):
         problem = "a mapping of paths to values is required"

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from journeysim.errors import InputError, Problem, raise_if_problems
-from journeysim.journey import Document, FilePosition, Journey, NodePosition
+from journeysim.journey import Document, FilePosition, Journey, NodePosition, adopt_names
 from journeysim.scenario.python_values import Changes, convert_changes, convert_settings
 from journeysim.scenario.scenario import DEFAULT_OPTION_NAME, Scenario, ScenarioSource
 from journeysim.scenario.scenario_loader import (
@@ -74,14 +74,25 @@ def _replace_settings(scenario: Scenario, settings: Mapping[str, Any]) -> Scenar
     """Reload a scenario with new values for some of its top-level keys."""
     source = _get_source(scenario)
     attached, problems = dict(source.document.attached), list[Problem]()
-    written = convert_settings(settings, attached)
+    given = {"scenario": scenario.name, **convert_settings(settings, attached)}
+    adopted = adopt_names(Document(given, ""), problems)
+    written = {key: value for key, value in adopted.data.items() if key != "scenario"}
     # These values are not in the scenario file, so their errors must not point at it.
     marks = {loc: mark for loc, mark in source.document.marks.items() if not loc or loc[0] not in written}
-    marks |= {(key,): NodePosition(FilePosition(key)) for key in written}
-    checked = validate_format(Document({"scenario": scenario.name, **written}, ""), problems)
+    marks |= {
+        loc: mark._replace(value=FilePosition(str(loc[0])))
+        for loc, mark in (
+            {(key,): NodePosition(FilePosition("")) for key in written} | {**adopted.marks}
+        ).items()
+    }
+    checked = validate_format(adopted, problems)
     raise_if_problems(problems)
     document = replace(
-        source.document, data={**source.document.data, **written}, marks=marks, attached=attached
+        source.document,
+        data={**source.document.data, **written},
+        marks=marks,
+        attached=attached,
+        section=adopted.section,
     )
     file = source.file.model_copy(update={key: getattr(checked, key) for key in written})
     return _reload(scenario, replace(source, document=document, file=file))

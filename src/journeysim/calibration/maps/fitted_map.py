@@ -40,11 +40,14 @@ from journeysim.journey import (
     LIMITATION_TEXTS,
     TRUST_TEXTS,
     Trust,
+    choose_like,
     format_date_range,
     format_span,
     format_weekdays_key,
     group_weekdays,
+    look_up_key,
     parse_leniently,
+    respell_text,
 )
 from journeysim.language import Language, MapLanguage, _, get_language, gettext_noop, use_language
 from journeysim.tables import write_csv
@@ -110,7 +113,7 @@ def write_map(
 def write_trust(path: Path, trust: Trust) -> None:
     """Write the rating of how well a journey map was validated into the map's file.
 
-    Only the ``trust`` key changes.
+    Only the ``validation_status`` key changes.
 
     Raises
     ------
@@ -118,15 +121,16 @@ def write_trust(path: Path, trust: Trust) -> None:
         The map's sections do not each start on their own line.
     """
     text = path.read_bytes().decode("utf-8-sig")
-    (written,) = _build_header_entry("trust", trust, _(TRUST_TEXTS[trust])).format_lines()
-    new, count = re.subn(r"(?m)^([\"']?)trust\1 *:[^\r\n]*", lambda _: written, text, count=1)
+    key = choose_like(parse_leniently(text, str(path))[0])(("trust",), look_up_key("Journey", "trust"))
+    (written,) = _build_header_entry(key, trust, _(TRUST_TEXTS[trust])).format_lines()
+    new, count = re.subn(rf"(?m)^([\"']?){key}\1 *:[^\r\n]*", lambda _: written, text, count=1)
     if not count:
         line_end = "\r\n" if "\r\n" in text else "\n"
         new = line_end.join([text.rstrip(), written, ""])
     document, problems = parse_leniently(new, str(path))
     if problems or document.data.get("trust") != trust:
         raise InputError.at(
-            str(path), "a map with each section on its own line is required", "", f"trust: {trust}"
+            str(path), "a map with each section on its own line is required", "", f"{key}: {trust}"
         )
     write_atomically(path, new.encode())
 
@@ -156,9 +160,8 @@ class MapRenderer:
         ]
         sections += [self._build_recorded()] if self.has_recorded_days else []
         sections += [self._build_queues(), self._build_touchpoints(), *build_outcome_sections(self.fit)]
-        return format_map(
-            [*self._build_header(), *(replace(one, above=["", *one.above]) for one in sections)]
-        )
+        entries = [*self._build_header(), *(replace(one, above=["", *one.above]) for one in sections)]
+        return respell_text(format_map(entries))
 
     def _format_comment(self, *sentences: str) -> list[str]:
         """Format sentences as full-line comments."""

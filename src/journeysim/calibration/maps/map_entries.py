@@ -17,6 +17,7 @@ import yaml
 
 from journeysim.calibration.estimation.fit import BranchFit
 from journeysim.calibration.logs.records import Log
+from journeysim.journey import look_up_keys
 from journeysim.language import (
     Language,
     MapLanguage,
@@ -205,6 +206,7 @@ def find_name_nodes(node: yaml.Node, path: tuple[str, ...] = ()) -> Iterator[tup
 
     Each node comes with the section that defines the name.
     """
+    path = tuple(key.former for key in look_up_keys("Journey", path))
     if isinstance(node, yaml.MappingNode) and path[:1] + path[2:] == ("queues", "calls"):
         # A calling ratio lists either segments or needs.
         yield from ((key, section) for key, _ in node.value for section in ("segments", "needs"))

@@ -38,7 +38,14 @@ from journeysim.calibration.maps.queue_entries import (
     expand_flow_mapping,
     list_newly_hurried_touchpoints,
 )
-from journeysim.journey import get_nested, read_document
+from journeysim.journey import (
+    choose_former,
+    choose_like,
+    get_nested,
+    parse_leniently,
+    read_document,
+    respell_text,
+)
 
 _ATOMIC_KEYS = frozenset({"hours", "per_hour", "count", "shifts", "service", "wrap_up"})
 """Mappings whose keys must be merged as a unit, such as the days of a week or a distribution's parameters."""
@@ -92,8 +99,26 @@ def merge_map(
     renamed_needs : see `Log.renamed`.
     wages : see `add_wages`.
     """
-    edited_text = rename_in_map(edited_text, {"needs": renamed_needs or {}})
-    base_text = None if base_text is None else rename_in_map(base_text, {"needs": renamed_needs or {}})
+
+    def prepare(text: str) -> str:
+        return rename_in_map(respell_text(text, choose_former), {"needs": renamed_needs or {}})
+
+    def spell(path: str) -> str:
+        return ".".join(map(str, document.spell(tuple(path.split(".")))))
+
+    document, base = parse_leniently(edited_text, "")[0], base_text and prepare(base_text)
+    merge = _merge_texts(base, prepare(edited_text), respell_text(fitted_text, choose_former), wages)
+    merge.text, merge.written = respell_text(merge.text, choose_like(document)), respell_text(merge.written)
+    for paths in (merge.kept, merge.left_out, merge.hurried, merge.renewed):
+        paths[:] = map(spell, paths)
+    merge.apart = [(spell(path), own, fitted) for path, own, fitted in merge.apart]
+    return merge
+
+
+def _merge_texts(
+    base_text: str | None, edited_text: str, fitted_text: str, wages: Mapping[str, float] | None
+) -> MapMerge:
+    """Merge three texts whose keys all have their former names; see `merge_map`."""
     merge = MapMerge(is_known=base_text is not None)
     if (
         base_text is None

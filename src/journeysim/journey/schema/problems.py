@@ -37,7 +37,9 @@ def make_problem(
     It points to the key at ``loc`` if ``key`` is true.
     """
     place = document.where_key(loc) if key else document.where(loc)
-    return Problem(place.file, place.line, place.column, format_loc(loc), problem, found, hint)
+    return Problem(
+        place.file, place.line, place.column, format_loc(document.spell(loc)), problem, found, hint
+    )
 
 
 def read_referenced_file(document: Document, loc: Loc, name: str) -> tuple[Document | None, list[Problem]]:

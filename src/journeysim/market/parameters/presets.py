@@ -25,6 +25,7 @@ from journeysim.journey import (
     Document,
     Loc,
     Patch,
+    adopt_names,
     apply_patches,
     convert_validation_error,
     format_loc,
@@ -122,9 +123,12 @@ def load_behaviour(value: Any = None, folder: str | Path | None = None) -> Loade
         If the behaviour is invalid. All problems are reported together.
     """
     data = {} if value is None else {BEHAVIOUR_KEY: value}
-    source, problems = find_behaviour(
-        Document(data, BEHAVIOUR_KEY, Path(folder) if folder is not None else None)
+    document, problems = (
+        Document(data, BEHAVIOUR_KEY, None if folder is None else Path(folder)),
+        list[Problem](),
     )
+    source, more = find_behaviour(adopt_names(document, problems, "ScenarioFile"))
+    problems += more
     if source is None:
         raise InputError(sort_problems(problems))
     return resolve_behaviour(source, problems=problems)
