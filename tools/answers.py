@@ -21,7 +21,7 @@ from pathlib import Path
 
 import polars as pl
 
-from journeysim.answer import Adviser, Run, recommend_option, run
+from journeysim.answer import Run, Scorecard, recommend_option, run
 from journeysim.running import build_run_data
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -53,12 +53,12 @@ def truncate_run(full_run: Run, replications: int, *, reverse: bool = False) -> 
 
 def extract_answer(part: Run) -> Answer:
     """Return a run's recommended and ruled-out options; keeping the baseline rules out all others."""
-    advice, adviser = recommend_option(part), Adviser(part)
+    advice, card = recommend_option(part), Scorecard(part)
     keeps_baseline = advice.option is None and advice.undecided is None
     ruled_out = {
         option.name
-        for option in adviser.ranked_options
-        if keeps_baseline or (adviser.has_market and adviser.get_gain_distribution(option).pays_off is False)
+        for option in card.ranked_options
+        if keeps_baseline or (card.has_market and card.get_gain_distribution(option).pays_off is False)
     }
     recommended = frozenset[str]() if advice.option is None else frozenset({advice.option})
     return Answer(recommended, frozenset(ruled_out))
@@ -82,14 +82,12 @@ def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Itera
         against = sum(name in answer.ruled_out for answer in answers)
         if against:
             yield f"{name}: recommended by some answers but ruled out by {against}"
-    advisers = [Adviser(full_run) for full_run in runs]
-    if not advisers[0].has_market:
+    cards = [Scorecard(full_run) for full_run in runs]
+    if not cards[0].has_market:
         return
-    for option in advisers[0].ranked_options:
-        results = [(adviser, adviser.get_result(option.name)) for adviser in advisers]
-        if all(
-            result and (adviser.get_gain_distribution(result).gains > 0).all() for adviser, result in results
-        ):
+    for option in cards[0].ranked_options:
+        results = [(card, card.get_result(option.name)) for card in cards]
+        if all(result and (card.get_gain_distribution(result).gains > 0).all() for card, result in results):
             silent = sum(not answer.recommended for answer in answers)
             if silent:
                 yield f"{option.name}: a clear winner, but {silent} of the answers recommend nothing"
@@ -128,7 +126,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         recommended = Counter(name for answer in answers for name in answer.recommended)
         ruled_out = Counter(name for answer in answers for name in answer.ruled_out)
         print(f"\n{name}: {len(answers)} answers\n{'recommended':>13}{'ruled out':>11}")
-        for option in Adviser(runs[0]).ranked_options:
+        for option in Scorecard(runs[0]).ranked_options:
             print(f"{recommended[option.name]:13}{ruled_out[option.name]:11}  {option.name}")
         for fault in find_contradictions(runs, answers):
             contradictions += 1

@@ -17,6 +17,7 @@ from types import ModuleType
 FORMER_NAMES: dict[str, dict[str, str]] = {
     "answer": {
         "ALL_IN_TIME": "answer:ALL_VISIT_SERVICE_LEVEL",
+        "Adviser": "answer:Scorecard",
         "Assumptions": "answer:BehaviourAssumptions",
         "Column": "answer:MetricColumn",
         "GOOD_VISITS": "answer:SATISFIED_VISITS",

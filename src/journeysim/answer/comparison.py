@@ -15,8 +15,7 @@ from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, 
 from journeysim.answer.results import Comparison, MetricKey, OptionResult, group_values_by_metric
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
-from journeysim.language import _, gettext_noop, translate_name
-from journeysim.market import CALIBRATED_PRESET_LABEL
+from journeysim.language import _, translate_name
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
 from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
@@ -55,15 +54,8 @@ _MINUS = "\N{MINUS SIGN}"
 
 
 RULES_OF_THUMB_PRESET = "Rules of thumb"
-_PRESET_LABELS = {
-    RULES_OF_THUMB_PRESET: gettext_noop("rules of thumb"),
-    CALIBRATED_PRESET_LABEL: gettext_noop("rules of thumb calibrated to the bank's own figures"),
-    "Evidence": gettext_noop("assumptions informed by research"),
-}
-"""The names of the presets as they appear in a sentence."""
-
-
 OutputMedium = Literal["terminal", "page"]
+"""Where a text appears. Hints for a terminal name command-line flags, and hints for a page scenario keys."""
 MAX_MEASURED_PRICE_RISE = 0.2
 """The largest relative price rise whose effect on churn has been studied. Larger rises are never recommended.
 """
@@ -82,13 +74,11 @@ class OptionComparer:
     Parameters
     ----------
     run : a finished run. Its adjusted metrics are used (see `ComparedRun.on_equal_terms`).
-    reader : where the text appears. Hints for a terminal name command-line flags, and hints for a page name
-        scenario keys.
     """
 
-    def __init__(self, run: ComparedRun, reader: OutputMedium = "terminal") -> None:
+    def __init__(self, run: ComparedRun) -> None:
         journey = run.scenario.baseline_option.journey
-        self.run, self.reader = run, reader
+        self.run = run
         self.comparable_run = run.on_equal_terms
         self.options = self.comparable_run.options
         self.baseline = self.comparable_run.baseline
@@ -456,37 +446,19 @@ class OptionComparer:
         """Format a what-if option's mean for a metric as a whole percentage, such as ``86%``."""
         return f"{option.metrics[metric].mean:.0%}"
 
-    def choose_money_scale(self, largest: float) -> tuple[float, int, str]:
-        """Choose how to display amounts of money, given the largest amount.
-
-        The result is the scale factor, the number of decimals and the unit.
-        """
-        factor, unit = choose_money_unit(largest, self.currency)
-        return factor, MONEY_DECIMALS.get(factor, 0), unit
-
-    def choose_column_scale(self, largest: float) -> tuple[float, int, str]:
-        """Choose how to display a column of money amounts, given the largest amount.
-
-        The result is the scale factor, the number of decimals and the unit. Millions get 2 decimals. The
-        extra decimal keeps the smaller amounts in the column readable.
-        """
-        factor, decimals, unit = self.choose_money_scale(largest)
-        return factor, decimals + (factor == 1e-6), unit
+    @cached_property
+    def largest_npv(self) -> float:
+        """The largest absolute value in the range of any option's NPV."""
+        return max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
 
     @cached_property
     def npv_scale(self) -> tuple[float, int, str]:
         """The scale factor, decimals and unit for displaying net present values in a table."""
-        return self.choose_column_scale(
-            max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
-        )
+        return choose_column_scale(self.largest_npv, self.currency)
 
     def format_amount(self, value: float) -> str:
         """Format an amount of money with its unit and without a sign."""
         return format_money(value, self.currency)
-
-    def format_preset_name(self, behaviour: str) -> str:
-        """Return the name of a behaviour preset as it appears in a sentence."""
-        return _(_PRESET_LABELS[behaviour]) if behaviour in _PRESET_LABELS else behaviour
 
     def format_key(self, key: str) -> str:
         """Format a name from the journey map for display.
@@ -494,6 +466,18 @@ class OptionComparer:
         The result is the name's label, or else the name with spaces for underscores.
         """
         return translate_name(key.replace("_", " "))
+
+
+def choose_money_scale(largest: float, currency: str) -> tuple[float, int, str]:
+    """Return the scale factor, the number of decimals and the unit for amounts up to ``largest``."""
+    factor, unit = choose_money_unit(largest, currency)
+    return factor, MONEY_DECIMALS.get(factor, 0), unit
+
+
+def choose_column_scale(largest: float, currency: str) -> tuple[float, int, str]:
+    """Return `choose_money_scale` for a column, where millions get 2 decimals for the smaller amounts."""
+    factor, decimals, unit = choose_money_scale(largest, currency)
+    return factor, decimals + (factor == 1e-6), unit
 
 
 def format_signed(value: float, decimals: int = 0) -> str:

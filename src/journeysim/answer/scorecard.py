@@ -3,25 +3,35 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
 from journeysim.answer.comparison import (
+    CONTACTS,
+    DAYS_TO_RESOLUTION,
+    DAYS_TO_SUCCESS,
     MAX_MEASURED_PRICE_RISE,
     OUTCOME_VALUE,
+    SATISFIED_CUSTOMERS,
+    SATISFIED_VISITS,
+    SERVED,
     SERVICE_LEVEL,
     SUCCESS_RATE,
     SUCCESSES,
     OptionComparer,
+    choose_column_scale,
+    choose_money_scale,
     format_signed,
 )
-from journeysim.answer.effects import EffectSize, MetricEffect, compare_options
+from journeysim.answer.effects import MEAN_WAIT, EffectSize, MetricEffect, compare_options
 from journeysim.answer.metric_columns import format_currency
 from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.answer.uncertainty import Spread
 from journeysim.branch import ShortLog, detect_short_log
-from journeysim.journey import find_changed_unnamed_exits
+from journeysim.journey import find_changed_unnamed_exits, suggest_outcome_yaml
 from journeysim.language import _
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.running import find_changed_days
@@ -36,6 +46,25 @@ _MIN_AMOUNT_IN_UNIT = 0.1
 """A sentence switches to a smaller unit than the table's for amounts below this value."""
 _DAY_CONCENTRATION_FACTOR = 2.0
 """A day type is reported if an option's effect on it is at least this multiple of the overall effect."""
+_PRECEDENCE = {
+    SUCCESS_RATE: 0,
+    SUCCESSES: 0,
+    DAILY_NET_VALUE: 1,
+    CONTACTS: 2,
+    DAYS_TO_RESOLUTION: 2,
+    DAYS_TO_SUCCESS: 2,
+}
+"""Rank of each metric: a case's outcome matters more than its duration, and both more than one visit."""
+
+
+def get_importance_key(effect: MetricEffect) -> tuple[float, float]:
+    """Return a sort key that puts the most important effect first."""
+    return _PRECEDENCE.get(effect.key.metric, math.inf), -effect.magnitude
+
+
+def is_about_visits(effect: MetricEffect) -> bool:
+    """Return whether an effect concerns single visits rather than whole cases."""
+    return effect.key.metric not in _PRECEDENCE
 
 
 class Exclusion(StrEnum):
@@ -79,10 +108,7 @@ class Scorecard(OptionComparer):
     def get_effect(
         self, option: OptionResult, metric: str, scope: str = "all", name: str = ""
     ) -> MetricEffect:
-        """Return an option's effect on a metric, either overall or for one subgroup.
-
-        The metric must be in `METRIC_DISPLAYS`.
-        """
+        """Return an option's effect on a metric, either overall or for one subgroup."""
         key = MetricKey(scope, name, metric)
         if key not in self._effects:
             self._effects[key] = compare_options(key, self.baseline, self.others)
@@ -92,10 +118,6 @@ class Scorecard(OptionComparer):
     def _effects(self) -> dict[MetricKey, dict[str, MetricEffect]]:
         return {}
 
-    def format_effect(self, effect: MetricEffect) -> str:
-        """Describe a change in a metric in words, for use inside a sentence."""
-        return effect.format_clause(self.target_label, format_currency(self.currency))
-
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
         """Return whether to rate an option by how many visits or calls each request takes.
 
@@ -103,6 +125,49 @@ class Scorecard(OptionComparer):
         successful one.
         """
         return self.has_multi_contact_cases and not self.get_effect(option, SUCCESS_RATE).is_significant
+
+    def list_key_effects(self, option: OptionResult) -> list[MetricEffect]:
+        """Return a what-if option's effects on the key metrics, the most important first.
+
+        Which metrics are key depends on the run.
+        """
+        metrics = [SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS]
+        if self.is_judged_by_contacts(option):
+            metrics.append(CONTACTS)
+        if self.has_outcomes:
+            rate, count = self.get_effect(option, SUCCESS_RATE), self.get_effect(option, SUCCESSES)
+            # The count adds nothing to the rate unless the number of cases changes.
+            is_by_count = count.size > rate.size or (
+                count.size is EffectSize.CLEAR and count.gain * rate.gain < 0
+            )
+            metrics += [SUCCESSES if is_by_count else SUCCESS_RATE, DAYS_TO_SUCCESS]
+        elif self.has_multi_contact_cases:
+            metrics.append(DAYS_TO_RESOLUTION)
+        if not self.has_market and self.get_effect(option, OUTCOME_VALUE).is_significant:
+            metrics.append(DAILY_NET_VALUE)
+        return sorted((self.get_effect(option, metric) for metric in metrics), key=get_importance_key)
+
+    def list_gains(self, option: OptionResult) -> list[MetricEffect]:
+        """Return the clear improvements that an option brings, the most important first."""
+        return [effect for effect in self.list_key_effects(option) if effect.is_gain]
+
+    def list_losses(self, option: OptionResult) -> list[MetricEffect]:
+        """List the metrics that an option makes significantly worse, most important first."""
+        losses = [effect for effect in self.list_key_effects(option) if effect.is_loss]
+        wait = self.get_effect(option, MEAN_WAIT)
+        # A queue rule can raise the service level by making others wait much longer.
+        return [*losses, wait] if wait.is_loss and self.get_effect(option, SERVICE_LEVEL).is_gain else losses
+
+    def is_outweighed(self, option: OptionResult) -> bool:
+        """Return whether an option's main drawback is at least as important as its main benefit."""
+        gains, losses = self.list_gains(option), self.list_losses(option)
+        if self.count_extra_unserved(option) and (served := self.get_effect(option, SERVED)).is_loss:
+            losses = sorted([*losses, served], key=get_importance_key)
+        return bool(losses) and (not gains or get_importance_key(losses[0]) <= get_importance_key(gains[0]))
+
+    def list_small_effects(self, option: OptionResult) -> list[MetricEffect]:
+        """Return an option's effects that are statistically significant but small, in order of priority."""
+        return [effect for effect in self.list_key_effects(option) if effect.size is EffectSize.SMALL]
 
     def find_day_effect(self, option: OptionResult) -> MetricEffect | None:
         """Return an option's effect on the service level on the days that it changes.
@@ -137,6 +202,45 @@ class Scorecard(OptionComparer):
 
     # Ranking
 
+    @property
+    def default_metric(self) -> str:
+        """The metric by which reports rank and plot the options, unless another metric decided."""
+        return self.market_metric if self.has_market else SUCCESS_RATE if self.has_outcomes else SERVICE_LEVEL
+
+    @property
+    def is_single_sample(self) -> bool:
+        """Whether the run has only one sample, which cannot separate a change from random variation."""
+        return self.baseline.replications == 1 and not self.run.recorded_days
+
+    @property
+    def has_pending_replications(self) -> bool:
+        """Whether the user requested more replications than this result contains."""
+        return self.run.asked > self.run.scenario.replications
+
+    @property
+    def contrast_references(self) -> set[str]:
+        """The names of options C and D in each comparison of the form (A - B) - (C - D)."""
+        return {name for contrast in self.run.scenario.contrasts for name in contrast.less}
+
+    def get_mean_gain(self, option: OptionResult) -> float:
+        """Return an option's mean gain in `market_metric`."""
+        return self.get_gain_distribution(option).mean
+
+    def find_cheapest_near_best(
+        self, options: Sequence[OptionResult], metric: str, min_difference: float
+    ) -> OptionResult:
+        """Return the cheapest option that is not clearly worse than the best option on a metric."""
+        best = max(options, key=lambda option: option.metrics[metric].mean)
+        near = (each for each in options if not self.is_clearly_better(best, each, metric, min_difference))
+        return min(near, key=self.compute_extra_cost)
+
+    def saves_by_serving_fewer(self, option: OptionResult) -> bool:
+        """Return whether an option saves money while leaving more customers unserved.
+
+        Such an option is never recommended.
+        """
+        return self.compute_extra_cost(option) < 0 and self.count_extra_unserved(option) > 0
+
     @cached_property
     def ranked_options(self) -> list[OptionResult]:
         """The options that take part in the ranking, in alphabetical order.
@@ -167,6 +271,16 @@ class Scorecard(OptionComparer):
         """The reasons for leaving what-if options out of the ranking, keyed by option name."""
         reasons = {option.name: self._find_exclusion(option) for option in self.others}
         return {name: reason for name, reason in reasons.items() if reason is not None}
+
+    def list_excluded(self, reason: Exclusion) -> list[OptionResult]:
+        """Return the options that are left out of the ranking for one reason."""
+        return [option for option in self.others if self.exclusions.get(option.name) is reason]
+
+    def suggest_outcome_yaml(self) -> tuple[str, ...]:
+        """Return the lines of YAML that would name the outcomes for which options are not ranked."""
+        unnamed = self.list_excluded(Exclusion.UNNAMED_EXIT)
+        maps = {option.name: self.definitions[option.name].journey for option in unnamed}
+        return tuple(suggest_outcome_yaml(self.definitions[self.baseline.name].journey, maps))
 
     def _find_exclusion(self, option: OptionResult) -> Exclusion | None:
         before, after = self.get_definition_pair(option)
@@ -264,6 +378,10 @@ class Scorecard(OptionComparer):
 
     # Money
 
+    def has_cost(self, option: OptionResult) -> bool:
+        """Return whether an option has a running or one-off cost or saving."""
+        return bool(self.compute_extra_cost(option) or self.compute_one_off_cost(option))
+
     @cached_property
     def cost_scale(self) -> tuple[float, int, str]:
         """The scale factor, decimals and unit for displaying running costs in a table.
@@ -272,7 +390,7 @@ class Scorecard(OptionComparer):
         """
         changes = [abs(self.compute_extra_cost(option)) for option in self.others]
         totals = [abs(self.compute_total_cost(option)) for option in self.options]
-        return self.choose_column_scale(max(changes, default=0.0) or max(totals))
+        return choose_column_scale(max(changes, default=0.0) or max(totals), self.currency)
 
     def format_extra_cost(self, option: OptionResult) -> str:
         """Format a what-if option's extra running cost, with a plus or minus sign.
@@ -290,6 +408,10 @@ class Scorecard(OptionComparer):
         """
         cost = self.compute_one_off_cost(option)
         return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
+
+    def format_one_off_amount(self, option: OptionResult) -> str:
+        """Return an option's one-off cost or saving with its currency and without a sign."""
+        return format_entered_money(self.compute_one_off_cost(option), self.currency)
 
     def compute_acquisition_cost(self, option: OptionResult) -> float:
         """Return the extra cost of customer acquisition in a what-if option over the simulated period.
@@ -316,36 +438,40 @@ class Scorecard(OptionComparer):
 
     def format_npv(self, option: OptionResult) -> FormattedRange:
         """Format a what-if option's 3-year net present value for the results table."""
-        return self._format_scaled_npv(option, self.npv_scale)
+        return _format_scaled_npv(self.get_gain_distribution(option).spread, self.npv_scale)
 
     def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
         """Format an option's 3-year net present value in a unit that suits its size."""
-        largest = self._get_max_abs_npv(option)
-        if largest * self.npv_scale[0] >= _MIN_AMOUNT_IN_UNIT:
-            return self.format_npv(option)
-        return self._format_scaled_npv(option, self.choose_money_scale(largest))
+        return format_npv_for_sentence(
+            self.get_gain_distribution(option).spread, self.largest_npv, self.currency
+        )
 
     def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:
         """Format a what-if option's effect on a number of customers, as a mean and a range.
 
         The numbers are rounded to whole customers.
         """
-        summary = self.get_gain_distribution(option, metric)
-        return FormattedRange(*(format_signed(value) for value in (summary.mean, *summary.range)))
+        return FormattedRange(*map(format_signed, self.get_gain_distribution(option, metric).spread))
 
-    def _get_max_abs_npv(self, option: OptionResult) -> float:
-        summary = self.get_gain_distribution(option)
-        return max(abs(value) for value in (summary.mean, *summary.range))
 
-    def _format_scaled_npv(self, option: OptionResult, scale: tuple[float, int, str]) -> FormattedRange:
-        factor, decimals, unit = scale
-        summary, largest = self.get_gain_distribution(option), self._get_max_abs_npv(option)
-        # Less than one unit of the currency is a rounding error.
-        decimals = _choose_visible_decimals(largest * factor, decimals) if largest >= 1 else decimals
-        mean, low, high = (
-            format_signed(value * factor, decimals) for value in (summary.mean, *summary.range)
-        )
-        return FormattedRange(mean, low, high, unit)
+def format_entered_money(amount: float, currency: str) -> str:
+    """Format an amount in full, as it was entered, with its currency and without a sign."""
+    return f"{abs(amount):,.{_choose_visible_decimals(amount, 0)}f} {format_currency(currency)}".rstrip()
+
+
+def format_npv_for_sentence(npv: Spread, largest_npv: float, currency: str) -> FormattedRange:
+    """Format an NPV in the table's unit, which suits ``largest_npv``, or in a smaller one if it needs it."""
+    scale, size = choose_column_scale(largest_npv, currency), max(map(abs, npv))
+    fits = size * scale[0] >= _MIN_AMOUNT_IN_UNIT
+    return _format_scaled_npv(npv, scale if fits else choose_money_scale(size, currency))
+
+
+def _format_scaled_npv(npv: Spread, scale: tuple[float, int, str]) -> FormattedRange:
+    (factor, decimals, unit), size = scale, max(map(abs, npv))
+    # Less than one unit of the currency is a rounding error.
+    decimals = _choose_visible_decimals(size * factor, decimals) if size >= 1 else decimals
+    mean, low, high = (format_signed(value * factor, decimals) for value in npv)
+    return FormattedRange(mean, low, high, unit)
 
 
 def _choose_visible_decimals(value: float, decimals: int) -> int:

@@ -14,10 +14,10 @@ from journeysim.answer import (
     DAYS_TO_SUCCESS,
     SATISFIED_VISITS,
     SERVICE_LEVEL,
-    Adviser,
     EffectSize,
     OptionResult,
     Recommendation,
+    Scorecard,
     format_days_phrase,
     format_signed,
 )
@@ -48,9 +48,9 @@ _MIN_VISIBLE_GAP = 0.25
 _RETAINED = "retained_fraction"
 
 
-def build_chain(adviser: Adviser, advice: Recommendation) -> tuple[ChainPart, ...]:
+def build_chain(card: Scorecard, advice: Recommendation) -> tuple[ChainPart, ...]:
     """Build the report sections that trace cause and effect, from waiting times to profit."""
-    context = ChainContext(adviser, advice)
+    context = ChainContext(card, advice)
     builders = (_build_waits, _build_feelings, _build_word_of_mouth, _build_retention, build_money_part)
     return tuple(filter(None, (build(context) for build in builders)))
 
@@ -61,7 +61,7 @@ def _build_waits(context: ChainContext) -> ChainPart | None:
     For multi-visit cases, the section shows how long the cases take. For single visits, it shows who misses
     the target wait.
     """
-    metric = DAYS_TO_SUCCESS if context.adviser.has_outcomes else DAYS_TO_RESOLUTION
+    metric = DAYS_TO_SUCCESS if context.card.has_outcomes else DAYS_TO_RESOLUTION
     if get_mean(context.baseline, metric) >= _MIN_CASE_DAYS:
         return _build_case_durations(context, metric)
     if math.isnan(get_mean(context.baseline, SERVICE_LEVEL)):
@@ -70,8 +70,8 @@ def _build_waits(context: ChainContext) -> ChainPart | None:
 
 
 def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
-    adviser, selection = context.adviser, context.select_by_metric(metric)
-    effects = [adviser.get_effect(option, metric) for option in (context.baseline, *selection.options)]
+    card, selection = context.card, context.select_by_metric(metric)
+    effects = [card.get_effect(option, metric) for option in (context.baseline, *selection.options)]
     bars = tuple(
         Bar(translate_name(option.name), (("neutral", effect.after),), effect.format(effect.after))
         for option, effect in zip((context.baseline, *selection.options), effects, strict=True)
@@ -83,7 +83,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     )
     clause = ""
     if (option := selection.named) is not None:
-        effect = adviser.get_effect(option, metric)
+        effect = card.get_effect(option, metric)
         change = _("with “{option}”, it takes {days} days").format(
             option=option.name, days=effect.format(effect.after)
         )
@@ -101,8 +101,8 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
 
     The result is None if hardly anybody misses the target.
     """
-    adviser, half_hours = context.adviser, context.adviser.run.half_hours
-    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in adviser.options}
+    card, half_hours = context.card, context.card.run.half_hours
+    late = {option.name: _compute_late_by_half_hour(option, half_hours) for option in card.options}
     today = late[context.baseline.name]
     if len(today) < 2 or max(today.values()) < _MIN_LATE_PERCENT:
         return None
@@ -116,7 +116,7 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     start = peak - HALF_HOUR_MIN // 2
 
     def label_peak(option: OptionResult) -> str:
-        effect = adviser.get_effect(option, SERVICE_LEVEL, "half_hour", half_hours[start])
+        effect = card.get_effect(option, SERVICE_LEVEL, "half_hour", half_hours[start])
         is_different = option is selection.named and effect.size is not EffectSize.SAME
         is_labelled = peak in late[option.name] and (option is context.baseline or is_different)
         return f"{late[option.name][peak]:.0f}%" if is_labelled else ""
@@ -125,7 +125,7 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     first, last = min(today), max(today) + HALF_HOUR_MIN // 2
     hours = range(60 * (first // 60), last + 1, 60 * math.ceil((last - first) / 60 / _MAX_HOUR_LABELS))
     chart = lay_out_lines(
-        _("Customers not served within {target}, by arrival time").format(target=adviser.target_label),
+        _("Customers not served within {target}, by arrival time").format(target=card.target_label),
         series,
         {hour: format_time(hour) for hour in hours},
         unit="%",
@@ -138,17 +138,17 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     ).format(
         time=format_time(start),
         peak=series[0].label,
-        share=_format_shortfall(adviser, context.baseline, SERVICE_LEVEL),
-        target=adviser.target_label,
+        share=_format_shortfall(card, context.baseline, SERVICE_LEVEL),
+        target=card.target_label,
     )
     clause = ""
     if (named := selection.named) is not None:
-        clause = _describe_peak_change(adviser, named, half_hours[start], late[named.name].get(peak))
+        clause = _describe_peak_change(card, named, half_hours[start], late[named.name].get(peak))
     sentence = compose_sentence(finding, clause)
     return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
 
 
-def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str, late: float | None) -> str:
+def _describe_peak_change(card: Scorecard, option: OptionResult, half_hour: str, late: float | None) -> str:
     """Return a phrase on how a what-if option changes waiting in the worst half hour of the day.
 
     The worst half hour is that of the baseline. The phrase also covers the whole day.
@@ -156,24 +156,24 @@ def _describe_peak_change(adviser: Adviser, option: OptionResult, half_hour: str
     ``late`` is the percentage who miss the target in that half hour, or None if hardly anybody arrives then.
     """
     effects = (
-        adviser.get_effect(option, SERVICE_LEVEL),
-        adviser.get_effect(option, SERVICE_LEVEL, "half_hour", half_hour),
+        card.get_effect(option, SERVICE_LEVEL),
+        card.get_effect(option, SERVICE_LEVEL, "half_hour", half_hour),
     )
     is_same = all(effect.size is EffectSize.SAME for effect in effects)
-    if late is None or is_same or _describe_day_change(adviser, option):
-        return _describe_shortfall_change(adviser, option, SERVICE_LEVEL)
+    if late is None or is_same or _describe_day_change(card, option):
+        return _describe_shortfall_change(card, option, SERVICE_LEVEL)
     clause = _("with “{option}”, the share is {peak} ({share} over the whole day)").format(
-        option=option.name, peak=f"{late:.0f}%", share=_format_shortfall(adviser, option, SERVICE_LEVEL)
+        option=option.name, peak=f"{late:.0f}%", share=_format_shortfall(card, option, SERVICE_LEVEL)
     )
     return qualify(clause, is_significant=any(effect.is_significant for effect in effects))
 
 
-def _describe_day_change(adviser: Adviser, option: OptionResult) -> str:
+def _describe_day_change(card: Scorecard, option: OptionResult) -> str:
     """Describe how a what-if option affects waits on the days to which it applies.
 
     An average over all days would hide this effect.
     """
-    day = adviser.find_day_effect(option)
+    day = card.find_day_effect(option)
     if day is None or not day.is_significant:
         return ""
     return _("with “{option}”, the whole day's share {days} goes from {before} to {after}").format(
@@ -201,19 +201,19 @@ def _compute_late_by_half_hour(option: OptionResult, names: Mapping[int, str]) -
 
 
 def _build_waits_by_option(context: ChainContext) -> ChainPart:
-    adviser, selection = context.adviser, context.select_by_metric(SERVICE_LEVEL)
+    card, selection = context.card, context.select_by_metric(SERVICE_LEVEL)
     bars = []
     for option in (context.baseline, *selection.options):
-        effect = adviser.get_effect(option, SERVICE_LEVEL)
+        effect = card.get_effect(option, SERVICE_LEVEL)
         bars.append(
             Bar(
                 translate_name(option.name),
                 (("bad", 1 - effect.after), ("good", effect.after)),
                 effect.format_with_unit(effect.after),
-                _format_shortfall(adviser, option, SERVICE_LEVEL),
+                _format_shortfall(card, option, SERVICE_LEVEL),
             )
         )
-    target = adviser.target_label
+    target = card.target_label
     chart = BarChart(
         _("Customers by their wait"),
         tuple(bars),
@@ -226,26 +226,26 @@ def _build_waits_by_option(context: ChainContext) -> ChainPart:
         _("{share} of customers are not served within {target}").format(
             share=bars[0].left_text, target=target
         ),
-        _describe_shortfall_change(adviser, selection.named, SERVICE_LEVEL),
+        _describe_shortfall_change(card, selection.named, SERVICE_LEVEL),
     )
     return ChainPart("waits", _("The waits"), sentence, bars=chart, note=selection.note)
 
 
-def _format_shortfall(adviser: Adviser, option: OptionResult, metric: str) -> str:
+def _format_shortfall(card: Scorecard, option: OptionResult, metric: str) -> str:
     """Format the complement of a percentage metric, such as 14% for a service level of 86%.
 
     The result is rounded like the metric in the recommendation.
     """
-    effect = adviser.get_effect(option, metric)
+    effect = card.get_effect(option, metric)
     return effect.format_with_unit(1 - effect.after)
 
 
-def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, metric: str) -> str:
+def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, metric: str) -> str:
     """Describe how a what-if option changes the share of visits with long waits or unhappy customers."""
     if option is None:
         return ""
-    effect = adviser.get_effect(option, metric)
-    if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(adviser, option)):
+    effect = card.get_effect(option, metric)
+    if metric == SERVICE_LEVEL and (on_its_days := _describe_day_change(card, option)):
         return on_its_days
     if effect.size is EffectSize.SAME:
         return describe_no_difference(option)
@@ -253,18 +253,18 @@ def _describe_shortfall_change(adviser: Adviser, option: OptionResult | None, me
         _("with “{option}”, that share falls to {share}")
         if effect.gain > 0
         else _("with “{option}”, that share rises to {share}")
-    ).format(option=option.name, share=_format_shortfall(adviser, option, metric))
+    ).format(option=option.name, share=_format_shortfall(card, option, metric))
     return qualify(clause, is_significant=effect.is_significant)
 
 
 def _build_feelings(context: ChainContext) -> ChainPart | None:
     """Build the report section on how satisfied customers are with their visits."""
-    adviser = context.adviser
+    card = context.card
     if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
         return None
     selection, bars = context.select_by_metric(SATISFIED_VISITS), []
     for option in (context.baseline, *selection.options):
-        effect = adviser.get_effect(option, SATISFIED_VISITS)
+        effect = card.get_effect(option, SATISFIED_VISITS)
         satisfied = effect.after
         # The NPS is the delighted share minus the dissatisfied share.
         delighted = get_mean(option, "visit_promoter_score") + 1 - satisfied
@@ -275,7 +275,7 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
                 translate_name(option.name),
                 (("bad", 1 - satisfied), ("neutral", satisfied - delighted), ("good", delighted)),
                 effect.format_with_unit(delighted) if has_delighted else "",
-                _format_shortfall(adviser, option, SATISFIED_VISITS),
+                _format_shortfall(card, option, SATISFIED_VISITS),
             )
         )
     chart = BarChart(
@@ -285,14 +285,14 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
     )
     sentence = compose_sentence(
         _("{share} of visits leave the customer dissatisfied").format(share=bars[0].left_text),
-        _describe_shortfall_change(adviser, selection.named, SATISFIED_VISITS),
+        _describe_shortfall_change(card, selection.named, SATISFIED_VISITS),
     )
     return ChainPart("feelings", _("How visits felt"), sentence, bars=chart, note=selection.note)
 
 
 def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
     """Compare the numbers of people who hear of bad and of good visits in an average month."""
-    market = context.adviser.run.scenario.baseline_option.market
+    market = context.card.run.scenario.baseline_option.market
     if market is None:
         return None
     told = {
@@ -300,7 +300,7 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
             get_mean(option, "told_bad") / market.months,
             get_mean(option, "told_good") / market.months,
         )
-        for option in context.adviser.options
+        for option in context.card.options
     }
     if not any(bad + good > 0 for bad, good in told.values()):
         return None
@@ -323,12 +323,12 @@ def _build_word_of_mouth(context: ChainContext) -> ChainPart | None:
     if (named := selection.named) is not None:
         its_bad, its_good = told[named.name]
         more_bad, more_good = round(its_bad) - round(bad), round(its_good) - round(good)
-        clause = _describe_stories(context.adviser, named, more_bad, more_good)
+        clause = _describe_stories(context.card, named, more_bad, more_good)
     sentence = compose_sentence(finding.format(bad=bars[0].left_text, good=bars[0].text), clause)
     return ChainPart("stories", _("What people told each other"), sentence, bars=chart, note=selection.note)
 
 
-def _describe_stories(adviser: Adviser, option: OptionResult, more_bad: int, more_good: int) -> str:
+def _describe_stories(card: Scorecard, option: OptionResult, more_bad: int, more_good: int) -> str:
     """Return a phrase that describes a what-if option's clearest effect on word of mouth.
 
     ``more_bad`` and ``more_good`` are the changes per month in the number of people told.
@@ -344,7 +344,7 @@ def _describe_stories(adviser: Adviser, option: OptionResult, more_bad: int, mor
         else _("with “{option}”, {n} fewer hear of a good visit")
     )
     effects = [
-        (adviser.get_comparison(option, metric).real, abs(change), clause)
+        (card.get_comparison(option, metric).real, abs(change), clause)
         for metric, change, clause in (("told_bad", more_bad, bad), ("told_good", more_good, good))
         if change
     ]
@@ -359,7 +359,7 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
 
     Small gaps between the what-if options are magnified.
     """
-    by_month = {option.name: option.by_month().get("retained") for option in context.adviser.options}
+    by_month = {option.name: option.by_month().get("retained") for option in context.card.options}
     last, fraction = by_month[context.baseline.name], get_mean(context.baseline, _RETAINED)
     if not last or not fraction > 0:
         return None
@@ -403,12 +403,12 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
     finding = _("{share} of the initial customers remain at the end of month {months}").format(
         share=series[0].label, months=months
     )
-    sentence = compose_sentence(finding, _describe_retention(context.adviser, selection, gaps, months))
+    sentence = compose_sentence(finding, _describe_retention(context.card, selection, gaps, months))
     return ChainPart("retention", _("Retention"), sentence, tuple(charts), series, note=selection.note)
 
 
 def _describe_retention(
-    adviser: Adviser, selection: OptionSelection, gaps: Mapping[str, Mapping[int, float]], months: int
+    card: Scorecard, selection: OptionSelection, gaps: Mapping[str, Mapping[int, float]], months: int
 ) -> str:
     """Return a phrase on how many more or fewer customers a what-if option retains.
 
@@ -416,7 +416,7 @@ def _describe_retention(
     """
     if (option := selection.named) is None:
         return ""
-    kept, total = round(gaps[option.name][months]), adviser.get_effect(option, CUSTOMERS)
+    kept, total = round(gaps[option.name][months]), card.get_effect(option, CUSTOMERS)
     if not kept:
         clause = _("“{option}” keeps about as many of them").format(option=option.name)
     else:
@@ -424,7 +424,7 @@ def _describe_retention(
             (
                 _("“{option}” keeps {n} more of them") if kept > 0 else _("“{option}” loses {n} more of them")
             ).format(option=option.name, n=f"{abs(kept):,}"),
-            is_significant=adviser.get_comparison(option, _RETAINED).real,
+            is_significant=card.get_comparison(option, _RETAINED).real,
         )
     if not total.is_significant or total.change_text == format_signed(kept):
         return clause

@@ -8,8 +8,10 @@ from collections.abc import Mapping, Sequence
 from journeysim.answer import (
     DAILY_NET_VALUE,
     NPV,
-    Adviser,
     OptionResult,
+    Scorecard,
+    choose_column_scale,
+    format_currency,
     format_signed,
 )
 from journeysim.language import _, translate_name
@@ -39,7 +41,7 @@ def build_money_part(context: ChainContext) -> ChainPart | None:
         _build_payback(context)
         or _build_net_results(context)
         or _build_extra_costs(context)
-        or _build_baseline_account(context.adviser)
+        or _build_baseline_account(context.card)
     )
 
 
@@ -48,18 +50,18 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
 
     Each curve ends at the option's NPV.
     """
-    adviser = context.adviser
+    card = context.card
     today = _get_cumulative_npv(context.baseline)
-    if not today or not adviser.uses_npv:
+    if not today or not card.uses_npv:
         return None
     selection = context.select(
         lambda option: (
-            get_mean(option, NPV) - get_mean(context.baseline, NPV) if adviser.has_npv(option) else math.nan
+            get_mean(option, NPV) - get_mean(context.baseline, NPV) if card.has_npv(option) else math.nan
         )
     )
     if selection.named is None:
         return None
-    factor, _decimals, unit = adviser.npv_scale
+    factor, _decimals, unit = card.npv_scale
 
     def compute_gains(option: OptionResult) -> dict[int, float]:
         values = _get_cumulative_npv(option)
@@ -68,11 +70,11 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     series = context.build_series(
         selection,
         compute_gains,
-        lambda option: "" if option is context.baseline else adviser.format_npv(option).mean,
+        lambda option: "" if option is context.baseline else card.format_npv(option).mean,
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
-    sentence = _describe_payback(adviser, selection.named, compute_gains(selection.named))
+    sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
     return ChainPart("money", _("The money"), sentence, (chart,), series, note=selection.note)
 
 
@@ -80,9 +82,9 @@ def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
     return dict(sorted((int(month), metrics["worth"].mean) for month, metrics in option.by("ahead").items()))
 
 
-def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int, float]) -> str:
+def _describe_payback(card: Scorecard, option: OptionResult, gains: Mapping[int, float]) -> str:
     """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
-    npv, summary = adviser.format_npv_for_sentence(option), adviser.get_gain_distribution(option)
+    npv, summary = card.format_npv_for_sentence(option), card.get_gain_distribution(option)
     if npv.mean == "0":
         return compose_sentence(describe_no_difference(option))
     last_behind = max((month for month, gain in gains.items() if gain < 0), default=0)
@@ -99,9 +101,7 @@ def _describe_payback(adviser: Adviser, option: OptionResult, gains: Mapping[int
     )
     amount = f"{npv.mean[1:]} {npv.unit}".rstrip()
     return compose_sentence(
-        finding.format(
-            option=option.name, amount=amount, baseline=adviser.baseline.name, month=last_behind + 1
-        ),
+        finding.format(option=option.name, amount=amount, baseline=card.baseline.name, month=last_behind + 1),
         exception.format(n=count, all=summary.sample_count) if count else "",
     )
 
@@ -111,15 +111,14 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
 
     The section is for runs that have an income but no NPV.
     """
-    adviser = context.adviser
-    metric, period = _get_net_metric(adviser), _get_net_period(adviser)
-    if not _get_income(adviser):
+    card = context.card
+    metric, period = _get_net_metric(card), _get_net_period(card)
+    if not _get_income(card):
         return None
     gains = {
-        option.name: get_mean(option, metric) - get_mean(context.baseline, metric)
-        for option in adviser.others
+        option.name: get_mean(option, metric) - get_mean(context.baseline, metric) for option in card.others
     }
-    selection = context.select(lambda option: gains[option.name] if adviser.has_npv(option) else math.nan)
+    selection = context.select(lambda option: gains[option.name] if card.has_npv(option) else math.nan)
     if (named := selection.named) is None:
         return None
     title = _("Net result {period}, and each option's difference").format(period=period)
@@ -130,69 +129,67 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
         else _("After costs, “{option}” earns {amount} less {period} than {baseline}")
     ).format(
         option=named.name,
-        amount=adviser.format_amount(gains[named.name]),
+        amount=card.format_amount(gains[named.name]),
         period=period,
         baseline=context.baseline.name,
     )
     sentence = compose_sentence(
-        qualify(clause, is_significant=adviser.get_comparison(named, metric).real)
+        qualify(clause, is_significant=card.get_comparison(named, metric).real)
         if round(gains[named.name])
         else describe_no_difference(named)
     )
-    chart = _plot_changes(adviser, title, get_mean(context.baseline, metric), amounts, direction=1)
+    chart = _plot_changes(card, title, get_mean(context.baseline, metric), amounts, direction=1)
     return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
 
 
 def _build_extra_costs(context: ChainContext) -> ChainPart | None:
     """Build the report section that compares running costs, for runs without income data."""
-    adviser = context.adviser
-    selection = context.select(adviser.compute_extra_cost)
-    amounts = [(option.name, adviser.compute_extra_cost(option)) for option in selection.options]
+    card = context.card
+    selection = context.select(card.compute_extra_cost)
+    amounts = [(option.name, card.compute_extra_cost(option)) for option in selection.options]
     if (named := selection.named) is None or not any(cost for _name, cost in amounts):
         return None
-    period = _("a year") if adviser.has_market else adviser.period_label
-    cost, total = adviser.compute_extra_cost(named), adviser.compute_total_cost(context.baseline)
+    period = _("a year") if card.has_market else card.period_label
+    cost, total = card.compute_extra_cost(named), card.compute_total_cost(context.baseline)
     clause = (
         _("“{option}” costs {amount} more {period}")
         if cost > 0
         else _("“{option}” saves {amount} {period}")
         if cost < 0
         else _("“{option}” does not change the running costs")
-    ).format(option=named.name, amount=adviser.format_amount(cost), period=period)
-    finding = _("Running costs are {amount} {period}").format(
-        amount=adviser.format_amount(total), period=period
-    )
+    ).format(option=named.name, amount=card.format_amount(cost), period=period)
+    finding = _("Running costs are {amount} {period}").format(amount=card.format_amount(total), period=period)
     title = _("Running costs {period}, and each option's difference").format(period=period)
-    sentence = compose_sentence(finding if total else "", _add_one_off_cost(adviser, named, clause))
-    chart = _plot_changes(adviser, title, total, amounts, direction=-1)
+    sentence = compose_sentence(finding if total else "", _add_one_off_cost(card, named, clause))
+    chart = _plot_changes(card, title, total, amounts, direction=-1)
     return ChainPart("money", _("The money"), sentence, bars=chart, note=selection.note)
 
 
-def _add_one_off_cost(adviser: Adviser, option: OptionResult, clause: str) -> str:
-    if adviser.compute_one_off_cost(option) <= 0:
+def _add_one_off_cost(card: Scorecard, option: OptionResult, clause: str) -> str:
+    if card.compute_one_off_cost(option) <= 0:
         return clause
     return _("{effect}, and has a one-off cost of {amount}").format(
-        effect=clause, amount=adviser.format_one_off_amount(option)
+        effect=clause, amount=card.format_one_off_amount(option)
     )
 
 
-def _build_baseline_account(adviser: Adviser) -> ChainPart | None:
+def _build_baseline_account(card: Scorecard) -> ChainPart | None:
     """Build the report section on the baseline scenario's income and costs.
 
     Without an income, the section shows the staff costs by group.
     """
-    baseline, income, period = adviser.baseline, _get_income(adviser), _get_net_period(adviser)
-    net = get_mean(baseline, _get_net_metric(adviser))
+    baseline, income, period = card.baseline, _get_income(card), _get_net_period(card)
+    net = get_mean(baseline, _get_net_metric(card))
     if income and not math.isnan(net):
-        staff = get_mean(baseline, "staff_cost_per_year" if adviser.has_market else "staff_cost_per_day")
+        staff = get_mean(baseline, "staff_cost_per_year" if card.has_market else "staff_cost_per_day")
         parts = [(_("Income"), income), (_("Staff"), -staff), (_("Everything else"), net - income + staff)]
         amounts = [*(part for part in parts if abs(part[1]) >= 1), (_("Net result"), net)]
         finding = (
             _("Income is {income} {period}, of which {net} remains after costs")
             if net >= 0
             else _("Income is {income} {period}, which is {net} less than the costs")
-        ).format(income=adviser.format_amount(income), period=period, net=adviser.format_amount(net))
-        chart = _plot_amounts(adviser, _("Income and costs {period}").format(period=period), amounts)
+        ).format(income=card.format_amount(income), period=period, net=card.format_amount(net))
+        chart = _plot_amounts(card, _("Income and costs {period}").format(period=period), amounts)
         return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
     costs = [(name, metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()]
     costs = sorted((part for part in costs if part[1] > 0), key=lambda part: -part[1])
@@ -200,47 +197,47 @@ def _build_baseline_account(adviser: Adviser) -> ChainPart | None:
     if not costs or not visits > 0:
         return None
     finding = _("Staff cost {amount} a day, or {each} per visit").format(
-        amount=adviser.format_amount(total), each=_format_small_amount(adviser, total / visits)
+        amount=card.format_amount(total), each=_format_small_amount(card, total / visits)
     )
-    chart = _plot_amounts(adviser, _("Daily staff cost"), costs, tone="neutral")
+    chart = _plot_amounts(card, _("Daily staff cost"), costs, tone="neutral")
     return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
 
 
-def _format_small_amount(adviser: Adviser, amount: float) -> str:
+def _format_small_amount(card: Scorecard, amount: float) -> str:
     """Format an amount of money, with two decimals if it is below 10."""
     if amount >= 10:
-        return adviser.format_amount(amount)
-    return f"{amount:.2f} {adviser.choose_money_scale(0.0)[2]}".rstrip()
+        return card.format_amount(amount)
+    return f"{amount:.2f} {format_currency(card.currency)}".rstrip()
 
 
-def _get_net_metric(adviser: Adviser) -> str:
-    return _ANNUAL_NET_VALUE if adviser.has_market else DAILY_NET_VALUE
+def _get_net_metric(card: Scorecard) -> str:
+    return _ANNUAL_NET_VALUE if card.has_market else DAILY_NET_VALUE
 
 
-def _get_net_period(adviser: Adviser) -> str:
-    return _("a year") if adviser.has_market else _("a day")
+def _get_net_period(card: Scorecard) -> str:
+    return _("a year") if card.has_market else _("a day")
 
 
-def _get_income(adviser: Adviser) -> float:
+def _get_income(card: Scorecard) -> float:
     """Return the bank's income in the baseline scenario, or 0 if there is none.
 
     With a customer market, the income is the annual margin. Otherwise it is the daily value of case outcomes.
     """
-    income = get_mean(adviser.baseline, "margin_per_year" if adviser.has_market else "value_per_day")
+    income = get_mean(card.baseline, "margin_per_year" if card.has_market else "value_per_day")
     return income if income > 0 else 0.0
 
 
 def _plot_changes(
-    adviser: Adviser, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
+    card: Scorecard, title: str, total: float, changes: Sequence[tuple[str, float]], *, direction: int
 ) -> BarChart:
     """Return a bar chart that compares an amount, such as costs, across the what-if options.
 
     Each option's bar is labelled with its difference from the baseline. ``direction`` is 1 if a larger amount
     is better, and -1 if it is worse.
     """
-    factor, decimals, unit = adviser.choose_column_scale(max(abs(change) for _name, change in changes))
+    factor, decimals, unit = choose_column_scale(max(abs(change) for _name, change in changes), card.currency)
     text = format_signed(total * factor, decimals).removeprefix("+")
-    bars = [Bar(translate_name(adviser.baseline.name), (("neutral", total),), text)]
+    bars = [Bar(translate_name(card.baseline.name), (("neutral", total),), text)]
     for name, change in changes:
         tone: Tone = "neutral" if not change else "good" if change * direction > 0 else "bad"
         text = format_signed(change * factor, decimals)
@@ -249,13 +246,13 @@ def _plot_changes(
 
 
 def _plot_amounts(
-    adviser: Adviser, title: str, amounts: Sequence[tuple[str, float]], tone: Tone = "good"
+    card: Scorecard, title: str, amounts: Sequence[tuple[str, float]], tone: Tone = "good"
 ) -> BarChart:
     """Return a bar chart with one bar for each named amount of money.
 
     ``tone`` sets the colour of positive amounts.
     """
-    factor, decimals, unit = adviser.choose_column_scale(max(abs(amount) for _name, amount in amounts))
+    factor, decimals, unit = choose_column_scale(max(abs(amount) for _name, amount in amounts), card.currency)
     bars = tuple(
         Bar(
             translate_name(name),

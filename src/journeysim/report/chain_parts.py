@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
-from journeysim.answer import Adviser, OptionResult, Recommendation, add_full_stop, format_name_preview
+from journeysim.answer import OptionResult, Recommendation, Scorecard, add_full_stop, format_name_preview
 from journeysim.language import _, translate_name
 from journeysim.report.page_charts import BarChart, LineChart, Series
 
@@ -49,18 +49,19 @@ class ChainContext:
 
     Parameters
     ----------
-    adviser : the figures behind the answer, so that the chain agrees with the first page.
+    card : the figures behind the answer, so that the chain agrees with the first page.
     advice : the recommendation. Every sentence of the chain follows the option that it discusses.
     """
 
-    def __init__(self, adviser: Adviser, advice: Recommendation) -> None:
-        self.adviser, self.baseline = adviser, adviser.baseline
+    def __init__(self, card: Scorecard, advice: Recommendation) -> None:
+        self.card, self.baseline = card, card.baseline
         # Without options to choose from, the answer is about an event, not about its reference cases.
-        references = {name for contrast in adviser.run.scenario.contrasts for name in contrast.less}
         events = [
-            each.name for each in adviser.others if not adviser.proposals and each.name not in references
+            each.name
+            for each in card.others
+            if not card.proposals and each.name not in card.contrast_references
         ]
-        subject = adviser.get_result(advice.subject or next(iter([*advice.described, *events]), None))
+        subject = card.get_result(advice.subject or next(iter([*advice.described, *events]), None))
         self.subject = None if subject is self.baseline else subject
         self._styles = {self.baseline.name: "today"}
         if self.subject is not None:
@@ -73,7 +74,7 @@ class ChainContext:
 
         ``measure`` returns an option's difference in the picture's subject, or NaN if it has no value.
         """
-        others = self.adviser.others
+        others = self.card.others
         sizes = {option.name: size for option in others if not math.isnan(size := abs(measure(option)))}
         ranked = sorted(
             (option for option in others if option.name in sizes), key=lambda option: -sizes[option.name]

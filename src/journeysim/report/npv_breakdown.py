@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from journeysim.answer import (
     CUSTOMERS,
-    Adviser,
     EffectSize,
     OptionResult,
+    Scorecard,
     format_signed,
     get_programme_cost,
     join_names,
@@ -16,15 +16,15 @@ from journeysim.market import MONTHS_PER_YEAR, compute_discount_factors
 from journeysim.report.page_sections import add_unit
 
 
-def explain_npv(adviser: Adviser, option: OptionResult) -> str:
+def explain_npv(card: Scorecard, option: OptionResult) -> str:
     """Return a text that breaks down an option's net present value into customers, income and costs.
 
     A reason follows if the income and the number of customers move in opposite directions.
     """
-    if not (adviser.has_market and adviser.uses_npv and adviser.has_npv(option)):
+    if not (card.has_market and card.uses_npv and card.has_npv(option)):
         return ""
-    customers, npv = adviser.get_effect(option, CUSTOMERS), adviser.get_gain_distribution(option).mean
-    market = adviser.run.scenario.baseline_option.market
+    customers, npv = card.get_effect(option, CUSTOMERS), card.get_gain_distribution(option).mean
+    market = card.run.scenario.baseline_option.market
     assert market is not None
     count = (
         _("The number of customers does not clearly change.")
@@ -33,15 +33,15 @@ def explain_npv(adviser: Adviser, option: OptionResult) -> str:
         if customers.is_significant
         else _("Customers in month {month}: {change}, which may be random variation.")
     ).format(month=market.months, change=customers.change_text)
-    cost = _compute_present_cost(adviser, option)
+    cost = _compute_present_cost(card, option)
     if cost is None:
         # Without costs, the NPV is the income.
-        is_free = not (adviser.compute_extra_cost(option) or adviser.compute_one_off_cost(option))
-        more = _explain_conflict(adviser, option, npv) if is_free else _describe_total_cost(adviser, option)
+        is_free = not (card.compute_extra_cost(option) or card.compute_one_off_cost(option))
+        more = _explain_conflict(card, option, npv) if is_free else _describe_total_cost(card, option)
         return join_sentences([count, *more])
-    factor, _decimals, unit = adviser.npv_scale
+    factor, _decimals, unit = card.npv_scale
     # Rounding both amounts like the NPV makes the printed numbers add up.
-    decimals = len(adviser.format_npv(option).mean.partition(".")[2])
+    decimals = len(card.format_npv(option).mean.partition(".")[2])
     shown_cost, shown_npv = round(cost * factor, decimals), round(npv * factor, decimals)
     # A programme's cost is stored as an annual mean, so its discounting is approximate.
     period = _("Over 3 years, roughly") if get_programme_cost(option) else _("Over 3 years")
@@ -50,36 +50,36 @@ def explain_npv(adviser: Adviser, option: OptionResult) -> str:
         income=format_signed(shown_npv + shown_cost, decimals),
         costs=format_signed(shown_cost, decimals),
     )
-    return join_sentences([count, amounts, *_explain_conflict(adviser, option, npv + cost)])
+    return join_sentences([count, amounts, *_explain_conflict(card, option, npv + cost)])
 
 
-def describe_discounting(adviser: Adviser) -> str:
+def describe_discounting(card: Scorecard) -> str:
     """Return a note that explains how the net present value (NPV) is calculated."""
-    rate = adviser.run.scenario.behaviour.behaviour.money.discount
+    rate = card.run.scenario.behaviour.behaviour.money.discount
     return _(
         "The NPV is the change in income minus the change in costs, discounted at {rate} a year."
     ).format(rate=f"{100 * rate:g}%")
 
 
-def _compute_present_cost(adviser: Adviser, option: OptionResult) -> float | None:
+def _compute_present_cost(card: Scorecard, option: OptionResult) -> float | None:
     """Return the discounted sum of a what-if option's extra costs over 3 years.
 
     The result is None for a temporary change, because a run does not store when its costs arise.
     """
-    if any(each.passes for each in adviser.get_definition_pair(option)):
+    if any(each.passes for each in card.get_definition_pair(option)):
         return None
-    discount = compute_discount_factors(adviser.run.scenario.behaviour.behaviour.money)
-    monthly = adviser.compute_extra_cost(option) / MONTHS_PER_YEAR
-    return float(monthly * discount.sum() + adviser.compute_one_off_cost(option) * discount[0])
+    discount = compute_discount_factors(card.run.scenario.behaviour.behaviour.money)
+    monthly = card.compute_extra_cost(option) / MONTHS_PER_YEAR
+    return float(monthly * discount.sum() + card.compute_one_off_cost(option) * discount[0])
 
 
-def _describe_total_cost(adviser: Adviser, option: OptionResult) -> list[str]:
+def _describe_total_cost(card: Scorecard, option: OptionResult) -> list[str]:
     """Describe the total effect of a temporary change on running costs.
 
     The annual cost of such a change is only an average.
     """
-    _baseline, definition = adviser.get_definition_pair(option)
-    if definition.market is None or not definition.passes or not (cost := adviser.compute_extra_cost(option)):
+    _baseline, definition = card.get_definition_pair(option)
+    if definition.market is None or not definition.passes or not (cost := card.compute_extra_cost(option)):
         return []
     months = definition.market.months
     sentence = (
@@ -87,24 +87,24 @@ def _describe_total_cost(adviser: Adviser, option: OptionResult) -> list[str]:
         if cost > 0
         else _("The change is temporary, and saves {amount} in all in running costs up to month {month}.")
     )
-    return [sentence.format(amount=adviser.format_amount(cost * months / MONTHS_PER_YEAR), month=months)]
+    return [sentence.format(amount=card.format_amount(cost * months / MONTHS_PER_YEAR), month=months)]
 
 
-def _explain_conflict(adviser: Adviser, option: OptionResult, income: float) -> list[str]:
+def _explain_conflict(card: Scorecard, option: OptionResult, income: float) -> list[str]:
     """Return an explanation if income and the number of customers move in opposite directions."""
-    customers = adviser.get_effect(option, CUSTOMERS)
+    customers = card.get_effect(option, CUSTOMERS)
     if customers.size is EffectSize.SAME or customers.gain * income >= 0:
         return []
-    if (price := adviser.compute_mean_price_change(option)) * income > 0:
+    if (price := card.compute_mean_price_change(option)) * income > 0:
         return [
             _("The higher prices outweigh the customers lost.")
             if price > 0
             else _("The lower prices outweigh the customers gained.")
         ]
-    if adviser.get_comparison(option, "value_per_day").difference.difference * income > 0:
+    if card.get_comparison(option, "value_per_day").difference.difference * income > 0:
         return [_("The change in the value of outcomes outweighs the change in customers.")]
     changes = {
-        name: adviser.get_comparison(option, CUSTOMERS, "segment", name).difference.difference
+        name: card.get_comparison(option, CUSTOMERS, "segment", name).difference.difference
         for name in option.by("segment")
     }
     if opposed := {name: change for name, change in changes.items() if round(change) * income > 0}:
@@ -113,8 +113,8 @@ def _explain_conflict(adviser: Adviser, option: OptionResult, income: float) -> 
             if income < 0
             else _("The gain of {n} {segments} customers outweighs the loss of other customers.")
         )
-        segments = join_names([adviser.format_key(name) for name in opposed], _("and"))
+        segments = join_names([card.format_key(name) for name in opposed], _("and"))
         return [sentence.format(n=f"{abs(sum(opposed.values())):,.0f}", segments=segments)]
-    if adviser.get_comparison(option, "acquisition_cost_per_year").difference.difference > 0 > income:
+    if card.get_comparison(option, "acquisition_cost_per_year").difference.difference > 0 > income:
         return [_("The new customers cost more to acquire than they bring in within 3 years.")]
     return []

@@ -18,7 +18,7 @@ from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
-from journeysim.language import _, contains_message, gettext_noop, join_with_and, lazy_format, translate_lazy
+from journeysim.language import contains_message, gettext_noop, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import (
     DESCRIPTIVE,
@@ -38,7 +38,6 @@ _OUR_BANK_KEYS = (
     "complaints.lessons_most", "leaving.price", "leaving.branch", "choosing.price", "choosing.another_time",
 )  # fmt: skip
 """Behaviour keys that an option changes for our own customers only, and not for the rivals'."""
-_MAX_LISTED_NAMES = 3
 
 
 @dataclass(frozen=True)
@@ -346,15 +345,15 @@ def _find_written_keys(patch: Patch, effect: OptionEffect) -> Iterator[InertKey]
             yield key
 
 
-def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
-    """Yield a note about options that change customer behaviour at rival banks too."""
+def list_changes_for_all_banks(scenario: Scenario) -> list[str]:
+    """Return the names of the options that change customer behaviour at rival banks too."""
     baseline = scenario.baseline_option
     if baseline.market is None or len(baseline.market.banks) == 1:
-        return
+        return []
     # The parameters for scoring a visit affect only those rivals that are simulated with a map.
     has_rival_maps = any(bank.branches for bank in baseline.market.banks[OURS + 1 :])
     ours = (*_OUR_BANK_KEYS, *(() if has_rival_maps else ExperienceRules.model_fields))
-    names = [
+    return [
         option.name
         for option in scenario.options
         if any(
@@ -362,11 +361,3 @@ def describe_changes_for_all_banks(scenario: Scenario) -> Iterator[str]:
             for path in find_option_effect(option, baseline).effective
         )
     ]
-    if not names:
-        return
-    if len(names) > _MAX_LISTED_NAMES + 1:
-        names[_MAX_LISTED_NAMES:] = [lazy_format("{} other options", len(names) - _MAX_LISTED_NAMES)]
-    yield _(
-        "{options}: changes under behaviour apply to the customers of all banks, rivals included. To change "
-        "our bank alone, use market.programmes."
-    ).format(options=translate_lazy(join_with_and(names)))

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 from tests.support.market.small_town import BRANCH, simulate
 
-from journeysim.answer import Adviser, recommend_option
+from journeysim.answer import Scorecard, recommend_option
 from journeysim.answer.break_even import BreakEven
 from journeysim.cli.printed_answer import format_answer
 from journeysim.files import to_yaml
@@ -108,7 +108,7 @@ def test_short_run_gives_three_year_cost_and_npv():
     short, whole = retention_call_run(), run_option(CALL)
     cost = whole["Option"]["option_cost_per_year"]
     assert cost > 1000
-    assert Adviser(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
+    assert Scorecard(short).compute_extra_cost(short.options[1]) == pytest.approx(cost)
     assert compute_npv_gain(short) == pytest.approx(compute_npv_gain(whole))
     assert "the NPV is based on 36 simulated months" in " ".join(format_answer(short).split())
 

@@ -9,12 +9,16 @@ import polars as pl
 import pytest
 from tests.support.small_branch import ADVICE_MAP, ADVISERS, small_scenario
 
-from journeysim.answer.caveats import describe_adverse_effects, describe_basis
 from journeysim.answer.comparison import count_open_days_per_year
 from journeysim.answer.finished_run import Run, run
 from journeysim.answer.headline import build_headline_table
 from journeysim.answer.metric_columns import select_headline_columns
-from journeysim.answer.recommendation import describe_main_effects, recommend_option
+from journeysim.answer.recommendation import (
+    describe_adverse_effects,
+    describe_basis,
+    describe_main_effects,
+    recommend_option,
+)
 from journeysim.answer.tables import DataTable, build_differences_table, build_options_table
 from journeysim.language import use_language
 from journeysim.running import Execution

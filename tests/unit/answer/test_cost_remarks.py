@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from tests.support.market.small_markets import make_scenario
 
+from journeysim.answer.decision.closure_pay import suggest_closure_pay_line
 from journeysim.answer.finished_run import run
 from journeysim.answer.recommendation import recommend_option
-from journeysim.answer.side_effects import suggest_closure_pay_line
 
 SHIFT = {"shifts": {"day": {"people": 2, "on": "every day", "hours": "08:30-17:30"}}, "serves": ["line"]}
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 from tests.support.synthetic_runs import MAP
 
-from journeysim.answer.caveats import describe_worse_staff_terms
+from journeysim.answer import Terms, phrase_findings
+from journeysim.answer.decision.adverse_effects import find_worse_staff_terms
 from journeysim.scenario.scenario_loader import parse_scenario
 
 SHIFTS = "shifts: {full day: {people: 3, on: every day, break: 1 h, between: 12:00-14:00}}"
@@ -31,4 +32,5 @@ TURNOVER_CAVEAT = "; staff turnover is not modelled"
 )
 def test_lower_pay_or_shorter_breaks_are_adverse_effects(option, lines):
     text = f"{MAP.replace('count: 3', SHIFTS)}options:\n  Today: {{}}\n  Other: {{{option}}}\n"
-    assert describe_worse_staff_terms(*parse_scenario(text, "lunch.yaml").options) == lines
+    scenario = parse_scenario(text, "lunch.yaml")
+    assert phrase_findings(find_worse_staff_terms(*scenario.options), Terms.of(scenario)) == lines

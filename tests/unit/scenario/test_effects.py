@@ -12,11 +12,13 @@ from tests.support.commands import journeysim as command
 from tests.support.market.maps import MAP, SCENARIO, write_market
 
 import journeysim
+from journeysim.answer import Terms, phrase_findings
+from journeysim.answer.decision.caveats import find_notes
 from journeysim.errors import InputWarning
 from journeysim.journey import Journey, parse_journey
 from journeysim.language import use_language
 from journeysim.market import Behaviour, MarketFile, default_behaviour, list_parameters
-from journeysim.scenario import describe_changes_for_all_banks, find_option_effect, load_scenario, what_if
+from journeysim.scenario import find_option_effect, list_changes_for_all_banks, load_scenario, what_if
 from journeysim.scenario.key_uses import KEY_USES, SHARED_MARKET_KEYS, find_requirements
 from journeysim.search.ranking import reload_scenario
 
@@ -305,11 +307,11 @@ def test_changes_for_all_banks_give_one_note_and_no_warning():
     }
     scenario = what_if(SMALL_MAP, options, market=MARKET)
     assert scenario.warnings == ()
-    (note,) = describe_changes_for_all_banks(scenario)
+    (note,) = phrase_findings(find_notes(scenario), Terms.of(scenario))
     assert note.startswith("More stories and Newcomers stay: changes under behaviour apply to the customers")
     with use_language("zh"):
-        assert "所有银行" in next(describe_changes_for_all_banks(scenario))
-    assert not list(describe_changes_for_all_banks(make_scenario(options["Recovery"], market=MARKET)))
+        assert "所有银行" in phrase_findings(find_notes(scenario), Terms.of(scenario))[0]
+    assert not list_changes_for_all_banks(make_scenario(options["Recovery"], market=MARKET))
 
 
 def test_market_without_network_suggests_model_none():

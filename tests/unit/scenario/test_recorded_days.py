@@ -8,8 +8,8 @@ import numpy as np
 import polars as pl
 import pytest
 
-from journeysim.answer.caveats import describe_basis
 from journeysim.answer.finished_run import run
+from journeysim.answer.recommendation import describe_basis
 from journeysim.branch import simulate_replication
 from journeysim.errors import InputError
 from journeysim.journey import load_journey

@@ -21,7 +21,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, Adviser, GainDistribution, Run
+from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, GainDistribution, Run, Scorecard
 from journeysim.branch import (
     DrawId,
     RandomStreams,
@@ -128,25 +128,25 @@ def _extract_forecasts(run: Run) -> Iterator[OptionForecast]:
         for option in run.options
         if SERVICE_LEVEL in option.metrics
     }
-    today, adviser = shares.get(run.scenario.baseline), Adviser(run)
-    for option in adviser.others:
+    today, card = shares.get(run.scenario.baseline), Scorecard(run)
+    for option in card.others:
         if today is None or option.name not in shares:
             continue
-        cost, earned, spent = adviser.compute_extra_cost(option), list[float](), 0.0
-        if adviser.uses_npv:
+        cost, earned, spent = card.compute_extra_cost(option), list[float](), 0.0
+        if card.uses_npv:
             spent = (
                 cost
                 / MONTHS_PER_YEAR
                 * float(compute_discount_factors(run.scenario.behaviour.behaviour.money).sum())
             )
-            earned = (adviser.get_gain_distribution(option, NPV).gains + spent).tolist()
+            earned = (card.get_gain_distribution(option, NPV).gains + spent).tolist()
         yield OptionForecast(
             option.name,
             today,
             shares[option.name],
             cost,
-            adviser.cost_period,
-            adviser.currency,
+            card.cost_period,
+            card.currency,
             earned,
             spent,
         )

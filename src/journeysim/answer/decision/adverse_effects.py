@@ -1,0 +1,220 @@
+"""The customers and staff who are clearly worse off with an option."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date, timedelta
+
+import numpy as np
+
+from journeysim.answer.comparison import MIN_CUSTOMER_CHANGE, SATISFIED_VISITS, SERVICE_LEVEL
+from journeysim.answer.decision.records import Count, Finding, Key, Minutes, Share
+from journeysim.answer.effects import MEAN_WAIT
+from journeysim.answer.results import OptionResult
+from journeysim.answer.scorecard import Scorecard
+from journeysim.journey import Journey, get_required_break_min
+from journeysim.scenario import Option
+from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
+
+_TURNED_AWAY = "rejected_fraction"
+_WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD = 0.5, 0.1
+"""Assumption: customers do not notice a wait that grows by less than 0.5 min or by less than 10%."""
+_SATISFACTION_THRESHOLD = 0.02
+"""Assumption: a fall in satisfied visits of less than 2 percentage points goes unnoticed."""
+_SERVICE_LEVEL_THRESHOLD = 0.05
+"""Assumption: a fall in a half hour's service level of less than 5 percentage points goes unnoticed."""
+_MAX_LISTED = 2
+_ROSTER_WEEKS = 4
+_MIN_PAY_CUT = 0.005
+"""The smallest pay cut that rounds to 1%."""
+
+
+def find_adverse_effects(card: Scorecard, name: str | None) -> tuple[Finding, ...]:
+    """Return who is worse off with an option or, without one, which options turn more customers away."""
+    option = card.get_result(name)
+    if option is None:
+        return tuple(
+            Finding.of("with_option", option=other.name, effect=effect)
+            for other in card.others
+            for effect in _find_turned_away(card, other)
+        )[:_MAX_LISTED]
+    if option is card.baseline:
+        return ()
+    expected, unserved = card.get_expected_visits(option), card.count_extra_unserved(option)
+    displaced = {
+        "closed_at_usual_time": expected.missed.sum(),
+        "without_appointment": expected.unbooked.sum(),
+    }
+    return (
+        *_find_price_rises(card, option),
+        *([Finding.of("unserved_rise", n=Count(unserved))] if unserved else []),
+        *_find_turned_away(card, option),
+        *(Finding.of(kind, n=Count(n)) for kind, n in displaced.items() if n >= MIN_CUSTOMER_CHANGE),
+        *_find_worse_segments(card, option),
+        *_find_worse_days(card, option),
+        *_find_worse_hours(card, option),
+        *_find_worse_places(card, option),
+        *find_worse_staff_terms(*card.get_definition_pair(option)),
+    )
+
+
+def _find_price_rises(card: Scorecard, option: OptionResult) -> list[Finding]:
+    rises = {name: change for name, change in card.compute_price_changes(option).items() if change > 0}
+    count = len(card.definitions[option.name].journey.segments)
+    return [Finding.of("price_rises", by_segment=rises, segment_count=count)] if rises else []
+
+
+def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
+    results = card.get_unadjusted_result(option), card.get_unadjusted_result(card.baseline)
+    change = results[0].versus_baseline.get(_TURNED_AWAY)
+    if change is None or not change.real:
+        return []
+    after, before = (
+        each.metrics[_TURNED_AWAY].mean * each.metrics["visits_per_day"].mean for each in results
+    )
+    more = round((after - before) * card.days_per_period)
+    return [Finding.of("turned_away_rise", n=Count(more))] if more > 0 else []
+
+
+def _find_worse_segments(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return the segments that wait longer, followed by those that are less often satisfied."""
+    segments, less_satisfied = card.baseline.by("segment"), []
+    kind = "longer_wait_for_all" if len(segments) == 1 else "longer_wait_for_segment"
+    waits = [
+        Finding.of(kind, segment=Key(name), before=before, after=after)
+        for name, before, after in _find_longer_waits(card, option, "segment")
+    ]
+    for name, metrics in segments.items():
+        change = card.get_comparison(option, SATISFIED_VISITS, "segment", name)
+        if change.real and change.difference.difference <= -_SATISFACTION_THRESHOLD:
+            before = Share(metrics[SATISFIED_VISITS].mean)
+            after = Share(before + change.difference.difference)
+            less_satisfied.append(Finding.of("less_satisfied", segment=Key(name), before=before, after=after))
+    return [*waits[:_MAX_LISTED], *less_satisfied[:_MAX_LISTED]]
+
+
+def _find_worse_days(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return the kinds of day with longer waits, unless waits are longer on all of them."""
+    days = [
+        Finding.of("longer_wait_on_day", day=name, before=before, after=after)
+        for name, before, after in _find_longer_waits(card, option, "day")
+    ]
+    return days[:_MAX_LISTED] if len(days) < len(card.baseline.by("day")) else []
+
+
+def _find_worse_places(card: Scorecard, option: OptionResult) -> list[Finding]:
+    places = [
+        Finding.of("wait_at_place", place=Key(name), before=before, after=after)
+        for name, before, after in _find_longer_waits(card, option, "touchpoint")
+    ]
+    if len(places) > _MAX_LISTED:
+        places[_MAX_LISTED:] = [Finding.of("more", n=len(places) - _MAX_LISTED)]
+    return [Finding.of("longer_waits_at_places", places=tuple(places))] if places else []
+
+
+def _find_longer_waits(
+    card: Scorecard, option: OptionResult, scope: str
+) -> list[tuple[str, Minutes, Minutes]]:
+    """Return the name and the mean wait before and after for each part of a scope that waits longer."""
+    longer = []
+    for name, metrics in card.baseline.by(scope).items():
+        change = card.get_comparison(option, MEAN_WAIT, scope, name)
+        before, increase = metrics[MEAN_WAIT].mean if change.real else 0.0, change.difference.difference
+        if change.real and increase >= max(_WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD * before):
+            longer.append((name, Minutes(before), Minutes(before + increase)))
+    return sorted(longer, key=lambda part: part[1] - part[2])
+
+
+def _find_worse_hours(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return the times of day when an option gives worse service than the baseline, worst first."""
+    spans: list[list[tuple[int, float, float, float]]] = []
+    by_half_hour = card.baseline.by("half_hour")
+    for start, name in card.run.half_hours.items():
+        change = card.get_comparison(option, SERVICE_LEVEL, "half_hour", name)
+        decrease, metrics = -change.difference.difference, by_half_hour[name]
+        if not change.real or decrease < _SERVICE_LEVEL_THRESHOLD:
+            continue
+        if not spans or spans[-1][-1][0] + HALF_HOUR_MIN != start:
+            spans.append([])
+        service_level = metrics[SERVICE_LEVEL].mean
+        spans[-1].append((start, metrics["visits_per_day"].mean, service_level, service_level - decrease))
+    found = []
+    for span in spans:
+        starts, visits, *levels = zip(*span, strict=True)
+        before, after = (Share(np.average(level, weights=visits)) for level in levels)
+        times = {"start": format_time(starts[0]), "end": format_end_time(starts[-1] + HALF_HOUR_MIN)}
+        found.append(
+            ((after - before) * sum(visits), Finding.of("worse_hours", **times, before=before, after=after))
+        )
+    return [finding for _loss, finding in sorted(found, key=lambda pair: pair[0])[:_MAX_LISTED]]
+
+
+def find_worse_staff_terms(before: Option, after: Option) -> tuple[Finding, ...]:
+    """Return the ways in which an option cuts the pay, hours or breaks of staff."""
+    cuts = [*_find_pay_cuts(before.journey, after.journey)]
+    usual, now = (_compute_weekly_hours(option.journey, before.days[0].date) for option in (before, after))
+    cuts += [
+        Finding.of("fewer_paid_hours", group=Key(group), n=Count(fewer))
+        for group, hours in usual.items()
+        if (fewer := round(hours - now.get(group, 0.0))) > 0 and not after.passes
+    ]
+    last = (Finding.of("turnover_not_modelled", line=cut) for cut in cuts[-1:])
+    return (*cuts[:-1], *last, *_find_shorter_breaks(before.journey, after.journey))
+
+
+def _list_human_groups(journey: Journey) -> list[str]:
+    return [name for name, group in journey.staff.items() if group.kind == "person"]
+
+
+def _find_pay_cuts(before: Journey, after: Journey) -> Iterator[Finding]:
+    """Yield the staff groups whose hourly pay is cut, together if the percentage is the same."""
+    groups: dict[float, list[Key]] = {}
+    for name in _list_human_groups(before):
+        wage = before.staff[name].cost_per_hour
+        cut = 1 - after.staff[name].cost_per_hour / wage if wage and name in after.staff else 0.0
+        if cut >= _MIN_PAY_CUT:
+            groups.setdefault(round(cut, 2), []).append(Key(name))
+    return (Finding.of("pay_cut", groups=tuple(names), less=Share(cut)) for cut, names in groups.items())
+
+
+def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
+    """Return the hours per week that each staff group is rostered while the branch is open.
+
+    Absent staff are included.
+    """
+    minutes = dict.fromkeys(_list_human_groups(journey), 0.0)
+    for day in (first + timedelta(days=number) for number in range(7 * _ROSTER_WEEKS)):
+        hours = journey.hours_on(day)
+        if hours is None:
+            continue
+        for name in _list_human_groups(journey):
+            steps = journey.staff[name].roster_on(journey.calendar, day, hours, with_absent=True)
+            ends = [minute for minute, _count in steps[1:]] + [hours.close_min]
+            minutes[name] += sum(
+                count * max(min(end, hours.close_min) - max(minute, hours.open_min), 0)
+                for (minute, count), end in zip(steps, ends, strict=True)
+            )
+    return {name: total / 60 / _ROSTER_WEEKS for name, total in minutes.items()}
+
+
+def _find_shorter_breaks(before: Journey, after: Journey) -> Iterator[Finding]:
+    """Yield each staff group whose rest break is cut below the norm for the length of its shift."""
+    for name in _list_human_groups(after):
+        shifts_before = (before.staff[name].shifts if name in before.staff else None) or {}
+        for key, shift in (after.staff[name].shifts or {}).items():
+            day = next((day for day in after.open_dates if shift.is_worked_on(after.calendar, day)), None)
+            hours = None if day is None else after.hours_on(day)
+            if hours is None:
+                continue
+            start, end = shift.times(hours)
+            break_min, length = shift.break_min or 0, end - start
+            previous_break_min = (shifts_before[key].break_min or 0) if key in shifts_before else 0
+            if break_min < previous_break_min and break_min < get_required_break_min(length - break_min):
+                yield Finding.of(
+                    "shorter_break" if break_min else "no_break",
+                    group=Key(name),
+                    hours=float(f"{length / 60:.3g}"),
+                    pause=Count(break_min),
+                    was=Count(previous_break_min),
+                )
+                break

@@ -1,0 +1,117 @@
+"""Wages for closed hours that an option's running cost leaves out."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, timedelta
+from functools import lru_cache
+from itertools import pairwise
+
+from journeysim.answer.decision.records import Finding
+from journeysim.answer.scorecard import Scorecard
+from journeysim.branch import compute_daily_staff_cost
+from journeysim.identity_key import IdentityKey
+from journeysim.journey import Journey
+from journeysim.market import MONTHS_PER_YEAR, OURS, MarketBranch, add_months
+from journeysim.scenario import Option
+
+_PAY_CHECK_YEARS = 2
+"""The second year shows whether a closure is permanent."""
+_UNPAID_TOLERANCE = 0.1
+"""Share of wages that can go missing when hours only move, as a year may have more Mondays than Saturdays."""
+
+
+def find_unpaid_closures(card: Scorecard) -> list[Finding]:
+    """Return the ranked options whose shorter hours also cut wages, with the YAML that would keep them."""
+    lines = dict[str, list[str]]()
+    for option in card.ranked_options:
+        before, after = card.get_definition_pair(option)
+        if line := suggest_closure_pay_line(after, before):
+            lines.setdefault(line, []).append(option.name)
+    fixes = tuple(
+        Finding.of("line_for_options", line=line, options=tuple(names)) for line, names in lines.items()
+    )
+    if sum(map(len, lines.values())) == 1:
+        return [Finding.of("unpaid_closure", option=names[0], line=line) for line, names in lines.items()]
+    return [Finding.of("unpaid_closures", lines=fixes)] if fixes else []
+
+
+def suggest_closure_pay_line(option: Option, baseline: Option) -> str:
+    """Suggest a line of YAML that keeps staff on full pay when opening hours are shortened.
+
+    The line is empty if no wages are missing.
+    """
+    closing, others = list[tuple[MarketBranch, MarketBranch]](), list[tuple[MarketBranch, MarketBranch]]()
+    for branch, reference in zip(_list_own_branches(option), _list_own_branches(baseline), strict=True):
+        closes = _apply_baseline_hours(IdentityKey(branch.journey, reference.journey)) is not branch.journey
+        (closing if closes else others).append((branch, reference))
+    if not closing:
+        return ""
+    begins = [add_months(baseline.weeks[0], MONTHS_PER_YEAR * year) for year in range(_PAY_CHECK_YEARS + 1)]
+    unpaid = [_compute_unpaid_wages(closing, others, *year) for year in pairwise(begins)]
+    is_permanent = unpaid[-1] > 0 and not option.passes
+    key, missing = ("cost_per_year", unpaid[0]) if is_permanent else ("cost_once", sum(unpaid))
+    entered_cost = getattr(option, key)
+    if missing < 1 or entered_cost - getattr(baseline, key) > missing - 1:
+        return ""
+    return f"{key}: {entered_cost + missing:.0f}"
+
+
+def _compute_unpaid_wages(
+    closing: Sequence[tuple[MarketBranch, MarketBranch]],
+    others: Sequence[tuple[MarketBranch, MarketBranch]],
+    begin: date,
+    end: date,
+) -> float:
+    """Return the wages saved by closing branches between two dates.
+
+    These are the extra wages that would be due if the branches kept their usual hours.
+    """
+    days = [begin + timedelta(days=number) for number in range((end - begin).days)]
+    by_day = [
+        _compute_wages(_apply_baseline_hours(IdentityKey(branch.on(day), reference.on(day))), day)
+        - _compute_wages(branch.on(day), day)
+        for branch, reference in closing
+        for day in days
+    ]
+    elsewhere = sum(
+        _compute_wages(branch.on(day), day) - _compute_wages(reference.on(day), day)
+        for branch, reference in others
+        for day in days
+    )
+    # Staff who move to another day or branch are paid there.
+    unpaid = sum(by_day) - max(elsewhere, 0)
+    return unpaid if unpaid > _UNPAID_TOLERANCE * sum(pay for pay in by_day if pay > 0) else 0.0
+
+
+def _list_own_branches(option: Option) -> Sequence[MarketBranch]:
+    """Return the simulated branches of the user's own bank.
+
+    A run without a customer market has a single branch.
+    """
+    return (
+        (MarketBranch("", 0, option.journey),)
+        if option.market is None
+        else option.market.banks[OURS].branches
+    )
+
+
+@lru_cache(maxsize=64)
+def _apply_baseline_hours(maps: IdentityKey) -> Journey:
+    """Return a journey map with its opening hours replaced by those of a second map.
+
+    The same object is returned if the hours already match.
+    """
+    journey: Journey
+    journey, reference = maps.objects
+    has_same_hours = (journey.hours, journey.arrivals) == (reference.hours, reference.arrivals)
+    return journey if has_same_hours else journey.open_as(reference)
+
+
+def _compute_wages(journey: Journey, day: date) -> float:
+    """Return the cost of human staff, excluding machines, on one date."""
+    return sum(
+        cost
+        for group, cost in compute_daily_staff_cost(journey, day).items()
+        if journey.staff[group].kind == "person"
+    )

@@ -1,0 +1,153 @@
+"""The parts of a decision: its verdict, its findings, and the types of the facts that findings hold."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, fields, is_dataclass
+from datetime import date
+from enum import StrEnum, auto
+from typing import Any
+
+from journeysim.answer.break_even import BreakEven
+from journeysim.answer.effects import MetricEffect
+from journeysim.answer.scorecard import Exclusion
+from journeysim.answer.uncertainty import PayoffVerdict, Spread
+from journeysim.language import LazyMessage
+from journeysim.scenario import Scenario
+from journeysim.statistics import finite_or_none
+
+
+class Count(float):
+    """A number of customers, visits or hours, which is shown as a whole number."""
+
+
+class Change(float):
+    """A difference, which is shown as a whole number with its sign."""
+
+
+class Share(float):
+    """A fraction, which is shown as a whole percentage."""
+
+
+class Minutes(float):
+    """A wait in minutes."""
+
+
+class Money(float):
+    """An amount of money, which is shown rounded and without its sign."""
+
+
+class EnteredMoney(float):
+    """An amount of money that the user entered, which is shown in full and without its sign."""
+
+
+class Key(str):  # noqa: SLOT000
+    """The name of a segment, touchpoint or staff group in the map."""
+
+
+@dataclass(frozen=True)
+class Finding:
+    """One statement of a decision. ``answer.wording`` has a phrase for every kind."""
+
+    kind: str
+    facts: Mapping[str, Any]  # names, numbers, dates, effects, further findings, or tuples of these
+
+    @classmethod
+    def of(cls, kind: str, /, **facts: Any) -> Finding:
+        """Return a finding of the given kind with the given facts."""
+        return cls(kind, facts)
+
+
+class Verdict(StrEnum):
+    """What a run says about the choice between its options."""
+
+    CHOOSE = auto()  # an option is better than the baseline
+    KEEP = auto()  # no option is clearly better than the baseline
+    UNDECIDED = auto()  # an option may be better, but the run does not show it
+    TRADE_OFF = auto()  # the best option is clearly better in one respect and clearly worse in another
+    TOO_FEW = auto()  # there are too few replications to tell
+    NO_CHOICE = auto()  # there are no options, or none that can be ranked against the baseline
+
+
+@dataclass(frozen=True)
+class Choice:
+    """A verdict with the option that it is about, and the reasons for it."""
+
+    verdict: Verdict
+    subject: str | None = None  # the chosen option or, without one, the option that may be better
+    reasons: tuple[Finding, ...] = ()  # in reading order
+    metric: str = ""  # the deciding metric; empty for `Scorecard.default_metric`
+    described: tuple[str, ...] = ()  # the options that the choice itself weighs
+
+    @property
+    def option(self) -> str | None:
+        """The name of the chosen option, or None if no option is recommended."""
+        return self.subject if self.verdict is Verdict.CHOOSE else None
+
+
+@dataclass(frozen=True)
+class Assessment:
+    """What a run shows about one option."""
+
+    exclusion: Exclusion | None  # why the option is not ranked
+    payoff: PayoffVerdict | None  # None without a market, for an event, or if no verdict is justified
+    effects: tuple[Finding, ...]  # its effects, their uncertainty and its side effects, in reading order
+    side_effects: tuple[Finding, ...]  # its effects on prices and on customers who cannot come as usual
+
+
+@dataclass(frozen=True)
+class Terms:
+    """The names and units in which the findings of a run are stated."""
+
+    baseline: str
+    currency: str
+    target_wait_min: float
+    period: str  # the "day", "week" or "year" to which running costs and counts of customers refer
+    replications: int
+
+    @classmethod
+    def of(cls, scenario: Scenario, period: str = "day") -> Terms:
+        """Return the terms of a scenario whose costs refer to the given period."""
+        currency = scenario.baseline_option.journey.currency
+        return cls(scenario.baseline, currency, scenario.target_wait_min, period, scenario.replications)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Decision(Choice):
+    """Everything that the answer to a run says, without any text."""
+
+    terms: Terms
+    options: Mapping[str, Assessment]  # by name, without the baseline
+    worse_off: tuple[Finding, ...]  # with the chosen option or, without one, customers turned away by any
+    bottlenecks: tuple[Finding, ...]  # of the baseline
+    caveats: tuple[Finding, ...]  # the sample size, followed by the assumptions and limits
+    main_caveats: tuple[Finding, ...]  # the few that fit on a terminal
+    notes: tuple[Finding, ...]  # on how the scenario was simulated
+
+    def to_document(self) -> dict[str, Any]:
+        """Return the decision as JSON-compatible data."""
+        return {"verdict": self.verdict.value, "option": self.option, **_serialise(self)}
+
+
+def _serialise(value: Any) -> Any:
+    match value:
+        case Finding(kind, facts):
+            return {"kind": kind, **_serialise(facts)}
+        case MetricEffect():
+            numbers = {name: getattr(value, name) for name in ("before", "after", "low", "high")}
+            return _serialise({**value.key._asdict(), **numbers, "size": value.size.name.lower()})
+        case BreakEven():
+            return value.to_document()
+        case Mapping():
+            return {key: _serialise(each) for key, each in value.items() if not isinstance(each, LazyMessage)}
+        case Spread():
+            return _serialise(value._asdict())
+        case tuple() | list():
+            return list(map(_serialise, value))
+        case float():
+            return finite_or_none(float(value))
+        case date() | str():
+            return str(value)
+        case _ if is_dataclass(value):
+            return _serialise({field.name: getattr(value, field.name) for field in fields(value)})
+    return value

@@ -1,0 +1,111 @@
+"""Side effects of an option: price changes, and customers who come at another time or not at all."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from journeysim.answer.comparison import MAX_MEASURED_PRICE_RISE, MIN_CUSTOMER_CHANGE, MIN_SHARE_CHANGE
+from journeysim.answer.decision.records import Count, Finding, Share
+from journeysim.answer.results import OptionResult
+from journeysim.answer.scorecard import Scorecard
+from journeysim.branch import compare_slots
+from journeysim.market import OURS
+from journeysim.scenario import Option
+
+_MAX_BRIEF_CLOSURE_DAYS = 92
+"""Changed opening hours that last less than a quarter are reported as a total instead of per week."""
+
+
+def find_side_effects(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return how an option changes prices, and makes customers add, postpone or cancel visits."""
+    expected = card.get_expected_visits(option)
+    find_lost_visits = _find_closure if expected.missed.sum() >= MIN_CUSTOMER_CHANGE else _find_fewer_arrivals
+    added = Count(expected.added.sum())  # at times when the baseline is closed
+    return [
+        *_find_price_change(card, option),
+        *find_lost_visits(card, option),
+        *([Finding.of("added_visits", n=added)] if added >= MIN_CUSTOMER_CHANGE else []),
+        *_find_appointments(card, option),
+    ]
+
+
+def _find_price_change(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
+    """Yield the mean price change, and the key to use if a change in sales was meant."""
+    if changes := card.compute_price_changes(option):
+        yield Finding.of(
+            "price_change",
+            mean=card.compute_mean_price_change(option),
+            by_segment=changes,
+            is_too_high=card.compute_max_price_rise(option) > MAX_MEASURED_PRICE_RISE,
+        )
+        segment = max(changes, key=lambda name: abs(changes[name]))
+        sold = card.definitions[option.name].journey.segments[segment].sold * (1 + changes[segment])
+        yield Finding.of("price_or_sales", key=f"segments.{segment}.sold: {sold:.3g}")
+
+
+def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
+    """Yield how many customers find the branch closed, and how many of them come back."""
+    (before, after), expected = card.get_definition_pair(option), card.get_expected_visits(option)
+    missed, share = float(expected.missed.sum()), after.behaviour.choosing.another_time
+    moved, closed, weeks, days = missed - float(expected.lost.sum()), after.other_hours(before), 1.0, {}
+    if closed is not None and (closed.last - closed.first).days < _MAX_BRIEF_CLOSURE_DAYS:
+        kind, weeks = "brief_closure", len(after.weeks_beside(before)) / 7
+        days = {"first": closed.first, "last": closed.last}
+    elif _closes_a_branch(after):
+        kind = "branch_closure"
+    else:
+        kind = "weekly_closure" if share == 0 or moved >= MIN_CUSTOMER_CHANGE else "no_staff_left"
+    assumed = Finding.of(
+        "come_back" if moved > 0.99 * share * missed else "come_back_soon", share=Share(share)
+    )
+    # Round so that the two parts add up to the total.
+    n, later = round(missed * weeks), round(moved * weeks)
+    counts = {"n": Count(n), "moved": Count(later), "lost": Count(n - later)}
+    yield Finding.of(kind, **counts, share=Share(share), assumption=assumed, **days)
+
+
+def _closes_a_branch(option: Option) -> bool:
+    """Return whether an option permanently closes some, but not all, of our branches."""
+    branches = () if option.market is None else option.market.banks[OURS].branches
+    return 0 < sum(branch.journey.arrivals.scale == 0 for branch in branches) < len(branches)
+
+
+def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
+    """Yield the fall in arrivals, which in a market means that customers lose their branch."""
+    if card.has_market:
+        expected = card.get_expected_visits(option)
+        usual = float(expected.usual.sum())
+        share = 1 - float(expected.walk_ins.sum()) / usual if usual else 0.0
+        if share >= MIN_SHARE_CHANGE:
+            yield Finding.of("fewer_arrivals_in_market", share=Share(share), factor=float(f"{1 - share:.2g}"))
+    elif not card.turns_customers_away(option):
+        fewer = card.count_customers(card.baseline) - card.count_customers(option)
+        if fewer >= MIN_CUSTOMER_CHANGE:
+            yield Finding.of("fewer_arrivals", n=Count(fewer))
+
+
+def _find_appointments(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
+    """Yield an option's effect on the availability of appointments."""
+    (before, after), expected = card.get_definition_pair(option), card.get_expected_visits(option)
+    unbooked, booked_now = float(expected.unbooked.sum()), float(expected.booked_now.sum())
+    moved = Count(expected.booked.sum() - booked_now)
+    if unbooked >= MIN_CUSTOMER_CHANGE:
+        # Round so that the two parts add up to the total.
+        n, later = round(booked_now + unbooked), round(float(expected.booked_later.sum()))
+        yield Finding.of(
+            "appointments_later" if later else "few_appointments" if round(booked_now) else "no_appointments",
+            n=Count(n),
+            lacking=Count(n - round(booked_now)),
+            later=Count(later),
+            share=Share(after.behaviour.choosing.another_time),
+        )
+    elif (
+        (slots := compare_slots(before.journey, after.journey, before.weeks)) is not None
+        and all(each.booked_share for each in slots)
+        and sum(slots[1].supply) < sum(slots[0].supply)
+    ):
+        usual, now = (Finding.of("days", n=round(each.compute_lead_days())) for each in slots)
+        shares = {"before": Share(slots[0].booked_share), "taken": Share(slots[1].booked_share)}
+        yield Finding.of("fewer_slots" if usual == now else "later_slots", usual=usual, now=now, **shares)
+    elif after.journey.arrivals.booked is not None and moved >= MIN_CUSTOMER_CHANGE:
+        yield Finding.of("appointments_moved", n=moved)
