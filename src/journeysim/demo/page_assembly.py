@@ -21,14 +21,14 @@ def assemble_page(
 
     Parameters
     ----------
-    template, style, scripts : file names, relative to ``page/``. Every page also gets ``theme.css`` and
-        ``common.js``.
+    template, style, scripts : file names, relative to ``page/``. Every page also gets ``theme.css``,
+        ``common.js`` and ``browser.js``.
     document : the data that the scripts read as ``pageData``.
     languages : the languages that the page can show. Any string literal in the scripts that has a translation
         is treated as a message, and is listed in ``pageData.words``.
     """
-    code = _read_files("common.js", *scripts)
-    literals = dict.fromkeys(filter(None, _STRING_LITERAL.findall(code)))
+    code, browser = _read_files("common.js", *scripts), _read_files("browser.js")
+    literals = dict.fromkeys(filter(None, _STRING_LITERAL.findall(code + browser)))
     words = {
         str(language): {
             text: translation
@@ -43,6 +43,7 @@ def assemble_page(
     parts = {
         "style": _read_files("theme.css", style),
         "document": embedded.replace("<", "\\u003c"),
+        "browser": browser,
         "code": code,
     }
     return re.sub(r"\{(\w+)\}", lambda match: parts[match[1]], _read_files(template))

@@ -13,6 +13,7 @@ import threading
 from collections.abc import Mapping
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from socketserver import TCPServer
 from types import MappingProxyType
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -67,6 +68,11 @@ class PageServer(ThreadingHTTPServer):
         self.what_if: LivePage | None = None
         super().__init__((LOOPBACK, port), _PageRequestHandler)
         self.what_if = what_if
+
+    def server_bind(self) -> None:
+        """Bind the socket without looking up the host's name, which can take 30 seconds on macOS."""
+        TCPServer.server_bind(self)
+        self.server_name, self.server_port = LOOPBACK, self.server_address[1]
 
     def set_complete_page(self, page: str) -> None:
         """Replace the partial web page with the version that has all lessons.

@@ -54,6 +54,10 @@ _FONTS = (
     "WenQuanYi Zen Hei",
     "Microsoft YaHei",
     "PingFang SC",
+    # More fonts of macOS, because older versions of matplotlib see only the first family in a collection.
+    "Hiragino Sans GB",
+    "Heiti TC",
+    "Arial Unicode MS",
     "Noto Sans Thai",
     "Leelawadee UI",
     "Noto Sans Devanagari",

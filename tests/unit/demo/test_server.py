@@ -63,3 +63,9 @@ def test_rejection_gives_the_correct_address(server) -> None:
     assert status == 403
     assert f"Type {server.address} into" in english
     assert f"输入 {server.address}" in chinese
+
+
+def test_server_starts_without_a_dns_query(monkeypatch) -> None:
+    monkeypatch.setattr(socket, "getfqdn", lambda *_: pytest.fail("the host's name was looked up"))
+    with PageServer("page") as started:
+        assert started.address == f"http://127.0.0.1:{started.socket.getsockname()[1]}/"
