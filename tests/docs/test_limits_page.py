@@ -53,6 +53,8 @@ CONSTANTS = {
     "People in a market": "scenario.markets.MAX_MARKET_SIZE",
     "Branches of one kind": "market.settings.MAX_BRANCHES",
     "Mean ties per person": "market.network.schema.MAX_MEAN_TIES",
+    "Ties of a generated network": "scenario.markets.MAX_TIES",
+    "Programmes of a market, and its events": "scenario.markets.MAX_PROGRAMMES_OR_EVENTS",
     "People told by one customer at a time": "market.word_of_mouth.stories._MAX_AUDIENCE",
     "Retellings of a story in a custom propagation model": "market.word_of_mouth.custom_rules._MAX_HOPS",
     "Service time that a custom rule returns, days": (
