@@ -33,7 +33,7 @@ POLL_INTERVAL_SECONDS = 1.0
 STALL_SECONDS = 10.0
 """The run stops if a cluster with paused workers executes nothing for this long."""
 
-_PACKAGES = ("journeysim", "numpy", "polars", "scipy", "simpy", "cloudpickle", "distributed")
+_PACKAGES = ("journeysim", "numpy", "polars", "scipy", "simpy", "holidays", "cloudpickle", "distributed")
 """The packages that affect the results or the serialisation of tasks and results."""
 
 _ADDRESS = re.compile(r"((tcp|tls)://)?(\[[0-9a-fA-F:.]+\]|[^\s:/\[\]]+):[0-9]{1,5}/?")

@@ -25,6 +25,7 @@ from pydantic import TypeAdapter
 from journeysim.errors import InputError, StoppedEarly, format_shell_command
 from journeysim.files import check_writable_folder, make_folder, write_atomically, write_json
 from journeysim.language import lazy_format
+from journeysim.running.identity import add_holidays, identify_run
 from journeysim.running.store import RESUME_ADVICE, DamagedRunError, RunFolder
 from journeysim.scenario import RESULTS, Scenario, compute_run_id, format_folder_name
 
@@ -141,7 +142,7 @@ def open_variant_folder(
         The folder is in use, cannot be written, or holds another run.
     """
     resolved, files = scenario.resolve_with_variants()
-    identity = compute_run_id(resolved, {**files, **extra_files})
+    identity = add_holidays(compute_run_id(resolved, {**files, **extra_files}), scenario)
     saved = RunFolder(out if has_variants(out) else out / format_folder_name(scenario.name, identity))
     check_writable_folder(saved.path)
     with saved.held():
@@ -172,10 +173,7 @@ def open_variant_folder(
 def _make_index(scenario: Scenario, identity: str, extra_files: Mapping[str, bytes]) -> VariantIndex:
     variants = {
         each.name: SavedVariant(
-            format_folder_name(
-                each.scenario.name,
-                compute_run_id(each.scenario.resolved, {**each.scenario.files, **extra_files}),
-            ),
+            format_folder_name(each.scenario.name, identify_run(each.scenario, extra_files)),
             dict(each.written),
         )
         for each in scenario.variants

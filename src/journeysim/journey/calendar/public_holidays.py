@@ -24,8 +24,10 @@ if TYPE_CHECKING:
     from holidays import HolidayBase
 
 _DAY = timedelta(days=1)
-_BANK_CATEGORY = "bank"
-"""The category in the ``holidays`` package for days on which only banks are closed."""
+_BANK_CATEGORIES = {"CA": "government", "HK": "optional"}
+"""Countries whose bank holidays the ``holidays`` package files under another category than ``bank``: Canada's
+federal holidays and Hong Kong's general holidays.
+"""
 _PART_OF_DAY = re.compile(r"(?i)afternoon|half|from \d")
 """Pattern for the English names of half-day holidays, on which banks open in the morning."""
 _US_TERRITORIES = ("AS", "GU", "MP", "PR", "UM", "VI")
@@ -70,9 +72,15 @@ def _follows_federal_reserve(code: str) -> bool:
     return country in ("US", "USA") and region not in _US_TERRITORIES
 
 
+def _get_bank_category(code: str) -> str:
+    """Return the category of the ``holidays`` package that holds a country's bank holidays."""
+    return _BANK_CATEGORIES.get(_load_holidays(code, "en").country, "bank")
+
+
 def has_bank_holiday_data(code: str) -> bool:
     """Return whether the holiday data for a country includes days on which only banks are closed."""
-    return _follows_federal_reserve(code) or _BANK_CATEGORY in _load_holidays(code, "en").supported_categories
+    categories = _load_holidays(code, "en").supported_categories
+    return _follows_federal_reserve(code) or _get_bank_category(code) in categories
 
 
 def _is_holiday(code: str, day: date) -> bool:
@@ -82,7 +90,8 @@ def _is_holiday(code: str, day: date) -> bool:
     if _follows_federal_reserve(code):
         # A holiday on a Sunday is observed on Monday; one on a Saturday is not moved.
         return day.weekday() == MONDAY and day - _DAY in _load_holidays(code, "en")
-    name = _load_holidays(code, "en", _BANK_CATEGORY).get(day) if has_bank_holiday_data(code) else None
+    category = _get_bank_category(code)
+    name = _load_holidays(code, "en", category).get(day) if has_bank_holiday_data(code) else None
     return name is not None and not _PART_OF_DAY.search(name)
 
 
@@ -96,9 +105,8 @@ def get_holiday_name(code: str, day: date) -> str:
     language = get_language()
     if _follows_federal_reserve(code):
         return str(_load_holidays(code, language).get(day) or _load_holidays(code, language).get(day - _DAY))
-    return str(
-        _load_holidays(code, language).get(day) or _load_holidays(code, language, _BANK_CATEGORY).get(day)
-    )
+    bank_holidays = _load_holidays(code, language, _get_bank_category(code))
+    return str(_load_holidays(code, language).get(day) or bank_holidays.get(day))
 
 
 def find_regions_on_holiday(code: str, day: date) -> list[str]:

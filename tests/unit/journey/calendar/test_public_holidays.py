@@ -17,6 +17,10 @@ from journeysim.journey import (
     list_holiday_notes,
     parse_journey,
 )
+from journeysim.journey.calendar.public_holidays import (
+    has_bank_holiday_data,
+    is_working_day,
+)
 from journeysim.language import use_language
 
 HOURS = {"mon-fri, working weekend": "09:00-17:00", "holiday": "closed"}
@@ -125,3 +129,19 @@ def test_roster_of_holiday_week_applies_to_other_weeks(tmp_path, holiday):
     friday, thursday = (journey.roster_on("tellers", day) for day in (date(2027, 4, 2), date(2027, 3, 25)))
     assert friday == thursday
     assert max(count for _, count in friday) == 1
+
+
+@pytest.mark.parametrize(
+    ("country", "day", "name"),
+    [
+        ("HK", date(2027, 3, 26), "Good Friday"),
+        ("HKG", date(2027, 3, 26), "Good Friday"),
+        ("CA", date(2027, 5, 24), "Victoria Day"),
+        ("CA-AB", date(2027, 9, 30), "National Day for Truth and Reconciliation"),
+        ("CA", date(2027, 12, 28), "Boxing Day (observed)"),
+    ],
+)
+def test_bank_holidays_in_other_categories_are_known(country, day, name):
+    assert not is_working_day(country, day)
+    assert get_holiday_name(country, day) == name
+    assert has_bank_holiday_data(country)
