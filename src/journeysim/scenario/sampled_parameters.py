@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from journeysim.journey import format_loc
 from journeysim.market import NO_SOURCE, LoadedBehaviour, MarketOption, find_parameter_sources, load_preset
 from journeysim.market.parameters.uncertainty import is_in_use, list_uncertain_parameters
-from journeysim.scenario.scenario import Scenario
+from journeysim.scenario.effects import find_option_effect
+from journeysim.scenario.relative_changes import REMAINING_SHARE
+from journeysim.scenario.scenario import Option, Scenario
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,17 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
         for path, ends in ranges.items()
         if market is None or is_in_use(path, market.word_of_mouth)
     )
+
+
+def list_fixed_parameters(scenario: Scenario, option: Option) -> list[SampledParameter]:
+    """Return the parameters that the baseline samples but an option sets to one value."""
+    changed = {
+        format_loc(path[1:]) for path in find_option_effect(option, scenario.baseline_option).effective
+    }
+    fixed = (changed & {*option.behaviour.known}) - {*option.behaviour.relative_changes, REMAINING_SHARE}
+    if not (fixed and scenario.draws_worlds):
+        return []
+    return [each for each in list_sampled_parameters(scenario) if each.path in fixed and not each.entered]
 
 
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:

@@ -8,11 +8,11 @@ module are not used.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from itertools import pairwise
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Any, Final, Literal, NamedTuple
 
-from pydantic import BeforeValidator, Field, TypeAdapter, ValidationError, WithJsonSchema
+from pydantic import BeforeValidator, Field, PrivateAttr, TypeAdapter, ValidationError, WithJsonSchema
 from pydantic.fields import FieldInfo
 
 from journeysim.errors import Problem, preview_value
@@ -447,6 +447,18 @@ class MoneyRules(StrictModel):
     )
 
 
+class RelativeChange(NamedTuple):
+    """An option's change to an uncertain parameter, such as ``+100%``, as a function of the sampled value."""
+
+    factor: float
+    offset: float
+    limit: float  # the largest value that the parameter can have
+
+    def apply(self, value: float) -> float:
+        """Return the option's value for one of the baseline's sampled values."""
+        return min(self.factor * value + self.offset, self.limit)
+
+
 class Behaviour(ExperienceRules):
     """The parameters of customer behaviour, from scoring visits to churn and choice of bank."""
 
@@ -481,6 +493,18 @@ class Behaviour(ExperienceRules):
         "these are the parameters that differ from every preset.",
         examples=[["leaving.per_year"]],
     )
+    _relative_changes: Mapping[str, RelativeChange] = PrivateAttr({})
+
+    @property
+    def relative_changes(self) -> Mapping[str, RelativeChange]:
+        """The changes by which an option's values follow the baseline's sampled ones, by path."""
+        return self._relative_changes
+
+    def with_relative_changes(self, changes: Mapping[str, RelativeChange]) -> Behaviour:
+        """Return a copy with the given `relative_changes`."""
+        changed = self.model_copy()
+        changed._relative_changes = changes
+        return changed
 
 
 _SUM_TO_ONE_KEYS: tuple[tuple[Loc, tuple[str, ...]], ...] = (
@@ -582,6 +606,14 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
                     )
                     yield make_problem(document, loc, problem, text)
                     break
+
+
+def find_upper_limit(path: str) -> float:
+    """Return the largest value that a numeric behaviour parameter can have."""
+    if tuple(path.split(".")) in _BELOW_ONE_KEYS:
+        return 0.999
+    schema = validator.json_schema() if (validator := _find_validator(path)) else {}
+    return float(schema.get("oneOf", [schema])[0].get("le", "inf"))
 
 
 def _find_validator(path: str) -> TypeAdapter[Any] | None:
