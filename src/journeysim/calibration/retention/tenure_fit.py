@@ -17,7 +17,15 @@ POOR_FIT_THRESHOLD = 0.02
 _Z_THRESHOLD = 3.0
 _Z_95 = 1.96
 _DIFFERENCE_STEP = 1e-5
-_PARAMETER_BOUNDS = np.array([(-14.0, 6.0), (np.log(0.01), np.log(100.0)), (0.0, MAX_SPREAD**2)])
+_MIN_SPREAD_GAIN = 0.125
+"""The gain in log likelihood below which the spread is set to 0, which is half a standard error.
+
+A spread cannot be negative and acts over decades, so noise can only lower the churn of the whole base.
+"""
+MAX_NEWCOMER = 100.0
+_PARAMETER_BOUNDS = np.array(
+    [(-14.0, 6.0), (-np.log(MAX_NEWCOMER), np.log(MAX_NEWCOMER)), (0.0, MAX_SPREAD**2)]
+)
 """Bounds on the fitted parameters: the log level, the log newcomer factor and the variance."""
 
 
@@ -47,10 +55,19 @@ class RetentionFit:
         """Whether the data cover enough periods to estimate how much churn risk varies among customers."""
         return self.parameters.size > 2
 
-    def compute_interval(self, quantity: Callable[[TenureCurve], float]) -> tuple[float, float] | None:
+    def find_limits(self) -> list[bool]:
+        """Return whether each fitted parameter is at a limit of its range. A spread of 0 is no such limit."""
+        bounds = _PARAMETER_BOUNDS[: self.parameters.size]
+        is_near = np.isclose(self.parameters[:, None], bounds, atol=0.01) & (bounds != 0)
+        return [*map(any, is_near)]
+
+    def compute_interval(
+        self, quantity: Callable[[TenureCurve], float], limit: float
+    ) -> tuple[float, float] | None:
         """Return the 95% confidence interval of a quantity derived from the fitted churn curve.
 
-        The interval uses the delta method. Return None if the tables have no customer counts.
+        The interval uses the delta method, and is cut at 0 and ``limit``. Return None if the tables have no
+        customer counts.
         """
         if not all(table.has_counts for table in self.tables):
             return None
@@ -60,7 +77,7 @@ class RetentionFit:
         information = (slopes * at_risk / (churn * (1 - churn))) @ slopes.T
         gradient = self._differentiate(quantity)
         half = _Z_95 * max(float(gradient @ np.linalg.pinv(information) @ gradient), 0.0) ** 0.5
-        return max(quantity(self.curve) - half, 0.0), quantity(self.curve) + half
+        return max(quantity(self.curve) - half, 0.0), min(quantity(self.curve) + half, limit)
 
     def _differentiate(self, quantity: Callable[[TenureCurve], float | FloatArray]) -> FloatArray:
         perturbed = self.parameters + _DIFFERENCE_STEP * np.eye(self.parameters.size)
@@ -79,9 +96,12 @@ class RetentionFit:
             # Greenwood's formula under the fitted curve
             error = fitted * np.sqrt(np.cumsum(churn / ((1 - churn) * table.at_risk))) * table.has_counts
             is_poor = np.abs(observed - fitted) > np.maximum(POOR_FIT_THRESHOLD, _Z_THRESHOLD * error)
-            columns = {"tenure_months": table.end.astype(np.int64), "observed": observed, "fitted": fitted}
+            columns = {"tenure_months": table.end, "observed": observed, "fitted": fitted}
             frames.append(pl.DataFrame({"cohort": table.name, **columns, "is_poor": is_poor}))
-        return pl.concat(frames)
+        survival = pl.concat(frames)
+        return (
+            survival if (survival["tenure_months"] % 1).sum() else survival.cast({"tenure_months": pl.Int64})
+        )
 
 
 def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionFit:
@@ -96,7 +116,7 @@ def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionF
     tables : life tables with at least one churned customer.
     shape : supplies the newcomer months and the hazard of death and moving away.
     """
-    from scipy.optimize import minimize
+    from scipy.optimize import OptimizeResult, minimize
 
     at_risk, lost, start, end = (
         np.concatenate([getattr(table, name) for table in tables])
@@ -110,14 +130,20 @@ def fit_retention(tables: Sequence[LifeTable], shape: TenureCurve) -> RetentionF
         return -float(lost @ np.log(churn) + (at_risk - lost) @ np.log1p(-churn)) / float(lost.sum())
 
     level = np.clip(np.log(12 * lost.sum() / (at_risk @ (end - start))), *_PARAMETER_BOUNDS[0])
+
+    def maximise(*start: float) -> OptimizeResult:
+        bounds = [(low, high) for low, high in _PARAMETER_BOUNDS[: len(start)]]
+        return minimize(deviance, start, method="L-BFGS-B", jac="3-point", bounds=bounds, tol=1e-13)
+
+    alike = maximise(*(level, 0.0)[:count])
+    if count < len(_PARAMETER_BOUNDS):
+        return RetentionFit(tables, shape, alike.x)
     # Use two starting points, because the likelihood has a ridge where a higher level offsets a wider spread.
-    starts = ([level, 0.0, 0.0], [level + 1, 0.0, 2.0])
-    bounds = [(low, high) for low, high in _PARAMETER_BOUNDS[:count]]
-    results = [
-        minimize(deviance, each[:count], method="L-BFGS-B", jac="3-point", bounds=bounds, tol=1e-13)
-        for each in starts
-    ]
-    return RetentionFit(tables, shape, min(results, key=lambda result: result.fun).x)
+    best = min(maximise(*alike.x, 0.0), maximise(level + 1, 0.0, 2.0), key=lambda result: result.fun)
+    is_noise = (
+        all(table.has_counts for table in tables) and (alike.fun - best.fun) * lost.sum() < _MIN_SPREAD_GAIN
+    )
+    return RetentionFit(tables, shape, np.append(alike.x, 0.0) if is_noise else best.x)
 
 
 def _make_curve(shape: TenureCurve, parameters: FloatArray) -> TenureCurve:

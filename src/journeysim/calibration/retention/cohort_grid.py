@@ -1,0 +1,339 @@
+"""The meaning of a cohort table's cells: their unit of time, what they count, and which were observed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from journeysim.calibration.retention.cells import (
+    PERIOD_MONTHS,
+    Period,
+    find_spacing,
+    find_unit,
+    name_unit,
+    normalise_heading,
+    parse_age,
+    parse_periods,
+    to_calendar_months,
+)
+from journeysim.calibration.retention.life_tables import LifeTable
+from journeysim.calibration.retention.records import ChurnRecords
+from journeysim.calibration.retention.roles import LEAVING_WORDS, PERCENT_WORDS, RATE_WORDS
+from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.tables import Cell, DataFileError
+from journeysim.units import FloatArray
+
+CUMULATIVE_WORDS = r"cumul|累计|累积"
+_MEASURE_NAMES = {
+    "remaining": gettext_noop("customers who remain"),
+    "lost": gettext_noop("customers who left in each period"),
+    "cumulative": gettext_noop("customers who have left so far"),
+}
+_KIND_NAMES = {
+    "counts": gettext_noop("counts"),
+    "shares": gettext_noop("shares"),
+    "percent": gettext_noop("percentages"),
+}
+_WHOLES = {"shares": 1, "percent": 100}
+_FEW_REMAINING = 0.2
+"""The share of a cohort from which it can fall to 0 in one period, and to which it hardly falls at once."""
+
+
+@dataclass(frozen=True)
+class CohortGrid:
+    """The cells of a cohort table, with a row for each cohort."""
+
+    names: Sequence[str]
+    labels: Sequence[Cell]  # when each cohort joined
+    segments: Sequence[str | None]
+    sizes: FloatArray  # shape (cohorts,); NaN if not given
+    axis: Sequence[Cell]  # the ages or calendar periods of the columns
+    values: FloatArray  # shape (cohorts, columns); NaN if empty
+    axis_heading: Cell  # the text most likely to name the unit of the ages
+    value_words: str  # the normalised text that describes the values
+    value_columns: Sequence[int]  # the table's columns that hold the values
+
+
+def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
+    """Convert the cells of a cohort table to a life table for each cohort."""
+    joined = parse_periods(grid.labels, table.options.date_order)
+    dates = parse_periods(grid.axis, table.options.date_order)
+    if all(dates):
+        order = np.argsort([period.start.toordinal() for period in dates if period])
+    else:
+        order = np.argsort(np.array([*map(parse_age, grid.axis)], np.float64))
+    grid = replace(grid, axis=[grid.axis[at] for at in order], values=grid.values[:, order])
+    grid = replace(grid, values=_drop_unlabelled_total(table, grid, joined))
+    found = _find_calendar_ages(table, grid, joined) if all(dates) else _find_ages(table, grid, joined)
+    if found is None:
+        return None
+    ages, unit = found
+    values = np.where(ages >= 0, grid.values, np.nan)
+    if np.isnan(values).all():
+        return None
+    measure, kind = _find_measure(table, grid, values), _find_value_kind(table, grid, values)
+    values = _drop_future_zeros(table, values, ages, joined, unit, measure)
+    for at in grid.value_columns:
+        table.meanings[at] = lazy_format(
+            "{} ({}), by {} since joining",
+            lazy_format(_MEASURE_NAMES[measure]),
+            lazy_format(_KIND_NAMES[kind]),
+            name_unit(unit),
+        )
+    whole = grid.sizes if kind == "counts" else _WHOLES[kind]
+    if measure == "remaining" and np.isclose(np.nanmin(ages), unit) and not (values[:, 0] < whole).any():
+        table.add_note(gettext_noop("{}: period 1 was read as the time of joining."))
+        ages = ages - unit
+    tables = []
+    for row, name in enumerate(grid.names):
+        if (seen := ~np.isnan(values[row])).any():
+            cohort = _Cohort(name, ages[row, seen], values[row, seen], grid.sizes[row], kind != "counts")
+            cohort = _count_remaining(_to_counts(cohort, kind), measure)
+            tables.append(_tabulate(table, _add_origin(table, cohort), grid.segments[row] or ""))
+    tables = [each for each in tables if each.lost.size]
+    return table.build_records(
+        lazy_format("a table of {} cohorts", len(tables)) if len(tables) > 1 else lazy_format("one cohort"),
+        tables=tuple(tables),
+        segment_tables=tuple(tables),
+    )
+
+
+def _drop_unlabelled_total(
+    table: SheetTable, grid: CohortGrid, joined: Sequence[Period | None]
+) -> FloatArray:
+    """Blank an undated row that is the sum of the others, whatever its label."""
+    values = np.nan_to_num(grid.values)
+    is_sum = np.isclose(2 * values, values.sum(axis=0)).all(axis=1) & (len(values) > 2) & values.any()
+    is_sum &= [period is None for period in joined]
+    if is_sum.any():
+        table.note_totals([grid.names[row] for row in np.flatnonzero(is_sum).tolist()])
+    return np.where(is_sum[:, None], np.nan, grid.values)
+
+
+def _to_positions(periods: Sequence[Period | None], step: float) -> FloatArray:
+    return np.array([to_calendar_months(each.start, step) if each else np.nan for each in periods])
+
+
+def _find_calendar_ages(
+    table: SheetTable, grid: CohortGrid, joined: Sequence[Period | None]
+) -> tuple[FloatArray, float] | None:
+    """Return each cell's age and the period's length in months, or None if the rows are not cohorts."""
+    dates = parse_periods(grid.axis, table.options.date_order)
+    step = find_spacing(filter(None, dates))
+    if step is None or not any(joined):
+        return None
+    ages = _to_positions(dates, step) - _to_positions(joined, step)[:, None]
+    grain = min(step, find_spacing(filter(None, joined)) or step)
+    ages = np.floor(ages / grain + 1e-6) * grain
+    if (grid.values[ages < 0] > 0).any():
+        return None
+    if undated := [
+        name
+        for name, period, row in zip(grid.names, joined, grid.values, strict=True)
+        if not period and (row > 0).any()
+    ]:
+        table.add_note(
+            gettext_noop("{}: cohorts without a date of joining were left out: {}."),
+            join_with_commas(undated),
+        )
+    return ages, step
+
+
+def _find_ages(
+    table: SheetTable, grid: CohortGrid, joined: Sequence[Period | None]
+) -> tuple[FloatArray, float]:
+    """Return each cell's age and the unit of the ages, both in months."""
+    ages = np.array([*map(parse_age, grid.axis)], np.float64)
+    unit = (
+        table.options.period_months
+        or find_unit(*grid.axis, grid.axis_heading)
+        or _infer_unit(table, grid, ages, joined)
+    )
+    units = [table.options.period_months or find_unit(cell) or unit for cell in grid.axis]
+    return np.tile(ages * units, (len(joined), 1)), unit
+
+
+def _infer_unit(
+    table: SheetTable, grid: CohortGrid, ages: FloatArray, joined: Sequence[Period | None]
+) -> float:
+    """Infer the unit of numbered columns from the triangle's edge, the title or the cohorts' dates."""
+    dated = [period for period in joined if period]
+    # Every cohort that stops short of the last column stops on the same date.
+    start, last = _to_positions(joined, 0), np.where(grid.values > 0, ages, -1).max(axis=1)
+    is_cut = ~np.isnan(start) & (last >= 0) & (last < last.max())
+    is_cut |= start == start[last == last.max()].max()
+    if is_cut.any() and np.ptp(last[is_cut]) and np.ptp(start[is_cut]):
+        slope = -np.polyfit(last[is_cut], start[is_cut], 1)[0]
+        for months in PERIOD_MONTHS.values():
+            if abs(slope / months - 1) < 0.15:
+                return months
+    if unit := find_unit(*re.findall(r"(?i)\w+(?= (?:since|after))|(?:第|后)\w*", table.title)):
+        return unit
+    unit = (dated[0].months or find_spacing(dated)) if dated else find_unit(table.header[0])
+    is_months = unit == MONTHS_PER_YEAR and np.diff(ages).min() >= PERIOD_MONTHS["quarter"]
+    return unit if unit and not is_months else table.guess_unit(ages.max())
+
+
+def _find_measure(table: SheetTable, grid: CohortGrid, values: FloatArray) -> str:
+    """Return whether the cells count the customers who remain or those who left; see `MEASURES`."""
+    if table.options.measure:
+        return table.options.measure
+    changes = np.diff(np.where(values == 0, np.nan, values), axis=1)
+    falls, rises = (changes < 0).any(), (changes > 0).any()
+    first = _get_first_values(values)
+    is_relative = not np.isnan(grid.sizes).all() or np.nanmax(values) < 1
+    if rises and not falls and is_relative:
+        return "cumulative"
+    # A title can mention churn above a table of the customers who remain.
+    is_small = (
+        np.nanmedian(first / (1 if np.nanmax(values) <= 1 else np.nan_to_num(grid.sizes, nan=1).clip(1)))
+        < _FEW_REMAINING
+    )
+    if re.search(LEAVING_WORDS, grid.value_words) or (
+        is_small and re.search(LEAVING_WORDS, normalise_heading(table.title))
+    ):
+        return "cumulative" if re.search(CUMULATIVE_WORDS, grid.value_words) else "lost"
+    return "remaining"
+
+
+def _get_first_values(values: FloatArray) -> FloatArray:
+    return np.asarray(values[np.arange(len(values)), np.argmax(~np.isnan(values), axis=1)])
+
+
+def _find_value_kind(table: SheetTable, grid: CohortGrid, values: FloatArray) -> str:
+    """Return whether the cells are counts, shares or percentages; see `VALUE_KINDS`."""
+    if table.options.values:
+        return table.options.values
+    # The first column can hold the cohorts' sizes.
+    later = values[:, 1:][~np.isnan(values[:, 1:])]
+    if later.max(initial=0) <= 1 and ((values % 1 > 0).any() or np.nanmax(values) <= 1):
+        return "shares"
+    first, sizes = _get_first_values(values), grid.sizes[~np.isnan(grid.sizes)]
+    first = first[~np.isnan(first)]
+    is_named = re.search(
+        f"{PERCENT_WORDS}|{RATE_WORDS}", f"{grid.value_words} {normalise_heading(table.title)}"
+    )
+    is_implied = (
+        (first == 100).all()
+        or (later % 1 > 0).any()
+        or (sizes.size and sizes.min() > 200 and first.min() > 50)
+    )
+    return "percent" if later.max(initial=0) <= 100 and (is_named or is_implied) else "counts"
+
+
+def _drop_future_zeros(
+    table: SheetTable,
+    values: FloatArray,
+    ages: FloatArray,
+    joined: Sequence[Period | None],
+    unit: float,
+    measure: str,
+) -> FloatArray:
+    """Blank the zeros that stand for periods that have not happened yet."""
+    is_filled = values > 0
+    is_future = (values == 0) & (np.cumsum(is_filled[:, ::-1], axis=1)[:, ::-1] == 0)
+    dates = _to_positions(joined, unit)[:, None] + ages
+    if len({*joined} - {None}) > 1:
+        is_future &= dates > np.nanmax(np.where(is_filled, dates, -np.inf)) + unit / 2
+    elif measure == "remaining":
+        lowest, highest = np.where(is_filled, values, np.inf).min(axis=1), np.nan_to_num(values).max(axis=1)
+        is_future &= (lowest > _FEW_REMAINING * highest)[:, None]
+    else:
+        is_future &= measure == "cumulative" and is_filled.any(axis=1, keepdims=True)
+    if is_future.any():
+        table.add_note(
+            gettext_noop("{}: {:,} zeros at the ends of cohorts were treated as not yet observed."),
+            is_future.sum(),
+        )
+    return np.where(is_future, np.nan, values)
+
+
+@dataclass(frozen=True)
+class _Cohort:
+    """The observed cells of one cohort."""
+
+    name: str
+    ages: FloatArray  # in months
+    values: FloatArray
+    size: float  # NaN if not given
+    is_relative: bool  # whether the cohort's true size is unknown
+
+
+def _to_counts(cohort: _Cohort, kind: str) -> _Cohort:
+    """Convert shares to counts, out of 100 if the cohort's size is unknown."""
+    is_shares = cohort.values[1:].max(initial=0) <= 1 and (cohort.values % 1).any()
+    if kind == "counts" and not is_shares:
+        return cohort
+    whole = _WHOLES.get(kind, 1)
+    values, size = cohort.values / whole, cohort.size
+    if values[0] > 1 and np.isnan(size):
+        values, size = np.r_[1.0, values[1:]], cohort.values[0]
+    is_relative = bool(np.isnan(size))
+    size = 100.0 if is_relative else size
+    return replace(cohort, values=values * size, size=size, is_relative=is_relative)
+
+
+def _count_remaining(cohort: _Cohort, measure: str) -> _Cohort:
+    """Convert counts of departures to counts of the customers who remain."""
+    if measure == "remaining":
+        return cohort
+    if np.isnan(cohort.size):
+        hint = (
+            "add a column with the size of each cohort, or --measure remaining if the cells count those who "
+            "remain"
+        )
+        raise DataFileError("file", "a table of departures needs the size of each cohort", cohort.name, hint)
+    return replace(
+        cohort, values=cohort.size - (np.cumsum(cohort.values) if measure == "lost" else cohort.values)
+    )
+
+
+def _add_origin(table: SheetTable, cohort: _Cohort) -> _Cohort:
+    """Make a cohort start with all its customers at age 0, if the table says how many they were."""
+    ages, values = cohort.ages, cohort.values
+    if np.isnan(cohort.size) or (ages[0] == 0 and np.isclose(values[0], cohort.size)):
+        return cohort
+    if values[0] < _FEW_REMAINING * cohort.size and table.options.measure is None:
+        table.add_warning(
+            gettext_noop(
+                "{}: most customers seem to leave at once. If the cells count those who left, add --measure "
+                "lost."
+            )
+        )
+    if ages[0] == 0:
+        sentence = gettext_noop(
+            "{}: period 0 is not 100%. Each cohort was rescaled to start there, so customers who left in the "
+            "period of joining are not counted."
+        )
+        table.add_warning(sentence)
+        return cohort
+    return replace(cohort, ages=np.r_[0.0, ages], values=np.r_[cohort.size, values])
+
+
+def _tabulate(table: SheetTable, cohort: _Cohort, segment: str) -> LifeTable:
+    """Return a cohort's life table, after checking that its customers only ever leave."""
+    remaining = np.minimum.accumulate(cohort.values)
+    if (remaining < -1e-6).any():
+        hint = "check the cohort's size, and say what the cells count with --measure and --values"
+        raise DataFileError("file", "more customers left than the cohort had", cohort.name, hint)
+    if (rises := np.flatnonzero(cohort.values > remaining)).size:
+        if table.options.measure != "remaining":
+            found = lazy_format(
+                "{}: {:g}, then {:g}", cohort.name, *cohort.values[rises[0] - 1 : rises[0] + 1]
+            )
+            hint = (
+                "if the cells count those who left, add --measure lost or --measure cumulative; if customers "
+                "come back, add --measure remaining to use the lowest count so far"
+            )
+            raise DataFileError("file", "a cohort cannot grow", found, hint)
+        table.add_note(gettext_noop("{}: where a cohort grows, its lowest count so far was used."))
+    seen, lost = remaining[:-1] > 0, -np.diff(remaining.clip(0))
+    start, end, at_risk = cohort.ages[:-1][seen], cohort.ages[1:][seen], remaining[:-1][seen]
+    return LifeTable(
+        cohort.name, start, end, at_risk, lost[seen], not cohort.is_relative, segment, remaining[-1]
+    )

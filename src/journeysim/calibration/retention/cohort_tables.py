@@ -1,0 +1,239 @@
+"""The layouts of cohort tables: triangles, one row per cohort and age, and one row per tenure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+import numpy as np
+
+from journeysim.calibration.retention.cells import (
+    find_unit,
+    name_unit,
+    normalise_heading,
+    parse_age,
+    parse_periods,
+)
+from journeysim.calibration.retention.cohort_grid import CUMULATIVE_WORDS, CohortGrid, read_grid
+from journeysim.calibration.retention.life_tables import LifeTable
+from journeysim.calibration.retention.records import ChurnRecords
+from journeysim.calibration.retention.roles import LEAVING_WORDS, RATE_WORDS, ROLES
+from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.language import gettext_noop, lazy_format
+from journeysim.tables import format_cell
+
+_MAX_FIRST_AGE = 30
+"""The largest number that can head the first column of ages without a unit."""
+
+
+def read_triangle(table: SheetTable) -> ChurnRecords | None:
+    """Read a table with a row per cohort and a column per age or date; return None for other layouts."""
+    columns = _find_axis(table)
+    if not columns:
+        return None
+    before = [at for at in range(columns[0]) if table.sample_cells(at)]
+    cohort = table.find(
+        "cohort", lambda at: at in before and (table.has_dates(at) or not table.has_numbers(at))
+    )
+    if cohort is None and before:
+        cohort = next(filter(table.has_dates, before), before[0])
+        table.meanings[cohort] = lazy_format("cohort")
+    segment = table.find_segment()
+    others = [at for at in before if at not in table.meanings]
+    numeric = [at for at in others if table.has_numbers(at) and table.words[at]]
+    if (size := table.find("size", numeric.__contains__)) is None and numeric:
+        size = numeric[-1]
+        table.meanings[size] = lazy_format("size of the cohort")
+    labels = [at for at in before if at in (cohort, segment) or not table.has_numbers(at)]
+    table.drop_totals(*labels)
+    table.keep_rows([any(re.search(r"\d", str(row[at])) for at in columns) for row in table.rows])
+    names = _join_labels(table, labels)
+    # Totals by numbered month also form a grid, but its rows are kinds of figure.
+    if re.search(f"{LEAVING_WORDS}|satisf|满意", normalise_heading(" ".join(names))) or not any(
+        map(table.has_numbers, columns)
+    ):
+        return None
+    grid = CohortGrid(
+        names,
+        table.get_cells(cohort),
+        table.get_texts(segment),
+        table.read_numbers(size),
+        [table.header[at] for at in columns],
+        np.column_stack([table.read_numbers(at) for at in columns]),
+        # Above dates of joining, a heading such as "cohort month" describes those and not the ages.
+        next(
+            (
+                cell
+                for cell in table.header[: columns[0]]
+                if not re.search("|".join(ROLES["cohort"][1:]), normalise_heading(cell))
+            ),
+            None,
+        ),
+        " ".join(table.words[at] for at in columns),
+        columns,
+    )
+    return read_grid(table, grid)
+
+
+def _find_axis(table: SheetTable) -> list[int]:
+    """Return the columns that are headed by rising ages or by dates, if there are at least two."""
+    dates = parse_periods(table.header, table.options.date_order)
+    dated = [at for at, period in enumerate(dates) if period and at]
+    if len(dated) > 1 and not dates[0]:
+        return dated
+    ages = {at: age for at, cell in enumerate(table.header) if (age := parse_age(cell)) is not None}
+    # A second set of the same ages gives the same cohorts in percent.
+    firsts = {age: at for at, age in reversed(ages.items())}
+    columns = sorted(firsts.values())
+    is_rising = len(columns) > 1 and columns == [firsts[age] for age in sorted(firsts)]
+    return (
+        columns
+        if is_rising and (min(firsts) <= _MAX_FIRST_AGE or find_unit(table.header[columns[0]]))
+        else []
+    )
+
+
+def _join_labels(table: SheetTable, columns: Sequence[int]) -> list[str]:
+    """Name each row's cohort by its labels, repeating those that are written once above several rows."""
+    current, names = dict.fromkeys(columns, ""), []
+    for row in table.rows:
+        current |= {
+            at: str(format_cell(row[at])).removesuffix(" 00:00:00") for at in columns if row[at] is not None
+        }
+        names.append(" ".join(current.values()).strip() or table.source)
+    table.meanings |= {at: lazy_format("cohort") for at in columns if at not in table.meanings}
+    return names
+
+
+def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
+    """Read a table with a row for each cohort and age or date; return None for other layouts."""
+
+    def has_ages(at: int) -> bool:
+        cells = table.sample_cells(at)
+        ages = [age for age in map(parse_age, cells) if age is not None]
+        is_count = re.search(rf"customers|户数|人数|{RATE_WORDS}|{LEAVING_WORDS}", table.words[at])
+        return len(ages) == len(cells) > 1 and min(ages) <= _MAX_FIRST_AGE and not is_count
+
+    def is_count(at: int) -> bool:
+        return table.has_numbers(at) and not re.search(rf"{RATE_WORDS}|retention", table.words[at])
+
+    def is_label(at: int) -> bool:
+        return not table.has_numbers(at) or bool(
+            re.search(r"cohort|vintage|year|month|date|[年月期批]", table.words[at]) and table.has_dates(at)
+        )
+
+    age, cohort = table.find("age", has_ages), table.find("cohort", is_label)
+    axis = table.find("period", table.has_dates) if age is None and cohort is not None else age
+    if axis is None or sum(parse_age(cell) is not None for cell in table.header) > 1:
+        return None
+    size = table.find("size", is_count) if cohort is not None else None
+    closed, segment = table.find("closed", is_count), table.find_segment()
+    remaining = table.find("remaining", is_count)
+    if cohort is None:
+        is_by_age = re.search(ROLES["age"][1], table.words[axis]) or 0 in map(
+            parse_age, table.sample_cells(axis)
+        )
+        if not (is_by_age or "age" in table.options.columns):
+            return None
+        if closed is not None and remaining is not None:
+            return _read_life_table(table, axis, remaining, closed, segment)
+        if (
+            rate := table.find("churn_rate", lambda at: not re.search(CUMULATIVE_WORDS, table.words[at]))
+        ) is not None:
+            return _read_life_table(table, axis, remaining, rate, segment)
+        if segment is None and not (
+            remaining is not None and any(re.search(RATE_WORDS, words) for words in table.words)
+        ):
+            return None  # each column is a cohort
+    for role in ("remaining", "churn_rate"):
+        remaining = table.find(role, table.has_numbers) if remaining is closed is None else remaining
+    if remaining is closed is None:
+        remaining, size = size, None
+    if (value := closed if remaining is None else remaining) is None:
+        return None
+    if closed not in (value, None):
+        del table.meanings[closed]
+    labels = [
+        at
+        for at in range(len(table.header))
+        if at in (cohort, segment)
+        or (
+            at not in table.meanings
+            and table.sample_cells(at)
+            and not table.has_numbers(at)
+            and not table.has_dates(at)
+        )
+    ]
+    table.drop_totals(axis, *labels)
+    table.keep_rows([cell is not None for cell in table.get_cells(axis)])
+    names, cells = _join_labels(table, labels), table.get_cells(axis)
+    rows = {name: at for at, name in enumerate(dict.fromkeys(names))}
+    columns = {cell: at for at, cell in enumerate(dict.fromkeys(cells))}
+    places = [(rows[name], columns[cell]) for name, cell in zip(names, cells, strict=True)]
+    firsts = {place: at for at, place in reversed([*enumerate(places)])}
+    problem = gettext_noop("row {}: the same cohort and period appear twice")
+    hint = "write one row for each, or name the column that tells them apart with --column segment=NAME"
+    table.refuse_rows(axis, [firsts[place] != at for at, place in enumerate(places)], problem, hint)
+    values = np.full((len(rows), len(columns)), np.nan)
+    values[*np.transpose(places)] = table.read_numbers(value)
+    tops = [*map(names.index, rows)]
+    joined, segments = table.get_cells(cohort), table.get_texts(segment)
+    grid = CohortGrid(
+        [*rows], [joined[at] for at in tops], [segments[at] for at in tops], table.read_numbers(size)[tops],
+        [*columns], values, table.header[axis], table.words[value], [value],
+    )  # fmt: skip
+    return read_grid(table, grid)
+
+
+def _read_life_table(
+    table: SheetTable, age: int, count: int | None, closed: int, segment: int | None
+) -> ChurnRecords:
+    """Read a table that gives, for each tenure, how many customers reached it and how many, or what share, left."""
+    table.drop_totals(age, segment)
+    table.keep_rows([None not in (row[age], row[closed if count is None else count]) for row in table.rows])
+    ages = np.array([parse_age(cell) for cell in table.get_cells(age)], np.float64)
+    at_risk, lost = (
+        np.nan_to_num(table.read_numbers(count), nan=100),
+        np.nan_to_num(table.read_numbers(closed)),
+    )
+    if count is None or re.search(RATE_WORDS, table.words[closed]):
+        lost *= at_risk / (100 if lost.max() > 1 or table.options.values == "percent" else 1)
+    unit = (
+        table.options.period_months
+        or find_unit(table.rows[0][age], table.header[age])
+        or table.guess_unit(ages.max())
+    )
+    table.add_detail(age, name_unit(unit))
+    edges = np.unique(ages)
+    lengths = np.diff(edges, append=2 * edges[-1] - edges[-2])[np.searchsorted(edges, ages)]
+    # The count is that of the period's end if it falls by the departures in its own row.
+    follows = np.diff(ages) > 0
+    is_at_end = (-np.diff(at_risk) == lost[1:])[follows].all() and (lost[1:] != lost[:-1])[follows].any()
+    at_risk = at_risk + lost * is_at_end
+    if count is not None:
+        table.meanings[count] = lazy_format(ROLES["end" if is_at_end else "start"][0])
+    table.refuse_rows(
+        closed,
+        (lost < 0) | (lost > at_risk),
+        gettext_noop("row {}: the customers who left must be among those counted"),
+    )
+    start = ages - lengths * (edges[0] == 1 or (is_at_end and not lost[ages == 0].any()))
+    segments, tables = np.array([text or "" for text in table.get_texts(segment)]), []
+    for name in dict.fromkeys(segments.tolist()):
+        rows = np.flatnonzero((segments == name) & (at_risk > 0) & (start >= 0))
+        rows = rows[np.argsort(start[rows])]
+        times = start[rows] * unit, (start + lengths)[rows] * unit
+        tables.append(
+            LifeTable(
+                name or table.source,
+                *times,
+                at_risk[rows],
+                lost[rows],
+                count is not None,
+                name,
+                at_risk[rows].sum(),
+            )
+        )
+    return table.build_records(
+        lazy_format("a table of customers by tenure"), tables=tuple(tables), segment_tables=tuple(tables)
+    )

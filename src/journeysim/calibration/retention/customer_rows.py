@@ -1,0 +1,354 @@
+"""Reading of tables with one row per customer, by dates of joining and leaving or by tenure and a flag."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, timedelta
+
+import numpy as np
+import polars as pl
+
+from journeysim.calibration.retention.cells import (
+    DAYS_PER_MONTH,
+    Period,
+    find_unit,
+    is_missing_date,
+    name_unit,
+    normalise_heading,
+)
+from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
+from journeysim.calibration.retention.records import ChurnRecords
+from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.language import gettext_noop, lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.tables import Cell, DataFileError
+from journeysim.units import BoolArray, FloatArray
+
+_YES = re.compile(r"1|true|t|yes|y|x|ja|wahr|是")
+_NO = re.compile(r"0|false|f|no|n|nein|falsch|否")
+_CHURNED_STATUS = re.compile(
+    r"churn(ed)?|closed|left|lost|exited|cancell?ed|attrited.*|terminated|former.*|inactive|deceased"
+    r"|已?(流失|销户|注销|关闭|离网)(客户)?"
+)
+_ACTIVE_STATUS = re.compile(
+    r"active|open|stayed|retained|existing.*|current.*|joined|new|live|dormant|frozen|suspended|censored"
+    r"|not? churn(ed)?|未流失|未销户|(正常|在网|在行|有效|活跃|存续|存量|留存|睡眠|休眠|冻结|挂失)(客户|户)?"
+)
+_MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
+_MAX_MISSING_DEPARTURES = 10
+"""Departures expected before the first recorded one, above which the records must have begun later.
+
+If that many are expected, the chance of none is 1 in 22,000.
+"""
+
+
+@dataclass(frozen=True)
+class _Spells:
+    """The time for which each row's customers were observed. The arrays have the shape (rows,)."""
+
+    entry: FloatArray  # tenure in months when observation began
+    exit: FloatArray  # tenure in months on leaving or at the end of observation
+    has_left: BoolArray
+    step: float = 1.0  # the precision of the tenures, in months
+    joined: Sequence[date | None] | None = None
+    left: Sequence[date | None] | None = None
+    since: date | None = None
+    until: date | None = None
+
+
+def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
+    """Read a table with a row per customer or per group of like customers; return None for other layouts."""
+    joined = table.find("joined", table.has_dates)
+    left = table.find("left", table.has_dates)
+    flag, means_leaving = _find_flag(table)
+    if left is None and joined is not None and flag is not None:
+        left = table.find("last_seen", table.has_dates)
+    has_dates = joined is not None and left is not None and not {"tenure", "entry"} & {*table.options.columns}
+    ids = table.find("id")
+    if flag is None and (left is None or (ids is None and not _has_open_ends(table, joined, left))):
+        return None
+    entry = None if has_dates else table.find("entry", table.has_numbers)
+    tenure = None if has_dates else table.find("tenure", table.has_numbers)
+    if not has_dates and tenure is None:
+        return None
+    if not has_dates:
+        unused = (joined,) if flag is None else (joined, left)
+        table.meanings = {at: how for at, how in table.meanings.items() if at not in unused}
+    segment = table.find_segment()
+    count = table.find("count", lambda at: ids is None and table.has_numbers(at))
+    table.drop_totals(joined if has_dates else tenure, flag, ids, segment if count is not None else None)
+    _drop_incomplete(table, joined if has_dates else tenure, flag, means_leaving, left if has_dates else None)
+    if not table.rows:
+        return None
+    has_left = (
+        np.array([not is_missing_date(cell) for cell in table.get_cells(left)])
+        if flag is None
+        else _read_flags(table, flag, means_leaving)
+    )
+    counts = np.ones(len(table.rows)) if count is None else np.nan_to_num(table.read_numbers(count))
+    table.refuse_rows(count, counts < 0, gettext_noop("row {}: a count of 0 or more is required"))
+    spells = (
+        _read_dates(table, joined, left, has_left, counts)
+        if tenure is None
+        else _read_tenures(table, tenure, entry, has_left)
+    )
+    return _build_records(table, spells, counts, ids, segment)
+
+
+def _has_open_ends(table: SheetTable, joined: int | None, left: int) -> bool:
+    """Return whether some rows lack a date of leaving, as totals with a start and an end would not."""
+    ends = [row[left] for row in table.rows if joined is None or row[joined] is not None]
+    # Counts can look like years or serial dates, and the latest count may be missing.
+    return sum(map(is_missing_date, ends)) > (len(ends) / 3 if table.has_numbers(left) else 0)
+
+
+def _parse_flag(cell: Cell, yes_means_leaving: bool | None) -> bool | None:
+    """Return whether a cell says that the customer has left, or None if it is not recognised."""
+    words = normalise_heading(cell)
+    for pattern, meaning in (
+        (_CHURNED_STATUS, True),
+        (_ACTIVE_STATUS, False),
+        (_YES, yes_means_leaving),
+        (_NO, None if yes_means_leaving is None else not yes_means_leaving),
+    ):
+        if pattern.fullmatch(words):
+            return meaning
+    return None
+
+
+def _find_flag(table: SheetTable) -> tuple[int | None, bool | None]:
+    """Find the column that says who has left, and whether a yes in it means leaving."""
+    # A status of 1 could mean either, so a status must be in words.
+    roles = {"churned": True, "status": None, "active": False}
+    for role in sorted(roles, key=lambda role: role not in table.options.columns):
+
+        def is_flag(at: int, means_leaving: bool | None = roles[role]) -> bool:
+            cells = Counter(cell for cell in table.get_cells(at) if cell is not None)
+            known = sum(
+                n for cell, n in cells.most_common(10) if _parse_flag(cell, means_leaving) is not None
+            )
+            return 2 * known > cells.total()
+
+        if (at := table.find(role, is_flag)) is not None:
+            return at, roles[role]
+    return None, None
+
+
+def _drop_incomplete(
+    table: SheetTable, time: int | None, flag: int | None, means_leaving: bool | None, left: int | None
+) -> None:
+    """Drop the rows that do not say when the customer joined, or whether and when they left."""
+    flags = table.get_cells(flag)
+    meanings = {cell: _parse_flag(cell, means_leaving) for cell in {*flags} - {None}}
+    # A column with only one answer leaves the other answer blank.
+    is_blank_known = len({*meanings.values()}) < 2
+    keep = [
+        (cell is not None if left is None else not is_missing_date(cell))
+        and (said is not None or is_blank_known)
+        and not (left is not None and meanings.get(said) and is_missing_date(end))
+        for cell, said, end in zip(table.get_cells(time), flags, table.get_cells(left), strict=True)
+    ]
+    if dropped := keep.count(False):
+        sentence = gettext_noop("{}: {:,} rows without a tenure or a status were left out.")
+        if left is not None:
+            sentence = gettext_noop("{}: {:,} rows without a date or a status were left out.")
+        is_many = dropped > len(keep) / 20
+        (table.add_warning if is_many else table.add_note)(sentence, dropped)
+        table.keep_rows(keep)
+
+
+def _read_flags(table: SheetTable, at: int, means_leaving: bool | None) -> BoolArray:
+    """Return who has left. An empty cell means the opposite of the column's only answer."""
+    cells = table.get_cells(at)
+    meanings = {cell: _parse_flag(cell, means_leaving) for cell in {*cells} - {None}}
+    problem = gettext_noop("row {}: a value that says whether the customer left is required")
+    is_wrong = [meanings.get(cell, False) is None for cell in cells]
+    table.refuse_rows(at, is_wrong, problem, gettext_noop("write 1 or 0, or yes or no"))
+    blank = not any(meanings.values()) and bool(meanings)
+    if None in cells:
+        table.add_detail(
+            at, lazy_format("empty means left") if blank else lazy_format("empty means still a customer")
+        )
+    return np.array([meanings.get(cell, blank) for cell in cells])
+
+
+def _read_tenures(table: SheetTable, at: int, entry_at: int | None, has_left: BoolArray) -> _Spells:
+    """Read tenures, and place those in whole months or years within their unfinished period."""
+    tenure, entry = table.read_numbers(at), np.nan_to_num(table.read_numbers(entry_at))
+    for column, ages in ((at, tenure), (entry_at, entry)):
+        table.refuse_rows(column, ages < 0, gettext_noop("row {}: a tenure of 0 or more is required"))
+    unit = table.options.period_months or find_unit(table.header[at]) or table.guess_unit(tenure.max())
+    if unit * tenure.max() > _MAX_TENURE_MONTHS:
+        hint = "name the column tenure_days, or add --period day"
+        raise DataFileError("file", "a tenure of at most 120 years is required", f"{tenure.max():g}", hint)
+    table.add_detail(at, name_unit(unit))
+    if entry_at is not None:
+        entry_unit = find_unit(table.header[entry_at]) or unit
+        table.add_detail(entry_at, name_unit(entry_unit))
+        entry = entry * entry_unit / unit
+        problem = gettext_noop("row {}: the tenure at entry must not exceed the tenure")
+        table.refuse_rows(entry_at, entry > tenure + 1, problem)
+    if unit < 1 or (tenure % 1).any():
+        return _Spells(entry * unit, tenure * unit, has_left)
+    # A tenure of 0 shows that the periods are completed ones, so the customer was on average halfway through
+    # the next. Otherwise a former customer's tenure is the period in which they left.
+    is_completed = np.where(has_left, (tenure[has_left] == 0).any(), (tenure == 0).any())
+    if is_completed.any():
+        table.meanings[at] = lazy_format("tenure (completed {})", name_unit(unit))
+        entry = entry + 0.5 * ((entry > 0) & (entry % 1 == 0))
+    exit_ = tenure + 0.5 * is_completed
+    # If nobody left in the last period, the records end where it begins.
+    if tenure.max() >= np.ceil(exit_[has_left].max(initial=0)):
+        exit_ = np.minimum(exit_, tenure.max())
+    return _Spells(entry * unit, exit_ * unit, has_left, unit)
+
+
+def _to_days(periods: Sequence[Period | None], share: float) -> FloatArray:
+    """Return the ordinal day that lies a given share of the way through each period, or NaN."""
+    return np.array(
+        [
+            np.nan if each is None else each.start.toordinal() + share * max(each.months * DAYS_PER_MONTH, 1)
+            for each in periods
+        ]
+    )
+
+
+def _read_dates(
+    table: SheetTable, joined_at: int | None, left_at: int | None, has_left: BoolArray, count: FloatArray
+) -> _Spells:
+    """Read the dates of joining and leaving, and find the dates between which departures were recorded."""
+    periods = table.read_periods(joined_at, left_at, table.find("as_of", table.has_dates))
+    # On average, customers join halfway through the day, month or year that is recorded.
+    joined, arrived, left = _to_days(periods[0], 0), _to_days(periods[0], 0.5), _to_days(periods[1], 0.75)
+    is_early = has_left & (_to_days(periods[1], 1) <= joined)
+    problem = gettext_noop("row {}: the date of leaving must not be before the date of joining")
+    if is_early.sum() > len(left) / 100:
+        table.refuse_rows(
+            left_at,
+            is_early,
+            problem,
+            gettext_noop(
+                "correct the dates, or name the columns with --column joined=NAME --column left=NAME"
+            ),
+        )
+    elif is_early.any():
+        table.add_note(
+            gettext_noop("{}: {:,} rows with a date of leaving before the date of joining were left out."),
+            is_early.sum(),
+        )
+        count[is_early] = 0
+    ends = [_to_days(each, 1) for each in periods]
+    # Current customers can have the date of the export in place of a date of leaving.
+    is_seen = has_left | (np.unique(left[~has_left]).size == 1)
+    end = (
+        np.nanmax(np.concatenate([ends[0], ends[1][is_seen]]))
+        if np.isnan(ends[2]).all()
+        else np.nanmax(ends[2])
+    )
+    end = table.options.until.toordinal() + 1 if table.options.until else round(end)
+    has_left = has_left & (left < end)
+    exit_ = np.where(has_left, left, np.fmin(ends[1], end))
+    arrived = np.where(arrived < exit_, arrived, joined)
+    begin = _find_first_day(table, arrived, exit_, np.where(has_left, _to_days(periods[1], 0), np.inf), count)
+    until = date.fromordinal(end) - timedelta(days=1)
+    if table.options.until is None and np.isnan(ends[2]).all():
+        table.add_note(
+            gettext_noop(
+                "{}: the records were taken to end on {}, their latest date. If they end later, add --until "
+                "DATE."
+            ),
+            until,
+        )
+    return _Spells(
+        (np.maximum(begin, arrived) - joined) / DAYS_PER_MONTH,
+        (exit_ - joined) / DAYS_PER_MONTH,
+        has_left,
+        max(1.0, *(each.months for each in {*periods[0], *periods[1]} if each)),
+        [each and each.start for each in periods[0]],
+        [
+            each.start if each and is_gone else None
+            for each, is_gone in zip(periods[1], has_left, strict=True)
+        ],
+        date.fromordinal(begin),
+        until,
+    )
+
+
+def _find_first_day(
+    table: SheetTable, joined: FloatArray, exit_: FloatArray, left: FloatArray, count: FloatArray
+) -> int:
+    """Return the ordinal day on which the records began.
+
+    Banks often list all current customers but only the recent leavers. Counting the years in which nobody
+    could be seen to leave would greatly underestimate churn.
+    """
+    if table.options.since:
+        return table.options.since.toordinal()
+    first = left.min()
+    before, after = (
+        count @ np.maximum(np.minimum(exit_, first) - joined, 0),
+        count @ np.maximum(exit_ - np.maximum(joined, first), 0),
+    )
+    if count[np.isfinite(left)].sum() * before <= _MAX_MISSING_DEPARTURES * after:
+        return int(joined.min())
+    sentence = gettext_noop(
+        "{}: nobody left before {}, although many had joined, so the records were taken to begin then. If "
+        "they begin on another day, add --since DATE."
+    )
+    table.add_note(sentence, date.fromordinal(int(first)))
+    return int(first)
+
+
+def _build_records(
+    table: SheetTable, spells: _Spells, count: FloatArray, ids: int | None, segment: int | None
+) -> ChurnRecords:
+    """Read the remaining columns, and count the customers of each segment in a life table."""
+    branch, wait = table.find("branch"), table.find("wait_min", table.has_numbers)
+    is_seconds = wait is not None and re.search(r"\b(s|secs?|seconds)\b|秒", table.words[wait])
+    if wait is not None:
+        table.add_detail(wait, lazy_format("seconds") if is_seconds else lazy_format("minutes"))
+    customers = pl.DataFrame({
+        "id": pl.Series(table.get_texts(ids), dtype=pl.String),
+        "joined": pl.Series(spells.joined or table.get_cells(None), dtype=pl.Date),
+        "left": pl.Series(spells.left or table.get_cells(None), dtype=pl.Date),
+        "entry_months": spells.entry,
+        "tenure_months": spells.exit,
+        "churned": spells.has_left,
+        "count": count,
+        "segment": pl.Series(table.get_texts(segment), dtype=pl.String),
+        "branch": pl.Series(table.get_texts(branch), dtype=pl.String),
+        "mean_wait_min": pl.Series(table.read_numbers(wait) / (60 if is_seconds else 1), nan_to_null=True),
+    }).filter(pl.col("count") > 0, pl.col("joined").is_null() | (pl.col("tenure_months") > pl.col("entry_months")))  # fmt: skip
+    if customers.is_empty():
+        raise DataFileError("file", "no customer was observed", "", "check the counts, --since and --until")
+    if repeated := customers["id"].count() - customers["id"].drop_nulls().n_unique():
+        sentence = gettext_noop(
+            "{}: {:,} rows repeat a customer id, and each was counted as another customer."
+        )
+        table.add_warning(sentence, repeated)
+    if spells.has_left.all():
+        sentence = gettext_noop(
+            "{}: everybody in the table has left. Unless current customers are included, churn is "
+            "overestimated."
+        )
+        table.add_warning(sentence)
+    by_segment = [
+        LifeTable.from_spells(
+            table.source,
+            *(rows[column].to_numpy() for column in ("entry_months", "tenure_months", "churned", "count")),
+            step=spells.step,
+            segment=str(name or ""),
+        )
+        for (name,), rows in customers.group_by("segment", maintain_order=True)
+    ]
+    return table.build_records(
+        lazy_format("a list of {:,.0f} customers", customers["count"].sum()),
+        tables=(pool_tables(by_segment, table.source),),
+        segment_tables=tuple(by_segment),
+        customers=customers,
+        since=spells.since,
+        until=spells.until,
+    )

@@ -1,0 +1,179 @@
+"""The files that hold a churn fit: a behaviour, and a scenario for what is no behaviour key."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from copy import deepcopy
+from itertools import count
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from zlib import crc32
+
+import numpy as np
+
+from journeysim.answer import estimate_customers
+from journeysim.errors import InputError
+from journeysim.files import to_yaml, write_atomically
+from journeysim.journey import load_journey, parse_document, read_document, sanitise_name
+from journeysim.language import Language, lazy_format, translate_lazy, use_language
+from journeysim.market import (
+    CALIBRATED_PRESET_LABEL,
+    DEFAULT_PRESET,
+    LoadedBehaviour,
+    find_parameter_sources,
+    list_parameters,
+    load_behaviour_document,
+)
+from journeysim.scenario import what_if
+
+if TYPE_CHECKING:
+    from journeysim.calibration.retention.customers import CustomerFit
+    from journeysim.calibration.retention.estimates import FittedParameter
+
+_NEW_FILE_HEADER = f"""\
+# Parameters fitted to your bank's own data. All others come from the preset; see `journeysim assumptions`.
+behaviour: {CALIBRATED_PRESET_LABEL}
+preset: {DEFAULT_PRESET}
+"""
+_SCENARIO_HEADER = """\
+# A scenario with your bank's own churn. It holds the estimates that do not belong in a behaviour file.
+# Put your own options in place of the last one.
+"""
+_MAP_NOTE = "# The number of customers is estimated from the visits: replace it with your branch's own.\n"
+_EXAMPLE_NOTE = (
+    "# The branch, its number of customers and their margin are examples: replace them with your own.\n"
+)
+_EXAMPLE_MAP, _EXAMPLE_CUSTOMERS, _EXAMPLE_MARGIN = "four-tellers", 8000, 900
+
+
+def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
+    """Write the estimated parameters of customer behaviour, such as churn, to a YAML file.
+
+    The parameters are returned as loaded from that file. A new file takes all other parameters from the
+    preset. An existing file keeps its other parameters.
+
+    Raises
+    ------
+    InputError
+        The existing file is not a behaviour, or its layout cannot be edited. The file is left unchanged.
+    """
+    text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
+    try:
+        for parameter in fit.found:
+            text = _set_parameter(text, parameter)
+        load_behaviour_document(parse_document(text, str(path)), path)
+    except InputError as error:
+        hint = "put each parameter on its own line, or choose another file"
+        raise InputError.at(str(path), "the estimates cannot be added to this file", "", hint) from error
+    write_atomically(path, text.encode())
+    return load_behaviour_document(read_document(path), path)
+
+
+def _set_parameter(text: str, parameter: FittedParameter) -> str:
+    """Set one parameter in the YAML text of a customer behaviour file.
+
+    The parameter's line is replaced, or a line is added to its section.
+    """
+    document, lines = parse_document(text, "behaviour"), text.splitlines()
+    section, key = parameter.path.split(".")
+    line = f"{f'  {key}: {parameter.value:g}':<33} # {parameter.source}"
+    if (section, key) in document.marks:
+        lines[document.where((section, key)).line - 1] = line
+    elif (section,) in document.marks:
+        lines.insert(document.where_key((section,)).line, line)
+    else:
+        lines += ["", f"{section}:", line]
+    return "\n".join(lines) + "\n"
+
+
+def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
+    """Write a scenario beside a behaviour file, with the estimates that it cannot hold; return its path.
+
+    A scenario that the user has edited is kept, and the new one gets the next free name.
+    """
+    text = (
+        _SCENARIO_HEADER
+        + (_MAP_NOTE if fit.journey else _EXAMPLE_NOTE)
+        + to_yaml(_build_scenario(fit, behaviour))
+    )
+    paths = (behaviour.with_name(f"{behaviour.stem}-scenario{f'-{n}' * (n > 1)}.yaml") for n in count(1))
+    path = next(path for path in paths if not path.exists() or _is_unedited(path))
+    write_atomically(path, text.encode() + _sign(text.encode()))
+    return path
+
+
+def _sign(content: bytes) -> bytes:
+    return f"# Checksum {crc32(content):08x}: once you edit this file, fit-churn leaves it alone.\n".encode()
+
+
+def _is_unedited(path: Path) -> bool:
+    *lines, last = (path.is_file() and path.read_bytes().splitlines(keepends=True)) or [b""]
+    return last == _sign(b"".join(lines))
+
+
+def _build_scenario(fit: CustomerFit, behaviour: Path) -> dict[str, Any]:
+    """Return a market scenario that compares today with one more person in the first staff group."""
+    journey = load_journey(fit.journey or _EXAMPLE_MAP)
+    segments = {sanitise_name(each.name): each for each in fit.segments}
+    scenario: dict[str, Any] = {
+        "scenario": "Our own churn",
+        "journey": _EXAMPLE_MAP,
+        "behaviour": behaviour.name,
+    }
+    if fit.journey:
+        is_file = Path(fit.journey).is_file()
+        scenario["journey"] = (
+            Path(os.path.relpath(fit.journey, behaviour.parent)).as_posix() if is_file else fit.journey
+        )
+        known = {name.casefold(): name for name in journey.segments}
+        segments = {
+            known[name.casefold()]: each for name, each in segments.items() if name.casefold() in known
+        }
+        customers = estimate_customers(what_if(journey, {"Today": {}}))
+    else:
+        # Rounding the running total keeps the sum of the shares at 1.
+        shares = (
+            np.diff(np.cumsum([0, *(each.share for each in segments.values())]).round(6)).round(6).tolist()
+        )
+        (model,) = journey.document.data["segments"].values()
+        model, customers = {**model, "margin_per_year": _EXAMPLE_MARGIN}, _EXAMPLE_CUSTOMERS
+        by_name = {
+            name: deepcopy(model) | {"share": share} for name, share in zip(segments, shares, strict=True)
+        }
+        scenario["set"] = (
+            {"segments": by_name} if segments else {"segments.customer.margin_per_year": _EXAMPLE_MARGIN}
+        )
+    churn = {name: round(min(each.annual_churn, 0.9999), 4) for name, each in segments.items()}
+    scenario["market"] = {"customers": customers} | ({"churn_per_year": churn} if churn else {})
+    for key, value in fit.scenario.items():
+        scenario[key] = {**scenario.get(key, {}), **value} if isinstance(value, Mapping) else value
+    more = {f"One more in {name}": {"set": {f"staff.{name}.count": "+1"}} for name in [*journey.staff][:1]}
+    return scenario | {"options": {"Today": {}, **more}}
+
+
+def customers_text(
+    fit: CustomerFit, loaded: LoadedBehaviour, path: Path, language: Language | None = None
+) -> str:
+    """Describe for the user which customer behaviour parameters were estimated from their data.
+
+    The text also names the file that was written and the remaining assumptions.
+    """
+    with use_language(language):
+        listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
+        assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
+        churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
+        assumed_note = lazy_format("{} of its {} parameters are still assumptions", len(assumed), len(listed))
+        assumed_note = (
+            lazy_format("{}; the assumed churn parameters are: {}", assumed_note, ", ".join(churn_assumed))
+            if churn_assumed
+            else assumed_note
+        )
+        lines = [
+            repr(fit),
+            "",
+            lazy_format("Wrote {}. To use it, add `behaviour: {}` to a scenario.", path, path.name),
+            lazy_format("{}.", assumed_note),
+            lazy_format("`journeysim assumptions {}` lists them all.", path),
+        ]
+        return "\n".join(translate_lazy(line) for line in lines)

@@ -1,0 +1,277 @@
+"""Reading of tables with one row per period, which give totals, churn rates or survey results."""
+
+from __future__ import annotations
+
+import re
+from datetime import date
+
+import numpy as np
+import polars as pl
+
+from journeysim.calibration.retention.cells import (
+    PERIOD_MONTHS,
+    Period,
+    find_spacing,
+    find_unit,
+    name_unit,
+    normalise_heading,
+    parse_periods,
+    to_calendar_months,
+)
+from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
+from journeysim.calibration.retention.records import ChurnRecords
+from journeysim.calibration.retention.roles import PERCENT_WORDS, RATE_WORDS
+from journeysim.calibration.retention.sheet_table import SheetTable
+from journeysim.language import gettext_noop, lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.tables import Cell
+from journeysim.units import FloatArray
+
+UNKNOWN_YEAR = 1904
+"""The year given to months that are written without one."""
+_MAX_MONTHLY_CHURN = 0.2
+"""Highest plausible monthly churn as a fraction. Larger values are read as percentages."""
+_MIN_MONTHLY_CHURN = 0.0005
+"""Lowest plausible monthly churn: about that from deaths and moves alone."""
+_BALANCE_TOLERANCE = 0.005
+"""Share of customers by which a period's counts can fail to balance without a note."""
+_RATE_SPANS = {
+    1.0: gettext_noop("{} per month"),
+    3.0: gettext_noop("{} per quarter"),
+    12.0: gettext_noop("{} per year"),
+}
+_SURVEYS = {"satisfied": "satisfied", "nps": "promoter_score"}
+
+
+def read_period_totals(table: SheetTable) -> ChurnRecords | None:
+    """Read a table with one row per period, and per segment or branch; return None for other layouts."""
+
+    def is_figure(at: int) -> bool:
+        is_date = table.has_dates(at) and not table.has_numbers(at)
+        return (
+            bool(table.sample_cells(at))
+            and not is_date
+            and not re.search(r"cumul|ytd|\bnet\b|累计|净", table.words[at])
+        )
+
+    def is_count(at: int) -> bool:
+        return is_figure(at) and not re.search(RATE_WORDS, table.words[at])
+
+    def has_whole_numbers(at: int) -> bool:
+        return is_count(at) and not any(
+            re.search(r"%|\.\d*[1-9]", str(cell)) for cell in table.sample_cells(at)
+        )
+
+    surveys = {name: table.find(role, is_figure) for role, name in _SURVEYS.items()}
+    closed = table.find("closed", has_whole_numbers)
+    retention = table.find("retention_rate", lambda at: closed is None and is_figure(at))
+    counts = {role: table.find(role, is_count) for role in ("opened", "start", "end")}
+    period = table.find("period", table.has_dates)
+    if counts["start"] is counts["end"] is None:
+        # Without departures, a single total gives them by its change since the period before.
+        total, is_end = (
+            table.find("total", is_count),
+            not any(re.search(r"churn|流失", words) for words in table.words) and closed is retention is None,
+        )
+        counts["end" if is_end else "start"] = total
+    if closed is not None and counts["start"] is counts["end"] is None:
+        del table.meanings[closed]
+        closed = None
+    rate = table.find("churn_rate", is_figure) if closed is retention is None else retention
+    period, year = _find_period(table, period)
+    if period is None:
+        return None
+    segment, branch = table.find_segment(), table.find("branch")
+    table.drop_totals(period, year, segment, branch)
+    figures = [at for at in (closed, rate, *counts.values(), *surveys.values()) if at is not None]
+    table.keep_rows([any(re.search(r"\d", str(row[at])) for at in figures) for row in table.rows])
+    if not table.rows:
+        return None
+    periods = _read_periods(table, period, year)
+    length = _find_length(table, period, periods)
+    rows = pl.DataFrame({
+        "day": [each.start for each in periods],
+        "month": [to_calendar_months(each.start, length) for each in periods],
+        "segment": [text or "" for text in table.get_texts(segment)],
+        "branch": [text or "" for text in table.get_texts(branch)],
+        **{role: table.read_numbers(at) for role, at in (counts | {"closed": closed}).items()},
+        "rate": _read_rates(table, rate, length, is_retention=retention is not None),
+        **{name: _read_survey(table, at, name) for name, at in surveys.items()},
+    }).fill_nan(None)  # fmt: skip
+    problem = gettext_noop("row {}: the same period appears twice")
+    hint = "write one row per period, or name the column that tells them apart with --column segment=NAME"
+    table.refuse_rows(
+        period,
+        ~rows.select("segment", "branch", "month").to_struct().is_first_distinct().to_numpy(),
+        problem,
+        hint,
+    )
+    rows = _reconcile_counts(table, rows.sort("month", maintain_order=True), length)
+    by_segment = [
+        _tabulate(part, str(name), length)
+        for (name,), part in rows.filter("known").group_by("segment", maintain_order=True)
+    ]
+    return table.build_records(
+        lazy_format("totals by period"),
+        tables=(pool_tables(by_segment, table.source),) if by_segment else (),
+        segment_tables=tuple(by_segment),
+        has_ages=False,
+        surveys=rows.select(*surveys, size="start", start="month", end=pl.col("month") + length),
+    )
+
+
+def _find_period(table: SheetTable, dated: int | None) -> tuple[int | None, int | None]:
+    """Return the column of periods and, if it holds only months or quarters, any column with their years."""
+    year = dated if dated is not None and find_unit(table.header[dated]) == MONTHS_PER_YEAR else None
+    if dated is None or year is not None:
+        part = table.find(
+            "period",
+            lambda at: (
+                find_unit(table.header[at]) in (1, PERIOD_MONTHS["quarter"])
+                and (len(table.sample_cells(at)) <= MONTHS_PER_YEAR)
+            ),
+        )
+        if part is not None:
+            return part, year
+    if dated is None and 0 not in table.meanings and table.has_dates(0):
+        dated, table.meanings[0] = 0, lazy_format("period")
+    return dated, None
+
+
+def _read_periods(table: SheetTable, at: int, year_at: int | None) -> list[Period]:
+    """Read the periods, completing a month or quarter such as ``Jan``, ``3月`` or ``Q1`` with its year."""
+    cells = table.get_cells(at)
+    if not table.has_dates(at):
+        title_year = re.search(r"(?<!\d)20\d\d(?!\d)", table.title)
+        year, cells = title_year[0] if title_year else str(UNKNOWN_YEAR), list[Cell]()
+        prefix = "q" if find_unit(table.header[at]) == PERIOD_MONTHS["quarter"] else ""
+        for cell, written in zip(table.get_cells(at), table.get_texts(year_at), strict=True):
+            year, words = (written or year)[:4], normalise_heading(cell)
+            number = re.search(r"\d+", words)
+            cells.append(f"{year}-{prefix}{number[0]}" if number and len(words) < 8 else f"{words} {year}")
+    periods = parse_periods(cells, table.options.date_order)
+    table.refuse_rows(
+        at,
+        [each is None for each in periods],
+        gettext_noop("row {}: a month is required"),
+        gettext_noop("for example 2027-01"),
+    )
+    return [each for each in periods if each]
+
+
+def _find_length(table: SheetTable, at: int, periods: list[Period]) -> float:
+    """Return the length of a row's period in months, from its label or else from the spacing of the rows."""
+    named, spacing = periods[0].months, find_spacing(periods)
+    length = table.options.period_months or named or spacing or find_unit(table.header[at]) or 1.0
+    months = {to_calendar_months(each.start, 1) for each in periods}
+    is_regular = (
+        spacing and spacing in PERIOD_MONTHS.values() and len({month % spacing for month in months}) == 1
+    )
+    if table.options.period_months is None and named == 1 and spacing and spacing > 1 and is_regular:
+        sentence = gettext_noop(
+            "{}: the rows are {:.0f} months apart, so each was read as covering that time. If each covers "
+            "one month, add --period month."
+        )
+        table.add_note(sentence, length := spacing)
+    table.add_detail(at, name_unit(length))
+    return length
+
+
+def _read_rates(table: SheetTable, at: int | None, length: float, *, is_retention: bool) -> FloatArray:
+    """Return the share of customers who left in each row's period, from a rate in any usual form."""
+    values = table.read_numbers(at)
+    if at is None:
+        return values
+    span = (
+        MONTHS_PER_YEAR
+        if re.search("annual|年化", table.words[at])
+        else find_unit(table.header[at]) or length
+    )
+    has_sign = any("%" in normalise_heading(cell) for cell in table.sample_cells(at))
+    if has_sign or table.options.values:
+        is_percent = not has_sign and table.options.values == "percent"
+    elif is_retention:
+        is_percent = float(np.nanmax(values)) > 1
+    elif re.search(PERCENT_WORDS, table.words[at]):
+        # A spreadsheet stores a cell that shows 1.2% as 0.012, whatever its heading.
+        is_percent = float(np.nanmean(values)) / 100 > _MIN_MONTHLY_CHURN * span
+    else:
+        is_percent = float(np.nanmax(values)) > round(1 - (1 - _MAX_MONTHLY_CHURN) ** span, 9)
+    shares = values / (100 if is_percent else 1)
+    hint = "add the number of customers, or --values percent if the column holds percentages"
+    table.refuse_rows(
+        at, (shares < 0) | (shares > 1), gettext_noop("row {}: a share or a percentage is required"), hint
+    )
+    kind = lazy_format("percentages") if is_percent or has_sign else lazy_format("shares")
+    table.add_detail(at, lazy_format(_RATE_SPANS.get(span, gettext_noop("{} per period")), kind))
+    return np.asarray(1 - (shares if is_retention else 1 - shares) ** (length / span))
+
+
+def _read_survey(table: SheetTable, at: int | None, name: str) -> FloatArray:
+    """Return a survey's results as shares."""
+    values = table.read_numbers(at)
+    values = values / 100 if (np.abs(values) > 1).any() else values
+    is_wrong = (values > 1) | (values < (0 if name == "satisfied" else -1))
+    table.refuse_rows(at, is_wrong, gettext_noop("row {}: a share or a percentage is required"))
+    return values
+
+
+def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> pl.DataFrame:
+    """Derive each period's initial customers and departures, and mark where both are ``known``."""
+    start, end, opened, closed = map(pl.col, ("start", "end", "opened", "closed"))
+    group = ("segment", "branch")
+    follows = pl.col("month").diff().over(group) < 1.5 * length
+    derived = pl.coalesce(
+        start,
+        pl.when(follows).then(end.shift(1).over(group)),
+        end + closed - opened,
+        end + closed,
+        pl.when(pl.col("rate").is_not_null()).then(end),
+    )
+    rows = rows.with_columns(
+        start=derived,
+        end=pl.coalesce(
+            end, pl.when(follows.shift(-1).over(group) & closed.is_null()).then(start.shift(-1).over(group))
+        ),
+    )
+    rows = rows.with_columns(
+        # Reports often write departures as negative numbers.
+        closed=pl.coalesce(
+            pl.when(closed.max() <= 0).then(-closed), closed, pl.col("rate") * start, start + opened - end
+        ),
+        differs=(start + opened - end - closed.abs()).abs() > _BALANCE_TOLERANCE * start,
+    )
+    is_possible = (start > 0) & closed.is_between(0, start)
+    for row in rows.filter(pl.col("differs") | (~is_possible & (closed != 0))).iter_rows(named=True):
+        name = " ".join(f"{_format_period(row['day'], length)} {row['segment']} {row['branch']}".split())
+        if row["differs"]:
+            sentence = gettext_noop(
+                "{}: {:.0f} customers plus {:.0f} accounts opened minus {:.0f} closed is {:.0f}, but the "
+                "table has {:.0f} at the end of the period."
+            )
+            counts = row["start"], row["opened"], row["closed"]
+            table.notes.append(
+                lazy_format(sentence, name, *counts, counts[0] + counts[1] - counts[2], row["end"])
+            )
+        if not 0 <= row["closed"] <= row["start"]:
+            sentence = gettext_noop(
+                "{}: {:.0f} accounts were closed out of {:.0f}, so the period was left out."
+            )
+            table.notes.append(lazy_format(sentence, name, row["closed"], row["start"]))
+    return rows.with_columns(known=is_possible.fill_null(pl.col("rate").is_not_null()))
+
+
+def _format_period(day: date, length: float) -> str:
+    return f"{day:%m}" if day.year == UNKNOWN_YEAR else day.isoformat() if length < 1 else f"{day:%Y-%m}"
+
+
+def _tabulate(rows: pl.DataFrame, segment: str, length: float) -> LifeTable:
+    """Return one segment's life table. Rates without counts are taken out of 100 customers."""
+    has_counts = rows["start"].null_count() == 0
+    rows = rows.with_columns(
+        closed=pl.coalesce("closed", 100 * pl.col("rate")), start=pl.col("start").fill_null(100)
+    )
+    month, at_risk, lost = (rows[name].to_numpy() for name in ("month", "start", "closed"))
+    return LifeTable(
+        segment, month, month + length, at_risk, lost, has_counts, segment, at_risk[month == month[-1]].sum()
+    )

@@ -1,0 +1,193 @@
+"""A table in a sheet: which column has which role, and a record of how each one was read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+import numpy as np
+
+from journeysim.calibration.retention.cells import (
+    Period,
+    is_date,
+    is_missing_date,
+    is_total,
+    name_unit,
+    normalise_heading,
+    parse_number,
+    parse_periods,
+)
+from journeysim.calibration.retention.records import ChurnRecords, TableOptions
+from journeysim.calibration.retention.roles import ROLES
+from journeysim.errors import preview_value
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.tables import Cell, DataFileError, format_cell
+from journeysim.units import FloatArray
+
+_SAMPLE_ROWS = 200
+_MAX_SEGMENTS = 50
+_MAX_UNITLESS_YEARS = 15
+"""Ages without a unit are read as years if none is larger than this, and otherwise as months."""
+
+
+@dataclass
+class SheetTable:
+    """The cells below a header, for one attempt to read them in one layout."""
+
+    source: str  # the file's name
+    title: str  # the sheet's name and any text above the header
+    header: Sequence[Cell]
+    rows: Sequence[Sequence[Cell]]  # as wide as the header, with None for a missing value
+    row_numbers: Sequence[int]  # as a spreadsheet shows them
+    options: TableOptions
+    meanings: dict[int, str] = field(default_factory=dict)  # how each column is read, by index
+    notes: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.words = [*map(normalise_heading, self.header)]
+
+    def get_cells(self, at: int | None) -> list[Cell]:
+        """Return a column, which is empty throughout if ``at`` is None."""
+        return [None] * len(self.rows) if at is None else [row[at] for row in self.rows]
+
+    def get_texts(self, at: int | None) -> list[str | None]:
+        """Return a column as text."""
+        return [*map(format_cell, self.get_cells(at))]
+
+    def sample_cells(self, at: int) -> list[Cell]:
+        """Return the first distinct values of a column, without labels of totals."""
+        distinct = [*dict.fromkeys(self.get_cells(at))][:_SAMPLE_ROWS]
+        return [cell for cell in distinct if cell is not None and not is_total(cell)]
+
+    def find(self, role: str, accepts: Callable[[int], bool] = lambda _: True) -> int | None:
+        """Find the column with a role and record that it is used.
+
+        It is the one that the user named, or else the first free one that has a known heading and whose
+        content passes the test ``accepts``.
+        """
+        meaning, *patterns = ROLES[role]
+        named = {role: normalise_heading(name) for role, name in self.options.columns.items()}
+        free = [(at, words) for at, words in enumerate(self.words) if at not in self.meanings]
+        if role in named:
+            found = (at for at, words in free if words == named[role])
+        else:
+            free = [(at, words) for at, words in free if words not in named.values()]
+            found = (at for each in patterns for at, words in free if re.search(each, words) and accepts(at))
+        if (at := next(found, None)) is not None:
+            self.meanings[at] = lazy_format(meaning)
+        return at
+
+    def find_segment(self) -> int | None:
+        """Find the column of customer segments."""
+        return self.find("segment", lambda at: 0 < len(self.sample_cells(at)) <= _MAX_SEGMENTS)
+
+    def add_detail(self, at: int, detail: str) -> None:
+        """Add a detail, such as the unit, to how a column is read."""
+        self.meanings[at] = lazy_format("{} ({})", self.meanings[at], detail)
+
+    def has_numbers(self, at: int) -> bool:
+        """Return whether a column holds mostly numbers."""
+        return _is_most([parse_number(cell) is not None for cell in self.sample_cells(at)])
+
+    def has_dates(self, at: int) -> bool:
+        """Return whether a column holds mostly dates or calendar periods."""
+        cells = [cell for cell in self.sample_cells(at) if not is_missing_date(cell)]
+        return _is_most([*map(is_date, cells)])
+
+    def keep_rows(self, keep: Sequence[bool]) -> None:
+        """Drop the rows for which ``keep`` is false."""
+        self.rows = [row for row, is_kept in zip(self.rows, keep, strict=True) if is_kept]
+        self.row_numbers = [number for number, is_kept in zip(self.row_numbers, keep, strict=True) if is_kept]
+
+    def drop_totals(self, *labels: int | None) -> None:
+        """Drop the rows that are labelled as totals in the given columns, unless all rows are."""
+        for at in labels:
+            cells = self.get_cells(at)
+            totals = [cell for cell in dict.fromkeys(cells) if is_total(cell)]
+            if totals and not all(keep := [cell not in totals for cell in cells]) and any(keep):
+                self.keep_rows(keep)
+                self.note_totals([*map(str, totals)])
+
+    def note_totals(self, labels: Sequence[str]) -> None:
+        """Record that totals were left out."""
+        self.add_note(gettext_noop("{}: totals and averages were left out: {}."), join_with_commas(labels))
+
+    def read_numbers(self, at: int | None) -> FloatArray:
+        """Return a column of numbers, with NaN for empty cells."""
+        cells = self.get_cells(at)
+        numbers = {cell: parse_number(cell) for cell in dict.fromkeys(cells)}
+        self.refuse_rows(
+            at, [numbers[cell] is None for cell in cells], gettext_noop("row {}: a number is required")
+        )
+        return np.array([numbers[cell] for cell in cells], np.float64)
+
+    def read_periods(self, *columns: int | None) -> list[list[Period | None]]:
+        """Return columns of dates, which share one order of day and month, with None for empty cells."""
+        cells = [cell for at in columns for cell in self.get_cells(at)]
+        periods, size = parse_periods(cells, self.options.date_order), len(self.rows)
+        wrong = {
+            cell
+            for cell, period in dict(zip(cells, periods, strict=True)).items()
+            if not period and not is_missing_date(cell)
+        }
+        for at in columns if wrong else ():
+            is_wrong = [cell in wrong for cell in self.get_cells(at)]
+            self.refuse_rows(
+                at,
+                is_wrong,
+                gettext_noop("row {}: a date is required"),
+                gettext_noop("for example 2027-05-31"),
+            )
+        return [periods[place * size : (place + 1) * size] for place in range(len(columns))]
+
+    def refuse_rows(self, at: int | None, is_wrong: Any, problem: str, hint: str = "") -> None:
+        """Raise an error for the first row that is wrong. ``problem`` has a placeholder for its number."""
+        for row in np.flatnonzero(is_wrong)[:1]:
+            cell = self.get_texts(at)[row]
+            found = lazy_format("nothing") if cell is None else preview_value(cell)
+            raise DataFileError("file", lazy_format(problem, self.row_numbers[row]), found, hint)
+
+    def guess_unit(self, largest_age: float) -> float:
+        """Return the likely unit of ages in months if nothing names it, and warn of the guess."""
+        unit = float(MONTHS_PER_YEAR if largest_age <= _MAX_UNITLESS_YEARS else 1)
+        sentence = gettext_noop(
+            "{}: the time since joining has no unit and was read as {}. If that is wrong, add --period with "
+            "day, week, month, quarter or year."
+        )
+        self.add_warning(sentence, name_unit(unit))
+        return unit
+
+    def add_note(self, sentence: str, *values: object) -> None:
+        """Record an assumption. The first placeholder of ``sentence`` is for the file's name."""
+        self.notes.append(lazy_format(sentence, self.source, *values))
+
+    def add_warning(self, sentence: str, *values: object) -> None:
+        """Record a reason to doubt the reading; see `add_note`."""
+        self.warnings.append(lazy_format(sentence, self.source, *values))
+
+    def build_records(self, layout: str, **contents: Any) -> ChurnRecords:
+        """Return the contents that a reader found, together with the record of how they were read."""
+        headings = [format_cell(cell) or "" for cell in self.header]
+        by_meaning: dict[str, list[str]] = {}
+        for at, meaning in sorted(self.meanings.items()):
+            by_meaning.setdefault(meaning, []).append(headings[at] or f"#{at + 1}")
+        columns = [
+            (" … ".join(dict.fromkeys([names[0], names[-1]])), how) for how, names in by_meaning.items()
+        ]
+        return ChurnRecords(
+            self.source,
+            layout,
+            columns=tuple(columns),
+            unused=tuple(name for at, name in enumerate(headings) if name and at not in self.meanings),
+            notes=tuple(dict.fromkeys(self.notes)),
+            warnings=tuple(dict.fromkeys(self.warnings)),
+            **contents,
+        )
+
+
+def _is_most(tests: Sequence[bool]) -> bool:
+    return 2 * sum(tests) >= len(tests) and any(tests)

@@ -1,0 +1,98 @@
+"""The command `fit-churn`, which estimates churn from a bank's own tables of customers."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from journeysim.cli.commands import JsonOption, LanguageOption
+from journeysim.cli.guard import format_command, print_json, print_stdout
+from journeysim.cli.record_commands import DateOrderOption
+from journeysim.errors import InputError
+from journeysim.language import _
+
+
+def fit_churn(
+    customers: Annotated[
+        list[Path],
+        typer.Argument(
+            metavar="CUSTOMERS",
+            help="Tables of customers, cohorts or totals by period (CSV, Excel or Parquet).",
+        ),
+    ],
+    output: Annotated[
+        Path, typer.Option("-o", "--output", metavar="FILE", help="The behaviour file to write or update.")
+    ] = Path("behaviour.yaml"),
+    column: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="MEANING=NAME",
+            help="Say what a column contains, as in `--column left=Closed`; repeatable. The usual meanings "
+            "are id, joined, left, tenure, churned, active, entry, count, segment, cohort, size, age, "
+            "remaining, period, start, end, closed, opened and churn_rate.",
+        ),
+    ] = None,
+    period: Annotated[
+        str | None,
+        typer.Option(
+            metavar="day|week|month|quarter|half-year|year",
+            help="The unit of tenures, or the time that each row of totals covers; default: from the "
+            "headings and dates.",
+        ),
+    ] = None,
+    values: Annotated[
+        str | None,
+        typer.Option(
+            metavar="counts|shares|percent", help="What the figures in a table of cohorts or rates are."
+        ),
+    ] = None,
+    measure: Annotated[
+        str | None,
+        typer.Option(
+            metavar="remaining|lost|cumulative",
+            help="Whether a cohort's cells count those who remain, who left in each period, or who have "
+            "left so far.",
+        ),
+    ] = None,
+    since: Annotated[
+        str | None,
+        typer.Option(metavar="DATE", help="The first day on which a list of customers records departures."),
+    ] = None,
+    until: Annotated[
+        str | None,
+        typer.Option(
+            metavar="DATE", help="The last day that a list of customers covers; default: its latest date."
+        ),
+    ] = None,
+    date_order: DateOrderOption = None,
+    json_: JsonOption = False,
+    lang: LanguageOption = None,
+) -> None:
+    """Estimate churn from a bank's own tables of customers."""
+    from journeysim import calibration
+    from journeysim.files import check_writable_file
+    from journeysim.market import DEFAULT_PRESET
+
+    check_writable_file(output)
+    if output.suffix not in (".yaml", ".yml"):
+        raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
+    pairs = [text.partition("=") for text in column or ()]
+    fit = calibration.fit_churn(
+        customers,
+        behaviour=output if output.is_file() else DEFAULT_PRESET,
+        columns={role: name for role, _sign, name in pairs},
+        period=period,
+        values=values,
+        measure=measure,
+        since=since,
+        until=until,
+        date_order=date_order,
+    )
+    loaded, scenario = calibration.write_behaviour(fit, output), calibration.write_scenario(fit, output)
+    if json_:
+        print_json(fit.to_dict() | {"behaviour_file": str(output), "scenario_file": str(scenario)})
+        return
+    print_stdout(calibration.customers_text(fit, loaded, output))
+    print_stdout(_("To try the estimates, run: {}").format(format_command("run", str(scenario))))
