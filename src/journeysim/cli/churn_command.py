@@ -68,7 +68,7 @@ def fit_churn(
     ] = None,
     date_order: DateOrderOption = None,
     json_: JsonOption = False,
-    lang: LanguageOption = None,
+    lang: LanguageOption = None,  # noqa: ARG001 (the language is chosen before the command runs)
 ) -> None:
     """Estimate churn from a bank's own tables of customers."""
     from journeysim import calibration

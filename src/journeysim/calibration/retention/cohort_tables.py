@@ -188,7 +188,7 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
 def _read_life_table(
     table: SheetTable, age: int, count: int | None, closed: int, segment: int | None
 ) -> ChurnRecords:
-    """Read a table that gives, for each tenure, how many customers reached it and how many, or what share, left."""
+    """Read a table of how many customers reached each tenure, and how many or what share then left."""
     table.drop_totals(age, segment)
     table.keep_rows([None not in (row[age], row[closed if count is None else count]) for row in table.rows])
     ages = np.array([parse_age(cell) for cell in table.get_cells(age)], np.float64)

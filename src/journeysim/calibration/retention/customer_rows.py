@@ -321,7 +321,9 @@ def _build_records(
         "segment": pl.Series(table.get_texts(segment), dtype=pl.String),
         "branch": pl.Series(table.get_texts(branch), dtype=pl.String),
         "mean_wait_min": pl.Series(table.read_numbers(wait) / (60 if is_seconds else 1), nan_to_null=True),
-    }).filter(pl.col("count") > 0, pl.col("joined").is_null() | (pl.col("tenure_months") > pl.col("entry_months")))  # fmt: skip
+    })  # fmt: skip
+    is_observed = pl.col("joined").is_null() | (pl.col("tenure_months") > pl.col("entry_months"))
+    customers = customers.filter(is_observed, pl.col("count") > 0)
     if customers.is_empty():
         raise DataFileError("file", "no customer was observed", "", "check the counts, --since and --until")
     if repeated := customers["id"].count() - customers["id"].drop_nulls().n_unique():

@@ -32,6 +32,7 @@ from journeysim.calibration.retention.records import MEASURES, VALUE_KINDS, Chur
 from journeysim.calibration.retention.roles import ROLES
 from journeysim.calibration.retention.tenure_fit import fit_retention
 from journeysim.errors import InputError
+from journeysim.journey import to_current_path
 from journeysim.language import join_with_commas, lazy_format, translate_lazy
 from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
 from journeysim.tables import parse_date_order
@@ -99,7 +100,8 @@ class CustomerFit(Mapping[str, Any]):
         """Return the estimates and how the tables were read as plain data, as ``--json`` prints them."""
         return {
             "estimates": [
-                {"key": each.path, "value": each.value, "source": each.source} for each in self.found
+                {"key": to_current_path(each.path, "Behaviour"), "value": each.value, "source": each.source}
+                for each in self.found
             ],
             "recorded_churn": self.recorded_churn,
             "segments": [*map(asdict, self.segments)],

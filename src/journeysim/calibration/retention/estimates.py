@@ -219,8 +219,10 @@ def warn_about_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
         )
         yield lazy_format(sentence, worst["tenure_months"], worst["observed"], who, worst["fitted"])
     names = (
-        lazy_format("The level of churn"), lazy_format("The factor for new customers"), lazy_format("The spread"),
-    )  # fmt: skip
+        lazy_format("The level of churn"),
+        lazy_format("The factor for new customers"),
+        lazy_format("The spread"),
+    )
     for name, is_at_limit in zip(names, fit.find_limits(), strict=False):
         if is_at_limit:
             sentence = gettext_noop(

@@ -15,7 +15,17 @@ import numpy as np
 from journeysim.answer import estimate_customers
 from journeysim.errors import InputError
 from journeysim.files import to_yaml, write_atomically
-from journeysim.journey import load_journey, parse_document, read_document, sanitise_name
+from journeysim.journey import (
+    choose_former,
+    choose_like,
+    load_journey,
+    parse_document,
+    read_document,
+    respell_text,
+    sanitise_name,
+    to_current_data,
+    to_current_path,
+)
 from journeysim.language import Language, lazy_format, translate_lazy, use_language
 from journeysim.market import (
     CALIBRATED_PRESET_LABEL,
@@ -60,8 +70,11 @@ def write_behaviour(fit: CustomerFit, path: Path) -> LoadedBehaviour:
     """
     text = load_behaviour_document(read_document(path), path).text if path.exists() else _NEW_FILE_HEADER
     try:
+        # Edit under the names that the code uses, and then restore the file's own spelling.
+        spelling, text = choose_like(parse_document(text, str(path))), respell_text(text, choose_former)
         for parameter in fit.found:
             text = _set_parameter(text, parameter)
+        text = respell_text(text, spelling)
         load_behaviour_document(parse_document(text, str(path)), path)
     except InputError as error:
         hint = "put each parameter on its own line, or choose another file"
@@ -95,7 +108,7 @@ def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
     text = (
         _SCENARIO_HEADER
         + (_MAP_NOTE if fit.journey else _EXAMPLE_NOTE)
-        + to_yaml(_build_scenario(fit, behaviour))
+        + to_yaml(to_current_data(_build_scenario(fit, behaviour), "ScenarioFile"))
     )
     paths = (behaviour.with_name(f"{behaviour.stem}-scenario{f'-{n}' * (n > 1)}.yaml") for n in count(1))
     path = next(path for path in paths if not path.exists() or _is_unedited(path))
@@ -162,7 +175,11 @@ def customers_text(
     with use_language(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
         assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
-        churn_assumed = [path.split(".")[1] for path in assumed if path.startswith("leaving.")]
+        churn_assumed = [
+            to_current_path(path, "Behaviour").split(".")[1]
+            for path in assumed
+            if path.startswith("leaving.")
+        ]
         assumed_note = lazy_format("{} of its {} parameters are still assumptions", len(assumed), len(listed))
         assumed_note = (
             lazy_format("{}; the assumed churn parameters are: {}", assumed_note, ", ".join(churn_assumed))

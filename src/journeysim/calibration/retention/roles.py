@@ -50,7 +50,8 @@ ROLES: dict[str, tuple[str, ...]] = {
     "tenure": (
         gettext_noop("tenure"),
         r"tenure|duration|在网|在行|户龄",
-        r"^(?!age\b).*(lifetime|months|years|quarters|weeks|days|dauer|时长|年限|[年月周天]数)|^(survival )?time$",
+        r"^(?!age\b).*(lifetime|months|years|quarters|weeks|days|dauer|时长|年限|[年月周天]数)",
+        r"^(survival )?time$",
     ),
     "count": (
         gettext_noop("number of customers"),

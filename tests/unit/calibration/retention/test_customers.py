@@ -145,8 +145,8 @@ def test_only_fitted_parameters_are_written(tmp_path: Path) -> None:
     write_behaviour(fit, tmp_path / "behaviour.yaml")
     written_down = yaml.safe_load((tmp_path / "behaviour.yaml").read_text())
     assert written_down["preset"] == "rules-of-thumb"
-    assert written_down["leaving"] == {"per_year": fit.found[0].value}
-    assert set(written_down) == {"behaviour", "preset", "leaving", "survey"}
+    assert written_down["churn"] == {"annual_rate": fit.found[0].value}
+    assert set(written_down) == {"behaviour", "preset", "churn", "survey"}
 
 
 def test_file_that_cannot_be_updated_is_left_unchanged(tmp_path: Path) -> None:
