@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from journeysim.cli.commands import PageFileOption, PageLanguageOption
+from journeysim.cli.commands import LanguageOption, PageFileOption
 from journeysim.cli.guard import choose_language, format_warnings, print_stderr
 from journeysim.language import Language, _, gettext_noop, lazy_format, translate_name, use_language
 
@@ -29,15 +29,14 @@ def explore(
         typer.Option(
             metavar="N",
             min=1,
-            help="Number of customers that the bank has; default: the scenario's number of customers, or "
-            "else an estimate from the number of visits.",
+            help="Number of the bank's customers; default: the scenario's, or estimated from visits.",
         ),
     ] = None,
     model: Annotated[
         Literal["cascade", "threshold", "well_mixed", "none"] | None,
         typer.Option(
-            help="How word of mouth spreads; default: the scenario's word-of-mouth model, or `cascade` if "
-            "there is none."
+            metavar="NAME",
+            help="Word-of-mouth model, in place of the scenario's: cascade, threshold, well_mixed or none.",
         ),
     ] = None,
     file: PageFileOption = None,
@@ -47,8 +46,7 @@ def explore(
             metavar="N",
             min=2,
             max=1000,
-            help="Number of simulations for each setting of the sliders; default: the same number as in "
-            "`journeysim run`.",
+            help="Simulations for each setting of the sliders; default: as in `run`.",
         ),
     ] = None,
     jobs: Annotated[
@@ -60,7 +58,7 @@ def explore(
             help="Number of worker processes; default: 2, or 1 on a computer with a single CPU core.",
         ),
     ] = None,
-    lang: PageLanguageOption = None,
+    lang: LanguageOption = None,
 ) -> None:
     """Open or save a web page on which sliders change a branch and show the effect on its customers."""
     from journeysim.cli.terminal import print_notes, warn_unused_variants

@@ -7,7 +7,7 @@ GETTING_STARTED = """\b
 Getting started:
   journeysim new my-branch                    create a map of your own branch
   journeysim run lunch-hour                   run an example
-  journeysim new --example                    list the examples that you can copy"""
+  journeysim examples                         list the examples that you can copy"""
 
 EXIT_CODES_HELP = "Exit codes: 0 success, 2 invalid input, 3 stopped early, 1 internal error."
 
@@ -27,6 +27,31 @@ Examples:
   journeysim new --example lunch-hour my-lunch-hour
 """,
     ),
+    "examples": (
+        "List the built-in examples.",
+        """List the built-in scenarios, journey maps and lessons. Every command accepts their names in place of
+a file.
+
+\b
+Examples:
+  journeysim examples
+  journeysim new --example lunch-hour my-lunch-hour
+""",
+    ),
+    "review": (
+        "Review the latest month in all of a bank's branches.",
+        """Fit a journey map to each branch of a bank, and summarise the latest month with the most urgent
+findings first.
+
+Put the exported logs in the folder's records sub-folder, and repeat the command every month. Your own edits
+to the maps are kept. For the meanings that --column accepts, see `journeysim fit --help`.
+
+\b
+Examples, with your own records:
+  journeysim review bank
+  journeysim review bank -o month.html
+""",
+    ),
     "fit": (
         "Fit a journey map of your branch to its records.",
         """Build a journey map of your branch from the log of its ticket machine or phone system.
@@ -35,20 +60,21 @@ The log must have one row per ticket, call or service step, or be an XES event l
 columns that show when a customer arrived, was served or left, what they came for, and who served them. If you
 have no log, you can note the ticket numbers on the branch's queue display every few minutes and supply those.
 
-The fitted journey map describes both the real days recorded in the ticket log and a typical day derived from
-them. Comments in the journey map give the source of each value. `journeysim fit` also writes a second journey
-map, my-branch-recorded.yaml, which always replays the real days instead of simulating a typical one.
+The map describes both the recorded days and a typical day, and its comments give the source of each value. A
+second map, my-branch-recorded.yaml, always replays the recorded days. To fit all of a bank's branches at
+once, use `journeysim review`.
 
-To fit all of a bank's branches at once, give a folder that has their logs in a sub-folder named records. For
-a whole bank, `journeysim fit` writes one journey map per branch and summarises the latest month's records.
-You can repeat `journeysim fit` every month without losing your manual edits to the journey maps.
+If a column is not recognised, give its meaning with --column. Times and dates are `arrived`, `called`,
+`started`, `ended`, `left` and `day`. Durations are wait_min, service_min, total_min, ring_min, hold_min and
+after_min (follow-up work), or the same with `_s` or `_ms`. The other meanings are `need`, `segment`,
+`server`, `place` (the branch), `direction` (of a call), `id`, `rating`, `outcome` (of the visit) and
+case_outcome.
 
 \b
 Examples, with your own records:
   journeysim fit tickets.csv -o my-branch.yaml
   journeysim fit january.xlsx february.xlsx --date-order dmy --column need=Anliegen
   journeysim fit --customers customers.csv
-  journeysim fit bank
 """,
     ),
     "run": (
@@ -62,7 +88,7 @@ The simulation results are saved in a folder under runs/. To add replications to
 Examples:
   journeysim run lunch-hour
   journeysim run city-branch --set staff.tellers.count=5 --replications 100
-  journeysim run lunch-hour --out answer.xlsx
+  journeysim run lunch-hour --months 6 -o answer.xlsx
   journeysim run RUN --details                          # RUN is the folder of a run
 """,
     ),
@@ -76,59 +102,62 @@ states the assumptions, the uncertainty of the results and how to reproduce them
 \b
 Examples:
   journeysim run lunch-hour --report
+  journeysim report
   journeysim report RUN -o for-the-board.html
 """,
     ),
-    "golden": (
+    "optimise": (
         "Find the improvement with the best return on its cost.",
         """Find the small service improvement that gives the best financial return for its cost (the "golden
 point").
 
-`journeysim golden` tries four types of improvement: faster service, more attentive staff, better waiting
-conditions and fewer service failures. Each improvement is tried separately at every touchpoint, staff group
-or queue, with the same simulated customers. Improvements are ranked by their 3-year net present value (NPV)
-relative to their cost. Finally, `journeysim golden` retests the two best service improvements in new,
-independent simulations.
+Four improvements are tried at every touchpoint, staff group or queue, with the same customers: faster service
+(`service`), more attentive staff (`attentive`), better waiting conditions (`conditions`) and fewer failures
+(`fails`). They are ranked by 3-year net present value (NPV) relative to cost, and the best two are tested
+again in new simulations.
+
+A cost is an amount or a percentage of the staff cost, for one kind of improvement or for one place; --details
+prints the defaults. With --budget, the candidates also include extra shifts and the scenario's own options,
+and no market is needed.
 
 \b
 Examples:
-  journeysim golden lunch-hour
-  journeysim golden lunch-hour --cost service=10% --cost service.counter=20000
-  journeysim golden lunch-hour --budget 30000
+  journeysim optimise lunch-hour
+  journeysim optimise lunch-hour --cost service=10% --cost service.counter=20000
+  journeysim optimise lunch-hour --budget 30000
 """,
     ),
-    "select": (
+    "best": (
         "Select the best of many options, with a statistical guarantee.",
         """Select the what-if option that is best on one metric, with a guaranteed probability of choosing
 correctly.
 
-`journeysim select` simulates all what-if options with the same customers and drops those that fall clearly
-behind (Kim and Nelson's KN procedure). The risk of missing the best what-if option is at most --alpha,
-provided that the best option beats all others by the margin given with --lead. The selected what-if option is
-then tested again in new, independent simulations.
+All options are simulated with the same customers, and those that fall clearly behind are dropped (Kim and
+Nelson's KN procedure). The risk of missing the best option is at most --alpha, provided that it leads by
+--min-difference. By default, that is 1 percentage point for a rate, 0.5 min for a time, and 1% of the annual
+staff cost or of all customers for money or customers. The winner is tested again in new simulations.
 
 \b
 Examples:
-  journeysim select greeter
-  journeysim select greeter --metric wait_mean_min --smallest --lead 0.5
+  journeysim best greeter
+  journeysim best greeter --metric wait_mean_min --minimise --min-difference 0.5
 """,
     ),
-    "staff": (
+    "roster": (
         "Find the cheapest shifts that meet a service target.",
         """Find the cheapest staff shifts that meet the waiting-time target at every service point.
 
-`journeysim staff` plans the shifts of all staff groups together, for each type of day (such as Mondays or pay
-days). The proposed shifts are then compared with the current roster in new simulations with different
-customers.
+All staff groups are planned together, for each type of day (such as Mondays or pay days), and the proposal is
+compared with the current roster in new simulations. The default target is to serve 80% of customers within
+the scenario's `target_wait`.
 
-`journeysim staff` plans one specific calendar week if you give --week or if the journey map lists employees
-by name.
+One calendar week is planned if you give --week or if the map lists employees by name.
 
 \b
 Examples:
-  journeysim staff city-branch
-  journeysim staff city-branch --target '85% in 10 min' --target 'approval: 90% in 3 min'
-  journeysim staff city-branch --shifts 4h,8h --break 1h --least 3 --least tellers=2
+  journeysim roster city-branch
+  journeysim roster city-branch --target '85% in 10 min' --target 'approval: 90% in 3 min'
+  journeysim roster city-branch --shifts 4h,8h --break 1h --min-staff 3 --min-staff tellers=2
 """,
     ),
     "sensitivity": (
@@ -146,20 +175,18 @@ Examples:
   journeysim sensitivity city-branch --metric wait_mean_min --vary staff.tellers.count=3..6
 """,
     ),
-    "validate": (
+    "backtest": (
         "Test a map against recorded days.",
         """Test how accurate a journey map is by simulating the days in a ticket log and comparing the results
 with the log.
 
-`journeysim validate` takes only the arrivals and the staff on duty from the ticket log, and everything else
-from the journey map. For a fair test, use days that were not used to fit the journey map. `journeysim
-validate` reports whether the journey map predicts waits and queue abandonment reliably, and where it is
-inaccurate.
+Only the arrivals and the staff on duty come from the log. For a fair test, use days to which the map was not
+fitted. The verdict says whether the map predicts waits and abandonment reliably, and where it does not.
 
 \b
 Examples, with your own map and records:
-  journeysim validate my-branch.yaml tickets.csv
-  journeysim validate my-branch.yaml january.csv february.csv --from 2027-02-01
+  journeysim backtest my-branch.yaml tickets.csv
+  journeysim backtest my-branch.yaml january.csv february.csv --from 2027-02-01
 """,
     ),
     "export": (
@@ -173,11 +200,11 @@ Formats:
   mermaid  the journey with its scores as a diagram       vidigi   event log for animations with vidigi
 
 An exported event log covers one replication of one what-if option. To export an event log, or a table of
-individual visits or their steps, first simulate with `journeysim run --steps`.
+individual visits or their steps, first simulate with `journeysim run --save-steps`.
 
 \b
 Examples:
-  journeysim run city-branch --replications 2 --steps
+  journeysim run city-branch --replications 2 --save-steps
   journeysim export RUN --format ocel --option Today --replication 2 -o log.ocel.json
   journeysim export RUN --format csv --table metrics -o metrics.csv
 """,
@@ -186,10 +213,8 @@ Examples:
         "Check maps, scenarios, behaviour files and lessons for errors.",
         """Report all errors in journey maps, scenarios, customer behaviour files and training lessons.
 
-Each error is printed on one line that gives its position in the file, the key, what is wrong, the value found
-and a hint. `journeysim check` normally simulates nothing. The exception is a training lesson, which asks
-trainees to predict the effect of a change. For a lesson, `journeysim check` simulates 20 days to test the
-answer given in the file.
+Each error gives its position, the key, what is wrong and a hint. Nothing is simulated, except that a lesson's
+stated answer is tested on 20 days.
 
 \b
 Examples:
@@ -197,20 +222,17 @@ Examples:
   journeysim check city-branch --calendar
 """,
     ),
-    "counts": (
+    "arrivals": (
         "Estimate a map's arrivals from a table of customer counts.",
         """Estimate a branch's arrival rates from a table of customer counts by date and time of day.
 
-A few weeks of customer counts are enough to estimate arrival rates. `journeysim counts` prints the arrival
-rates for each weekday and their random day-to-day variation (`day_cv`). If the journey map names special
-days, such as pay days, the command estimates how much busier or quieter they are. The arrival rate is also
-estimated separately for the business day after a special day, such as a pay day. On ordinary days, the
-estimated arrival rates depend only on the weekday and the time of day. Paste the output of `journeysim
-counts` into the journey map to replace its arrivals.
+A few weeks of counts are enough. The estimate covers each weekday and time of day, the random variation
+between days (`day_cv`), and any special days that the map names, such as pay days and the business days after
+them. Paste it into the map in place of its arrivals.
 
 \b
 Example, with your own table:
-  journeysim counts quarter.csv city-branch
+  journeysim arrivals city-branch quarter.csv
 """,
     ),
     "draw": (
@@ -236,29 +258,29 @@ attentiveness and waits.
 
 The web page compares the slider settings with the branch as it is today. You can copy the current slider
 settings from the web page as a scenario file. If you give a scenario, the sliders start at that scenario's
-baseline. With --file, all slider settings are simulated in advance, so writing the file can take half an
+baseline. With -o, all slider settings are simulated in advance, so writing the file can take half an
 hour.
 
 \b
 Examples:
   journeysim explore
   journeysim explore call-centre --customers 20000
-  journeysim explore --file explore.html
+  journeysim explore -o explore.html
 """,
     ),
-    "demo": (
+    "teach": (
         "Present an interactive lesson that compares two branches.",
         """Present an interactive lesson in which trainees plan the tellers' lunch breaks and predict how a
 change affects a branch.
 
-The lesson opens in a web browser and works offline. If you give a scenario, `journeysim demo` shows one
+The lesson opens in a web browser and works offline. If you give a scenario, `journeysim teach` shows one
 lesson for each of its what-if options.
 
 \b
 Examples:
-  journeysim demo
-  journeysim demo --file demo.html
-  journeysim demo lunch-hour
+  journeysim teach
+  journeysim teach -o demo.html
+  journeysim teach lunch-hour
 """,
     ),
     "assumptions": (

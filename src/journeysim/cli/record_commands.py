@@ -1,4 +1,4 @@
-"""The ``fit`` and ``validate`` commands, which fit maps to a bank's records and backtest them.
+"""The ``fit``, ``review`` and ``backtest`` commands, which fit maps to a bank's records and test them.
 
 If the records are ambiguous, the user is prompted on a terminal. Otherwise the error includes a command that
 resolves the ambiguity.
@@ -16,7 +16,14 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
-from journeysim.cli.commands import JsonOption, LanguageOption, SeedOption, make_replications_option
+from journeysim.cli.commands import (
+    JsonOption,
+    LanguageOption,
+    SeedOption,
+    make_output_option,
+    make_replications_option,
+    write_month_report,
+)
 from journeysim.cli.guard import (
     check_not_example,
     choose_error_language,
@@ -27,9 +34,9 @@ from journeysim.cli.guard import (
     print_stderr,
     print_stdout,
 )
+from journeysim.cli.outputs import check_output_file
 from journeysim.errors import AmbiguousInputError, InputError
 from journeysim.language import (
-    Language,
     _,
     get_language,
     gettext_noop,
@@ -65,19 +72,12 @@ ColumnOption = Annotated[
     typer.Option(
         "--column",
         metavar="MEANING=NAME",
-        help="Say what a column of the log contains; repeatable. For example, if the arrival times are in a "
-        "column headed Issued, write `--column arrived=Issued`. A column of times or dates can be marked as "
-        "`arrived`, `called`, `started`, `ended`, `left` or `day`. A column of durations can be marked as "
-        "wait_min, service_min, total_min, ring_min (phone ringing), hold_min (on hold) or after_min "
-        "(follow-up work). For durations in seconds or milliseconds, replace `_min` with `_s` or `_ms`, as "
-        "in `--column wait_s=Waited`. Other columns can give the type of request (need), customer segment "
-        "(segment), employee (server), branch (place) or direction of a call (direction). A log can also "
-        "have columns for an identifier (id), the customer's rating (rating), and how the visit (outcome) or "
-        "the whole request (case_outcome) ended.",
+        help="Say what a column holds, such as arrived=Issued or wait_s=Waited; repeatable.",
     ),
 ]
 ZoneOption = Annotated[
-    str | None, typer.Option(metavar="ZONE", help="Time zone of the branch, such as Europe/Warsaw.")
+    str | None,
+    typer.Option("--timezone", metavar="ZONE", help="Time zone of the branch, such as Europe/Warsaw."),
 ]
 DateOrderOption = Annotated[
     str | None, typer.Option(metavar="dmy|mdy|ymd", help="Order of day, month and year in dates.")
@@ -86,13 +86,14 @@ RosterOption = Annotated[
     Path | None,
     typer.Option(
         metavar="FILE",
-        help="Staff roster for the days in the log; default: a roster inferred from the times at which each "
-        "employee served customers.",
+        help="Staff roster for the log's days; default: inferred from who served when.",
     ),
 ]
 PlaceOption = Annotated[
     str | None,
-    typer.Option(metavar="NAME", help="Name of the branch to use, if the log covers several branches."),
+    typer.Option(
+        "--branch", metavar="NAME", help="Name of the branch to use, if the log covers several branches."
+    ),
 ]
 
 
@@ -101,13 +102,12 @@ def fit(
         list[Path] | None,
         typer.Argument(
             metavar="LOG",
-            help="Ticket machine logs (CSV, Excel or Parquet). To fit a whole bank, give the bank's folder, "
-            "and keep the logs in its `records` sub-folder.",
+            help="Ticket machine logs in CSV, Excel or Parquet format.",
         ),
     ] = None,
-    out: Annotated[
-        Path, typer.Option("-o", "--out", metavar="MAP", help="The journey map file to write.")
-    ] = Path("my-branch.yaml"),
+    out: Annotated[Path, make_output_option(metavar="MAP", help="The journey map file to write.")] = Path(
+        "my-branch.yaml"
+    ),
     column: ColumnOption = None,
     zone: ZoneOption = None,
     date_order: DateOrderOption = None,
@@ -115,8 +115,7 @@ def fit(
         str | None,
         typer.Option(
             metavar="DATE",
-            help="Use the log only up to this date, so that later days remain for testing the fitted "
-            "journey map.",
+            help="Use the log only up to this date, which leaves later days for a backtest.",
         ),
     ] = None,
     roster: RosterOption = None,
@@ -125,8 +124,7 @@ def fit(
         bool,
         typer.Option(
             "--by-speed",
-            help="Put employees who serve clearly more slowly than their colleagues into separate staff "
-            "groups.",
+            help="Put clearly slower employees into staff groups of their own.",
         ),
     ] = False,
     lang: LanguageOption = None,
@@ -134,12 +132,7 @@ def fit(
         list[Path] | None,
         typer.Option(
             metavar="FILE",
-            help="Estimate customer churn from this file and write the estimates to behaviour.yaml; "
-            "repeatable. The file of churn data can have one row per month, per cohort or per customer. A "
-            "monthly file can give the number of customers at the start and end of each month. To estimate "
-            "churn, a monthly file can also give the numbers of accounts closed and opened, or the share of "
-            "satisfied customers. Churn data with one row per customer needs the columns tenure_months and "
-            "churned.",
+            help="Estimate churn from this table and write it to behaviour.yaml; repeatable.",
         ),
     ] = None,
 ) -> None:
@@ -150,7 +143,11 @@ def fit(
             raise InputError.at(
                 str(logs[0]), problem, "", "remove the other options, or give log files instead of a folder"
             )
-        _fit_bank(logs, column, zone, date_order, lang)
+        if len(logs) > 1:
+            raise InputError.at(
+                lazy_format("LOG"), "either one bank folder or a list of log files is required"
+            )
+        review(logs[0], column, zone, date_order, lang=lang)
         return
     from journeysim.calibration import (
         customers_text,
@@ -201,28 +198,40 @@ def fit(
             print_notes([maps.log.doubt.sentence])
 
 
-def _fit_bank(
-    folders: list[Path],
-    column: list[str] | None,
-    zone: str | None,
-    date_order: str | None,
-    lang: Language | None,
+def review(
+    bank: Annotated[
+        Path,
+        typer.Argument(metavar="FOLDER", help="The bank's folder, with the logs in its records sub-folder."),
+    ],
+    column: ColumnOption = None,
+    zone: ZoneOption = None,
+    date_order: DateOrderOption = None,
+    output: Annotated[
+        Path | None, make_output_option(metavar="FILE", help="Also write the review to this .html page.")
+    ] = None,
+    lang: LanguageOption = None,
 ) -> None:
     """Fit the maps of all branches in a bank's folder and print the monthly summary."""
+    if not bank.is_dir():
+        hint = (
+            lazy_format("for the log of one branch, use {}", format_command("fit", bank))
+            if bank.exists()
+            else ""
+        )
+        raise InputError.at(str(bank), "a bank's folder with a records sub-folder is required", hint=hint)
+    if output is not None:
+        check_output_file(output, (".html",))
     print_stderr(_("looking for exported records"))  # printed before the slow imports
     from journeysim.calibration import review_bank_month, save_month_summary
     from journeysim.cli.month_text import build_month_summary, format_month
     from journeysim.cli.terminal import show_stages
 
-    if len(folders) > 1:
-        raise InputError.at(lazy_format("LOG"), "either one bank folder or a list of log files is required")
-
     def make_month(**options: Any) -> BankMonth:
         del options["place"]
-        with show_stages(folders[0].name, gettext_noop("branches")) as watchers:
+        with show_stages(bank.name, gettext_noop("branches")) as watchers:
             assert watchers.replications is not None
             return review_bank_month(
-                folders[0],
+                bank,
                 zone=zone,
                 language=lang,
                 on_status=lambda text: watchers.begin(partial(translate_lazy, text)),
@@ -232,11 +241,13 @@ def _fit_bank(
 
     month = LogCommandOptions(tuple(column or ()), date_order, None).read(make_month)
     save_month_summary(month, lambda: build_month_summary(month))
-    with use_language(lang or guess_language(folders, None)):
+    with use_language(lang or guess_language([bank], None)):
         print_stdout(format_month(build_month_summary(month)))
+    if output is not None:
+        write_month_report(bank, output, lang or guess_language([bank], None))
 
 
-def validate(
+def backtest(
     journey: Annotated[
         Path, typer.Argument(metavar="MAP", help="A journey map, such as one written by `journeysim fit`.")
     ],
@@ -246,9 +257,7 @@ def validate(
         typer.Option(
             "--from",
             metavar="DATE",
-            help="First day of the log to use for the test; default: the start of the log's last month. If "
-            "requests take several visits, as loan applications do, the journey map is tested by default on "
-            "the latest 20% of the requests.",
+            help="First day to test; default: the log's last month, or the latest 20% of multi-visit cases.",
         ),
     ] = None,
     column: ColumnOption = None,
@@ -271,16 +280,14 @@ def validate(
         bool,
         typer.Option(
             "--write",
-            help="Save the result of the accuracy test in the journey map, so that later simulation results "
-            "say how reliable the map is.",
+            help="Save the verdict in the map, so that later answers say how reliable it is.",
         ),
     ] = False,
     out: Annotated[
         Path | None,
-        typer.Option(
+        make_output_option(
             metavar="DIR",
-            help="Folder for the validation chart and the validation results; default: the folder that "
-            "contains the journey map.",
+            help="Folder for the chart and the results; default: the map's folder.",
         ),
     ] = None,
     lang: LanguageOption = None,
@@ -411,7 +418,7 @@ class LogCommandOptions:
         """
         changed: dict[str, Any] = {"column": self.column}
         for option, value in zip(options[::2], options[1::2], strict=True):
-            key = option.removeprefix("--").replace("-", "_")
+            key = {"--column": "column", "--date-order": "date_order", "--branch": "place"}[option]
             changed[key] = (*changed["column"], value) if key == "column" else value
         return replace(self, **changed)
 
