@@ -1,4 +1,4 @@
-"""Tests of ``journeysim demo``, which writes or serves the trainer's page."""
+"""Tests of ``journeysim teach``, which writes or serves the trainer's page."""
 
 from __future__ import annotations
 

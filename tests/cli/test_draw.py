@@ -106,7 +106,7 @@ def test_golden_point_is_read_from_json_or_given_by_name(folder):
     ("text", "message"),
     [
         ("{", "the file must contain JSON"),
-        ("[]", "the file must contain the output of `journeysim golden --json`"),
+        ("[]", "the file must contain the output of `journeysim optimise --json`"),
         ('{"answer": "x"}', "the file does not name a golden point"),
         (
             '{"answer": "x", "golden_point": {"touchpoints": [3]}}',

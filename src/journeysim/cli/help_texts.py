@@ -29,8 +29,8 @@ Examples:
     ),
     "examples": (
         "List the built-in examples.",
-        """List the built-in scenarios, journey maps and lessons. Every command accepts their names in place of
-a file.
+        """List the built-in scenarios, journey maps and lessons. Every command accepts their names in place
+of a file.
 
 \b
 Examples:

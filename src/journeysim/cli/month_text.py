@@ -1,4 +1,4 @@
-"""The monthly summary that ``journeysim fit BANK`` prints, with the most urgent findings first."""
+"""The monthly summary that ``journeysim review BANK`` prints, with the most urgent findings first."""
 
 from __future__ import annotations
 

@@ -139,7 +139,7 @@ def fit(
     """Build a journey map from a branch's ticket logs and other records."""
     if logs and any(log.is_dir() for log in logs):
         if roster or place or customers or until or by_speed:
-            problem = "with a bank's folder, only --column, --zone, --date-order and --lang can be used"
+            problem = "with a bank's folder, only --column, --timezone, --date-order and --lang can be used"
             raise InputError.at(
                 str(logs[0]), problem, "", "remove the other options, or give log files instead of a folder"
             )

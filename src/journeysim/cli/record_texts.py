@@ -1,4 +1,4 @@
-"""The output of ``journeysim fit`` and ``journeysim validate`` for a single map."""
+"""The output of ``journeysim fit`` and ``journeysim backtest`` for a single map."""
 
 from __future__ import annotations
 
@@ -318,7 +318,7 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
     if is_read_as(UTC_NOTE):
         yield lazy_format(
             "the branch's local time is UTC, as in its records; if it is not, give the time zone, such as "
-            "--zone Europe/Berlin"
+            "--timezone Europe/Berlin"
         )
     yield lazy_format("customers who are inside at closing time are still served")
     if is_read_as(START_FROM_SERVER_NOTE) or is_read_as(START_FROM_FIFO_NOTE):
@@ -372,7 +372,7 @@ def _describe_assumptions(maps: FittedMaps) -> Iterator[str]:
 def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) -> str:
     """Format a comparison of a branch's recorded and simulated waits, with an overall conclusion.
 
-    This is the output of ``validate``.
+    This is the output of ``backtest``.
     """
     return _format_page(
         verdict,
@@ -387,7 +387,7 @@ def format_validation(verdict: Verdict, limitations: Sequence[Limitation] = ()) 
 def format_case_validation(verdict: CaseVerdict, limitations: Sequence[Limitation] = ()) -> str:
     """Format a comparison of recorded and simulated multi-visit cases, such as loan applications.
 
-    This is the output of ``validate`` for a log of cases.
+    This is the output of ``backtest`` for a log of cases.
     """
     test, document = verdict.test, verdict.document
     days = _("{} days, {} to {}, on which {:,} cases began").format(

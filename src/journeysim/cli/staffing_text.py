@@ -1,4 +1,4 @@
-"""The output of ``journeysim staff``: the recommendation, service levels and shifts."""
+"""The output of ``journeysim roster``: the recommendation, service levels and shifts."""
 
 from __future__ import annotations
 
@@ -116,7 +116,8 @@ def _describe_basis(staffing: Staffing) -> Iterator[str]:
         ).format(n=staffing.replications)
     if staffing.before is not None and staffing.ill is None:
         yield _(
-            "the map's existing roster for this week, changed as little as possible: use --anew to plan it "
+            "the map's existing roster for this week, changed as little as possible: use "
+            "--from-scratch to plan it "
             "from scratch"
         )
     if without := _find_groups_without_break(staffing):

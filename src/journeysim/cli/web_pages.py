@@ -1,4 +1,4 @@
-"""Serving and saving the web pages of the ``demo`` and ``explore`` commands."""
+"""Serving and saving the web pages of the ``teach`` and ``explore`` commands."""
 
 from __future__ import annotations
 

@@ -239,7 +239,8 @@ def scan_steps(run: Run) -> pl.LazyFrame:
     if not run.has_steps:
         problem = "this run did not save its steps, which the export needs"
         hint = (
-            "save them with journeysim run SCENARIO --steps, using a different --out folder from this run's"
+            "save them with journeysim run SCENARIO --save-steps, using a different --runs-dir folder "
+            "from this run's"
         )
         raise InputError.at(_get_run_location(run), problem, "", hint)
     if run.folder is None:

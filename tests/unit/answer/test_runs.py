@@ -174,7 +174,7 @@ def test_folder_of_another_run_is_rejected_with_the_difference(folder):
 def test_steps_cannot_be_added_to_an_existing_run(folder):
     small = build_scenario(folder, "Today")
     run(small, jobs=1, out=folder / "runs", steps=False)
-    with pytest.raises(InputError, match=r"started without --steps"):
+    with pytest.raises(InputError, match=r"started without --save-steps"):
         run(small, jobs=1, out=folder / "runs", steps=True)
 
 

@@ -201,7 +201,7 @@ def test_existing_week_changes_as_little_as_possible(staffing: Staffing, tmp_pat
     assert len(changed) <= 1
     assert again.before is not None
     assert not find_violations(again.journey, MONDAY)
-    assert "use --anew to plan it from scratch" in " ".join(format_staffing(again).split())
+    assert "use --from-scratch to plan it from scratch" in " ".join(format_staffing(again).split())
 
 
 def test_named_shifts_are_written_to_the_map(staffing: Staffing, path: Path, tmp_path: Path) -> None:
@@ -341,8 +341,8 @@ def test_staff_with_appointments_are_not_replanned(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("asked", "message"),
     [
-        ({"ill": Illness("Fara", MONDAY)}, "--ill: .*did you mean Farah"),
-        ({"ill": Illness("Farah", date(2027, 2, 5))}, "--ill: at least one day on which the branch is open"),
+        ({"ill": Illness("Fara", MONDAY)}, "--sick: .*did you mean Farah"),
+        ({"ill": Illness("Farah", date(2027, 2, 5))}, "--sick: at least one day on which the branch is open"),
     ],
 )
 def test_invalid_sickness_is_rejected(path: Path, asked: dict[str, Illness], message: str) -> None:

@@ -274,7 +274,7 @@ def read_files(
             pl.Series([datetime(2027, 1, 4)]).dt.replace_time_zone(zone)  # noqa: DTZ001 (it gets one)
         except (KeyError, OSError, ValueError, pl.exceptions.PolarsError):
             hint = "write it as Europe/Warsaw or Asia/Shanghai"
-            problems.append(Problem("--zone", 0, 0, "", "there is no such time zone", zone[:60], hint))
+            problems.append(Problem("--timezone", 0, 0, "", "there is no such time zone", zone[:60], hint))
             zone = None
     try:
         rows = read(files, zone) if files else None
@@ -318,7 +318,7 @@ def filter_place(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
         problem, found, hint = fault.parts
         problems = [
             Problem(
-                "--place",
+                "--branch",
                 0,
                 0,
                 "",

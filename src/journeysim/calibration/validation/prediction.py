@@ -1,4 +1,4 @@
-"""Entry points for backtesting a map, used by ``journeysim validate`` and by ``fit`` for its own check.
+"""Entry points for backtesting a map, used by ``journeysim backtest`` and by ``fit`` for its own check.
 
 This module also builds the verdict for either kind of backtest and saves it with those of earlier months.
 """

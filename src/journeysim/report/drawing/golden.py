@@ -13,7 +13,7 @@ from journeysim.language import describe_os_error
 
 @dataclass(frozen=True)
 class SavedGoldenPoint:
-    """The best improvement that ``journeysim golden`` found, for display in the journey diagram.
+    """The best improvement that ``journeysim optimise`` found, for display in the journey diagram.
 
     It has the touchpoints that are improved and the sentence to show below the diagram.
     """
@@ -23,7 +23,7 @@ class SavedGoldenPoint:
 
 
 def read_golden_point(file: Path) -> SavedGoldenPoint:
-    """Read the recommended improvement from the saved output of ``journeysim golden --json``.
+    """Read the recommended improvement from the saved output of ``journeysim optimise --json``.
 
     Raises
     ------
@@ -32,7 +32,7 @@ def read_golden_point(file: Path) -> SavedGoldenPoint:
     """
 
     def refused(problem: str, value: str = "") -> InputError:
-        hint = "create the file with: journeysim golden SCENARIO --json > golden.json"
+        hint = "create the file with: journeysim optimise SCENARIO --json > golden.json"
         return InputError.at(str(file), problem, value, hint)
 
     try:
@@ -42,7 +42,7 @@ def read_golden_point(file: Path) -> SavedGoldenPoint:
     except ValueError as error:
         raise refused("the file must contain JSON") from error
     if not isinstance(document, dict) or not isinstance(document.get("answer"), str):
-        raise refused("the file must contain the output of `journeysim golden --json`")
+        raise refused("the file must contain the output of `journeysim optimise --json`")
     if "golden_point" not in document:
         raise refused("the file does not name a golden point")
     point: Any = document["golden_point"]

@@ -228,12 +228,12 @@ def list_planning_dates(
     """
     if absence is not None and absence.name not in journey.people:
         problem = "the name of an employee in the map is required"
-        raise InputError.at("--ill", problem, absence.name, suggest_name(absence.name, journey.people))
+        raise InputError.at("--sick", problem, absence.name, suggest_name(absence.name, journey.people))
     week = _list_week_dates(first) if absence is None else [absence.day]
     dates = [day for day in week if journey.hours_on(day) and day.isoformat() not in closed]
     if not dates:
         problem = gettext_noop("at least one day on which the branch is open is required")
-        raise InputError.at("--week" if absence is None else "--ill", problem, week[0].isoformat())
+        raise InputError.at("--week" if absence is None else "--sick", problem, week[0].isoformat())
     return dates
 
 

@@ -179,7 +179,7 @@ def test_log_can_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
         assert read_log(log).tickets.equals(clean)
     assert read_log(mixed).tickets["server"].to_list() == ["1", *clean["server"][1:]]
     assert read_log(frame).reading[0] == "DataFrame: 40 rows"
-    assert "--place: no column seems to hold the branch" in error_message(frame, place="North")
+    assert "--branch: no column seems to hold the branch" in error_message(frame, place="North")
 
 
 def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame) -> None:
@@ -411,7 +411,7 @@ def test_branches_in_one_file_are_never_merged(tmp_path: Path, clean: pl.DataFra
     rows = [[*row, place] for place in ("North", "South") for row in make_tickets()]
     path = write(tmp_path / "log.csv", rows, head=[*HEAD, head])
     assert (
-        "--place: the records cover several branches, so choose one, hint: one of North, South"
+        "--branch: the records cover several branches, so choose one, hint: one of North, South"
         in error_message([path])
     )
     assert "there is no such branch in the records, found East" in error_message([path], place="East")
