@@ -18,7 +18,7 @@ from tests.conftest import ROOT
 
 import journeysim
 from journeysim.answer import collect_assumptions
-from journeysim.cli.app import split_paragraphs
+from journeysim.cli.help_format import split_paragraphs
 from journeysim.cli.help_texts import COMMAND_HELP, EXIT_CODES_HELP, GETTING_STARTED
 from journeysim.language import (
     LANGUAGES,
@@ -79,7 +79,7 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
         if name in MARKS:
             forms = node.args[:2] if name in ("ngettext", "translate_plural") else node.args[:1]
         elif name == "make_replications_option":
-            forms = node.args[1:]
+            forms = node.args[1:2]
         else:
             forms = [keyword.value for keyword in node.keywords if keyword.arg == "help"]
         texts = tuple(form.value for form in forms if isinstance(form, ast.Constant))
