@@ -4,10 +4,14 @@ The saved results in ``bench/results/`` identify each measurement by a ``what`` 
 that results from different dates stay comparable; this table gives the text that is shown for them.
 """
 
+WITH_STEPS = " with --steps"
+"""The ending of the keys of measurements that save every step."""
+
 LABELS = {
     "branch days alone": "simulation only",
     "the whole command": "complete command",
-    "the whole command with --steps": "complete command with --steps",
+    "the whole command with --steps": "complete command with --save-steps",
+    "3,000 branch days with --steps": "3,000 branch days with --save-steps",
     "a changed day, from what_if to its table": "one-day what_if run",
     "the engine to read, on model A": "SimPy reference engine, model A",
     "the engine to read, on model B": "SimPy reference engine, model B",

@@ -47,7 +47,7 @@ program for the test branch, written in the style of SimPy's tutorials.
 {speeds}
 
 *Simulation only* covers random sampling, simulation and metrics. *Complete command* is `journeysim run`,
-including start-up and saving the run; `--steps` also saves every step of every visit. The speeds of
+including start-up and saving the run; `--save-steps` also saves every step of every visit. The speeds of
 journeysim and SimPy are the best of 2 or 3 runs on one core. The speed of the cimba library comes from a
 single run, which counted customers without recording their steps. Ciw's speed is estimated from how much
 longer Ciw takes than SimPy, by median wall-clock time.

@@ -19,7 +19,7 @@ from pathlib import Path
 
 import journeysim
 from bench import own, textbook_simpy
-from bench.labels import get_label
+from bench.labels import WITH_STEPS, get_label
 from bench.models import FOLDER, BenchmarkModel, load_model
 from bench.own import TARGET_WAIT_MIN
 from journeysim.branch import list_open_days, simulate_replication
@@ -122,7 +122,7 @@ def _time_answers() -> tuple[float, float, float]:
         began, first_s, shown = time.monotonic(), None, b""
         command = [sys.executable, "-m", "journeysim", "run", "scenarios/lunch-hour.yaml", "--jobs", "2"]
         process = subprocess.Popen(
-            [*command, "--lang", "en", "--out", folder],
+            [*command, "--lang", "en", "--runs-dir", folder],
             **dict.fromkeys(("stdin", "stdout", "stderr"), terminal),
             cwd=FOLDER.parent,
             env=os.environ | {"COLUMNS": "100", "LINES": "40", "TERM": "xterm"},
@@ -144,7 +144,7 @@ def _time_answers() -> tuple[float, float, float]:
 def _time_command(arguments: list[str], environment: dict[str, str] | None = None) -> tuple[float, float]:
     """Return the CPU seconds and peak memory (MB) of a ``journeysim`` command that saves its run."""
     with tempfile.TemporaryDirectory() as folder:
-        command = [sys.executable, "-m", "journeysim", *arguments, "--out", folder]
+        command = [sys.executable, "-m", "journeysim", *arguments, "--runs-dir", folder]
         return measure_cpu_time(command, environment)
 
 
@@ -171,7 +171,7 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
 
     Parameters
     ----------
-    days : number of days that the command simulates. With ``--steps`` it simulates 20% as many, to limit
+    days : number of days that the command simulates. With ``--save-steps`` it simulates 20% as many, to limit
         memory use.
     """
     textbook = _measure_best_rate(
@@ -182,7 +182,7 @@ def measure_targets(bank: BenchmarkModel, days: int) -> list[SpeedTarget]:
         SpeedTarget("branch days alone", engine, engine / textbook, 111),
         *(
             SpeedTarget(f"the whole command{with_steps}", speed, speed / textbook, wanted)
-            for with_steps, options, part, wanted in (("", [], 1, 70), (" with --steps", ["--steps"], 5, 25))
+            for with_steps, options, part, wanted in (("", [], 1, 70), (WITH_STEPS, ["--save-steps"], 5, 25))
             for speed in [max(_measure_command_rate(bank, max(days // part, 1), options) for _ in range(2))]
         ),
         SpeedTarget("a changed day, from what_if to its table", *_measure_what_if_rate(bank, textbook), 1),

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schemas/journey.json
 #
-# A single queue with 4 tellers, used in the game "Who eats at noon?" (journeysim demo who-eats-at-noon). It
+# A single queue with 4 tellers, used in the game "Who eats at noon?" (journeysim teach who-eats-at-noon). It
 # is the counter of city-branch.yaml on its own, with the same arrivals and patience. In that map, 65% of
 # walk-in customers reach the counter. Here, all of them have the service time for cash. Sources are listed in
 # city-branch.yaml. Numbers marked "assumption" are ours.

@@ -2,7 +2,7 @@
 #
 # The effect of negative word of mouth. The crowd outside shows the people who hear a bad story that evening,
 # not the customers who left. The year compares the two-window branch with and without bad stories.
-#   journeysim demo lessons/bad-story.yaml
+#   journeysim teach lessons/bad-story.yaml
 
 lesson: A bad story
 journey: ../journeys/city-branch.yaml

@@ -2,7 +2,7 @@
 #
 # Solving every complaint on the same day hardly reduces dissatisfaction, because few dissatisfied customers
 # complain to the bank.
-#   journeysim demo lessons/complaints.yaml
+#   journeysim teach lessons/complaints.yaml
 
 lesson: Who complains to whom
 journey: ../journeys/city-branch.yaml

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
 # The opening game: each table plans the lunch breaks of four tellers, and the audience plays the customers.
-#   journeysim demo
+#   journeysim teach
 
 lesson: Who eats at noon?
 page: lunch

@@ -2,7 +2,7 @@
 #
 # On the right no staff are indifferent, yet most dissatisfied customers are still dissatisfied. With this preset,
 # indifferent service causes less churn than the 68% that service training teaches. Neither share was measured.
-#   journeysim demo lessons/why-they-leave.yaml
+#   journeysim teach lessons/why-they-leave.yaml
 
 lesson: Why customers leave
 journey: ../journeys/city-branch.yaml

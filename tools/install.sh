@@ -105,5 +105,5 @@ if [ "$lock" = requirements.lock ]; then
     echo "Installing journeysim itself"
     $pip --no-build-isolation --editable . >"$log" 2>&1 || fail
     # Do a small run now to compile the imported modules, so that the user's first run starts quickly.
-    "$venv/bin/python" -m journeysim run journeys/classic-bank.yaml --replications 2 --out "$venv/first" >"$log" 2>&1 || true
+    "$venv/bin/python" -m journeysim run journeys/classic-bank.yaml --replications 2 --runs-dir "$venv/first" >"$log" 2>&1 || true
 fi

@@ -28,7 +28,7 @@ TESTS = (
     "tests/cli/test_bank.py::test_refit_writes_a_map_per_branch_and_preserves_user_edits",
     "tests/cli/test_demo.py",
 )
-"""Tests to trace. The last two cover `demo` and monthly `fit`, which no page runs."""
+"""Tests to trace. The last two cover `teach` and `review`, which no page runs."""
 MAX_TRACED_CALLS = 30
 """Maximum number of calls traced per function and command. Tracing every call would be far slower."""
 

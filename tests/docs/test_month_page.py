@@ -94,6 +94,6 @@ def test_month_goes_as_the_guide_describes(
             done = journeysim(*arguments)
             assert done.returncode == 0, f"{block.place}: {line}\n{done.stderr}"
             printed = done.stdout
-            if arguments[0] == "fit" and not [*bank.glob("*/*-before.yaml")]:
+            if arguments[0] == "review" and not [*bank.glob("*/*-before.yaml")]:
                 type_wages(bank)
     assert (bank / "report.html").is_file()

@@ -105,14 +105,14 @@ def test_names_in_contributing_exist() -> None:
 
 
 def test_make_run_has_a_time_limit_under_a_minute(root: Path) -> None:
-    """The tests of ``--within`` cover how the time limit is enforced."""
+    """The tests of ``--time-limit`` cover how the time limit is enforced."""
     done = subprocess.run(
         ["make", "--dry-run", "--assume-old", ".venv/installed", "run"],
         cwd=root,
         capture_output=True,
         text=True,
     )
-    (limit,) = re.findall(r"journeysim run scenarios/lunch-hour\.yaml --within (\d+)s", done.stdout)
+    (limit,) = re.findall(r"journeysim run scenarios/lunch-hour\.yaml --time-limit (\d+)s", done.stdout)
     assert int(limit) < 60
 
 

@@ -48,7 +48,7 @@ _ALWAYS_INCLUDED = ("numpy/_core/tests/_natype.py",)
 _ZIPPED_PACKAGES = ("tzdata", "pygments", "rich", "markdown_it", "xlsxwriter")
 """Pure Python packages that go into the standard library archive, so that there are fewer files to unpack."""
 
-_PAGES = (("Training.html", "demo", 1_000_000), ("Explore.html", "explore", 1_500_000))
+_PAGES = (("Training.html", "teach", 1_000_000), ("Explore.html", "explore", 1_500_000))
 """The offline pages: file name, the command that writes the page, and its size limit in bytes."""
 
 
@@ -152,7 +152,7 @@ def _copy_launcher_file(file: Path, folder: Path) -> None:
 
 def _write_page(file: Path, command: str, max_bytes: int) -> None:
     """Generate a standalone page, which runs in any browser without journeysim."""
-    _run(ROOT / ".venv/bin/journeysim", command, "--file", file)
+    _run(ROOT / ".venv/bin/journeysim", command, "-o", file)
     if file.stat().st_size >= max_bytes:
         sys.exit(f"{file.name} is too large to send by email: {file.stat().st_size} bytes")
 

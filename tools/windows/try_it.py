@@ -63,19 +63,28 @@ _COMMANDS = (
         "2",
         "--jobs",
         "1",
-        "--steps",
-        "--out",
+        "--save-steps",
+        "--runs-dir",
         "kept",
         "--json",
     ),
     ("report", "kept/*", "-o", "page.html"),
     ("report", "kept/*", "-o", "book.xlsx"),
     ("export", "kept/*", "--format", "xes"),
-    ("validate", "fitted.yaml", "tickets.csv", "--replications", "2", "--out", "verdicts"),
+    ("backtest", "fitted.yaml", "tickets.csv", "--replications", "2", "-o", "verdicts"),
     ("draw", "branch/branch.yaml", "-o", "map.svg"),
-    ("staff", "branch/branch.yaml", "--week", "2027-02-01", "--replications", "2", "--fresh", "2"),
-    ("demo", "one-teller-ill", "--file", "lesson.html"),
-    ("explore", "branch/branch.yaml", "--customers", "300", "--replications", "2", "--file", "sliders.html"),
+    (
+        "roster",
+        "branch/branch.yaml",
+        "--week",
+        "2027-02-01",
+        "--replications",
+        "2",
+        "--confirm-replications",
+        "2",
+    ),
+    ("teach", "one-teller-ill", "-o", "lesson.html"),
+    ("explore", "branch/branch.yaml", "--customers", "300", "--replications", "2", "-o", "sliders.html"),
 )
 
 _SCANNER_SCRIPT = """
@@ -159,8 +168,8 @@ def try_every_command(windows: WineEnvironment) -> None:
 def try_numbers(windows: WineEnvironment) -> None:
     """Check that a parallel run matches Linux, and that each system can open the other's runs."""
     words = ("run", "vip-window", "--replications", "4", "--jobs", "2", "--json")
-    on_windows = windows.run_journeysim(*words, "--out", "there")
-    on_linux = _run_on_linux(*words, "--out", "here")
+    on_windows = windows.run_journeysim(*words, "--runs-dir", "there")
+    on_linux = _run_on_linux(*words, "--runs-dir", "here")
     _assert_close(json.loads(on_windows[on_windows.index("\n{") :]), json.loads(on_linux))
     for folder in ("there", "here"):
         (run,) = (WORKING_FOLDER / folder).iterdir()
@@ -174,7 +183,7 @@ def try_virus_scanner(windows: WineEnvironment) -> None:
     (WORKING_FOLDER / "scanned").mkdir()
     scanner = windows.start(PYTHON, "-c", _SCANNER_SCRIPT, "scanned", 300)
     printed = windows.run_journeysim(
-        "run", "vip-window", "--replications", "8", "--jobs", "2", "--out", "scanned"
+        "run", "vip-window", "--replications", "8", "--jobs", "2", "--runs-dir", "scanned"
     )
     (WORKING_FOLDER / "stop-looking").touch()
     looked = scanner.communicate()[0].decode()
@@ -188,7 +197,7 @@ def try_kill(windows: WineEnvironment) -> None:
     os.kill(min(processes), signal.SIGKILL)
     run.communicate()
     _wait_until(lambda: not _find_python_processes() & processes, 20)
-    printed = windows.run_journeysim("run", "vip-window", "--replications", "2000", "--out", "killed")
+    printed = windows.run_journeysim("run", "vip-window", "--replications", "2000", "--runs-dir", "killed")
     assert "--resume" in printed, printed
 
 
@@ -204,7 +213,7 @@ def try_ctrl_c(windows: WineEnvironment) -> None:
 def _start_long_run(windows: WineEnvironment, folder: str) -> tuple[subprocess.Popen[bytes], set[int]]:
     """Start a long run, wait until it has saved results, and return it with its process ids."""
     before = _find_python_processes()
-    command = ("run", "vip-window", "--replications", "2000", "--jobs", "2", "--out", folder)
+    command = ("run", "vip-window", "--replications", "2000", "--jobs", "2", "--runs-dir", folder)
     run = windows.start(PYTHON, "-m", "journeysim", *command)
     _wait_until(lambda: len(list(WORKING_FOLDER.glob(f"{folder}/*/*/metrics-*"))) > 1, 120)
     return run, _find_python_processes() - before

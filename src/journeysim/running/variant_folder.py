@@ -152,7 +152,7 @@ def open_variant_folder(
         with contextlib.suppress(*([DamagedRunError] if resume else [])):
             before = read_variant_index(saved.path)
         if before is not None and before.id != identity:
-            raise saved.refusal("this folder contains another run with variants", "choose another --out")
+            raise saved.refusal("this folder contains another run with variants", "choose another --runs-dir")
         index = _make_index(scenario, identity, extra_files)
         saved_replications = before.replications if before is not None and saved.result_path.exists() else 0
         if scenario.replications >= saved_replications:

@@ -62,10 +62,10 @@ NOT_RUN = {
     "pip install .": "it would change the test environment",
     "pip install '.[notebooks]'": "likewise",
     "jupyter lab": "it opens a browser; tests/docs/test_notebooks.py runs every notebook",
-    "journeysim demo": "it opens a browser; tests/cli/test_demo.py runs it without one",
+    "journeysim teach": "it opens a browser; tests/cli/test_demo.py runs it without one",
     "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
     "journeysim fit calls.parquet --until 1999": "only the fitted map is shipped, not its records",
-    "journeysim validate before-march.yaml": "the monthly records are not shipped",
+    "journeysim backtest before-march.yaml": "the monthly records are not shipped",
 }
 """Commands that are not run, keyed by their opening text after `.venv/bin/`, with the reason."""
 

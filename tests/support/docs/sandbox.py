@@ -51,14 +51,14 @@ SEARCHED = {
     "approval: 90% in 3 min": "counter: 90% in 3 min",
 }
 """Argument substitutions that make the search commands use a branch that is open for one hour."""
-SEARCHES = ("golden", "select", "sensitivity", "staff")
+SEARCHES = ("optimise", "best", "sensitivity", "roster")
 
 QUICK_OPTIONS = {
     "run": ("--jobs", "1"),
-    "golden": ("--jobs", "1", "--replications", "2", "--fresh", "2"),
-    "select": ("--jobs", "1", "--at-most", "20"),
+    "optimise": ("--jobs", "1", "--replications", "2", "--confirm-replications", "2"),
+    "best": ("--jobs", "1", "--max-replications", "20"),
     "sensitivity": ("--jobs", "1", "--replications", "2"),
-    "staff": ("--jobs", "1", "--replications", "2", "--fresh", "2"),
+    "roster": ("--jobs", "1", "--replications", "2", "--confirm-replications", "2"),
 }
 """Options appended to each command; the last occurrence of an option wins."""
 RUN = r"RUN|runs/[\w-]+-[0-9a-f]{8}"

@@ -150,7 +150,7 @@ def plan_next_week() -> None:
     plan = branch.with_name(f"{branch.stem}-{monday}.yaml")
     shutil.copy(branch, plan)
     page = plan.with_suffix(".html")
-    planned = run_journeysim("staff", plan, "--week", monday, "--write")
+    planned = run_journeysim("roster", plan, "--week", monday, "--write")
     if planned and run_journeysim("draw", plan, "--week", monday, "-o", page):
         open_file(page)
 
@@ -194,7 +194,7 @@ def main() -> None:
         "2": create_branch,
         "3": ask_for_records,
         "4": plan_next_week,
-        "5": lambda: run_journeysim("demo", "--lang", "zh" if ZH else "en"),
+        "5": lambda: run_journeysim("teach", "--lang", "zh" if ZH else "en"),
         "6": lambda: subprocess.run(["explorer", str(folder)], check=False),
         "7": open_command_window,
         "8": open_sliders,

@@ -615,7 +615,7 @@ def load_month_summary(bank: Path) -> MonthSummary:
         return TypeAdapter(MonthSummary).validate_python(_read_month_file(bank)[get_language()])
     except (KeyError, ValidationError):
         problem = "there is no month to report on yet"
-        raise InputError.at(str(bank), problem, "", "run journeysim fit on this folder first") from None
+        raise InputError.at(str(bank), problem, "", "run journeysim review on this folder first") from None
 
 
 def load_change_messages(bank: Path) -> tuple[str, ...]:
