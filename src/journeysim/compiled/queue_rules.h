@@ -169,14 +169,15 @@ static int issue_ticket(Day *day, int32_t visit, const LineRules *rules) {
     if (rules->ticket_line == NONE || has_ticket(day, visit, rules)) return 1;
     const int64_t ticks_per_day = 1440 * (int64_t)TICKS_PER_MINUTE;
     int64_t number = min_value((day->now - plan->day_start) / ticks_per_day, plan->calendar_days - 1);
-    int64_t last_ticket = rules->last_ticket;
+    const TicketLimits *limits = &plan->ticket_limits[number * plan->queue_count + rules->ticket_line];
+    int64_t last_ticket = limits->last_ticket;
     /* After midnight, in a branch that opened the day before. */
     if (last_ticket <= min_value(plan->day_start, plan->closes - ticks_per_day)) last_ticket += ticks_per_day;
-    if (rules->last_ticket_lead)
+    if (limits->last_ticket_lead)
         last_ticket =
-            min_value(plan->closes - number * ticks_per_day, plan->day_start + ticks_per_day) - rules->last_ticket_lead;
+            min_value(plan->closes - number * ticks_per_day, plan->day_start + ticks_per_day) - limits->last_ticket_lead;
     int64_t *issued = &day->rules->issued[number * plan->queue_count + rules->ticket_line];
-    if (day->now - number * ticks_per_day >= last_ticket || *issued >= rules->tickets_per_day) return 0;
+    if (day->now - number * ticks_per_day >= last_ticket || *issued >= limits->tickets_per_day) return 0;
     ++*issued;
     day->rules->waits[visit].issue = issued;
     return 1;

@@ -46,7 +46,7 @@ def _choose_shared_rules(random: Random) -> Data:
     rules = {
         "extra_wait": random.choice([_choose_minutes(random, 1), once, once | {"every_time": "30 s"}]),
         "last_ticket": random.choice(["08:45", "09:40", "10:30", "13:50", {"before_close": "45 min"}]),
-        "tickets_per_day": random.randint(3, 40),
+        "tickets_per_day": random.choice([quota := random.randint(3, 40), {"mon, wed": quota, "tue": 0}]),
         "callback": {
             "after": _choose_minutes(random, 0),
             "probability": random.choice([0.5, 1]),

@@ -87,7 +87,11 @@ def _simulate_stretch(
     arrivals = replace(arrivals, day=np.zeros_like(midnight), tick=arrivals.tick + midnight, order=order)
     closes = last.draws.plan.day.closes + (last.number - first.number) * TICKS_PER_DAY
     serves_after_close = last.draws.plan.day.serves_after_close or last.draws.plan.is_open_overnight
-    day = replace(first.draws.plan.day, closes=closes, serves_after_close=serves_after_close)
+    # The last day is repeated, because it can stay open past the time at which the days change over.
+    tickets = tuple(limits for each in (*stretch, last) for limits in each.draws.plan.day.ticket_limits)
+    day = replace(
+        first.draws.plan.day, closes=closes, serves_after_close=serves_after_close, ticket_limits=tickets
+    )
     rosters = zip(*(each.draws.capacity[each.position] for each in stretch), strict=True)
     capacity = (tuple(map(MultiDaySchedule, rosters)),)
     plan = replace(first.draws.plan, day=day)

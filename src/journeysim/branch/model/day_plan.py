@@ -13,8 +13,8 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from journeysim.identity_key import IdentityKey
-from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value
-from journeysim.units import MINUTES_PER_DAY, BoolArray, FloatArray, IntArray, array_to_ticks, to_ticks
+from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value, get_value_for_date
+from journeysim.units import MINUTES_PER_DAY, NEVER, BoolArray, FloatArray, IntArray, array_to_ticks, to_ticks
 
 TICKS_PER_DAY = to_ticks(MINUTES_PER_DAY)
 
@@ -104,6 +104,21 @@ class MultiDaySchedule:
             rostered, was_down = counts.rostered[-1], counts.down[-1] if counts.down else was_down
 
 
+class TicketLimits(NamedTuple):
+    """The limits on the tickets that one queue issues on one day.
+
+    Attributes
+    ----------
+    last_ticket : time of day, in ticks, from which customers without a ticket are turned away, or `NEVER`.
+    last_ticket_lead : ticks before closing from which such customers are turned away, or 0.
+    tickets_per_day : the daily quota, or `NEVER`.
+    """
+
+    last_ticket: int
+    last_ticket_lead: int
+    tickets_per_day: int
+
+
 @dataclass(frozen=True)
 class DayPlan:
     """Opening hours, arrival rates and rosters of one date.
@@ -124,6 +139,8 @@ class DayPlan:
     rosters: tuple[ServerSchedule, ...]
     paid_rosters: tuple[ServerSchedule, ...]  # by staff group, without the extension through pauses
     absent_ticks: tuple[int, ...]  # by staff group, ticks of paid absence
+    # by queue, for each calendar day of a continuous period in turn; empty if no queue limits its tickets
+    ticket_limits: tuple[TicketLimits, ...] = ()
 
     def sum_paid_ticks(self, index: int) -> int:
         """Return a staff group's paid time in ticks, with absence but without overtime."""
@@ -223,12 +240,26 @@ def _build_day_plan(journey: Journey, day: date) -> DayPlan | None:
         rosters, full_rosters = (tuple(map(hours.while_open, steps)) for steps in (rosters, full_rosters))
     arrivals = journey.arrivals
     rates = tuple(arrivals.per_hour_on(journey.calendar, day, hours))
-    plan = _intern_day_plan(hours.spans, hours.at_close == "serve", rates, rosters, full_rosters)
+    tickets = _list_ticket_limits(journey, day)
+    plan = _intern_day_plan(hours.spans, hours.at_close == "serve", rates, rosters, full_rosters, tickets)
     if arrivals.scale == 0 and arrivals.appointments is None and arrivals.population is None:
         # A branch with no arrivals counts as closed, so its staff are not paid.
         empty_schedule = ServerSchedule((plan.opens,), (0,))
         return replace(plan, paid_rosters=(empty_schedule,) * len(rosters), absent_ticks=(0,) * len(rosters))
     return plan
+
+
+def _list_ticket_limits(journey: Journey, day: date) -> tuple[TicketLimits, ...]:
+    """Return each queue's ticket limits on a date, or nothing if the map sets none."""
+    queues, limits = journey.queues.values(), []
+    if not any(queue.limits_tickets for queue in queues):
+        return ()
+    for queue in queues:
+        last, lead = queue.get_last_ticket(journey.calendar, day)
+        quota = get_value_for_date(queue.tickets_per_day, journey.calendar, day)
+        last_tick = NEVER if last is None else to_ticks(last)
+        limits.append(TicketLimits(last_tick, to_ticks(lead), NEVER if quota is None else quota))
+    return tuple(limits)
 
 
 @lru_cache(maxsize=4096)
@@ -238,6 +269,7 @@ def _intern_day_plan(
     rates: StepFunction,
     rosters: tuple[StepFunction, ...],
     full_rosters: tuple[StepFunction, ...],
+    ticket_limits: tuple[TicketLimits, ...],
 ) -> DayPlan:
     """Build and cache the opening hours, arrival rates and rosters of a day.
 
@@ -261,6 +293,7 @@ def _intern_day_plan(
             full.sum_server_ticks(closes) - present.sum_server_ticks(closes)
             for full, present in zip(with_absent, paid, strict=True)
         ),
+        ticket_limits=ticket_limits,
     )
 
 

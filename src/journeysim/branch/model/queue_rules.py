@@ -1,6 +1,6 @@
 """The optional queue rules of a journey map, compiled to numbers for the engines.
 
-The rules are extra waits, ticket limits, waiting areas, calling ratios, no-show times, callbacks, help after
+The rules are extra waits, tickets, waiting areas, calling ratios, no-show times, callbacks, help after
 a wait, reserve lines and speed-ups. Times are in ticks, and `NEVER` stands for a limit that is not set.
 """
 
@@ -22,10 +22,7 @@ class LineRules:
     # extra_wait, extra_wait_once: the wait before the queue that applies every time, and once per visit
     extra_wait: int = 0
     extra_wait_once: int = 0
-    last_ticket: int = NEVER  # time of day from which customers without a ticket are turned away
-    last_ticket_lead: int = 0  # time before closing from which such customers are turned away
-    tickets_per_day: int = NEVER
-    ticket_line: int = -1  # the queue whose tickets this queue shares; -1 if tickets are not limited
+    ticket_line: int = -1  # the queue whose tickets this queue shares; -1 if they are never limited
     area: int = -1  # index of the waiting area; -1 for none
     # area_capacity, seats: the limits of that waiting area
     area_capacity: int = NEVER
@@ -81,16 +78,12 @@ def _compile_line(journey: Journey, name: str) -> LineRules:
     queue, area_name = journey.queues[name], journey.find_waiting_area(name)
     area = None if area_name is None else journey.waiting_areas[area_name]
     callback, classes = queue.callback, [(one, two) for one in journey.segments for two in journey.needs]
-    has_tickets = queue.last_ticket is not None or queue.tickets_per_day is not None
     first_line = name if queue.line_group is None else journey.line_groups()[queue.line_group][0]
     every_time, once_per_visit = map(to_ticks, queue.extra_waits_min)
     return LineRules(
         extra_wait=every_time,
         extra_wait_once=once_per_visit,
-        last_ticket=_to_ticks_or_never(queue.last_ticket_min),
-        last_ticket_lead=to_ticks(queue.last_ticket_lead_min),
-        tickets_per_day=queue.tickets_per_day or NEVER,
-        ticket_line=list(journey.queues).index(first_line) if has_tickets else -1,
+        ticket_line=list(journey.queues).index(first_line) if queue.limits_tickets else -1,
         area=-1 if area_name is None else list(journey.waiting_areas).index(area_name),
         area_capacity=NEVER if area is None or area.capacity is None else area.capacity,
         seats=NEVER if area is None or area.seats is None else area.seats,

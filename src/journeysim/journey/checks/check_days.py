@@ -30,6 +30,7 @@ from journeysim.journey.checks.duties import DailyWork, list_daily_work
 from journeysim.journey.schema.demand import Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem
+from journeysim.journey.schema.queue_rules import TICKET_LIMIT_KEYS
 from journeysim.journey.schema.servers import RosterFile, RosterTable
 from journeysim.journey.schema.shift_work import Shift, to_day_keys
 from journeysim.journey.schema.touchpoints import find_skippable_touchpoints
@@ -81,6 +82,8 @@ def _iter_values_by_day(checker: MapChecker) -> Iterator[tuple[Loc, Any]]:
         yield ("staff", name, "count"), group.count
         numbers = {key: absent for key, absent in (group.absent or {}).items() if isinstance(absent, int)}
         yield ("staff", name, "absent"), numbers or None
+    for name, queue in journey.queues.items():
+        yield from ((("queues", name, key), getattr(queue, key)) for key in TICKET_LIMIT_KEYS)
 
 
 def _check_day_keys(checker: MapChecker) -> bool:
@@ -316,7 +319,7 @@ def _check_day_coverage(checker: MapChecker) -> None:
         if not is_by_day(value) or (len(value) < 2 and loc == ("hours",)):
             continue
         dates = calendar.sample([*get_day_keys(value), *journey.hours.lines])
-        if loc[-1] not in ("hours", "absent"):
+        if loc[-1] in ("per_hour", "count"):
             dates = list(journey.hours_of(dates))
             if missing := [day for day in dates if get_value_for_date(value, calendar, day) is None]:
                 weekday, weekdays = WEEKDAYS[missing[0].weekday()], sorted({day.weekday() for day in missing})

@@ -126,24 +126,26 @@ def warn_of_idle_calling_ratios(
 def _check_last_ticket(checker: MapChecker, queue: str) -> None:
     """Warn if a queue is set to stop issuing tickets at a time outside the opening hours."""
     journey, loc = checker.journey, ("queues", queue, "last_ticket")
-    last_ticket, lead = journey.queues[queue].last_ticket_min, journey.queues[queue].last_ticket_lead_min
-    found = format_map_duration(lead) if last_ticket is None else format_end_time(last_ticket)
-    spans = []
-    for hours in journey.hours_of(journey.open_dates).values():
-        if last_ticket is None:
-            spans.append((hours.open_min, hours.close_min - lead, hours.close_min))
-            continue
-        is_after_midnight = last_ticket <= min(hours.open_min, hours.close_min - MINUTES_PER_DAY)
-        spans.append((hours.open_min, last_ticket + is_after_midnight * MINUTES_PER_DAY, hours.close_min))
+    spans: dict[str, list[tuple[float, float, float]]] = {}  # opening, last ticket and closing, by setting
+    for day, hours in journey.hours_of(journey.open_dates).items():
+        last_ticket, lead = journey.queues[queue].get_last_ticket(journey.calendar, day)
+        if last_ticket is not None:
+            is_after_midnight = last_ticket <= min(hours.open_min, hours.close_min - MINUTES_PER_DAY)
+            span = hours.open_min, last_ticket + is_after_midnight * MINUTES_PER_DAY, hours.close_min
+            spans.setdefault(format_end_time(last_ticket), []).append(span)
+        elif lead:
+            last_min = hours.close_min - lead
+            spans.setdefault(format_map_duration(lead), []).append(
+                (hours.open_min, last_min, hours.close_min)
+            )
     hint = gettext_noop("choose a time within the opening hours")
-    if any(last <= opens for opens, last, _ in spans):
-        problem = gettext_noop("the last ticket is not after opening time, so all customers are turned away")
-        checker.warn(loc, problem, found, hint)
-    elif all(last > closes for _, last, closes in spans):
-        problem = gettext_noop(
-            "the last ticket is after closing time, so no arriving customer is turned away"
-        )
-        checker.warn(loc, problem, found, hint)
+    too_early = gettext_noop("the last ticket is not after opening time, so all customers are turned away")
+    too_late = gettext_noop("the last ticket is after closing time, so no arriving customer is turned away")
+    for found, days in spans.items():
+        if any(last <= opens for opens, last, _ in days):
+            checker.warn(loc, too_early, found, hint)
+        elif all(last > closes for _, last, closes in days):
+            checker.warn(loc, too_late, found, hint)
 
 
 def _check_no_show_time(checker: MapChecker, name: str) -> None:

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Annotated
 
-from pydantic import Field
+from pydantic import Discriminator, Field
 
+from journeysim.journey.calendar.days import DayKey
 from journeysim.journey.schema.distributions import Distribution
 from journeysim.journey.yaml.scalars import (
+    TAG_PREFIX,
     Count,
     Duration,
     Factor,
@@ -20,9 +22,12 @@ from journeysim.journey.yaml.scalars import (
     StrictModel,
     TimeOfDay,
     discriminate_by_shape,
+    is_duration,
     union_tag,
 )
 
+TICKET_LIMIT_KEYS = ("last_ticket", "tickets_per_day")
+"""The keys of a queue that can differ by day."""
 DEFAULT_CALLBACK_WAIT = "30 min"
 """Assumption: the wait for a callback that customers accept, unless the journey map gives another."""
 
@@ -67,13 +72,32 @@ class LastTicket(StrictModel):
     )
 
 
-LastTicketForm = Annotated[
+_LastTicketOfDay = Annotated[
     Annotated[TimeOfDay, union_tag("text")] | Annotated[LastTicket, union_tag("mapping")],
     discriminate_by_shape(
         "a time of day in the form HH:MM is required",
         "for example 16:30 or {before_close: 30 min}",
         numbers_as_text=True,
     ),
+]
+
+
+def _classify_limit(value: object) -> str:
+    """Tell a ticket limit that differs by day from one that does not, such as ``{before_close: 30 min}``."""
+    is_days = isinstance(value, dict) and value and "before_close" not in value
+    # A duration under another key is a misspelling of before_close.
+    has_duration = isinstance(value, dict) and any(map(is_duration, value.values()))
+    return TAG_PREFIX + ("days" if is_days and not has_duration else "constant")
+
+
+LastTicketForm = Annotated[
+    Annotated[_LastTicketOfDay, union_tag("constant")]
+    | Annotated[dict[DayKey, _LastTicketOfDay], union_tag("days")],
+    Discriminator(_classify_limit),
+]
+TicketQuotaForm = Annotated[
+    Annotated[PositiveCount, union_tag("constant")] | Annotated[dict[DayKey, Count], union_tag("days")],
+    Discriminator(_classify_limit),
 ]
 
 
