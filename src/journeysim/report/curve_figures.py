@@ -6,13 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from math import ceil
 
-import numpy as np
 import polars as pl
 from matplotlib.axes import Axes
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
 from journeysim.answer import Run
+from journeysim.answer.derived import estimate_retention
 from journeysim.errors import suggest_name
 from journeysim.language import Language, _, gettext_noop, translate_name, use_language
 from journeysim.report.caller_axes import AxesLike
@@ -31,7 +31,6 @@ from journeysim.report.sheet import (
     select_estimates,
     wrap_label,
 )
-from journeysim.statistics import estimate_means
 from journeysim.units import FloatArray
 
 Curves = Mapping[str, Sequence[FloatArray]]
@@ -112,7 +111,10 @@ def retention_curve(
     ValueError
         If the run has no market or no such segment.
     """
-    curves = _estimate_retention(run)
+    columns = ["name", "option", "replication", "scope", "metric", "month", "value"]
+    curves = estimate_retention(require_table(run, "metrics", columns))
+    if not curves:
+        raise ValueError(f"metrics: retained by month is required, none found: {_NO_MARKET}")
     segments = [name for name in curves if name]
     if segment is not None and segment not in segments:
         raise ValueError(
@@ -162,33 +164,6 @@ def draw_curves(axes: Axes, curves: Curves) -> None:
 def format_percent(share: float, _position: float) -> str:
     """Format a fraction as a percentage tick label, with decimals only where needed."""
     return f"{round(100 * share, 4):g}%"
-
-
-def _estimate_retention(metrics: Run | pl.DataFrame) -> Mapping[str, Curves]:
-    """Return customer retention curves for each customer segment and what-if option.
-
-    The curves start at month 0. The segment "" stands for all customers.
-    """
-    keys = ["name", "option", "replication"]
-    metrics = require_table(metrics, "metrics", [*keys, "scope", "metric", "month", "value"])
-    metrics = metrics.filter(pl.col("scope").is_in(["all", "segment"]))
-    retained = metrics.filter(pl.col("month") > 0, metric="retained")
-    if retained.is_empty():
-        raise ValueError(f"metrics: retained by month is required, none found: {_NO_MARKET}")
-    # The initial number is not stored, but retained_fraction is the last month's number divided by it.
-    fraction = metrics.filter(metric="retained_fraction", month=0).select(*keys, fraction="value")
-    share = pl.col("value") / pl.col("value").sort_by("month").last().over(keys) * pl.col("fraction")
-    shares = retained.join(fraction, on=keys, maintain_order="left").with_columns(value=share.fill_nan(None))
-    curves: dict[str, dict[str, Sequence[FloatArray]]] = {}
-    for (name, option), rows in shares.drop_nulls("value").group_by("name", "option", maintain_order=True):
-        by_month = rows.pivot("replication", index="month", values="value").sort("month")
-        means = [
-            (each.mean, each.low, each.high) for each in estimate_means(by_month.drop("month").to_numpy())
-        ]
-        mean, low, high = np.clip([(1.0, 1.0, 1.0), *means], 0, 1).T
-        months = np.array([0, *by_month["month"]], dtype=np.float64)
-        curves.setdefault(name, {})[option] = months, mean, np.fmin(low, mean), np.fmax(high, mean)
-    return curves
 
 
 def _draw_retention(axes: Axes, curves: Curves) -> None:
