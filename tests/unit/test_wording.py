@@ -8,7 +8,8 @@ from string import Formatter
 import pytest
 
 import journeysim
-from journeysim.answer import format_source
+from journeysim.answer import collect_assumptions, format_source
+from journeysim.answer.remarks import describe_preset
 from journeysim.journey.schema.wording import Words, build_wording
 from journeysim.language import (
     MapLanguage,
@@ -22,7 +23,9 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.language.po_files import read_po_folder
+from journeysim.market import PRESETS, load_preset
 from journeysim.metric_table import METRICS
+from journeysim.scenario import list_sampled_parameters
 
 CHINESE = read_po_folder(Path(journeysim.__file__).parent / "language" / "zh")
 CLINIC = {"place": "clinic", "customer": "outpatient", "staff": "nurse"}
@@ -149,3 +152,20 @@ def test_cited_sources_keep_their_words():
         assert format_source("the bank's own figure") == "the bank's own figure"  # a user's comment
         shipped = "assumption; no study tracks customers through a price rise of known size"
         assert format_source(shipped) == shipped.replace("customers", "outpatients")
+
+
+@pytest.mark.parametrize("preset", PRESETS)
+@pytest.mark.parametrize(("language", "words"), [("en", CLINIC), ("zh", CHINESE_CLINIC)])
+def test_a_maps_words_change_no_source_and_add_a_caution(preset, language, words):
+    loaded = load_preset(preset)
+    assumptions = collect_assumptions(loaded)
+    sources = {each.source for each in (*assumptions.parameters, *list_sampled_parameters(loaded))}
+    cited = [text for text in sources if not text.startswith("assumption") or re.search(r"TARP|\d{4}", text)]
+    with use_language(language):
+        for_a_bank, description = list(map(format_source, cited)), _(assumptions.description)
+        assert describe_preset(assumptions.description) == description
+    with speak(language, **words):
+        assert list(map(format_source, cited)) == for_a_bank
+        for_a_clinic = describe_preset(assumptions.description)
+    assert for_a_clinic.startswith(description)
+    assert words["place"] in for_a_clinic.removeprefix(description)

@@ -21,6 +21,7 @@ from journeysim.answer import (
     format_days_phrase,
     format_signed,
 )
+from journeysim.answer.derived import compute_very_satisfied_share, estimate_retention
 from journeysim.language import _, translate_name
 from journeysim.report.chain_money import build_money_part
 from journeysim.report.chain_parts import (
@@ -111,17 +112,18 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         gaps = [abs(value - today[at]) for at, value in late[option.name].items() if at in today]
         return sum(gaps) if gaps else math.nan
 
-    selection, peak = context.select(measure_gap), max(today, key=today.__getitem__)
-
-    start = peak - HALF_HOUR_MIN // 2
-
-    def label_peak(option: OptionResult) -> str:
-        effect = card.get_effect(option, SERVICE_LEVEL, "half_hour", half_hours[start])
-        is_different = option is selection.named and effect.size is not EffectSize.SAME
-        is_labelled = peak in late[option.name] and (option is context.baseline or is_different)
-        return f"{late[option.name][peak]:.0f}%" if is_labelled else ""
-
-    series = context.build_series(selection, lambda option: late[option.name], label_peak)
+    selection, clause = context.select(measure_gap), ""
+    peaks = {name: max(shares, key=shares.__getitem__) for name, shares in late.items() if shares}
+    starts = {name: peak - HALF_HOUR_MIN // 2 for name, peak in peaks.items()}
+    labels = {context.baseline.name: f"{max(today.values()):.0f}%"}
+    if (named := selection.named) is not None:
+        worst = f"{max(late[named.name].values()):.0f}%"
+        clause = _describe_own_peak(card, named, starts[named.name], starts[context.baseline.name], worst)
+        labels[named.name] = worst if clause else ""
+        clause = clause or _describe_shortfall_change(card, named, SERVICE_LEVEL)
+    series = context.build_series(
+        selection, lambda option: late[option.name], lambda option: labels.get(option.name, "")
+    )
     first, last = min(today), max(today) + HALF_HOUR_MIN // 2
     hours = range(60 * (first // 60), last + 1, 60 * math.ceil((last - first) / 60 / _MAX_HOUR_LABELS))
     chart = lay_out_lines(
@@ -129,41 +131,41 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         series,
         {hour: format_time(hour) for hour in hours},
         unit="%",
-        marked_x=peak,
+        marks_peaks=True,
         step=HALF_HOUR_MIN,
     )
     finding = _(
         "In the worst half hour, from {time}, {peak} of customers are not served within {target} ({share} "
         "over the whole day)"
     ).format(
-        time=format_time(start),
+        time=format_time(starts[context.baseline.name]),
         peak=series[0].label,
         share=_format_shortfall(card, context.baseline, SERVICE_LEVEL),
         target=card.target_label,
     )
-    clause = ""
-    if (named := selection.named) is not None:
-        clause = _describe_peak_change(card, named, half_hours[start], late[named.name].get(peak))
     sentence = compose_sentence(finding, clause)
     return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
 
 
-def _describe_peak_change(card: Scorecard, option: OptionResult, half_hour: str, late: float | None) -> str:
-    """Return a phrase on how a what-if option changes waiting in the worst half hour of the day.
+def _describe_own_peak(card: Scorecard, option: OptionResult, start: int, today_start: int, late: str) -> str:
+    """Describe an option's own worst half hour, in which the share ``late`` miss the target.
 
-    The worst half hour is that of the baseline. The phrase also covers the whole day.
-
-    ``late`` is the percentage who miss the target in that half hour, or None if hardly anybody arrives then.
+    The result is empty if the option makes no difference, or if it changes only some days.
     """
-    effects = (
-        card.get_effect(option, SERVICE_LEVEL),
-        card.get_effect(option, SERVICE_LEVEL, "half_hour", half_hour),
-    )
-    is_same = all(effect.size is EffectSize.SAME for effect in effects)
-    if late is None or is_same or _describe_day_change(card, option):
-        return _describe_shortfall_change(card, option, SERVICE_LEVEL)
-    clause = _("with “{option}”, the share is {peak} ({share} over the whole day)").format(
-        option=option.name, peak=f"{late:.0f}%", share=_format_shortfall(card, option, SERVICE_LEVEL)
+    names = (card.run.half_hours[each] for each in (start, today_start))
+    effects = [card.get_effect(option, SERVICE_LEVEL, "half_hour", name) for name in names]
+    effects.append(card.get_effect(option, SERVICE_LEVEL))
+    if all(effect.size is EffectSize.SAME for effect in effects) or _describe_day_change(card, option):
+        return ""
+    clause = (
+        _("with “{option}”, the share is {peak} ({share} over the whole day)")
+        if start == today_start
+        else _("with “{option}”, the worst half hour is from {time}, at {peak} ({share} over the whole day)")
+    ).format(
+        option=option.name,
+        time=format_time(start),
+        peak=late,
+        share=_format_shortfall(card, option, SERVICE_LEVEL),
     )
     return qualify(clause, is_significant=any(effect.is_significant for effect in effects))
 
@@ -266,22 +268,20 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
     for option in (context.baseline, *selection.options):
         effect = card.get_effect(option, SATISFIED_VISITS)
         satisfied = effect.after
-        # The NPS is the delighted share minus the dissatisfied share.
-        delighted = get_mean(option, "visit_promoter_score") + 1 - satisfied
-        has_delighted = not math.isnan(delighted)
-        delighted = min(max(delighted, 0.0), satisfied) if has_delighted else 0.0
+        very = compute_very_satisfied_share(satisfied, get_mean(option, "visit_promoter_score"))
+        very = 0.0 if math.isnan(very) else very
         bars.append(
             Bar(
                 translate_name(option.name),
-                (("bad", 1 - satisfied), ("neutral", satisfied - delighted), ("good", delighted)),
-                effect.format_with_unit(delighted) if has_delighted else "",
+                (("bad", 1 - satisfied), ("neutral", satisfied - very), ("good", very)),
+                _("{share} satisfied").format(share=effect.format_with_unit(satisfied)),
                 _format_shortfall(card, option, SATISFIED_VISITS),
             )
         )
     chart = BarChart(
         _("Visits by how the customer felt afterwards"),
         tuple(bars),
-        (("bad", _("dissatisfied")), ("neutral", _("satisfied")), ("good", _("very satisfied"))),
+        (("bad", _("dissatisfied")), ("neutral", _("fairly satisfied")), ("good", _("very satisfied"))),
     )
     sentence = compose_sentence(
         _("{share} of visits leave the customer dissatisfied").format(share=bars[0].left_text),
@@ -359,32 +359,29 @@ def _build_retention(context: ChainContext) -> ChainPart | None:
 
     Small gaps between the what-if options are magnified.
     """
-    by_month = {option.name: option.by_month().get("retained") for option in context.card.options}
-    last, fraction = by_month[context.baseline.name], get_mean(context.baseline, _RETAINED)
-    if not last or not fraction > 0:
+    curves = estimate_retention(context.card.run.metrics).get("", {})
+    if context.baseline.name not in curves:
         return None
-    # The initial number is not stored, but the retention rate is the last month's number divided by it.
-    months, initial = len(last), last[-1].mean / fraction
-    retained = {
-        name: dict(enumerate([initial, *(count.mean for count in counts)]))
-        for name, counts in by_month.items()
-        if counts
-    }
-    today = retained[context.baseline.name]
+    by_month = {option.name: option.by_month().get("retained", []) for option in context.card.options}
+    today, months = by_month[context.baseline.name], len(by_month[context.baseline.name])
     gaps = {
-        name: {month: count - today[month] for month, count in counts.items() if month in today}
-        for name, counts in retained.items()
+        name: dict(
+            enumerate([0.0, *(count.mean - base.mean for count, base in zip(counts, today, strict=True))])
+        )
+        for name, counts in by_month.items()
+        if name in curves
     }
     selection = context.select(
         lambda option: max(map(abs, gaps.get(option.name, {}).values()), default=math.nan)
     )
     largest_gap = max((abs(gaps[option.name][months]) for option in selection.options), default=0.0)
-    is_magnified = 1 <= largest_gap < _MIN_VISIBLE_GAP * (initial - today[months])
+    lost = today[-1].mean * (1 / curves[context.baseline.name].mean[-1] - 1)
+    is_magnified = 1 <= largest_gap < _MIN_VISIBLE_GAP * lost
     series = context.build_series(
         selection,
-        lambda option: {month: 100 * count / initial for month, count in retained[option.name].items()},
+        lambda option: dict(enumerate((100 * curves[option.name].mean).tolist())),
         lambda option: (
-            f"{retained[option.name][months] / initial:.0%}"
+            f"{curves[option.name].mean[-1]:.0%}"
             if option is context.baseline or (largest_gap >= 1 and not is_magnified)
             else ""
         ),

@@ -74,7 +74,7 @@ def lay_out_lines(
     unit: str = "",
     x_title: str = "",
     reference: float = 0.0,
-    marked_x: int | None = None,
+    marks_peaks: bool = False,
     step: int = 1,
 ) -> LineChart:
     """Scale lines to a common plot area and place their labels so that none overlap.
@@ -84,7 +84,7 @@ def lay_out_lines(
     ticks : the labels of the x-axis, by position.
     unit : text after each number on the y-axis.
     reference : a value that the y-axis always includes.
-    marked_x : the position at which values are printed. The default is the end of the lines.
+    marks_peaks : whether each line's label stands at its own highest point, rather than at its end.
     step : the distance between neighbouring points. A longer gap, such as a lunch closure, breaks a line.
     """
     positions = [*ticks, *(x for line in series for x in line.values)]
@@ -98,29 +98,29 @@ def lay_out_lines(
             for at, value in line.values.items()
         )
 
-    at = max(max(line.values) for line in series) if marked_x is None else marked_x
-    marked = sorted(
-        (line for line in series if line.label and at in line.values), key=lambda line: -line.values[at]
-    )
-    heights = [y(line.values[at]) for line in marked]
+    def locate(line: Series) -> int:
+        return max(line.values, key=line.values.__getitem__ if marks_peaks else None)
+
+    marked = sorted((line for line in series if line.label), key=lambda line: -line.values[locate(line)])
+    heights = [y(line.values[locate(line)]) for line in marked]
     # Within the plot, the highest value goes above its line and the others below theirs.
-    offsets = [0.0 if marked_x is None else 8.0 if rank else -8.0 for rank in range(len(marked))]
+    offsets = [(8.0 if rank else -8.0) * marks_peaks for rank in range(len(marked))]
     text_heights = _spread([height + offset for height, offset in zip(heights, offsets, strict=True)])
     every = math.ceil(len(ticks) / _MAX_TICKS_ON_PHONE)
     return LineChart(
         title=title,
         alt=_("{subject}: {text}").format(
-            subject=f"{title} ({ticks.get(at, x_title)})" if marked_x is None else title,
+            subject=title if marks_peaks else f"{title} ({ticks.get(max(positions), x_title)})",
             text=_("; ").join(f"{line.name} {line.label}" for line in marked),
         ),
         paths=tuple((line.style, trace(line)) for line in series),
         levels=tuple(Tick(y(level), f"{level:,.10g}{unit}".replace("-", "−")) for level in levels),
         ticks=tuple(Tick(x(at), text, bool(rank % every)) for rank, (at, text) in enumerate(ticks.items())),
         markers=tuple(
-            Marker(x(at), height, text_height, line.label, line.style)
+            Marker(x(locate(line)), height, text_height, line.label, line.style)
             for line, height, text_height in zip(marked, heights, text_heights, strict=True)
         ),
-        has_end_labels=marked_x is None,
+        has_end_labels=not marks_peaks,
         x_title=x_title,
     )
 

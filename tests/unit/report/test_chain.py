@@ -13,6 +13,7 @@ from journeysim import open_run
 from journeysim.answer import Scorecard, recommend_option
 from journeysim.report.chain import build_chain
 from journeysim.report.page_charts import Bar, BarChart, Series, lay_out_lines
+from journeysim.units import format_time
 
 SERVICE_LEVEL, SATISFIED = "wait_within_target_fraction", "good_visits_fraction"
 AT_LUNCH = f"half_hour/12:30/{SERVICE_LEVEL}"
@@ -29,16 +30,31 @@ def open_saved_run(pattern):
 
 
 def test_waits_sentence_quotes_the_marked_points_and_the_whole_day():
-    run = make_run(TWO_OPTIONS, {"Fifth teller": {AT_LUNCH: (0.1, 0.001), SERVICE_LEVEL: (0.04, 0.001)}})
+    run = make_run(TWO_OPTIONS, {"Fifth teller": {AT_LUNCH: (0.05, 0.001), SERVICE_LEVEL: (0.04, 0.001)}})
     waits = build_parts(run)["waits"]
     assert waits.sentence == (
         "In the worst half hour, from 12:30, 30% of customers are not served within 10 min (14% over the "
-        "whole day); with “Fifth teller”, the share is 20% (10% over the whole day)."
+        "whole day); with “Fifth teller”, the share is 25% (10% over the whole day)."
     )
     today, change = waits.lines[0].markers
-    assert (today.text, change.text) == ("30%", "20%")
+    assert (today.text, change.text) == ("30%", "25%")
     assert today.x == change.x
     assert today.text_y < today.y < change.y < change.text_y
+
+
+@pytest.mark.parametrize("change", [0.25, 0.1, -0.2])
+def test_each_curve_is_labelled_at_its_own_worst_half_hour(change):
+    run = make_run(TWO_OPTIONS, {"Fifth teller": {AT_LUNCH: (change, 0.001), SERVICE_LEVEL: (0.02, 0.001)}})
+    waits = build_parts(run)["waits"]
+    for line in waits.legend:
+        peak = max(line.values, key=line.values.get)
+        assert line.label == f"{line.values[peak]:.0f}%"
+        assert line.label in waits.sentence
+        assert f"from {format_time(peak - 15)}," in waits.sentence
+    markers = {marker.style: marker for marker in waits.lines[0].markers}
+    for style, path in waits.lines[0].paths:
+        points = [(float(y), float(x)) for x, y in re.findall(r"[ML]([\d.]+) ([\d.]+)", path)]
+        assert min(points) == (markers[style].y, markers[style].x)
 
 
 def test_each_chart_shows_the_options_that_differ_most_in_its_own_subject():

@@ -210,7 +210,7 @@ def test_large_grid_tabulates_all_options_and_plots_the_extremes(reports: Report
     result, page = reports("grid")
     tree = parsed(page)
     shown = tables(tree)
-    (differences,) = (rows for caption, rows in shown.items() if caption.startswith("Difference"))
+    differences, *_continued = (rows for caption, rows in shown.items() if caption.startswith("Difference"))
     assert len(differences) - 1 == len(result.options) - 1 == 36
     section = text_of(find_answer_section(page))
     comparisons = [

@@ -8,9 +8,10 @@ import pytest
 from tests.unit.answer.test_targets import MAP
 
 import journeysim
+from journeysim.answer.decision.caveats import find_notes
 from journeysim.market import MarketOption
 from journeysim.market.parameters.uncertainty import apply_parameter_sample
-from journeysim.scenario.sampled_parameters import list_fixed_parameters
+from journeysim.scenario import list_fixed_parameters
 
 COMPLAIN = "behaviour.complaints.complain"
 
@@ -52,6 +53,8 @@ def test_an_absolute_change_is_listed_with_the_range_of_the_baseline(share):
     assert {other for _today, other in sample_values(scenario, COMPLAIN)} == {share}
     (fixed,) = list_fixed_parameters(scenario, scenario.options[1])
     assert (fixed.path, fixed.low, fixed.high) == ("complaints.complain", 0.04, 0.15)
+    (note,) = (each.facts for each in find_notes(scenario) if each.kind == "fixed_parameter")
+    assert (note["options"], note["path"], note["low"], note["high"]) == (("Other",), COMPLAIN, 0.04, 0.15)
 
 
 def test_a_value_entered_for_all_options_is_not_sampled_in_any():
