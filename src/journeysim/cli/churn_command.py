@@ -25,13 +25,37 @@ def fit_churn(
     output: Annotated[
         Path, typer.Option("-o", "--output", metavar="FILE", help="The behaviour file to write or update.")
     ] = Path("behaviour.yaml"),
+    tickets: Annotated[
+        list[Path] | None,
+        typer.Option(
+            metavar="LOG",
+            help="A ticket log with customer ids, to estimate how waiting affects churn; repeatable.",
+        ),
+    ] = None,
+    map_: Annotated[
+        str | None,
+        typer.Option(
+            "--map",
+            metavar="MAP",
+            help="The branch's journey map, for the scenario and for fitting survey scores.",
+        ),
+    ] = None,
+    figure: Annotated[
+        Path | None,
+        typer.Option(
+            metavar="FILE",
+            help="With --map, draw churn and satisfaction against the wait, recorded beside simulated (PNG, "
+            "SVG or PDF).",
+        ),
+    ] = None,
     column: Annotated[
         list[str] | None,
         typer.Option(
             metavar="MEANING=NAME",
             help="Say what a column contains, as in `--column left=Closed`; repeatable. The usual meanings "
             "are id, joined, left, tenure, churned, active, entry, count, segment, cohort, size, age, "
-            "remaining, period, start, end, closed, opened and churn_rate.",
+            "remaining, period, start, end, closed, opened and churn_rate. A ticket log has those of `fit`, "
+            "and customer.",
         ),
     ] = None,
     period: Annotated[
@@ -78,9 +102,16 @@ def fit_churn(
     check_writable_file(output)
     if output.suffix not in (".yaml", ".yml"):
         raise InputError.at("--output", "a .yaml file is required", str(output), "for example behaviour.yaml")
+    if figure is not None:
+        from journeysim import report
+
+        report.get_image_format(figure)
+        check_writable_file(figure)
     pairs = [text.partition("=") for text in column or ()]
     fit = calibration.fit_churn(
         customers,
+        tickets=tickets or None,
+        map=map_,
         behaviour=output if output.is_file() else DEFAULT_PRESET,
         columns={role: name for role, _sign, name in pairs},
         period=period,
@@ -90,9 +121,13 @@ def fit_churn(
         until=until,
         date_order=date_order,
     )
+    if figure is not None:
+        report.save_figure(report.churn_and_satisfaction_by_wait(fit), figure)
     loaded, scenario = calibration.write_behaviour(fit, output), calibration.write_scenario(fit, output)
     if json_:
         print_json(fit.to_dict() | {"behaviour_file": str(output), "scenario_file": str(scenario)})
         return
     print_stdout(calibration.customers_text(fit, loaded, output))
+    if figure is not None:
+        print_stdout(_("Wrote {}.").format(figure))
     print_stdout(_("To try the estimates, run: {}").format(format_command("run", str(scenario))))

@@ -23,6 +23,7 @@ from journeysim.language import lazy_format
 from journeysim.market.customers.remembered_waits import Tickets, number_groups
 from journeysim.tables import (
     TICKET_LAYOUT,
+    TICKET_ROLES,
     CleanRows,
     DataFile,
     DateOrder,
@@ -38,6 +39,8 @@ from journeysim.tables.column_names import find_longest_word
 
 CUSTOMER_ROLE = "customer"
 """The role of the log column that identifies the customer."""
+LOG_ROLES = tuple(role for role in (CUSTOMER_ROLE, *TICKET_ROLES) if role not in ("id", "left", "segment"))
+"""The roles with which ``--column`` names a column of the log rather than of the customer table."""
 
 
 @dataclass(frozen=True)
@@ -50,6 +53,13 @@ class CustomerTickets:
     rows: pl.DataFrame
     reading: tuple[str, ...]
     quality: tuple[QualityFinding, ...]
+
+    def describe(self) -> list[str]:
+        """Return lines that say how the columns were read and which rows had problems."""
+        return [
+            *self.reading,
+            *(finding.__str__() for finding in self.quality),
+        ]  # str() drops the translation
 
     def to_arrays(self, person: pl.Series) -> Tickets:
         """Return the tickets as arrays, given each ticket's customer number or null."""

@@ -12,6 +12,12 @@ import polars as pl
 
 from journeysim.calibration.logs.records import parse_date_argument
 from journeysim.calibration.retention.cells import PERIOD_MONTHS
+from journeysim.calibration.retention.chain import add_chain
+from journeysim.calibration.retention.customer_tickets import (
+    LOG_ROLES,
+    CustomerTickets,
+    read_customer_tickets,
+)
 from journeysim.calibration.retention.estimates import (
     FittedParameter,
     SegmentChurn,
@@ -30,7 +36,9 @@ from journeysim.calibration.retention.life_tables import pool_tables, to_annual_
 from journeysim.calibration.retention.reading import read_churn_records
 from journeysim.calibration.retention.records import MEASURES, VALUE_KINDS, ChurnRecords, TableOptions
 from journeysim.calibration.retention.roles import ROLES
+from journeysim.calibration.retention.survey import SurveyFit
 from journeysim.calibration.retention.tenure_fit import fit_retention
+from journeysim.calibration.retention.wait_ratio import WaitRatio
 from journeysim.errors import InputError
 from journeysim.journey import to_current_path
 from journeysim.language import join_with_commas, lazy_format, translate_lazy
@@ -58,6 +66,11 @@ class CustomerFit(Mapping[str, Any]):
     segments : the ``name``, ``share`` and recorded ``annual_churn`` of each segment.
     scenario : further keys for the scenario that `save` writes.
     journey : the map of that scenario, or None for a shipped example.
+    wait_ratio : the hazard ratio per minute waited as ``value``, ``low`` and ``high``, with the number of
+        ``leavers`` and the ``source``. None without waits.
+    survey : the fitted ``medians_min`` and ``sigma`` of the acceptable wait, the ``satisfied_score``, and the
+        recorded and simulated satisfaction in ``bands`` of waits. None without a map and survey scores.
+    tickets : the ticket log as it was read, or None.
     """
 
     found: tuple[FittedParameter, ...]
@@ -70,9 +83,12 @@ class CustomerFit(Mapping[str, Any]):
     segments: tuple[SegmentChurn, ...] = ()
     scenario: Mapping[str, Any] = field(default_factory=dict)
     journey: str | None = None
+    wait_ratio: WaitRatio | None = None
+    survey: SurveyFit | None = None
+    tickets: CustomerTickets | None = None
 
     @property
-    def parameters(self) -> dict[str, float]:
+    def parameters(self) -> dict[str, float | str]:
         """The estimated customer behaviour parameters, keyed by dotted name such as ``leaving.spread``."""
         return {parameter.path: parameter.value for parameter in self.found}
 
@@ -115,6 +131,9 @@ class CustomerFit(Mapping[str, Any]):
                 }
                 for each in self.records
             ],
+            "hazard_ratio_per_minute": self.wait_ratio and self.wait_ratio.to_dict(),
+            "survey": self.survey and {**vars(self.survey), "bands": self.survey.bands.to_dicts()},
+            "tickets": self.tickets and [*map(str, self.tickets.describe())],
             "notes": [note for note in self.notes if note not in self.warnings],
             "warnings": [*self.warnings],
         }
@@ -132,19 +151,24 @@ class CustomerFit(Mapping[str, Any]):
         return len(self._to_behaviour())
 
     def __repr__(self) -> str:
-        lines = [parameter.sentence for parameter in self.found]
+        lines = [parameter.sentence for parameter in self.found if parameter.sentence]
         lines += [note for note in self.notes if note not in self.warnings]
         lines += [lazy_format("warning: {problem}", problem=warning) for warning in self.warnings]
         for table in self.records:
             lines += ["", lazy_format("{} was read as {}:", table.source, table.layout)]
             lines += [lazy_format("  {}: {}", heading, meaning) for heading, meaning in table.columns]
             lines += [lazy_format("  not used: {}", join_with_commas(table.unused))] if table.unused else []
+        if self.tickets is not None:
+            first, *others = self.tickets.describe()
+            lines += ["", first, *(lazy_format("  {}", line) for line in others)]
         return "\n".join(map(translate_lazy, lines))
 
 
 def fit_churn(
     customers: Any,
     *,
+    tickets: Any = None,
+    map: str | Path | None = None,  # noqa: A002 (the name of the flag)
     behaviour: str | Path = DEFAULT_PRESET,
     columns: Mapping[str, str] | None = None,
     period: str | None = None,
@@ -154,17 +178,21 @@ def fit_churn(
     until: date | str | None = None,
     date_order: str | None = None,
 ) -> CustomerFit:
-    """Estimate churn, and how it changes with tenure, from a bank's own tables of customers.
+    """Estimate churn, and how it depends on tenure and waiting, from a bank's own records.
 
     A table with one row per customer, or a cohort table, gives the annual churn, the factor for newcomers and
     the spread between customers. Totals by period give the annual churn, which then takes precedence, and
-    survey results. The keywords after ``behaviour`` are needed only if a table is ambiguous.
+    survey results. A ticket log, or a column with each customer's mean wait, gives the hazard ratio per
+    minute waited. The keywords after ``behaviour`` are needed only if a table is ambiguous.
 
     Parameters
     ----------
     customers : a CSV, Excel or Parquet file, a pandas or polars DataFrame, or a list of them.
+    tickets : the files or DataFrame of a ticket log with at least a customer id, the arrival and the wait.
+    map : the file or example name of the branch's journey map, for the scenario that `CustomerFit.save`
+        writes. With it, survey scores in the log give the acceptable wait and the threshold for satisfaction.
     behaviour : the preset or file that supplies all other parameters, such as the hazard of death.
-    columns : headings by meaning, such as ``{"left": "Closed on"}``.
+    columns : headings by meaning, such as ``{"left": "Closed on"}``; ``customer`` is the log's customer id.
     period : the unit of tenures, or the length of each row's period: ``day``, ``week``, ``month``,
         ``quarter``, ``half-year`` or ``year``.
     values : whether the figures are ``counts``, ``shares`` or ``percent``.
@@ -190,10 +218,11 @@ def fit_churn(
     >>> round(fit.recorded_churn, 3), fit.is_poor
     (0.1, False)
     """
-    for role in columns or ():
-        _check_choice("--column", role, ROLES)
+    log_roles, columns = () if tickets is None else LOG_ROLES, columns or {}
+    for role in columns:
+        _check_choice("--column", role, dict.fromkeys((*ROLES, *log_roles)))
     options = TableOptions(
-        columns or {},
+        {role: name for role, name in columns.items() if role not in log_roles},
         PERIOD_MONTHS.get(_check_choice("--period", period, PERIOD_MONTHS) or ""),
         _check_choice("--values", values, VALUE_KINDS),
         _check_choice("--measure", measure, MEASURES),
@@ -202,7 +231,11 @@ def fit_churn(
         parse_date_order(date_order),
     )
     base = str(Path(behaviour).resolve() if is_file_name(str(behaviour)) else behaviour)
-    return _fit_records(read_churn_records(customers, options), base)
+    fit, log = _fit_records(read_churn_records(customers, options), base), None
+    if tickets is not None:
+        log_columns = {role: name for role, name in columns.items() if role in log_roles}
+        log = read_customer_tickets(tickets, log_columns, options.date_order)
+    return add_chain(fit, log, map)
 
 
 def fit_customers(paths: Any, *, behaviour: str | Path = DEFAULT_PRESET) -> CustomerFit:

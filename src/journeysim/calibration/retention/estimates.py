@@ -29,9 +29,9 @@ class FittedParameter:
     """A parameter of customer behaviour, such as annual churn, estimated from the bank's own data."""
 
     path: str  # such as ``leaving.per_year``
-    value: float  # the value to write to the behaviour
+    value: float | str  # the value to write to the behaviour
     source: str  # the evidence, for the comment in the behaviour file
-    sentence: str  # the estimate and its evidence as a sentence for the user
+    sentence: str  # the estimate and its evidence as a sentence for the user; can be empty
 
 
 @dataclass(frozen=True)

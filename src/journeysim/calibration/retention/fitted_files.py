@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Mapping
 from copy import deepcopy
 from itertools import count
 from pathlib import Path
+from textwrap import fill
 from typing import TYPE_CHECKING, Any
 from zlib import crc32
 
@@ -90,7 +92,8 @@ def _set_parameter(text: str, parameter: FittedParameter) -> str:
     """
     document, lines = parse_document(text, "behaviour"), text.splitlines()
     section, key = parameter.path.split(".")
-    line = f"{f'  {key}: {parameter.value:g}':<33} # {parameter.source}"
+    value = parameter.value if isinstance(parameter.value, str) else f"{parameter.value:g}"
+    line = f"{f'  {key}: {value}':<33} # {parameter.source}"
     if (section, key) in document.marks:
         lines[document.where((section, key)).line - 1] = line
     elif (section,) in document.marks:
@@ -110,10 +113,16 @@ def write_scenario(fit: CustomerFit, behaviour: Path) -> Path:
         + (_MAP_NOTE if fit.journey else _EXAMPLE_NOTE)
         + to_yaml(to_current_data(_build_scenario(fit, behaviour), "ScenarioFile"))
     )
+    text = re.sub(r"(?:\n  - \d+)+", lambda tenures: _to_flow_list(tenures[0].split()[1::2]), text)
     paths = (behaviour.with_name(f"{behaviour.stem}-scenario{f'-{n}' * (n > 1)}.yaml") for n in count(1))
     path = next(path for path in paths if not path.exists() or _is_unedited(path))
     write_atomically(path, text.encode() + _sign(text.encode()))
     return path
+
+
+def _to_flow_list(items: list[str]) -> str:
+    """Return a long YAML list on a few lines instead of one line per item."""
+    return "\n" + fill(f"[{', '.join(items)}]", 100, initial_indent="    ", subsequent_indent="    ")
 
 
 def _sign(content: bytes) -> bytes:

@@ -7,7 +7,7 @@ customer, as in `ChurnRecords.customers`.
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 import numpy as np
@@ -49,7 +49,7 @@ class WaitRatio:
     high: float
     leavers: int
     source: Literal["tickets", "table"]
-    months: CustomerMonths
+    months: CustomerMonths = field(repr=False)
 
     @classmethod
     def fit(cls, months: CustomerMonths, source: Literal["tickets", "table"]) -> WaitRatio | None:
@@ -59,6 +59,10 @@ class WaitRatio:
             return None
         value, low, high = (math.exp(slope + z * error) for z in (0.0, -Z_95, Z_95))
         return cls(value, low, high, round(months.left.sum()), source, months)
+
+    def to_dict(self) -> dict[str, float | str]:
+        """Return the estimate as plain data."""
+        return {name: value for name, value in vars(self).items() if name != "months"}
 
 
 def match_customers(tickets: CustomerTickets, customers: pl.DataFrame) -> pl.Series:

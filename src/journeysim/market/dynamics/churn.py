@@ -39,6 +39,7 @@ OPTION_REASONS = ("price", "branch")
 ALL_REASONS = (*BASE_REASONS, *OPTION_REASONS)
 FIRST_VOLUNTARY = 2
 """Index of the first reason for switching banks. The earlier reasons remove people from the market."""
+WAITING = BASE_REASONS.index("waiting")
 IS_SERVICE_REASON = np.isin(BASE_REASONS, ("indifferent_staff", "waiting"))
 """Mask of the reasons that count towards `ChurnRules.for_service`."""
 
@@ -67,6 +68,7 @@ class ChurnCalibration:
     by_reason: FloatArray = field(default_factory=lambda: np.ones(len(BASE_REASONS)))
     # shape (tenure bands,), factor on the voluntary hazards; used only where customers have propensities
     by_tenure: FloatArray = field(default_factory=lambda: np.ones(_TENURE_BANDS.size + 1))
+    wait_strength: float = 1.0  # see `weigh_waiting`; ``by_reason`` includes it
 
 
 @dataclass(frozen=True)
@@ -167,7 +169,7 @@ def build_hazard_inputs(
         newcomer=rules.newcomer,
         praise=rules.heard,
         typical_reputation=rules.usual_heard,
-        satisfied=rules.satisfied,
+        satisfied=rules.satisfied * min(calibration.wait_strength, 1.0),
         typical_satisfaction=rules.usual_satisfied,
         pull=rules.pull,
         pull_if_satisfied=rules.pull_if_satisfied,
@@ -182,11 +184,12 @@ def calibrate_churn(
     rules: ChurnRules,
     segments: int,
     curves: Mapping[int, TenureCurve] | None = None,
+    wait_strength: float = 1.0,
 ) -> ChurnCalibration:
     """Fit the churn model's scale factors to the customers' current state.
 
     The current month is taken to be typical. ``curves`` gives the churn of some segments, by segment index,
-    and overrides `ChurnRules.per_year` for them. See also `compute_hazards` and `ChurnCalibration`.
+    and overrides `ChurnRules.per_year` for them. See also `compute_hazards` and `weigh_waiting`.
     """
     pull = _compute_mean_pull(state, market_loops.compute_rival_pull(attraction, state.bank))
     unscaled = ChurnCalibration(pull, np.ones((state.banks, segments)))
@@ -200,10 +203,19 @@ def calibrate_churn(
         _compute_target_hazard(state, rules, curves or {}),
     )
     hazard = hazard * by_reason[:, None]
+    if wait_strength != 1:
+        before = hazard[FIRST_VOLUNTARY:, is_ours].sum()
+        hazard = weigh_waiting(hazard, state.satisfaction, rules, wait_strength)
+        same_total = before / max(hazard[FIRST_VOLUNTARY:, is_ours].sum(), 1e-300)
+        hazard[FIRST_VOLUNTARY:] *= same_total
+        by_reason[FIRST_VOLUNTARY:] *= same_total
+        by_reason[WAITING] *= wait_strength
     scale = _fit_bank_factors(state, hazard, segments)
     voluntary, involuntary = hazard[FIRST_VOLUNTARY:].sum(axis=0), hazard[:FIRST_VOLUNTARY, 0].sum()
     if curves and state.propensity is not None:
-        return _fit_tenure_curves(state, voluntary, ChurnCalibration(pull, scale, by_reason), curves)
+        return _fit_tenure_curves(
+            state, voluntary, ChurnCalibration(pull, scale, by_reason, wait_strength=wait_strength), curves
+        )
     rest = np.ones(segments, dtype=bool)
     for segment, curve in (curves or {}).items():
         target_hazard = -np.log(curve.retained_share(1)) - involuntary
@@ -216,7 +228,21 @@ def calibrate_churn(
         scale[:, rest] *= solve_hazard_factor(
             voluntary[is_ours & rest[state.segment]], max(target_hazard, 0.0)
         )
-    return ChurnCalibration(pull, scale, by_reason)
+    return ChurnCalibration(pull, scale, by_reason, wait_strength=wait_strength)
+
+
+def weigh_waiting(
+    hazard: FloatArray, satisfaction: FloatArray, rules: ChurnRules, strength: float
+) -> FloatArray:
+    """Return hazards, shape (reasons, people), in which waiting matters ``strength`` times as much.
+
+    A strength below 1 also weakens the effect of satisfaction, through which waits would otherwise still act.
+    """
+    hazard = hazard.copy()
+    hazard[WAITING] *= strength
+    weakened = rules.satisfied * max(1 - strength, 0.0)
+    hazard[FIRST_VOLUNTARY:] *= np.exp(weakened * (satisfaction - rules.usual_satisfied))
+    return hazard
 
 
 def _compute_target_hazard(

@@ -16,7 +16,7 @@ mortality. Fader & Hardie (2007), How to project customer retention, for the sam
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -49,6 +49,7 @@ class TenureCurve:
     newcomer: float  # factor on the voluntary hazard in the first ``newcomer_months``
     newcomer_months: int
     involuntary: float  # annual hazard of death and moving away
+    tenures: tuple[int, ...] = ()  # see `Market.tenures`
 
     @classmethod
     def from_rules(cls, rules: ChurnRules) -> TenureCurve:
@@ -88,7 +89,18 @@ class TenureCurve:
         The share covers customers of all tenures. In the steady state, the rest have been replaced by the
         customers who joined in those months, of which there can be at most `LIFETIME_MONTHS`.
         """
-        return np.asarray(1 - self._share_below_tenure[months])
+        if not self.tenures:
+            return np.asarray(1 - self._share_below_tenure[months])
+        now, count = np.unique(np.minimum(self.tenures, LIFETIME_MONTHS), return_counts=True)
+        later = np.add.outer(months, now)
+        within = np.minimum(later, LIFETIME_MONTHS)
+        log_share = self.log_survival(within) - self.log_survival(now) - (later - within) * self._mean_hazard
+        return np.asarray(np.average(np.exp(log_share), axis=-1, weights=count))
+
+    @property
+    def _mean_hazard(self) -> float:
+        """The monthly hazard of all customers in the steady state."""
+        return float(-np.log(1 - self._share_below_tenure[1]))
 
     @property
     def annual_churn(self) -> float:
@@ -128,7 +140,7 @@ class TenureCurve:
 
             rate = 1 / self.variance + self.cumulative_hazard(tenure)
             propensity = gammaincinv(1 / self.variance, u) / rate
-        average = (-MONTHS_PER_YEAR * np.log(self.retained_share(1)) - self.involuntary) / self.level
+        average = (MONTHS_PER_YEAR * self._mean_hazard - self.involuntary) / self.level
         return np.maximum(np.where(tenure < LIFETIME_MONTHS, propensity, average), _MIN_PROPENSITY)
 
 
@@ -136,32 +148,42 @@ def solve_tenure_curves(market: Market, rules: ChurnRules) -> dict[int, TenureCu
     """Fit the baseline's customer survival curve for each segment.
 
     Only segments with a churn rate or a spread of churn propensities have a curve. The keys are segment
-    indices.
+    indices. `ChurnRules.per_year` describes the steady state, but a segment's rate describes today's tenures.
     """
     shape, curves = TenureCurve.from_rules(rules), {}
     if UNKNOWN not in (rules.spread, rules.per_year):
         overall = shape.solve_level(lambda curve: curve.annual_churn, float(rules.per_year))
-        curves = dict.fromkeys(range(len(market.segments)), overall)
+        curves = dict.fromkeys(range(len(market.segments)), replace(overall, tenures=market.tenures))
     for name, churn in market.churn_per_year.items():
-        curves[market.segments.index(name)] = shape.solve_level(
+        curves[market.segments.index(name)] = replace(shape, tenures=market.tenures).solve_level(
             lambda curve: 1 - float(curve.retained_share(MONTHS_PER_YEAR)), churn
         )
     return curves
 
 
 def sample_initial_tenures(
-    state: State, curves: dict[int, TenureCurve], rules: ChurnRules, streams: RandomStreams
+    state: State,
+    curves: dict[int, TenureCurve],
+    rules: ChurnRules,
+    streams: RandomStreams,
+    recorded: Sequence[int] = (),
 ) -> None:
     """Sample how long each person has been a customer, and how prone they are to churn.
 
-    The steady-state values are written to ``state`` for segments that have a tenure curve.
+    Tenures come from the ``recorded`` ones, if any, and otherwise from the steady state of the segments that
+    have a tenure curve. They are written to ``state``.
     """
+    if recorded:
+        people = np.arange(state.people)
+        u = streams.uniforms("tenure", DrawId.of(people, 0, np.zeros_like(people)))
+        state.tenure[:] = np.minimum(recorded, LIFETIME_MONTHS)[(u * len(recorded)).astype(np.int64)]
     if rules.spread != UNKNOWN:
         state.propensity = np.ones(state.people)
     for segment, curve in curves.items():
         members = np.flatnonzero(state.segment == segment)
         draw_id = DrawId.of(members, 0, np.zeros_like(members))
-        state.tenure[members] = curve.sample_tenure(1 - streams.uniforms("tenure", draw_id))
+        if not recorded:
+            state.tenure[members] = curve.sample_tenure(1 - streams.uniforms("tenure", draw_id))
         if state.propensity is not None:
             u = streams.uniforms("propensity/initial", draw_id)
             state.propensity[members] = curve.sample_propensity(u, state.tenure[members])

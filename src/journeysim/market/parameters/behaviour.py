@@ -38,6 +38,7 @@ from journeysim.journey import (
     union_tag,
 )
 from journeysim.language import lazy_format
+from journeysim.market.parameters.hazard_ratio import RatioIfKnown
 from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm, ThresholdForm
 
 Recovery = Literal["none", "unresolved", "slow", "fast"]
@@ -380,6 +381,18 @@ class ChurnRules(StrictModel):
         "rival bank's reputation. The effect of a rival's reputation is multiplied by 1 + this value × the "
         "customer's satisfaction (-1 to 1). With a value of 2, a rival's reputation matters twice as much at "
         "a satisfaction of 0.5 as at 0."
+    )
+    hazard_ratio_per_minute: RatioIfKnown = Field(
+        UNKNOWN,
+        description="The factor by which each minute of a customer's recent waits multiplies their risk of "
+        "leaving: a number, or a 95% interval from which each replication samples. It replaces the assumed "
+        "effect of waiting on churn, and leaves total churn unchanged. `fit-churn` estimates it.",
+        examples=["1.07 to 1.12"],
+    )
+    hazard_ratio_source: Literal["study", "tickets", "table"] = Field(
+        "study",
+        description="Where the hazard ratio per minute comes from, for the answer to state: your own study, "
+        "a ticket log, or a table of customers' mean waits, which cannot exclude confounding.",
     )
 
 

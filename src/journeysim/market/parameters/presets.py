@@ -39,7 +39,7 @@ from journeysim.journey import (
     sort_problems,
 )
 from journeysim.language import gettext_noop, lazy_format
-from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, Behaviour, check_behaviour
+from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour
 from journeysim.market.parameters.former_presets import (
     ADDED_EFFECTS,
     FORMER_PARAMETERS,
@@ -53,6 +53,7 @@ from journeysim.market.parameters.former_presets import (
     remove_parameters,
     with_added_effects,
 )
+from journeysim.market.parameters.hazard_ratio import HAZARD_RATIO_PATH
 
 DEFAULT_PRESET = "rules-of-thumb"
 PRESETS = (DEFAULT_PRESET, "evidence")
@@ -518,6 +519,12 @@ NO_SOURCE = "no source given"
 OVERRIDE_SOURCE = gettext_noop("set in this scenario; {} in the preset {}")
 """Source text for an inline value that differs from the preset's."""
 
+_OWN_DATA_DEFAULTS = {
+    HAZARD_RATIO_PATH: UNKNOWN,
+    "leaving.hazard_ratio_source": "study",
+    "visits.satisfied_score": 0,
+}
+"""The parameters that no preset has, with the values that switch them off."""
 _QUOTED_PATTERN = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')""")
 _COMMENT_PATTERN = re.compile(r"(?:^|\s)#\s*(.*?)\s*$")
 
@@ -538,7 +545,7 @@ class BehaviourParameter:
 
 
 def list_parameters(
-    behaviour: Behaviour, sources: Mapping[str, str] | None = None
+    behaviour: Behaviour, sources: Mapping[str, str] | None = None, *, with_unset: bool = False
 ) -> tuple[BehaviourParameter, ...]:
     """Return every customer behaviour parameter, in the order of the schema.
 
@@ -546,11 +553,13 @@ def list_parameters(
     ----------
     behaviour : the behaviour to list.
     sources : the source of each parameter, by path. Parameters without an entry get `NO_SOURCE`.
+    with_unset : whether to include the parameters that only a bank's own data supply, if they are not set.
     """
     sources = sources or {}
     return tuple(
         BehaviourParameter(path, value, field.description or "", sources.get(path) or NO_SOURCE)
         for path, value, field in _iter_parameters(behaviour, ())
+        if with_unset or value != _OWN_DATA_DEFAULTS.get(path)
     )
 
 
@@ -582,9 +591,9 @@ def find_parameter_sources(loaded: LoadedBehaviour) -> dict[str, str]:
     if not loaded.preset or load_preset(loaded.preset).behaviour.behaviour != loaded.behaviour.behaviour:
         return {}
     shipped_parameters = list_parameters(load_preset(loaded.preset).behaviour, preset_sources)
+    values = {parameter.path: parameter.value for parameter in list_parameters(loaded.behaviour)}
     return {
-        shipped.path: _describe_source(shipped, parameter.value, loaded.preset)
-        for shipped, parameter in zip(shipped_parameters, list_parameters(loaded.behaviour), strict=True)
+        each.path: _describe_source(each, values[each.path], loaded.preset) for each in shipped_parameters
     }
 
 
@@ -600,7 +609,9 @@ def is_modified_preset(loaded: LoadedBehaviour) -> bool:
             shipped.path not in FORMER_PARAMETERS
             or parameter.value not in FORMER_PARAMETERS[shipped.path].values
         )
-        for parameter, shipped in zip(list_parameters(loaded.behaviour), list_parameters(preset), strict=True)
+        for parameter, shipped in zip(
+            *(list_parameters(each, with_unset=True) for each in (loaded.behaviour, preset)), strict=True
+        )
     )
 
 
