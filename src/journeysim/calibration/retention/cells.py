@@ -51,13 +51,18 @@ _LONG_PERIODS = (
     (r"(?:fy ?)?(?P<year>\d{4})\W*(?:q|年?第?(?=\d季))(?P<part>[1-4])(?:季度?)?", 3),
     (r"q(?P<part>[1-4])\W*(?P<year>\d{4}|\d\d)", 3),
     (r"(?P<year>\d{4})\W*h(?P<part>[12])", 6),
-    (r"(?:fy ?)?(?P<year>\d{4})(?:年度?)?", 12),
+    (r"(?P<year>\d{4})(?:年度?|[-/](?:\d{4}|1[3-9]|[2-9]\d))?", 12),
+    (r"fy ?(?P<year>\d{4}|\d\d)(?:[-/]\d+)?", 12),
 )
 """Patterns of quarters, half-years and years, with their lengths in months."""
-_COHORT_WORDS = re.compile(r"cohort|joined( in)?|class of|vintage|(新?开户|入行|新增)?(客户|批次?)?$")
+_COHORT_WORDS = re.compile(
+    r"cohort|joined( in)?|class of|vintage|active|customers|end( of)?"
+    r"|[末底]?(新?开户|入行|新增)?(客户|批次?)?$"
+)
 _SLASHED_DATE = re.compile(r"(\d\d?)[-/](\d\d?)[-/](\d{4}|\d\d)\b.*")
 _NO_DATE = re.compile(
     r"0+([-/.]0+)*( 00:00.*)?|(9999|2999|2099|1899|1900|0001)\D?\d.*|.*[-/.](9999|2999|2099|1900)"
+    r"|(?i:active|open|current|present|ongoing)|至今|正常|在网|未销户|未流失"
 )
 """What systems write in place of a date that has not come."""
 _EXCEL_EPOCH = date(1899, 12, 30)
@@ -95,6 +100,11 @@ def parse_number(cell: Cell) -> float | None:
     return float(match[1].replace(",", ".")) / (100 if match[2] else 1) if match else None
 
 
+def parse_duration(cell: Cell) -> float | None:
+    """Parse a cell as a number that may be followed by a unit of time, such as ``36 months``."""
+    return parse_age(cell) if isinstance(cell, str) and find_unit(cell) else parse_number(cell)
+
+
 def find_unit(*texts: Cell) -> float | None:
     """Return the length in months of the unit of time in the first text that names one."""
     for words in map(normalise_heading, texts):
@@ -109,7 +119,7 @@ def name_unit(months: float) -> str:
     for unit, (name, _) in _UNIT_WORDS.items():
         if math.isclose(months, PERIOD_MONTHS[unit]):
             return lazy_format(name)
-    return lazy_format("periods of {:.0f} days", months * DAYS_PER_MONTH)
+    return lazy_format("periods of {:.3g} days", months * DAYS_PER_MONTH)
 
 
 def parse_age(cell: Cell) -> float | None:

@@ -63,10 +63,12 @@ def read_grid(table: SheetTable, grid: CohortGrid) -> ChurnRecords | None:
     """Convert the cells of a cohort table to a life table for each cohort."""
     joined = parse_periods(grid.labels, table.options.date_order)
     dates = parse_periods(grid.axis, table.options.date_order)
-    if all(dates):
-        order = np.argsort([period.start.toordinal() for period in dates if period])
-    else:
-        order = np.argsort(np.array([*map(parse_age, grid.axis)], np.float64))
+    order = np.argsort(
+        [
+            period.start.toordinal() if period else (parse_age(cell) or 0) * (find_unit(cell) or 1)
+            for cell, period in zip(grid.axis, dates, strict=True)
+        ]
+    )
     grid = replace(grid, axis=[grid.axis[at] for at in order], values=grid.values[:, order])
     grid = replace(grid, values=_drop_unlabelled_total(table, grid, joined))
     found = _find_calendar_ages(table, grid, joined) if all(dates) else _find_ages(table, grid, joined)

@@ -17,7 +17,7 @@ from journeysim.calibration.retention.cells import (
 from journeysim.calibration.retention.cohort_grid import CUMULATIVE_WORDS, CohortGrid, read_grid
 from journeysim.calibration.retention.life_tables import LifeTable
 from journeysim.calibration.retention.records import ChurnRecords
-from journeysim.calibration.retention.roles import LEAVING_WORDS, RATE_WORDS, ROLES
+from journeysim.calibration.retention.roles import COUNT_WORDS, LEAVING_WORDS, RATE_WORDS, ROLES
 from journeysim.calibration.retention.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.tables import format_cell
@@ -31,7 +31,9 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
     columns = _find_axis(table)
     if not columns:
         return None
-    before = [at for at in range(columns[0]) if table.sample_cells(at)]
+    # Figures to the right of the ages are totals, unless the cohorts are named there too.
+    before = [at for at in range(len(table.header)) if at not in columns and table.sample_cells(at)]
+    before = [at for at in before if at < columns[0]] or before
     cohort = table.find(
         "cohort", lambda at: at in before and (table.has_dates(at) or not table.has_numbers(at))
     )
@@ -41,7 +43,7 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
     segment = table.find_segment()
     others = [at for at in before if at not in table.meanings]
     numeric = [at for at in others if table.has_numbers(at) and table.words[at]]
-    if (size := table.find("size", numeric.__contains__)) is None and numeric:
+    if (size := table.find("size", numeric.__contains__)) is None and max(numeric, default=0) > (cohort or 0):
         size = numeric[-1]
         table.meanings[size] = lazy_format("size of the cohort")
     labels = [at for at in before if at in (cohort, segment) or not table.has_numbers(at)]
@@ -76,21 +78,22 @@ def read_triangle(table: SheetTable) -> ChurnRecords | None:
 
 
 def _find_axis(table: SheetTable) -> list[int]:
-    """Return the columns that are headed by rising ages or by dates, if there are at least two."""
+    """Return the columns that are headed by ages or by dates, if there are at least two."""
     dates = parse_periods(table.header, table.options.date_order)
     dated = [at for at, period in enumerate(dates) if period and at]
     if len(dated) > 1 and not dates[0]:
         return dated
-    ages = {at: age for at, cell in enumerate(table.header) if (age := parse_age(cell)) is not None}
+    numbers = {at: age for at, cell in enumerate(table.header) if (age := parse_age(cell)) is not None}
+    ages = {at: age * (find_unit(table.header[at]) or 1) for at, age in numbers.items()}
     # A second set of the same ages gives the same cohorts in percent.
     firsts = {age: at for at, age in reversed(ages.items())}
     columns = sorted(firsts.values())
-    is_rising = len(columns) > 1 and columns == [firsts[age] for age in sorted(firsts)]
-    return (
-        columns
-        if is_rising and (min(firsts) <= _MAX_FIRST_AGE or find_unit(table.header[columns[0]]))
-        else []
-    )
+    if len(columns) < max(2, len(ages) / 2):
+        return []
+    is_rising = columns == [firsts[age] for age in sorted(firsts)] and min(firsts) <= _MAX_FIRST_AGE
+    # Sorted as text, the headings run 0, 1, 10, 2.
+    is_complete = sorted(ages.values()) in ([*range(len(ages))], [*range(1, len(ages) + 1)])
+    return columns if is_rising or is_complete or all(find_unit(table.header[at]) for at in columns) else []
 
 
 def _join_labels(table: SheetTable, columns: Sequence[int]) -> list[str]:
@@ -111,16 +114,16 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     def has_ages(at: int) -> bool:
         cells = table.sample_cells(at)
         ages = [age for age in map(parse_age, cells) if age is not None]
-        is_count = re.search(rf"customers|户数|人数|{RATE_WORDS}|{LEAVING_WORDS}", table.words[at])
+        is_count = re.search(rf"{COUNT_WORDS}|{RATE_WORDS}|{LEAVING_WORDS}", table.words[at])
         return len(ages) == len(cells) > 1 and min(ages) <= _MAX_FIRST_AGE and not is_count
 
     def is_count(at: int) -> bool:
         return table.has_numbers(at) and not re.search(rf"{RATE_WORDS}|retention", table.words[at])
 
     def is_label(at: int) -> bool:
-        return not table.has_numbers(at) or bool(
-            re.search(r"cohort|vintage|year|month|date|[年月期批]", table.words[at]) and table.has_dates(at)
-        )
+        is_named = re.search(r"cohort|vintage|year|month|date|[年月期批]", table.words[at])
+        is_total = re.search(ROLES["start"][1], table.words[at])
+        return not table.has_numbers(at) or bool(is_named and not is_total and table.has_dates(at))
 
     age, cohort = table.find("age", has_ages), table.find("cohort", is_label)
     axis = table.find("period", table.has_dates) if age is None and cohort is not None else age
@@ -147,8 +150,9 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
             return None  # each column is a cohort
     for role in ("remaining", "churn_rate"):
         remaining = table.find(role, table.has_numbers) if remaining is closed is None else remaining
+    others = [at for at in range(len(table.header)) if at not in table.meanings and table.has_numbers(at)]
     if remaining is closed is None:
-        remaining, size = size, None
+        remaining, size = (others[0], size) if len(others) == 1 else (size, None)
     if (value := closed if remaining is None else remaining) is None:
         return None
     if closed not in (value, None):
@@ -169,6 +173,8 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     names, cells = _join_labels(table, labels), table.get_cells(axis)
     rows = {name: at for at, name in enumerate(dict.fromkeys(names))}
     columns = {cell: at for at, cell in enumerate(dict.fromkeys(cells))}
+    if len(rows) == len(names):
+        return None  # totals, with the start and the end of each period
     places = [(rows[name], columns[cell]) for name, cell in zip(names, cells, strict=True)]
     firsts = {place: at for at, place in reversed([*enumerate(places)])}
     problem = gettext_noop("row {}: the same cohort and period appear twice")

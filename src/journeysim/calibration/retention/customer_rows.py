@@ -15,26 +15,28 @@ from journeysim.calibration.retention.cells import (
     DAYS_PER_MONTH,
     Period,
     find_unit,
+    is_date,
     is_missing_date,
     name_unit,
     normalise_heading,
+    parse_duration,
 )
 from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
 from journeysim.calibration.retention.records import ChurnRecords
 from journeysim.calibration.retention.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, DataFileError
+from journeysim.tables import Cell, DataFileError, format_cell
 from journeysim.units import BoolArray, FloatArray
 
-_YES = re.compile(r"1|true|t|yes|y|x|ja|wahr|是")
-_NO = re.compile(r"0|false|f|no|n|nein|falsch|否")
-_CHURNED_STATUS = re.compile(
-    r"churn(ed)?|closed|left|lost|exited|cancell?ed|attrited.*|terminated|former.*|inactive|deceased"
+_YES = r"1|true|t|yes|y|x|ja|wahr|是"
+_NO = r"0|false|f|no|n|nein|falsch|否"
+_CHURNED_STATUS = (
+    r"churn(ed)?|closed|left|lost|exited|cancell?ed|attrited|terminated|former|inactive|deceased"
     r"|已?(流失|销户|注销|关闭|离网)(客户)?"
 )
-_ACTIVE_STATUS = re.compile(
-    r"active|open|stayed|retained|existing.*|current.*|joined|new|live|dormant|frozen|suspended|censored"
+_ACTIVE_STATUS = (
+    r"active|open|stayed|retained|existing|current|joined|new|live|dormant|frozen|suspended|censored"
     r"|not? churn(ed)?|未流失|未销户|(正常|在网|在行|有效|活跃|存续|存量|留存|睡眠|休眠|冻结|挂失)(客户|户)?"
 )
 _MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
@@ -71,7 +73,7 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     if flag is None and (left is None or (ids is None and not _has_open_ends(table, joined, left))):
         return None
     entry = None if has_dates else table.find("entry", table.has_numbers)
-    tenure = None if has_dates else table.find("tenure", table.has_numbers)
+    tenure = None if has_dates else table.find("tenure", lambda at: table.has_numbers(at, parse_duration))
     if not has_dates and tenure is None:
         return None
     if not has_dates:
@@ -84,9 +86,9 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     if not table.rows:
         return None
     has_left = (
-        np.array([not is_missing_date(cell) for cell in table.get_cells(left)])
-        if flag is None
-        else _read_flags(table, flag, means_leaving)
+        _read_flags(table, flag, means_leaving)
+        if flag is not None and not has_dates
+        else _find_leavers(table, left, flag, means_leaving)
     )
     counts = np.ones(len(table.rows)) if count is None else np.nan_to_num(table.read_numbers(count))
     table.refuse_rows(count, counts < 0, gettext_noop("row {}: a count of 0 or more is required"))
@@ -100,21 +102,21 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
 
 def _has_open_ends(table: SheetTable, joined: int | None, left: int) -> bool:
     """Return whether some rows lack a date of leaving, as totals with a start and an end would not."""
-    ends = [row[left] for row in table.rows if joined is None or row[joined] is not None]
+    ends = [row[left] for row in table.rows if joined is None or is_date(row[joined])]
     # Counts can look like years or serial dates, and the latest count may be missing.
     return sum(map(is_missing_date, ends)) > (len(ends) / 3 if table.has_numbers(left) else 0)
 
 
 def _parse_flag(cell: Cell, yes_means_leaving: bool | None) -> bool | None:
     """Return whether a cell says that the customer has left, or None if it is not recognised."""
-    words = normalise_heading(cell)
+    words = re.sub(r"^\d+ (?=\D)", "", normalise_heading(cell))  # a code, as in "1 - closed"
     for pattern, meaning in (
         (_CHURNED_STATUS, True),
         (_ACTIVE_STATUS, False),
         (_YES, yes_means_leaving),
         (_NO, None if yes_means_leaving is None else not yes_means_leaving),
     ):
-        if pattern.fullmatch(words):
+        if re.match(rf"({pattern})( |$)", words):
             return meaning
     return None
 
@@ -144,7 +146,7 @@ def _drop_incomplete(
     flags = table.get_cells(flag)
     meanings = {cell: _parse_flag(cell, means_leaving) for cell in {*flags} - {None}}
     # A column with only one answer leaves the other answer blank.
-    is_blank_known = len({*meanings.values()}) < 2
+    is_blank_known = left is not None or len({*meanings.values()}) < 2
     keep = [
         (cell is not None if left is None else not is_missing_date(cell))
         and (said is not None or is_blank_known)
@@ -154,7 +156,7 @@ def _drop_incomplete(
     if dropped := keep.count(False):
         sentence = gettext_noop("{}: {:,} rows without a tenure or a status were left out.")
         if left is not None:
-            sentence = gettext_noop("{}: {:,} rows without a date or a status were left out.")
+            sentence = gettext_noop("{}: {:,} rows without a date of joining or leaving were left out.")
         is_many = dropped > len(keep) / 20
         (table.add_warning if is_many else table.add_note)(sentence, dropped)
         table.keep_rows(keep)
@@ -175,12 +177,38 @@ def _read_flags(table: SheetTable, at: int, means_leaving: bool | None) -> BoolA
     return np.array([meanings.get(cell, blank) for cell in cells])
 
 
+def _find_leavers(
+    table: SheetTable, left: int | None, flag: int | None, means_leaving: bool | None
+) -> BoolArray:
+    """Return who has a date of leaving, unless their status says that they are still a customer."""
+    ends, flags = table.get_cells(left), table.get_cells(flag)
+    stays = {cell for cell in {*flags} if _parse_flag(cell, means_leaving) is False}
+    # Without a status, a date that a large share of the customers have in common is that of the export.
+    ((commonest, rows),) = Counter(ends).most_common(1)
+    is_export = flag is None and rows > len(ends) / 5 and not any(map(is_missing_date, {*ends}))
+    if is_export:
+        table.add_note(
+            gettext_noop("{}: customers whose last date is {} were counted as current ones."),
+            format_cell(commonest),
+        )
+    return np.array(
+        [
+            not (is_missing_date(end) or said in stays or (is_export and end == commonest))
+            for end, said in zip(ends, flags, strict=True)
+        ]
+    )
+
+
 def _read_tenures(table: SheetTable, at: int, entry_at: int | None, has_left: BoolArray) -> _Spells:
     """Read tenures, and place those in whole months or years within their unfinished period."""
-    tenure, entry = table.read_numbers(at), np.nan_to_num(table.read_numbers(entry_at))
+    tenure, entry = table.read_numbers(at, parse_duration), np.nan_to_num(table.read_numbers(entry_at))
     for column, ages in ((at, tenure), (entry_at, entry)):
         table.refuse_rows(column, ages < 0, gettext_noop("row {}: a tenure of 0 or more is required"))
-    unit = table.options.period_months or find_unit(table.header[at]) or table.guess_unit(tenure.max())
+    unit = (
+        table.options.period_months
+        or find_unit(table.header[at], table.rows[0][at])
+        or table.guess_unit(tenure.max())
+    )
     if unit * tenure.max() > _MAX_TENURE_MONTHS:
         hint = "name the column tenure_days, or add --period day"
         raise DataFileError("file", "a tenure of at most 120 years is required", f"{tenure.max():g}", hint)

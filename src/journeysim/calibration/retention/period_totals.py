@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from datetime import date
 
@@ -33,6 +34,8 @@ _MAX_MONTHLY_CHURN = 0.2
 """Highest plausible monthly churn as a fraction. Larger values are read as percentages."""
 _MIN_MONTHLY_CHURN = 0.0005
 """Lowest plausible monthly churn: about that from deaths and moves alone."""
+_MANY_DEPARTURES = 10
+"""Departures per period at which a period without any cannot be chance."""
 _BALANCE_TOLERANCE = 0.005
 """Share of customers by which a period's counts can fail to balance without a note."""
 _RATE_SPANS = {
@@ -40,14 +43,17 @@ _RATE_SPANS = {
     3.0: gettext_noop("{} per quarter"),
     12.0: gettext_noop("{} per year"),
 }
+_COUNTS = ("start", "end", "opened", "closed", "retained")
 _SURVEYS = {"satisfied": "satisfied", "nps": "promoter_score"}
 
 
-def read_period_totals(table: SheetTable) -> ChurnRecords | None:
-    """Read a table with one row per period, and per segment or branch; return None for other layouts."""
+def _find_figures(table: SheetTable) -> dict[str, int | None]:
+    """Return the columns of counts, rates and survey results by role."""
 
     def is_figure(at: int) -> bool:
-        is_date = table.has_dates(at) and not table.has_numbers(at)
+        is_date = table.has_dates(at) and (
+            not table.has_numbers(at) or re.search(r"date|^period (start|end)$", table.words[at])
+        )
         return (
             bool(table.sample_cells(at))
             and not is_date
@@ -58,33 +64,38 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         return is_figure(at) and not re.search(RATE_WORDS, table.words[at])
 
     def has_whole_numbers(at: int) -> bool:
-        return is_count(at) and not any(
-            re.search(r"%|\.\d*[1-9]", str(cell)) for cell in table.sample_cells(at)
-        )
+        pattern = "%" if re.search("[万千]|thousand|000", table.words[at]) else r"%|\.\d*[1-9]"
+        return is_count(at) and not any(re.search(pattern, str(cell)) for cell in table.sample_cells(at))
 
-    surveys = {name: table.find(role, is_figure) for role, name in _SURVEYS.items()}
-    closed = table.find("closed", has_whole_numbers)
-    retention = table.find("retention_rate", lambda at: closed is None and is_figure(at))
-    counts = {role: table.find(role, is_count) for role in ("opened", "start", "end")}
-    period = table.find("period", table.has_dates)
-    if counts["start"] is counts["end"] is None:
+    at = {role: table.find(role, is_figure) for role in _SURVEYS}
+    at["closed"] = table.find("closed", has_whole_numbers)
+    at["retention_rate"] = table.find("retention_rate", lambda each: at["closed"] is None and is_figure(each))
+    at |= {role: table.find(role, is_count) for role in ("opened", "start", "end", "retained")}
+    total = table.find("total", is_count) if at["start"] is at["end"] is None else None
+    has_counts = at["closed"] is not None and not (total is at["start"] is at["end"] is None)
+    at["churn_rate"] = (
+        None if has_counts or at["retention_rate"] is not None else table.find("churn_rate", is_figure)
+    )
+    if total is not None:
         # Without departures, a single total gives them by its change since the period before.
-        total, is_end = (
-            table.find("total", is_count),
-            not any(re.search(r"churn|流失", words) for words in table.words) and closed is retention is None,
-        )
-        counts["end" if is_end else "start"] = total
-    if closed is not None and counts["start"] is counts["end"] is None:
-        del table.meanings[closed]
-        closed = None
-    rate = table.find("churn_rate", is_figure) if closed is retention is None else retention
-    period, year = _find_period(table, period)
+        at[
+            "end"
+            if at["closed"] is at["churn_rate"] is at["retention_rate"] is at["retained"] is None
+            else "start"
+        ] = total
+    return at
+
+
+def read_period_totals(table: SheetTable) -> ChurnRecords | None:
+    """Read a table with one row per period, and per segment or branch; return None for other layouts."""
+    figures = _find_figures(table)
+    period, year = _find_period(table)
     if period is None:
         return None
     segment, branch = table.find_segment(), table.find("branch")
     table.drop_totals(period, year, segment, branch)
-    figures = [at for at in (closed, rate, *counts.values(), *surveys.values()) if at is not None]
-    table.keep_rows([any(re.search(r"\d", str(row[at])) for at in figures) for row in table.rows])
+    used = [at for at in figures.values() if at is not None]
+    table.keep_rows([any(re.search(r"\d", str(row[at])) for at in used) for row in table.rows])
     if not table.rows:
         return None
     periods = _read_periods(table, period, year)
@@ -94,9 +105,9 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         "month": [to_calendar_months(each.start, length) for each in periods],
         "segment": [text or "" for text in table.get_texts(segment)],
         "branch": [text or "" for text in table.get_texts(branch)],
-        **{role: table.read_numbers(at) for role, at in (counts | {"closed": closed}).items()},
-        "rate": _read_rates(table, rate, length, is_retention=retention is not None),
-        **{name: _read_survey(table, at, name) for name, at in surveys.items()},
+        **{role: table.read_numbers(figures[role]) for role in _COUNTS},
+        "rate": _read_rates(table, figures["churn_rate"], figures["retention_rate"], length),
+        **{name: _read_survey(table, figures[role], name) for role, name in _SURVEYS.items()},
     }).fill_nan(None)  # fmt: skip
     problem = gettext_noop("row {}: the same period appears twice")
     hint = "write one row per period, or name the column that tells them apart with --column segment=NAME"
@@ -106,7 +117,9 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         problem,
         hint,
     )
-    rows = _reconcile_counts(table, rows.sort("month", maintain_order=True), length)
+    rows = _reconcile_counts(
+        table, _drop_future_periods(table, rows.sort("month", maintain_order=True)), length
+    )
     by_segment = [
         _tabulate(part, str(name), length)
         for (name,), part in rows.filter("known").group_by("segment", maintain_order=True)
@@ -116,12 +129,13 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
         tables=(pool_tables(by_segment, table.source),) if by_segment else (),
         segment_tables=tuple(by_segment),
         has_ages=False,
-        surveys=rows.select(*surveys, size="start", start="month", end=pl.col("month") + length),
+        surveys=rows.select(*_SURVEYS.values(), size="start", start="month", end=pl.col("month") + length),
     )
 
 
-def _find_period(table: SheetTable, dated: int | None) -> tuple[int | None, int | None]:
+def _find_period(table: SheetTable) -> tuple[int | None, int | None]:
     """Return the column of periods and, if it holds only months or quarters, any column with their years."""
+    dated = table.find("period", table.has_dates)
     year = dated if dated is not None and find_unit(table.header[dated]) == MONTHS_PER_YEAR else None
     if dated is None or year is not None:
         part = table.find(
@@ -161,7 +175,11 @@ def _read_periods(table: SheetTable, at: int, year_at: int | None) -> list[Perio
 
 def _find_length(table: SheetTable, at: int, periods: list[Period]) -> float:
     """Return the length of a row's period in months, from its label or else from the spacing of the rows."""
-    named, spacing = periods[0].months, find_spacing(periods)
+    named, spacing = max(each.months for each in periods), find_spacing(periods)
+    if spacing == PERIOD_MONTHS["day"]:
+        # The departures of a weekend are booked on the next working day.
+        days = {each.start for each in periods}
+        spacing *= ((max(days) - min(days)).days + 1) / len(days)
     length = table.options.period_months or named or spacing or find_unit(table.header[at]) or 1.0
     months = {to_calendar_months(each.start, 1) for each in periods}
     is_regular = (
@@ -177,8 +195,10 @@ def _find_length(table: SheetTable, at: int, periods: list[Period]) -> float:
     return length
 
 
-def _read_rates(table: SheetTable, at: int | None, length: float, *, is_retention: bool) -> FloatArray:
+def _read_rates(table: SheetTable, churn: int | None, retention: int | None, length: float) -> FloatArray:
     """Return the share of customers who left in each row's period, from a rate in any usual form."""
+    is_retention = retention is not None
+    at = retention if is_retention else churn
     values = table.read_numbers(at)
     if at is None:
         return values
@@ -216,6 +236,22 @@ def _read_survey(table: SheetTable, at: int | None, name: str) -> FloatArray:
     return values
 
 
+def _drop_future_periods(table: SheetTable, rows: pl.DataFrame) -> pl.DataFrame:
+    """Drop the last periods if nobody left in them, although many did in each period before."""
+    lost = pl.coalesce(pl.col("closed").abs(), pl.col("rate") * pl.col("start").fill_null(math.inf))
+    is_past = pl.col("month") <= pl.col("month").filter(lost.fill_nan(0) != 0).max()
+    is_future = (
+        ~is_past & (lost.fill_nan(0) == 0) & (lost.filter(is_past).fill_nan(0).median() >= _MANY_DEPARTURES)
+    )
+    past = rows.filter(~is_future.fill_null(value=False))
+    if past.height < rows.height:
+        sentence = gettext_noop(
+            "{}: the last {:,} rows have no departures, and were treated as not yet observed."
+        )
+        table.add_note(sentence, rows.height - past.height)
+    return past
+
+
 def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> pl.DataFrame:
     """Derive each period's initial customers and departures, and mark where both are ``known``."""
     start, end, opened, closed = map(pl.col, ("start", "end", "opened", "closed"))
@@ -237,7 +273,11 @@ def _reconcile_counts(table: SheetTable, rows: pl.DataFrame, length: float) -> p
     rows = rows.with_columns(
         # Reports often write departures as negative numbers.
         closed=pl.coalesce(
-            pl.when(closed.max() <= 0).then(-closed), closed, pl.col("rate") * start, start + opened - end
+            pl.when(closed.max() <= 0).then(-closed),
+            closed,
+            pl.col("rate") * start,
+            start - pl.col("retained"),
+            start + opened - end,
         ),
         differs=(start + opened - end - closed.abs()).abs() > _BALANCE_TOLERANCE * start,
     )

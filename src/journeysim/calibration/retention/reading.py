@@ -73,6 +73,8 @@ def _read_source(source: Any, options: TableOptions) -> list[ChurnRecords]:
         if normalise_heading(heading) not in map(normalise_heading, headings):
             problem = lazy_format("--column {}: the table has no such column", role)
             raise DataFileError("file", problem, heading, suggest_name(heading, headings))
+    if not any(table.rows for tables in sheets.values() for table in tables):
+        raise DataFileError("file", "the data file has no rows")
     read = {title: _read_sheet(tables) for title, tables in sheets.items() if tables}
     records = [each for each in read.values() if each]
     if not records:

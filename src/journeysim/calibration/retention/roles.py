@@ -5,12 +5,13 @@ from __future__ import annotations
 from journeysim.language import gettext_noop
 
 RATE_WORDS = r"\brates?\b|ratio|quote|share|percent|pct|%|率|比例|占比"
+COUNT_WORDS = r"customers|accounts|clients|users|members|[户人]数"
 PERCENT_WORDS = r"percent|pct|%|百分"
 LEAVING_WORDS = (
     r"churn|attrit|closed|closure|\blost|\bleft|leav|exit|cancel"
     r"|kündig|abgäng|verloren|流失|销户|注销|离网"
 )
-_STAYING_WORDS = r"retain|retention|remain|surviv|active|留存|保有|存续|剩余|在网|保留"
+_STAYING_WORDS = r"retain|retention|remain|surviv|active|留存|存量|保有|存续|剩余|在网|保留"
 _JOINING_WORDS = r"join|open|sign ?up|acqui|onboard|regist|enrol|开户|入行|入网|注册|加入|开卡|获客"
 _TIME_WORDS = r"month|year|quarter|week|\bdays?\b|period|monat|jahr|月|年|季|周|期"
 _CUSTOMERS = r"(customer|client|user|member|account|subscriber)"
@@ -29,7 +30,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     ),
     "left": (
         gettext_noop("date of leaving"),
-        rf"{LEAVING_WORDS}|clos|terminat|depart|austritt|关户|终止|离开|解约",
+        rf"{LEAVING_WORDS}|clos|terminat|depart|delet|deactiv|austritt|关户|终止|离开|解约",
         r"\bend|\bto$|until|结束",
     ),
     "last_seen": (gettext_noop("date of leaving"), r"\blast|最后|最近"),
@@ -37,10 +38,10 @@ ROLES: dict[str, tuple[str, ...]] = {
         gettext_noop("end of observation"),
         r"snapshot|as (of|at)|extract|(report|data|export) date|observ|数据日期|统计日期|截[止至]",
     ),
-    "churned": (gettext_noop("whether the customer left"), "churn", rf"{LEAVING_WORDS}|event"),
+    "churned": (gettext_noop("whether the customer left"), "churn", rf"{LEAVING_WORDS}|event|^(e|observed)$"),
     "active": (
         gettext_noop("whether the customer is still with the bank"),
-        rf"(?<!in)({_STAYING_WORDS})|censor|current|有效",
+        rf"(?<!in)({_STAYING_WORDS})|censor|current|still|有效|在行",
     ),
     "status": (gettext_noop("whether the customer left"), "status|state|状态"),
     "entry": (
@@ -49,9 +50,9 @@ ROLES: dict[str, tuple[str, ...]] = {
     ),
     "tenure": (
         gettext_noop("tenure"),
-        r"tenure|duration|在网|在行|户龄",
-        r"^(?!age\b).*(lifetime|months|years|quarters|weeks|days|dauer|时长|年限|[年月周天]数)",
-        r"^(survival )?time$",
+        r"^(?!.*(wait|call|等候)).*(tenure|duration|account age|在网|在行|[户账]龄)",
+        r"^(?!age\b|.*(inactiv|last|left|未|最近)).*(lifetime|months|years|quarters|weeks|days|dauer|时长|年限|[年月周天]数)",
+        r"^((survival )?time|t)$",
     ),
     "count": (
         gettext_noop("number of customers"),
@@ -70,10 +71,14 @@ ROLES: dict[str, tuple[str, ...]] = {
         r"since|\bage\b|tenure|index|offset|elapsed|\bmob\b|龄|在网|在行|第",
         rf"{_TIME_WORDS}|^t$",
     ),
-    "cohort": (gettext_noop("cohort"), r"cohort|vintage|批次|队列|同期群", rf"{_JOINING_WORDS}|first|首次"),
+    "cohort": (
+        gettext_noop("cohort"),
+        r"cohort|vintage|批次|队列|同期群",
+        rf"{_JOINING_WORDS}|first|start|首次",
+    ),
     "size": (
         gettext_noop("size of the cohort"),
-        r"size|initial|original|\bnew\b|total|规模|初始|新增|新客|开户人?数|总",
+        r"size|initial|original|\bnew\b|total|规模|初始|新增|新客|开户.*数|总",
     ),
     "remaining": (
         gettext_noop("customers who remain"),
@@ -84,9 +89,14 @@ ROLES: dict[str, tuple[str, ...]] = {
     "year": (gettext_noop("year"), r"^(year|jahr|年[份度]?)$"),
     "satisfied": (gettext_noop("share of satisfied customers"), r"satisf|csat|zufrieden|满意"),
     "nps": (gettext_noop("NPS"), r"nps|promoter|recommend|empfehl|推荐"),
-    "closed": (gettext_noop("customers who left"), rf"^(?!.*({RATE_WORDS})).*({LEAVING_WORDS}|\bevents)"),
-    "churn_rate": (gettext_noop("churn rate"), LEAVING_WORDS),
+    "closed": (
+        gettext_noop("customers who left"),
+        rf"^(?!.*({RATE_WORDS}))(?=.*(total|[总合])).*({LEAVING_WORDS})",
+        rf"^(?!.*({RATE_WORDS})).*({LEAVING_WORDS}|\bevents)",
+    ),
+    "churn_rate": (gettext_noop("churn rate"), rf"^(?=.*({RATE_WORDS})).*({LEAVING_WORDS})", LEAVING_WORDS),
     "retention_rate": (gettext_noop("retention rate"), rf"retention|({_STAYING_WORDS}).*({RATE_WORDS})"),
+    "retained": (gettext_noop("customers who remain"), r"retained|留存"),
     "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugäng|新增|开户"),
     "start": (gettext_noop("customers at the start"), r"start|begin|opening|anfang|[月期年季周]初"),
     "end": (gettext_noop("customers at the end"), r"\bend|closing|[月期年季周]末"),

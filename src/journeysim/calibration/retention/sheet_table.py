@@ -20,13 +20,15 @@ from journeysim.calibration.retention.cells import (
     parse_periods,
 )
 from journeysim.calibration.retention.records import ChurnRecords, TableOptions
-from journeysim.calibration.retention.roles import ROLES
+from journeysim.calibration.retention.roles import COUNT_WORDS, ROLES
 from journeysim.errors import preview_value
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.tables import Cell, DataFileError, format_cell
 from journeysim.units import FloatArray
 
+_NumberParser = Callable[[Cell], float | None]
+_SCALES = {r"万[户人]|[(（]万[)）]": 1e4, r"千[户人]|(?i:thousands)|[('’]000s?\b": 1e3, "‰": 1e-3}
 _SAMPLE_ROWS = 200
 _MAX_SEGMENTS = 50
 _MAX_UNITLESS_YEARS = 15
@@ -89,12 +91,14 @@ class SheetTable:
         """Add a detail, such as the unit, to how a column is read."""
         self.meanings[at] = lazy_format("{} ({})", self.meanings[at], detail)
 
-    def has_numbers(self, at: int) -> bool:
+    def has_numbers(self, at: int, parse: _NumberParser = parse_number) -> bool:
         """Return whether a column holds mostly numbers."""
-        return _is_most([parse_number(cell) is not None for cell in self.sample_cells(at)])
+        return _is_most([parse(cell) is not None for cell in self.sample_cells(at)])
 
     def has_dates(self, at: int) -> bool:
         """Return whether a column holds mostly dates or calendar periods."""
+        if re.search(COUNT_WORDS, self.words[at]) and self.has_numbers(at):
+            return False  # 2000 customers are no year
         cells = [cell for cell in self.sample_cells(at) if not is_missing_date(cell)]
         return _is_most([*map(is_date, cells)])
 
@@ -116,14 +120,16 @@ class SheetTable:
         """Record that totals were left out."""
         self.add_note(gettext_noop("{}: totals and averages were left out: {}."), join_with_commas(labels))
 
-    def read_numbers(self, at: int | None) -> FloatArray:
-        """Return a column of numbers, with NaN for empty cells."""
+    def read_numbers(self, at: int | None, parse: _NumberParser = parse_number) -> FloatArray:
+        """Return a column of numbers, with NaN for empty cells, scaled as its heading says."""
         cells = self.get_cells(at)
-        numbers = {cell: parse_number(cell) for cell in dict.fromkeys(cells)}
+        numbers = {cell: parse(cell) for cell in dict.fromkeys(cells)}
         self.refuse_rows(
             at, [numbers[cell] is None for cell in cells], gettext_noop("row {}: a number is required")
         )
-        return np.array([numbers[cell] for cell in cells], np.float64)
+        heading = "" if at is None else str(self.header[at])
+        scale = next((factor for pattern, factor in _SCALES.items() if re.search(pattern, heading)), 1.0)
+        return scale * np.array([numbers[cell] for cell in cells], np.float64)
 
     def read_periods(self, *columns: int | None) -> list[list[Period | None]]:
         """Return columns of dates, which share one order of day and month, with None for empty cells."""

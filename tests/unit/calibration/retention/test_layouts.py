@@ -100,6 +100,11 @@ LAYOUTS = {
     "serial dates": people(
         "id,open date,close date", lambda n, a, b: [n, a.toordinal() - 693594, b and b.toordinal() - 693594]
     ),
+    "export date": people("id,start,end", lambda n, a, b: [n, a, b or END]),
+    "words for no date": people("客户号,开户日期,销户日期", lambda n, a, b: [n, a, b or "至今"]),
+    "tenure with its unit": people(
+        "户龄,状态", lambda n, a, b: [f"{days(a, b)}天", "1-销户" if b else "0-正常"]
+    ),
     "last seen": people("signup_date,last_seen,is_active", lambda n, a, b: [a, b or END, b is None]),
     "only recent leavers": people("id,joined,left", lambda n, a, b: [n, a, b], date(2024, 1, 1), 6000),
     "tenure in days": people(
@@ -160,6 +165,8 @@ LAYOUTS = {
         "Cohort", "month_{}_pct".format, percent, lambda n: month(n, "%b %Y"), range(1, 7)
     ),
     "counted from one": triangle("CohortMonth", lambda age: age + 1),
+    "row numbers": [[n or "序号", *row] for n, row in enumerate(triangle("开户月份", "M{}".format))],
+    "columns sorted as text": triangle("Cohort", "Month {}".format, ages=sorted(range(12), key=str)),
     "future zeros": triangle("Cohort", future=0),
     "future dashes": triangle("开户月份", "{}个月".format, future="-", label=lambda n: month(n, "%Y年%m月")),
     "departures": triangle(
@@ -235,6 +242,10 @@ LAYOUTS = {
     "annualised rates": by_period("month,annualized churn rate", lambda n: [month(n), f"{CHURN:.1%}"]),
     "yearly rates": by_period("年度,客户流失率(%)", lambda n: [2018 + n, 21.5]),
     "rates formatted as percent": by_period("Month,Churn %", lambda n: [month(n), 0.02]),
+    "counts beside a rate": by_period("month,churned customers,churn rate", lambda n: [month(n), 180, "2%"]),
+    "future periods": by_period("month,start,closed", lambda n: [month(n), 9000, 180 * (n < 5)]),
+    "fiscal years": by_period("Year,Attrition rate", lambda n: [f"FY{18 + n}/{19 + n}", "21.5%"]),
+    "ten thousands": by_period("月份,期初客户数(万户),流失客户数", lambda n: [month(n), 90.5, 18_100]),
     "retention rates": by_period("month,retention rate", lambda n: [month(n), "98%"]),
 }
 
