@@ -97,7 +97,7 @@ def test_chinese_messages_use_the_words_of_the_map():
         assert _("Reputation of our bank") == "本诊所口碑"
         assert _("Other rows") == "其他行"
         assert "staff.柜员.count" in _(
-            "Change a value in every what-if option, for example staff.tellers.count=5; repeatable."
+            "Change a value, such as staff.tellers.count=5, before each option's own changes; repeatable."
         )
 
 

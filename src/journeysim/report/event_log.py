@@ -16,7 +16,7 @@ from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.journey import Journey
 from journeysim.language import lazy_format
 from journeysim.market import OURS
-from journeysim.running import RunFolder, add_server_column
+from journeysim.running import RunFolder, add_missing_step_columns
 from journeysim.scenario import Option
 from journeysim.units import MINUTES_PER_DAY
 
@@ -245,7 +245,7 @@ def scan_steps(run: Run) -> pl.LazyFrame:
         raise InputError.at(_get_run_location(run), problem, "", hint)
     if run.folder is None:
         return run.steps.lazy()
-    steps = add_server_column(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
+    steps = add_missing_step_columns(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
     return run._add_node_ids(steps.filter(pl.col("replication") < run.scenario.replications))
 
 

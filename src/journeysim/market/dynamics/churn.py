@@ -12,7 +12,8 @@ References
 Kalbfleisch & Prentice (2002), chapter 8: competing risks with constant hazards.
 Bolton (1998): satisfied customers stay longer.
 Nitzan & Libai (2011): churn contagion.
-Buell, Campbell & Frei (2016): a better rival mostly takes customers who are used to good service.
+Buell, Campbell & Frei (2016): good banks attract customers who value service and leave for a better rival.
+Assumption: satisfaction stands in for that preference.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ IS_SERVICE_REASON = np.isin(BASE_REASONS, ("indifferent_staff", "waiting"))
 """Mask of the reasons that count towards `ChurnRules.for_service`."""
 
 DEFAULT_ANNUAL_CHURN = 0.15
-"""Annual churn rate that is used when none is given, from industry surveys."""
+"""Annual churn rate that is used when none is given: an assumption, from secondary sources."""
 _MAX_LOG_FACTOR = 5.0
 """Limit on the logarithm of a hazard factor; beyond it, virtually every customer leaves."""
 _NEWTON_STEPS = 6
