@@ -237,7 +237,7 @@ class BranchCustomers:
 
 @lru_cache(maxsize=64)
 def _make_booking_keys(seed: int) -> StructArray:
-    """Return the seeds for randomly assigning appointment slots to customers.
+    """Return the generator keys for randomly assigning appointment slots to customers.
 
     Their streams decide whether a slot is booked and who is offered it.
     """

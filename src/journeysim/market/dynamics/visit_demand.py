@@ -21,6 +21,8 @@ from journeysim.market.settings import MarketBranch, TimelineMonth
 from journeysim.units import FloatArray
 
 _MIN_MISSED_SHARE = 1e-6
+DESCRIPTIVE_MAP_KEYS = "journey description currency language words labels"
+"""The top-level keys of a map that change only how results are shown."""
 
 
 @dataclass(frozen=True)
@@ -45,8 +47,7 @@ class BranchDemand:
         appointments = option.arrivals.appointments
         if self.baseline.period or self.branch.period or (appointments and appointments.every_min):
             return False
-        # An option that replaces shifts also drops their display labels.
-        ignored = {"staff": None, "labels": None}
+        ignored = dict.fromkeys(("staff", *DESCRIPTIVE_MAP_KEYS.split()))
         if baseline.document.data | ignored != option.document.data | ignored:
             return False
         days = tuple(day for month in self.months for _, day in month.days)
