@@ -7,11 +7,14 @@ from typing import Annotated
 
 import typer
 
-from journeysim.cli.commands import JsonOption, LanguageOption
+from journeysim.cli.commands import JsonOption, LanguageOption, make_output_option
 from journeysim.cli.guard import format_command, print_json, print_stdout
-from journeysim.cli.record_commands import DateOrderOption
 from journeysim.errors import InputError
 from journeysim.language import _
+
+DateOrderOption = Annotated[
+    str | None, typer.Option(metavar="dmy|mdy|ymd", help="Order of day, month and year in dates.")
+]
 
 
 def fit_churn(
@@ -23,7 +26,7 @@ def fit_churn(
         ),
     ],
     output: Annotated[
-        Path, typer.Option("-o", "--output", metavar="FILE", help="The behaviour file to write or update.")
+        Path, make_output_option(metavar="FILE", help="The behaviour file to write or update.")
     ] = Path("behaviour.yaml"),
     tickets: Annotated[
         list[Path] | None,

@@ -74,7 +74,21 @@ case_outcome.
 Examples, with your own records:
   journeysim fit tickets.csv -o my-branch.yaml
   journeysim fit january.xlsx february.xlsx --date-order dmy --column need=Anliegen
-  journeysim fit --customers customers.csv
+""",
+    ),
+    "fit-churn": (
+        "Estimate churn from your customer records.",
+        """Estimate churn from your customer records, and write a behaviour file and a scenario that uses it.
+
+A table can have one row per customer (dates of joining and leaving, or a tenure and a flag), give the
+customers who remain in each cohort, or give totals or churn rates by period. The output says how each column
+was read. If a table is ambiguous, the message names the option that resolves it.
+
+\b
+Examples, with your own records:
+  journeysim fit-churn customers.csv
+  journeysim fit-churn cohorts.xlsx --period quarter -o ours.yaml
+  journeysim fit-churn customers.csv --tickets tickets.csv --map my-branch.yaml
 """,
     ),
     "run": (

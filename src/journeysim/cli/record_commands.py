@@ -7,6 +7,7 @@ resolves the ambiguity.
 from __future__ import annotations
 
 import contextlib
+import re
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
@@ -16,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
+from journeysim.cli.churn_command import DateOrderOption, fit_churn
 from journeysim.cli.commands import (
     JsonOption,
     LanguageOption,
@@ -79,9 +81,6 @@ ZoneOption = Annotated[
     str | None,
     typer.Option("--timezone", metavar="ZONE", help="Time zone of the branch, such as Europe/Warsaw."),
 ]
-DateOrderOption = Annotated[
-    str | None, typer.Option(metavar="dmy|mdy|ymd", help="Order of day, month and year in dates.")
-]
 RosterOption = Annotated[
     Path | None,
     typer.Option(
@@ -97,6 +96,11 @@ PlaceOption = Annotated[
 ]
 
 
+_ChurnOption = Annotated[str | None, typer.Option(hidden=True)]
+"""An option of ``fit-churn``, which the hints about a table given with ``--customers`` can name."""
+_DEFAULT_MAP = Path("my-branch.yaml")
+
+
 def fit(
     logs: Annotated[
         list[Path] | None,
@@ -105,9 +109,9 @@ def fit(
             help="Ticket machine logs in CSV, Excel or Parquet format.",
         ),
     ] = None,
-    out: Annotated[Path, make_output_option(metavar="MAP", help="The journey map file to write.")] = Path(
-        "my-branch.yaml"
-    ),
+    out: Annotated[
+        Path, make_output_option(metavar="MAP", help="The journey map file to write.")
+    ] = _DEFAULT_MAP,
     column: ColumnOption = None,
     zone: ZoneOption = None,
     date_order: DateOrderOption = None,
@@ -132,9 +136,13 @@ def fit(
         list[Path] | None,
         typer.Option(
             metavar="FILE",
-            help="Estimate churn from this table and write it to behaviour.yaml; repeatable.",
+            help="Also run `fit-churn` on this table of customers; repeatable.",
         ),
     ] = None,
+    period: _ChurnOption = None,
+    values: _ChurnOption = None,
+    measure: _ChurnOption = None,
+    since: _ChurnOption = None,
 ) -> None:
     """Build a journey map from a branch's ticket logs and other records."""
     if logs and any(log.is_dir() for log in logs):
@@ -150,11 +158,8 @@ def fit(
         review(logs[0], column, zone, date_order, lang=lang)
         return
     from journeysim.calibration import (
-        customers_text,
-        fit_customers,
         maps_from_log,
         parse_date_argument,
-        write_behaviour,
     )
     from journeysim.cli.record_texts import format_fit
     from journeysim.cli.terminal import print_notes, show_stages
@@ -164,12 +169,14 @@ def fit(
         raise InputError.at(lazy_format("LOG"), "a log file or --customers FILE is required")
     check_writable_file(out)
     if customers:
-        behaviour = out.with_name("behaviour.yaml")
-        fitted = fit_customers(customers, **({"behaviour": behaviour} if behaviour.is_file() else {}))
-        text = customers_text(fitted, write_behaviour(fitted, behaviour), behaviour)
-        print_stdout(f"{text}\n" if logs else text)
+        # The options that both kinds of record have belong to the logs, if there are any.
+        shared: dict[str, Any] = {} if logs else {"column": column, "until": until, "date_order": date_order}
+        behaviour = out.with_name("behaviour.yaml") if logs or _is_map_name(out) else out
+        fit_churn(customers, behaviour, period=period, values=values, measure=measure, since=since, **shared)
     if not logs:
         return
+    if customers:
+        print_stdout("")
     last, language = parse_date_argument("--until", until), get_language()
     # At a Chinese terminal, a new map is written in Chinese whatever the language of the records.
     map_language = lang or (language if language == "zh" and not out.is_file() else None)
@@ -196,6 +203,12 @@ def fit(
         print_stdout(format_fit(maps))
         if maps.log.doubt is not None:
             print_notes([maps.log.doubt.sentence])
+
+
+def _is_map_name(path: Path) -> bool:
+    """Return whether the output file of ``fit`` cannot be meant for a behaviour."""
+    is_map = path.is_file() and re.search(rb"(?m)^\W*journey\W*:", path.read_bytes()) is not None
+    return is_map or path == _DEFAULT_MAP or path.suffix not in (".yaml", ".yml")
 
 
 def review(

@@ -102,7 +102,8 @@ def parse_number(cell: Cell) -> float | None:
 
 def parse_duration(cell: Cell) -> float | None:
     """Parse a cell as a number that may be followed by a unit of time, such as ``36 months``."""
-    return parse_age(cell) if isinstance(cell, str) and find_unit(cell) else parse_number(cell)
+    match = isinstance(cell, str) and find_unit(cell) and re.fullmatch(r"([\d.]+)\D+", cell)
+    return parse_number(match[1] if match else cell)
 
 
 def find_unit(*texts: Cell) -> float | None:

@@ -100,6 +100,9 @@ ROLES: dict[str, tuple[str, ...]] = {
     "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugäng|新增|开户"),
     "start": (gettext_noop("customers at the start"), r"start|begin|opening|anfang|[月期年季周]初"),
     "end": (gettext_noop("customers at the end"), r"\bend|closing|[月期年季周]末"),
-    "total": (gettext_noop("customers"), rf"total|active|existing|{_CUSTOMERS}s|kunden|存量|总数|[客用]户数"),
+    "total": (
+        gettext_noop("customers"),
+        rf"^(?!.*({LEAVING_WORDS})).*(total|active|existing|{_CUSTOMERS}s|kunden|存量|总数|[客用]户数)",
+    ),
 }
 """By role, its meaning and the patterns of its normalised headings, with the most telling first."""
