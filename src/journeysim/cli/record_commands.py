@@ -157,10 +157,7 @@ def fit(
             )
         review(logs[0], column, zone, date_order, lang=lang)
         return
-    from journeysim.calibration import (
-        maps_from_log,
-        parse_date_argument,
-    )
+    from journeysim.calibration import maps_from_log, parse_date_argument
     from journeysim.cli.record_texts import format_fit
     from journeysim.cli.terminal import print_notes, show_stages
     from journeysim.files import check_writable_file

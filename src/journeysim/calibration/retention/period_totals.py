@@ -309,7 +309,8 @@ def _tabulate(rows: pl.DataFrame, segment: str, length: float) -> LifeTable:
     """Return one segment's life table. Rates without counts are taken out of 100 customers."""
     has_counts = rows["start"].null_count() == 0
     rows = rows.with_columns(
-        closed=pl.coalesce("closed", 100 * pl.col("rate")), start=pl.col("start").fill_null(100)
+        closed=pl.when(pl.col("start").is_null()).then(100 * pl.col("rate")).otherwise("closed"),
+        start=pl.col("start").fill_null(100),
     )
     month, at_risk, lost = (rows[name].to_numpy() for name in ("month", "start", "closed"))
     return LifeTable(
