@@ -19,6 +19,12 @@ from journeysim.language import LocalisedText, get_language, lazy_format
 
 T = TypeVar("T")
 
+FORMER_METRICS = {
+    "npv_3_years": "worth_3_years",
+    "abandonment_rate": "reneged_fraction",
+    "service_level": "wait_within_target_fraction",
+}
+"""The former name of each renamed metric. Users may type either, and stored tables use the former."""
 _FILLER_WORDS = frozenset(
     {"rate", "ratio", "fraction", "pct", "percent", "mean", "avg", "average", "min", "minutes"}
 )
@@ -31,10 +37,29 @@ _DEFAULTS_BY_UNIT: Mapping[str, Mapping[str, Any]] = {
 """The settings that differ from the defaults of `MetricEntry`, by the first word of the unit."""
 
 
-class MetricDict(dict[str, T]):
-    """A dictionary keyed by metric name, whose `KeyError` suggests the closest valid name."""
+def to_former_metric(metric: str) -> str:
+    """Return the name under which a metric is stored, given either of its names."""
+    return FORMER_METRICS.get(metric, metric)
 
-    def __missing__(self, metric: object) -> T:
+
+def to_current_metric(metric: str) -> str:
+    """Return the name of a metric as it is shown to users."""
+    return next((current for current, former in FORMER_METRICS.items() if former == metric), metric)
+
+
+class MetricDict(dict[str, T]):
+    """A dictionary that takes either name of a metric, and whose `KeyError` suggests a valid name."""
+
+    def __contains__(self, metric: Any) -> bool:
+        return super().__contains__(to_former_metric(metric))
+
+    def get(self, metric: str, default: Any = None) -> Any:
+        """Return the value for either name of a metric, or the default."""
+        return super().get(to_former_metric(metric), default)
+
+    def __missing__(self, metric: Any) -> T:
+        if metric in self:
+            return self[to_former_metric(metric)]
         hint = suggest_metric(str(metric), self)
         raise KeyError(f"{metric}: unknown metric" + (f"; {hint}" if hint else ""))
 
@@ -144,7 +169,7 @@ def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> 
     in_market : whether the scenario has a market.
     """
     known = list_metric_names(in_market=in_market)
-    if metric in known:
+    if to_former_metric(metric) in known:
         return []
     return [Problem(file, 0, 0, path, "unknown metric", metric, suggest_metric(metric, known))]
 
@@ -160,16 +185,16 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
     known = list(available)
     term = "_".join(word for word in re.split(r"[\W_]+", name.lower()) if word and word not in _FILLER_WORDS)
     if name in METRICS:
-        candidates = [name]
+        candidates = [to_former_metric(name)]
     elif term in _METRICS_BY_SYNONYM:
         candidates = _METRICS_BY_SYNONYM[term]
     else:
-        close = find_closest_name(name, [*known, *METRICS, *_METRICS_BY_SYNONYM])
-        candidates = [] if close is None else _METRICS_BY_SYNONYM.get(close, [close])
+        close = find_closest_name(name, [*known, *METRICS, *FORMER_METRICS, *_METRICS_BY_SYNONYM])
+        candidates = [] if close is None else _METRICS_BY_SYNONYM.get(close, [to_former_metric(close)])
     if not candidates:
-        return suggest_name(name, known)
+        return suggest_name(name, map(to_current_metric, known))
     metric = next((each for each in candidates if each in known), candidates[0])
-    hint = "" if metric == name else lazy_format("did you mean {}?", metric)
+    hint = "" if name in METRICS else lazy_format("did you mean {}?", to_current_metric(metric))
     has_market = any(METRICS[each].about != "visits" for each in known if each in METRICS)
     if metric in known or METRICS[metric].about == "visits" or has_market:
         return hint

@@ -28,8 +28,9 @@ from journeysim.answer.results import (
     group_values_by_metric,
     summarise_options,
 )
-from journeysim.journey import Journey, get_nested, split_path
+from journeysim.journey import Journey, get_nested, split_path, to_current_path
 from journeysim.language import get_translations, translate_name, use_language
+from journeysim.metric_table import to_former_metric
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
 from journeysim.statistics import finite_or_none, paired_difference
@@ -86,6 +87,7 @@ class ComparedRun(RunData):
         Return None if this is unknown.
         """
         assert self.observed is not None
+        metric = to_former_metric(metric)
         observed, scope = self.observed.value(segment, metric), "segment" if segment else "all"
         key = MetricKey(scope, segment, metric)
         if not self.recorded_days:
@@ -183,7 +185,7 @@ class ComparedRun(RunData):
     def option_values(self) -> pl.DataFrame:
         """A table of the settings that each what-if option changes.
 
-        There is a column for each path that any option sets.
+        There is a column for each path that any option sets, spelt as the scenario spells it.
 
         The first column is ``option``, so the table can be joined with `summary`. If an option does not set a
         path, the cell holds the map's value. Values other than numbers and text are encoded as JSON.
@@ -195,7 +197,7 @@ class ComparedRun(RunData):
         paths = dict.fromkeys(path for values in changes.values() for path in values)
         maps = [option.journey for option in self.scenario.options]
         columns = {
-            path: [
+            self.scenario.written_paths.get(path) or to_current_path(path): [
                 value if value is None or isinstance(value, str | int | float) else json.dumps(value)
                 for value in (
                     values[path] if path in values else _get_map_value(journey, path)

@@ -10,6 +10,7 @@ from typing import Any
 from xlsxwriter import Workbook
 
 from journeysim.answer import VariantComparison, recommend_option
+from journeysim.journey import to_current_data
 from journeysim.language import _, get_language, join_sentences, translate_name
 from journeysim.metric_table import METRICS
 from journeysim.report.page_sections import fit_table_to_page, load_template, typeset_minus_signs
@@ -50,6 +51,7 @@ def render_variant_page(comparison: VariantComparison) -> str:
 
 def _describe_variant(changes: Mapping[str, Any]) -> str:
     """Describe an alternative set of assumptions by listing the settings that it changes or removes."""
+    changes = to_current_data(dict(changes), "VariantFile")
     values = {path: json.dumps(value, ensure_ascii=False) for path, value in changes.get("set", {}).items()}
     parts = [
         f"{path}: {text.replace(chr(34), '')[:_MAX_VALUE_LENGTH]}{'…' * (len(text) > _MAX_VALUE_LENGTH)}"

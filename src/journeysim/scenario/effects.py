@@ -17,7 +17,16 @@ from pydantic import BaseModel
 from journeysim.errors import Problem
 from journeysim.experience import ExperienceRules
 from journeysim.identity_key import IdentityKey
-from journeysim.journey import Document, Journey, Loc, Patch, format_loc, get_nested, make_problem
+from journeysim.journey import (
+    Document,
+    Journey,
+    Loc,
+    Patch,
+    format_loc,
+    get_nested,
+    make_problem,
+    to_current_path,
+)
 from journeysim.language import contains_message, gettext_noop, lazy_format
 from journeysim.market import NPV_MONTHS, OURS, Market, add_months
 from journeysim.scenario.key_uses import (
@@ -54,7 +63,7 @@ class InertKey:
 
         The text is a clause to be passed to `translate_lazy`.
         """
-        return lazy_format(self.requirement.reason, key=format_loc(self.path))
+        return lazy_format(self.requirement.reason, key=to_current_path(format_loc(self.path)))
 
 
 @dataclass(frozen=True)

@@ -74,7 +74,7 @@ def _read_patches(document: Document, loc: Loc) -> list[Patch]:
     """
     entry = get_nested(document.data, loc)
     if not isinstance(entry, list):
-        return [*read_patches(document, (*loc, "set")), *read_removals(document, (*loc, "remove"))]
+        return [*read_patches(document, loc), *read_removals(document, loc)]
     patches = []
     for number, setting in enumerate(entry):
         place = document.where((*loc, number))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import os
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Union, get_type_hints
@@ -18,10 +18,12 @@ from journeysim.errors import InputError, Problem, find_closest_name, preview_va
 from journeysim.examples import find_shipped_file
 from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
+from journeysim.journey.schema.key_hints import find_intended_key, means
 from journeysim.journey.schema.model import Journey
+from journeysim.journey.yaml.key_names import find_class_section, look_up_key, to_current_data
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
 from journeysim.journey.yaml.scalars import TAG_PREFIX
-from journeysim.language import gettext_noop, lazy_format
+from journeysim.language import gettext_noop, join_with_commas, lazy_format
 
 _NUMBER = re.compile(r"[-+]?[\d.]+")
 
@@ -195,10 +197,7 @@ def convert_validation_error(
     problems: list[Problem] = []
     details = error.errors(include_url=False)
     misspelt = {
-        (
-            *strip_union_tags(detail["loc"])[:-1],
-            find_closest_name(str(detail["loc"][-1]), _list_unused_keys(detail, document, model)),
-        )
+        locate_intended_key(strip_union_tags(detail["loc"]), document.data, model)
         for detail in details
         if detail["type"] == "extra_forbidden"
     }
@@ -223,13 +222,65 @@ def _is_follow_on_error(detail: Any, document: Document) -> bool:
     )
 
 
-def _list_unused_keys(detail: Any, document: Document, model: type[BaseModel]) -> list[str]:
-    """Return the valid keys that could replace an unknown key.
+def locate_intended_key(loc: Loc, data: Any, model: type[BaseModel]) -> Loc:
+    """Return the location of the key that an unknown key probably means, or ``loc`` if there is none."""
+    fields, section = _list_keys(find_type(model, loc[:-1]))
+    return *loc[:-1], find_intended_key(
+        str(loc[-1]), fields, section, get_nested(data, loc[:-1]) or ()
+    ) or loc[-1]
 
-    Keys that the mapping already has are left out.
+
+def _list_keys(kind: Any) -> tuple[dict[str, FieldInfo], str]:
+    """Return the fields of the models that a type allows, and their section."""
+    models = list(iter_model_types(kind))
+    fields = {key: field for model in models for key, field in get_model_fields(model).items()}
+    return fields, next(filter(None, map(find_class_section, models)), "")
+
+
+def _list_current_keys(kind: Any) -> dict[str, FieldInfo]:
+    fields, section = _list_keys(kind)
+    return {look_up_key(section, key).current: field for key, field in fields.items()}
+
+
+def suggest_key(name: str, kind: Any, present: Container[str] = ()) -> str:
+    """Return a hint with the key that an unknown name probably means, or else with all valid keys.
+
+    ``kind`` is the type of the mapping, and ``present`` holds the keys that it has already.
     """
-    present = get_nested(document.data, strip_union_tags(detail["loc"])[:-1]) or ()
-    return [key for key in get_model_fields(find_model(model, detail["loc"][:-1])) if key not in present]
+    (fields, section), current = _list_keys(kind), _list_current_keys(kind)
+    if "set" in fields and "." in name:
+        return gettext_noop("put changes to the map under set")
+    below = [
+        (inner, outer)
+        for outer, field in current.items()
+        for inner in _list_current_keys(field.annotation)
+        if means(name, inner)
+    ]
+    if below and not any(means(name, key) for key in current):
+        return lazy_format("did you mean {} under {}?", *below[-1])
+    if key := find_intended_key(name, fields, section, present):
+        return lazy_format("did you mean {}?", look_up_key(section, key).current)
+    return lazy_format("known: {}", join_with_commas(list(current))) if current else ""
+
+
+def _suggest_dotted_path(document: Document, loc: Loc) -> str:
+    """Return a hint for a mapping that lacks keys because a nested value under ``set`` replaced it."""
+    depth = next((n for n in range(len(loc), 0, -1) if (at := document.marks.get(loc[:n])) and at.set_at), 0)
+    part = document.part(loc)
+    if not (depth and part.data):
+        return ""
+    path = document.marks[loc[:depth]].set_at
+    inside = ".".join(filter(None, (path, format_loc(document.spell(loc)[depth:]))))
+    dotted = format_first_change(inside, to_current_data(part.data, part.section))
+    return lazy_format("this replaces the whole of {}; to change one value, write {}", path, dotted)
+
+
+def format_first_change(path: str, value: Any) -> str:
+    """Format the first entry of a nested value as a change by dotted path, such as ``staff.a.count: 3``."""
+    while isinstance(value, dict) and value:
+        key, value = next(iter(value.items()))
+        path = f"{path}.{format_loc([key])}"
+    return f"{path}: {preview_value(value)}"
 
 
 def _convert_error_detail(
@@ -245,26 +296,27 @@ def _convert_error_detail(
             document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True
         )
     if kind == "extra_forbidden":
-        name, free = str(loc[-1]), _list_unused_keys(detail, document, model)
-        # The intended key can already be present because it comes from a preset.
-        known = (
-            free if find_closest_name(name, free) else get_model_fields(find_model(model, detail["loc"][:-1]))
+        hint = suggest_key(
+            str(loc[-1]), find_type(model, loc[:-1]), get_nested(document.data, loc[:-1]) or ()
         )
-        is_change = "set" in free and "." in name
-        hint = "put changes to the map under set" if is_change else suggest_name(name, known)
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)
     if kind == "missing":
         hint = hint_if_missing(loc) if hint_if_missing else build_example_hint(model, detail["loc"])
-        return make_problem(
-            document, loc[:-1], lazy_format("the key {} is missing", loc[-1]), hint=hint, key=True
-        )
+        if dotted := _suggest_dotted_path(document, loc[:-1]):
+            hint = lazy_format("{}. Or add the key: {}", dotted, hint) if hint else dotted
+        problem = lazy_format("the key {} is missing", document.spell(loc)[-1])
+        return make_problem(document, loc[:-1], problem, hint=hint, key=True)
     # Showing the whole document or an empty mapping would not help the user.
     found = (
         "" if isinstance(value, dict) and kind == "journey" and not (loc and value) else preview_value(value)
     )
     if isinstance(value, str) and _NUMBER.fullmatch(value):
         found = f'"{value}"'
-    hint = build_example_hint(model, detail["loc"]) if loc and kind == "model_type" else _get_hint(context)
+    hint = (
+        build_example_hint(model, detail["loc"])
+        if loc and kind in ("model_type", "dict_type")
+        else _get_hint(context)
+    )
     if kind == "literal_error" and isinstance(value, str):
         closest_word = find_closest_name(
             normalize("NFKC", value), re.findall(r"'([^']+)'", context["expected"])
@@ -277,7 +329,7 @@ def _convert_error_detail(
     return make_problem(
         document,
         loc,
-        describe_requirement(with_tightest_bound(detail, _find_type(model, detail["loc"]))),
+        describe_requirement(with_tightest_bound(detail, find_type(model, detail["loc"]))),
         found,
         hint,
     )
@@ -350,7 +402,9 @@ def build_example_hint(model: type[BaseModel], loc: tuple[str | int, ...]) -> st
         if field_info.examples
     }
     if loc[-1] in examples:
-        return lazy_format("for example {}: {}", loc[-1], preview_value(examples[str(loc[-1])]))
+        key = look_up_key(find_class_section(parent or model), loc[-1])
+        example = to_current_data(examples[key.former], key.section)
+        return lazy_format("for example {}: {}", key.current, preview_value(example))
     fields = list(get_model_fields(find_model(model, loc)).items())
     needed = [item for item in fields if item[1].is_required()] or fields[:1]
     if parent is None and len(needed) == 1 and needed[0][1].examples:
@@ -376,10 +430,10 @@ def get_model_fields(model: type[BaseModel] | None) -> dict[str, FieldInfo]:
 
 def find_model(model: type[BaseModel], loc: Iterable[str | int]) -> type[BaseModel] | None:
     """Return the pydantic model of the value at ``loc``, or None if that value is not a model."""
-    return next(iter(iter_model_types(_find_type(model, loc))), None)
+    return next(iter(iter_model_types(find_type(model, loc))), None)
 
 
-def _find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
+def find_type(model: type[BaseModel], loc: Iterable[str | int]) -> Any:
     """Return the type that the schema expects for a YAML key, or None if the key is unknown.
 
     The type includes its constraints.

@@ -52,9 +52,6 @@ _STATUTORY_BREAKS_MIN = ((540, 45), (360, 30))
 """
 
 
-YesOrNo = Annotated[Boolean, BeforeValidator(lambda value: {"yes": True, "no": False}.get(str(value), value))]
-
-
 _DAY_OFF = 0, 0
 _ALL_DAY = 0, 2 * MINUTES_PER_DAY
 """Unrestricted availability, which spans 2 days because a night shift can end the next morning."""
@@ -128,7 +125,7 @@ class Employee(StrictModel):
     also: Names | None = Field(
         None, description="Other staff groups in which the employee can work.", examples=["advisers"]
     )
-    keys: YesOrNo = Field(
+    keys: Boolean = Field(
         False,
         description="Whether the employee is a keyholder who is authorised to open and close the safe.",
         examples=[True],

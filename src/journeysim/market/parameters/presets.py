@@ -28,6 +28,7 @@ from journeysim.journey import (
     adopt_names,
     apply_patches,
     convert_validation_error,
+    expand_percentages,
     format_loc,
     format_map_duration,
     get_nested,
@@ -37,6 +38,8 @@ from journeysim.journey import (
     read_patches,
     read_referenced_file,
     sort_problems,
+    to_current_path,
+    to_json_schema,
 )
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market.parameters.behaviour import MODEL_PATH_PREFIX, UNKNOWN, Behaviour, check_behaviour
@@ -67,7 +70,7 @@ BEHAVIOUR_KEY = "behaviour"
 _REMOVED_MESSAGE = gettext_noop("this parameter no longer exists")
 _MAX_LISTED_PATHS = 3
 """Number of parameters that a warning lists by name before it gives a count of the rest."""
-_CHOICE_KEYS = ("preset", "file", "set")
+_CHOICE_KEYS = ("preset", "file", "set", "add")
 _BEHAVIOUR_KEYS = frozenset(Behaviour.model_fields)
 _FILE_SUFFIXES = (".yaml", ".yml")
 
@@ -175,6 +178,14 @@ def default_behaviour() -> Behaviour:
     They apply when a scenario does not specify any.
     """
     return load_preset(DEFAULT_PRESET).behaviour
+
+
+def build_behaviour_schema() -> dict[str, Any]:
+    """Return the JSON Schema of a behaviour file, whose preset supplies any parameters that it omits."""
+    schema = to_json_schema(Behaviour, "journeysim behaviour")
+    for section in schema["$defs"].values():
+        section.pop("required", None)
+    return schema | {"required": [BEHAVIOUR_KEY]}
 
 
 def is_file_name(text: str) -> bool:
@@ -318,10 +329,13 @@ def _with_replacement(problem: Problem, path: str) -> Problem:
 
 def _describe_preset_value(loc: Loc) -> str:
     """Return an error hint that quotes the default value of a missing key."""
-    value = get_nested(load_preset(DEFAULT_PRESET).data, loc)
+    preset = load_preset(DEFAULT_PRESET).document
+    value = get_nested(preset.data, loc)
     if isinstance(value, dict):
         return lazy_format("to give only the values that differ, use `preset` with `set`")
-    return lazy_format("the preset {} has {}: {}", DEFAULT_PRESET, loc[-1], preview_value(value))
+    return lazy_format(
+        "the preset {} has {}: {}", DEFAULT_PRESET, preset.spell(loc)[-1], preview_value(value)
+    )
 
 
 @functools.cache
@@ -335,6 +349,7 @@ def _build_source(document: Document, text: str = "", *, is_inline: bool = False
 
     The behaviour can have been written for an earlier version, so removed parameters are handled here too.
     """
+    document = expand_percentages(document, Behaviour)
     data = document.data
     if not isinstance(data, dict):
         return BehaviourSource(document, text=text, is_inline=is_inline)
@@ -421,7 +436,7 @@ def _find_entered_parameters(data: Mapping[str, Any]) -> frozenset[str]:
 def _format_paths(paths: Sequence[str]) -> str:
     """Format the first few parameter paths as a list, followed by a count of the rest."""
     more = len(paths) - _MAX_LISTED_PATHS
-    listed = ", ".join(paths[:_MAX_LISTED_PATHS])
+    listed = ", ".join(to_current_path(path, "Behaviour") for path in paths[:_MAX_LISTED_PATHS])
     return lazy_format("{} and {} more", listed, more) if more > 0 else listed
 
 
@@ -445,11 +460,11 @@ def _read_behaviour_choice(
         for key in value
         if key not in _CHOICE_KEYS
     ]
-    changes = value.get("set", {})
-    if not isinstance(changes, dict):
-        problem = "a mapping of paths to values is required"
-        hint = "for example {telling.told_bad: 12}"
-        problems.append(make_problem(scenario, (*loc, "set"), problem, preview_value(changes), hint))
+    for key in ("set", "add"):
+        if not isinstance(changes := value.get(key, {}), dict):
+            problem = "a mapping of paths to values is required"
+            hint = lazy_format("for example {}", "{word_of_mouth.told_bad: 12}")
+            problems.append(make_problem(scenario, (*loc, key), problem, preview_value(changes), hint))
     if "preset" in value and "file" in value:
         problems.append(
             make_problem(scenario, (*loc, "file"), "give either a preset or a file, not both", key=True)
@@ -464,7 +479,7 @@ def _read_behaviour_choice(
         scenario, (*loc, key) if key in value else loc, name, is_file=key == "file"
     )
     if source is not None:
-        source = replace(source, patches=tuple(read_patches(scenario, (*loc, "set"))))
+        source = replace(source, patches=tuple(read_patches(scenario, loc)))
     return source, problems + more
 
 

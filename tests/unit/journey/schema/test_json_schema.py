@@ -20,6 +20,9 @@ from journeysim.journey import (
     parse_document,
     parse_journey,
     read_document,
+    to_current_data,
+    to_current_path,
+    to_written_data,
 )
 
 SCHEMA = build_journey_schema()
@@ -90,24 +93,26 @@ def test_unknown_keys_are_rejected_everywhere() -> None:
 
 
 def test_schema_has_all_model_keys() -> None:
-    assert list(SCHEMA["properties"]) == [field.alias or name for name, field in Journey.model_fields.items()]
+    assert list(SCHEMA["properties"]) == [
+        to_current_path(field.alias or name) for name, field in Journey.model_fields.items()
+    ]
     distribution = SCHEMA["$defs"]["Distribution"]["properties"]
     assert [*DISTRIBUTION_FAMILIES, "by_need", "by_segment"] == list(distribution)
 
 
 @pytest.mark.parametrize("file", sorted((ROOT / "journeys").glob("*.yaml")), ids=lambda file: file.name)
 def test_shipped_maps_validate(file: Path) -> None:
-    errors = [error.message for error in VALIDATOR.iter_errors(read_document(file).data)]
+    errors = [error.message for error in VALIDATOR.iter_errors(to_written_data(read_document(file)))]
     assert errors == []
 
 
 def test_example_map_validates() -> None:
-    VALIDATOR.validate(parse_document(EXAMPLE, "x").data)
+    VALIDATOR.validate(to_current_data(parse_document(EXAMPLE, "x").data, "Journey"))
 
 
 @given(journey_maps())
 def test_random_maps_validate(data: Data) -> None:
-    VALIDATOR.validate(data)
+    VALIDATOR.validate(to_current_data(data, "Journey"))
 
 
 FURTHER_FORMS = """\
