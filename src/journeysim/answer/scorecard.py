@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
-from journeysim.answer.comparable_metrics import DAILY_NET_VALUE
+from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
 from journeysim.answer.comparison import (
     CONTACTS,
     DAYS_TO_RESOLUTION,
@@ -230,9 +230,32 @@ class Scorecard(OptionComparer):
         self, options: Sequence[OptionResult], metric: str, min_difference: float
     ) -> OptionResult:
         """Return the cheapest option that is not clearly worse than the best option on a metric."""
-        best = max(options, key=lambda option: option.metrics[metric].mean)
-        near = (each for each in options if not self.is_clearly_better(best, each, metric, min_difference))
-        return min(near, key=self.compute_extra_cost)
+        direction = self.get_effect(self.baseline, metric).display.direction
+        ranked = sorted(options, key=lambda option: -direction * option.metrics[metric].mean)
+        near = (each for each in ranked if not self.is_clearly_better(ranked[0], each, metric, min_difference))
+        return min(near, key=self.compute_full_cost)
+
+    def dominates(self, option: OptionResult, other: OptionResult) -> bool:
+        """Return whether an option is at least as good as another on service and on money, and beats it.
+
+        It must be clearly better on one of the two, and clearly worse on no key metric.
+        """
+
+        def beats(first: OptionResult, second: OptionResult, metric: str) -> bool:
+            return self.is_clearly_better(first, second, metric, self.get_effect(first, metric).threshold)
+
+        def get_lead(metric: str) -> float:
+            return self.get_effect(option, metric).gain - self.get_effect(other, metric).gain
+
+        saving = self.compute_full_cost(other) - self.compute_full_cost(option)
+        if min(get_lead(SERVICE_LEVEL), get_lead(DAILY_NET_VALUE) if self.has_outcome_values else saving) < 0:
+            return False
+        earns_more = beats(option, other, DAILY_NET_VALUE) if self.has_outcome_values else saving > 0
+        wins = earns_more + beats(option, other, SERVICE_LEVEL)
+        # An option without a clear gain of its own could be ahead in one respect by chance.
+        return wins >= (1 if self.list_gains(option) else 2) and not any(
+            beats(other, option, effect.key.metric) for effect in self.list_key_effects(other)
+        )
 
     def saves_by_serving_fewer(self, option: OptionResult) -> bool:
         """Return whether an option saves money while leaving more customers unserved.
@@ -332,10 +355,7 @@ class Scorecard(OptionComparer):
         return tuple(dict.fromkeys(name for names in exits for name in names))
 
     def find_success_losses(self, option: OptionResult) -> list[MetricEffect]:
-        """List any drops in successful outcomes, such as approved loans, that an option causes.
-
-        The unadjusted confidence interval decides, so that adding options cannot hide a loss.
-        """
+        """List the significant drops in successful outcomes, such as approved loans, under an option."""
         if not self.has_outcomes:
             return []
         rate, count, value = (
@@ -343,7 +363,7 @@ class Scorecard(OptionComparer):
         )
         # With more applicants, successes can rise even though the success rate falls.
         effects = (count, value) if count.is_significant and count.gain > 0 else (rate, count, value)
-        return [effect for effect in effects if effect.size is not EffectSize.SAME and effect.high < 0]
+        return [effect for effect in effects if effect.is_significant and effect.gain < 0]
 
     def loses_value_only(self, option: OptionResult) -> bool:
         """Return whether a what-if option makes as many sales as before but earns less from them.
@@ -377,6 +397,11 @@ class Scorecard(OptionComparer):
         return net.is_significant and net.gain > 0 and (self._has_priced_successes or value.is_gain)
 
     # Money
+
+    def compute_full_cost(self, option: OptionResult) -> float:
+        """Return an option's extra cost per `cost_period`, with its one-off cost spread over 3 years."""
+        one_off = self.compute_one_off_cost(option) / (PAYBACK_YEARS * self.periods_per_year)
+        return self.compute_extra_cost(option) + one_off
 
     def has_cost(self, option: OptionResult) -> bool:
         """Return whether an option has a running or one-off cost or saving."""

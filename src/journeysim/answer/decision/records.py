@@ -75,7 +75,7 @@ class Choice:
 
     verdict: Verdict
     subject: str | None = None  # the chosen option or, without one, the option that may be better
-    reasons: tuple[Finding, ...] = ()  # in reading order
+    reasons: tuple[Finding, ...] = ()  # in reading order; in a `Decision`, the first gives the verdict
     metric: str = ""  # the deciding metric; empty for `Scorecard.default_metric`
     described: tuple[str, ...] = ()  # the options that the choice itself weighs
 
@@ -89,6 +89,7 @@ class Choice:
 class Assessment:
     """What a run shows about one option."""
 
+    changes: tuple[Finding, ...]  # its settings that differ from the baseline's
     exclusion: Exclusion | None  # why the option is not ranked
     payoff: PayoffVerdict | None  # None without a market, for an event, or if no verdict is justified
     effects: tuple[Finding, ...]  # its effects, their uncertainty and its side effects, in reading order
