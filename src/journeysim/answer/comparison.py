@@ -17,6 +17,7 @@ from journeysim.answer.uncertainty import GainDistribution, affects_only_money, 
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, translate_name
 from journeysim.market.projection.programme_controls import PROGRAMME_COST
+from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
 from journeysim.units import FloatArray, format_duration
@@ -208,7 +209,8 @@ class OptionComparer:
         """Return whether one option significantly beats another, with Bonferroni's correction."""
         difference = paired_difference(self.get_samples(option, metric), self.get_samples(other, metric))
         return (
-            difference.difference >= min_difference and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
+            METRICS[metric].direction * difference.difference >= min_difference
+            and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
         )
 
     def get_samples(self, option: OptionResult, metric: str) -> FloatArray:

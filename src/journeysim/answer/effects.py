@@ -10,9 +10,10 @@ import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import IntEnum
+from typing import Literal
 
 from journeysim.answer.comparison import format_signed
-from journeysim.answer.results import Comparison, MetricKey, OptionResult
+from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.language import _, get_language
 from journeysim.metric_table import METRICS, MetricEntry
 
@@ -87,6 +88,13 @@ class MetricEffect:
     def is_significant(self) -> bool:
         """Whether the change from the baseline is statistically significant and not negligible."""
         return self.size >= EffectSize.SMALL
+
+    @property
+    def judgement(self) -> Literal["better", "worse", "uncertain", "same"]:
+        """How every surface marks the effect. Only a significant effect is better or worse."""
+        if self.is_significant:
+            return "better" if self.gain > 0 else "worse"
+        return "uncertain" if self.size is EffectSize.UNCERTAIN else "same"
 
     def format(self, value: float) -> str:
         """Format a metric's value as a number without a unit, or as an empty string for NaN."""
@@ -173,16 +181,16 @@ def _measure_effect(key: MetricKey, baseline: OptionResult, option: OptionResult
     comparison = option.comparisons.get(key)
     if comparison is None:
         return effect
-    size = _classify_effect_size(comparison, abs(effect.gain) / effect.threshold)
+    size = classify_effect_size(abs(effect.gain) / effect.threshold, is_significant=comparison.real)
     return replace(effect, low=comparison.difference.low, high=comparison.difference.high, size=size)
 
 
-def _classify_effect_size(comparison: Comparison, thresholds: float) -> EffectSize:
+def classify_effect_size(thresholds: float, *, is_significant: bool) -> EffectSize:
     """Classify a difference from the baseline by whether it is large enough to matter.
 
     The size is given in multiples of the metric's threshold.
     """
-    if not comparison.real:
+    if not is_significant:
         return EffectSize.UNCERTAIN if thresholds >= _MIN_UNCERTAIN_FRACTION else EffectSize.SAME
     if thresholds >= 1 - 1e-9:
         return EffectSize.CLEAR

@@ -232,7 +232,9 @@ class Scorecard(OptionComparer):
         """Return the cheapest option that is not clearly worse than the best option on a metric."""
         direction = self.get_effect(self.baseline, metric).display.direction
         ranked = sorted(options, key=lambda option: -direction * option.metrics[metric].mean)
-        near = (each for each in ranked if not self.is_clearly_better(ranked[0], each, metric, min_difference))
+        near = (
+            each for each in ranked if not self.is_clearly_better(ranked[0], each, metric, min_difference)
+        )
         return min(near, key=self.compute_full_cost)
 
     def dominates(self, option: OptionResult, other: OptionResult) -> bool:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from journeysim.branch import Metric
 from journeysim.exploration.estimates import (
     MarketEstimator,
     average_what_if,
@@ -15,6 +16,7 @@ from journeysim.exploration.pool import WarmPool
 from journeysim.exploration.preview import Preview, average_metrics, select_overall
 from journeysim.exploration.replications import Measurement
 from journeysim.exploration.results import OptionFigures, Snapshot
+from journeysim.exploration.verdict import judge_what_if
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_branch_tasks
 from journeysim.scenario import Scenario
@@ -44,18 +46,20 @@ class Evaluation:
         All replications are simulated, and the final results are returned.
         """
         scenario = self.load_scenario()
-        by_option: list[list[dict[str, float]]] = [[] for _ in scenario.options]
+        by_option: list[list[Sequence[Metric]]] = [[] for _ in scenario.options]
         for task, replications in zip(build_branch_tasks(scenario), by_option, strict=True):
             for replication in range(scenario.replications):
                 self.checkpoint()
-                replications.append(select_overall(task.run_replication(replication)[0].metrics))
-        today, what_if = average_metrics(by_option[0]), average_what_if(by_option[-1], scenario)
+                replications.append(task.run_replication(replication)[0].metrics)
+        before, after = ([*map(select_overall, by_option[number])] for number in (0, -1))
+        today, what_if = average_metrics(before), average_what_if(after, scenario)
         return replace(
             self.first,
             final=True,
             replications_done=scenario.replications,
             today=OptionFigures(build_branch_figures(today, self.today, scenario)),
             what_if=OptionFigures(build_branch_figures(what_if, self.what_if, scenario)),
+            judgement=judge_what_if(scenario, by_option) if by_option[1:] else None,
         )
 
     def simulate_market(self, pool: WarmPool) -> Iterator[Snapshot]:
@@ -100,6 +104,8 @@ class Evaluation:
             if is_final:
                 means = average_what_if([each.metrics for each in finished], scenario)
                 branch = build_branch_figures(means, self.what_if, scenario)
+                rows = [[each.rows for each in option] for option in (estimator.today, finished)]
+                warm = replace(warm, judgement=judge_what_if(scenario, rows))
             figures, effect = estimator.estimate(finished, town)
             what_if = OptionFigures(branch, figures)
             yield replace(

@@ -14,6 +14,7 @@ from functools import cache, partial
 from numbers import Integral
 from typing import Any, Self
 
+from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES
 from journeysim.errors import InputError, StoppedEarly, preview_value
 from journeysim.exploration.estimates import build_branch_figures
 from journeysim.exploration.evaluation import Evaluation
@@ -22,7 +23,13 @@ from journeysim.exploration.pool import WarmPool
 from journeysim.exploration.preview import preview_branch
 from journeysim.exploration.results import OptionFigures, Snapshot
 from journeysim.exploration.scenarios import MODELS, Baseline, Source, load_baseline
-from journeysim.exploration.sliders import Slider, check_values, convert_to_changes, list_sliders
+from journeysim.exploration.sliders import (
+    Slider,
+    check_values,
+    convert_to_changes,
+    describe_moves,
+    list_sliders,
+)
 from journeysim.exploration.workers import Cancelled, make_checkpoint
 from journeysim.journey import has_outcomes
 from journeysim.market.projection.stored_baseline import Checkpoint
@@ -161,6 +168,7 @@ class Explorer:
             "customers_assumed": baseline.customers_assumed,
             "months": None if market is None else market.months,
             "replications": self.scenario.replications,
+            "has_percentiles": self.scenario.replications >= MIN_SAMPLES_FOR_PERCENTILES,
             "has_margins": any(segment.margin_per_year for segment in journey.segments.values()),
             "has_outcomes": has_outcomes(journey),
             "model": baseline.model,
@@ -185,7 +193,9 @@ class Explorer:
 
         See `stream` for the parameters.
         """
-        return self._baseline.format_scenario(self._list_changes(self.check(values), changes))
+        checked = self.check(values)
+        moves = {} if changes else describe_moves(self._sliders, checked, self.scenario)
+        return self._baseline.format_scenario(self._list_changes(checked, changes), moves)
 
     def stream(
         self, values: Mapping[str, int] | None = None, *, changes: Mapping[str, Any] | None = None
@@ -363,6 +373,7 @@ class Explorer:
             baseline.sketch_scenario(request.changes) if request.only_sliders else None
         ) or load_scenario()
         what_if = preview_branch(sketch, request.checkpoint, today) if request.changes else today
+        moves = describe_moves(self._sliders, request.values, baseline.scenario)
         first = Snapshot(
             values=request.values,
             model=baseline.model,
@@ -370,9 +381,10 @@ class Explorer:
             warm_up=float(baseline.model is None),
             replications_done=0,
             replications=sketch.replications,
-            scenario_yaml=baseline.format_scenario(request.changes),
+            scenario_yaml=baseline.format_scenario(request.changes, moves if request.only_sliders else {}),
             today=OptionFigures(build_branch_figures(today.metrics, today, sketch)),
             what_if=OptionFigures(build_branch_figures(what_if.metrics, what_if, sketch)),
             effect=None,
+            moves=moves,
         )
         return Evaluation(first, today, what_if, sketch, load_scenario, request.checkpoint)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from journeysim.branch import RandomStreams
+from journeysim.branch import Metric, RandomStreams
 from journeysim.exploration.memory import CacheSweeper, count_stored_bytes
 from journeysim.exploration.preview import select_overall
 from journeysim.exploration.results import Town
@@ -42,6 +42,7 @@ class Measurement:
     metrics: dict[str, float]  # the overall metrics of `run`, and `STAFF_NPV`
     retained: FloatArray  # shape (months + 1,), the share of the initial customers who remain
     town: Town | None = None
+    rows: Sequence[Metric] = ()  # the metrics of `run` that are not by month
 
 
 @dataclass(frozen=True)
@@ -137,7 +138,7 @@ class _ReplicationSimulator:
         initial = max(float(state.initial_customers.sum()), 1.0)
         retained = np.array([initial, *(month["retained"] for month in projection.months)]) / initial
         town = None if neighbours is None else build_town(projection, self.replication, neighbours)
-        return Measurement(self.replication, metrics, retained, town)
+        return Measurement(self.replication, metrics, retained, town, [row for row in rows if not row.month])
 
     def project(self, options: Sequence[MarketOption], number: int, trace: str = "") -> Projection:
         """Simulate one what-if option month by month, starting from the cached baseline."""

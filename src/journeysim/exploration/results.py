@@ -141,6 +141,22 @@ class MarketEffect:
 
 
 @dataclass(frozen=True)
+class Judgement:
+    """The decision on a what-if option, which is the same as that of ``journeysim run``.
+
+    Attributes
+    ----------
+    verdict : ``choose``, ``keep``, ``undecided``, ``trade_off``, ``too_few`` or ``no_choice``.
+    effects : ``better``, ``worse``, ``uncertain`` or ``same`` for each of the main metrics, by name.
+    words : the verdict in a few words, by language.
+    """
+
+    verdict: str
+    effects: dict[str, str]
+    words: dict[str, str] = field(repr=False)
+
+
+@dataclass(frozen=True)
 class Snapshot:
     """The preliminary or final results of one what-if option, with those of the baseline.
 
@@ -154,6 +170,8 @@ class Snapshot:
     scenario_yaml : a scenario for which ``journeysim run`` gives the final figures.
     today, what_if : the figures without and with the changes.
     effect : the differences in customers and money; None as long as ``what_if.market`` is None.
+    judgement : the decision on the what-if; None until the figures are final, or if nothing is changed.
+    moves : a phrase for each slider that differs from today, by language.
     """
 
     values: dict[str, int]
@@ -166,6 +184,8 @@ class Snapshot:
     today: OptionFigures
     what_if: OptionFigures
     effect: MarketEffect | None
+    judgement: Judgement | None = None
+    moves: dict[str, list[str]] = field(default_factory=dict, repr=False)
 
     def to_dict(self) -> dict[str, Any]:
         """Return the results of the what-if as nested dictionaries and lists that can be saved as JSON."""

@@ -5,7 +5,7 @@ The simulated scenario and the YAML for ``journeysim run`` come from the same da
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, get_args
@@ -14,7 +14,7 @@ from journeysim.answer import estimate_customers
 from journeysim.errors import InputError, preview_value
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey import REMOVE, Document, Journey
-from journeysim.language import lazy_format
+from journeysim.language import _, capitalise, join_with_and, lazy_format, translate_lazy, use_language
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
 from journeysim.scenario import (
@@ -26,6 +26,7 @@ from journeysim.scenario import (
     scenario_from_journey,
     to_yaml,
 )
+from journeysim.scenario.labels import merge_labels
 from journeysim.scenario.python_values import convert_value
 from journeysim.scenario.scenario_loader import parse_change
 
@@ -93,9 +94,19 @@ class Baseline:
         what_if = replace(today, name=WHAT_IF, journey=today.journey.patched(changes))
         return replace(self.scenario, options=(today, what_if))
 
-    def format_scenario(self, changes: Mapping[str, Any]) -> str:
-        """Return the YAML of the scenario that compares a what-if option with the baseline."""
-        return to_yaml({**self.data, "options": _build_options(changes)})
+    def format_scenario(self, changes: Mapping[str, Any], moves: Mapping[str, Sequence[str]]) -> str:
+        """Return the YAML of the scenario that compares a what-if option with the baseline.
+
+        ``moves`` describes all the changes in each language, or is empty. It becomes the option's label.
+        """
+        data = {**self.data, "options": _build_options(changes)}
+        for language, phrases in moves.items() if changes else ():
+            with use_language(language):
+                names = {WHAT_IF: capitalise(translate_lazy(join_with_and(phrases)))}
+                if _(DEFAULT_OPTION_NAME) != DEFAULT_OPTION_NAME:
+                    names[DEFAULT_OPTION_NAME] = _(DEFAULT_OPTION_NAME)
+            data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
+        return to_yaml(data)
 
     def with_model(self, model: object) -> Baseline:
         """Return a copy of the baseline that uses another word-of-mouth model.

@@ -12,9 +12,9 @@ from journeysim.branch import plan_day
 from journeysim.branch.model.day_plan import DayPlan
 from journeysim.errors import InputError, Problem, preview_value, raise_if_problems, suggest_name
 from journeysim.journey import FACTOR_LIMITS, Journey, StaffGroup, build_extra_wait_changes, join_path
-from journeysim.language import lazy_format
+from journeysim.language import LANGUAGES, _, gettext_noop, lazy_format, translate_name, use_language
 from journeysim.market import OURS
-from journeysim.scenario import Option
+from journeysim.scenario import Option, Scenario
 
 SliderKind = Literal["staff", "visits", "service_time", "attentive", "extra_wait"]
 
@@ -24,6 +24,18 @@ _VISIT_CHANGES = tuple(range(-50, 51, 5))
 _SERVICE_TIME_CHANGES = tuple(range(-30, 51, 5))
 _ATTENTIVE_SHARES = tuple(range(20, 101, 10))
 _EXTRA_WAITS_MIN = tuple(range(0, 21, 5))
+_MOVE_PHRASES = {
+    "staff": (
+        gettext_noop("{group} cut from {today} to {value}"),
+        gettext_noop("{group} raised from {today} to {value}"),
+    ),
+    "visits": (gettext_noop("{n} fewer visits"), gettext_noop("{n} more visits")),
+    "calls": (gettext_noop("{n} fewer calls"), gettext_noop("{n} more calls")),
+    "service_time": (gettext_noop("{n} shorter service"), gettext_noop("{n} longer service")),
+    "attentive": (gettext_noop("attentiveness down to {value}"), gettext_noop("attentiveness up to {value}")),
+    "extra_wait": (gettext_noop("{value} of extra waiting"),) * 2,
+}
+"""The description of a moved slider, below and above today's value."""
 
 
 @dataclass(frozen=True)
@@ -91,7 +103,7 @@ def _list_staff_sliders(
         slider = Slider(f"staff.{name}", "staff", name, usual, tuple(count for count in counts if count > 0))
         work = utilisation.get(name, 0.0) * sum(count * ticks for count, ticks in durations.items())
         ranked.append((group.kind == "machine", -work, index, slider))
-    return [slider for *_, slider in sorted(ranked)]
+    return [slider for *_rank, slider in sorted(ranked)]
 
 
 def _sum_ticks_by_headcount(plans: Sequence[DayPlan], group: int) -> Counter[int]:
@@ -145,6 +157,30 @@ def check_values(sliders: Sequence[Slider], values: object) -> dict[str, int]:
         for slider in sliders
         if values.get(slider.name, slider.today) != slider.today
     }
+
+
+def describe_moves(
+    sliders: Sequence[Slider], values: Mapping[str, int], scenario: Scenario
+) -> dict[str, list[str]]:
+    """Return a phrase for each moved slider, such as "tellers cut from 4 to 3", by language."""
+
+    def describe(slider: Slider, value: int) -> str:
+        is_calls = slider.kind == "visits" and scenario.baseline_option.journey.is_phone_line
+        unit = {"attentive": "{n}%", "extra_wait": _("{n} min")}.get(slider.kind, "{n}")
+        return _(_MOVE_PHRASES["calls" if is_calls else slider.kind][value > slider.today]).format(
+            group=translate_name(slider.group or "").replace("_", " "),
+            today=slider.today,
+            value=unit.format(n=value),
+            n=f"{abs(value)}%",
+        )
+
+    moves = {}
+    for language in LANGUAGES:
+        with use_language(scenario.spoken(language)):
+            moves[str(language)] = [
+                describe(each, values[each.name]) for each in sliders if each.name in values
+            ]
+    return moves
 
 
 def convert_to_changes(sliders: Sequence[Slider], values: Mapping[str, int], today: Option) -> dict[str, Any]:

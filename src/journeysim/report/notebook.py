@@ -24,6 +24,7 @@ from journeysim.answer import (
     build_differences_table,
     build_headline_table,
     build_options_table,
+    choose_answer_heading,
     collect_answer_notes,
     describe_main_effects,
     describe_sampling,
@@ -132,7 +133,9 @@ def _render_answer(run: Run) -> list[str]:
         advice, table = recommend_option(run, "page"), build_headline_table(run)
         sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
         return [
-            _render_paragraph(sentences),
+            _render_paragraph(
+                _("{option}: {effect}").format(option=choose_answer_heading(run), effect=sentences)
+            ),
             f"<pre>{escape(lines)}</pre>" if lines else "",
             _render_table("", table.head, table.rows),
             _render_paragraph(_("; ").join(table.legend)),

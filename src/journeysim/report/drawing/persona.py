@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import polars as pl
 
-from journeysim.answer import Run
+from journeysim.answer import Run, describe_verdict
 from journeysim.branch import list_warm_up_days
 from journeysim.errors import InputError, suggest_name
 from journeysim.journey import Journey, Touchpoint
@@ -169,13 +169,15 @@ def build_persona_map(
     shown_options = (
         _("As-is: {before} → To-be: {after}").format(before=names[0], after=names[-1]) if as_is else names[0]
     )
+    # One persona can gain from an option that the run as a whole advises against.
+    verdict = describe_verdict(run) if as_is else ""
     shared = [_("+n: more touchpoints in the column.")] if any(step.touchpoints[1:] for step in steps) else []
     return PersonaMap(
         segment=segment,
         need=need,
         other_needs=tuple(other for its_segment, other in common if its_segment == segment and other != need),
         persona=f"{format_heading(segment)} · {format_heading(need)}",
-        context=f"{shown_options} · {_describe_place(run.scenario, to_be)}",
+        context=" · ".join(filter(None, (shown_options, _describe_place(run.scenario, to_be), verdict))),
         headline=_describe_change(names[-1], steps, lost) if as_is else _describe_result(lost, pain_points),
         options=names,
         steps=steps,

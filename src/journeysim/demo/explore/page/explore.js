@@ -3,7 +3,6 @@
 const MONTH_MS = 1800;
 const REST_MONTHS = 2; // the pause before the town's year starts again
 const FRAME_MS = 40; // a low frame rate leaves the processor to the simulation
-const MIN_MARKED_CHANGE = 0.005; // a smaller relative difference from today gets no colour or arrow
 const MIN_TEXT_SCALE = 0.5;
 const ROW_NAMES = { today: "Today", what_if: "What if" };
 
@@ -105,9 +104,9 @@ class Card {
       setText(this.playButton, state.isPlaying ? "❚❚" : "▶");
       this.playButton.title = this.playButton.ariaLabel = translate(state.isPlaying ? "Pause" : "Play");
     }
-    if (own.text === today.text || Math.abs(own.value - today.value) < MIN_MARKED_CHANGE * today.value) return [];
-    const isUnclear = this.stage.source === "market" && state.snapshot.effect && !judgeCustomers(state.snapshot.effect);
-    return own.value > today.value ? ["higher", !isUnclear && "worse"] : ["lower", !isUnclear && "better"];
+    const { judgement } = state.snapshot;
+    if (own.text === today.text || judgement?.effects[own.metric] === "same") return [];
+    return [own.value > today.value ? "higher" : "lower", getTone(judgement, own.metric)];
   }
 
   draw() {
@@ -160,9 +159,9 @@ function renderAnswer() {
       : { text: translate("Simulating…") };
   const details = snapshot && !problem ? writeDetails(snapshot) : [];
   [$("h1"), ...$("#details").children].forEach((node, i) => {
-    const { text, tone = "" } = [headline, ...details][i] ?? {};
+    const { text, tone } = [headline, ...details][i] ?? {};
     setSentence(node, text);
-    node.className = tone;
+    node.className = tone ?? "";
   });
   const isFinal = isSnapshotCurrent() && snapshot.final;
   $("h1").ariaBusy = !isFinal && !problem; // screen readers skip the preliminary answers
@@ -175,7 +174,7 @@ function renderAnswer() {
   Object.assign(bar, { hidden: status.progress === null, value: status.progress ?? 1, ariaLabel: label.textContent });
   document.body.classList.toggle("preliminary", !isFinal);
 
-  const { text, share } = writeCauses(snapshot ?? { values: {}, model: state.model });
+  const { text, share } = writeCauses(snapshot ?? { model: state.model });
   setSentence($("#explanation"), text);
   $("#bar").hidden = share === null;
   $("#bar").firstChild.style.width = formatPercent(share ?? 0);

@@ -1,7 +1,7 @@
 // The four stages of the what-if page: wait, feel, tell and leave. Each stage has these properties:
 //   title     the heading
 //   source    the part of a snapshot's row that the stage shows: "branch" or "market"
-//   measure   (part, today's part) => { value, text, label } of the large figure; a higher value is worse
+//   measure   (part, today's part) => { value, text, label, metric } of the large figure; the decision judges `metric`
 //   caption   (part, today's part) => the line below the picture
 //   draw      (card, part, both rows' parts) => draws the picture
 
@@ -15,8 +15,8 @@ const STAGES = [
     // Today's branch decides which figure both rows show. In some maps nobody gives up.
     measure: ({ unserved_per_day: unserved, wait_mean_min: wait }, today) =>
       today.unserved_per_day >= 0.05
-        ? { value: unserved, text: formatAverage(unserved), label: translate("give up each day") }
-        : { value: wait, text: formatAverage(wait ?? 0), label: translate("min average wait") },
+        ? { metric: "served_fraction", value: unserved, text: formatAverage(unserved), label: translate("give up each day") }
+        : { metric: "wait_mean_min", value: wait, text: formatAverage(wait ?? 0), label: translate("min average wait") },
     caption: (branch) =>
       formatMessage("*{share}* served within {target}", {
         share: formatPercent(branch.service_level),
@@ -28,6 +28,7 @@ const STAGES = [
     title: "They feel",
     source: "branch",
     measure: ({ unhappy }) => ({
+      metric: "good_visits_fraction",
       value: unhappy,
       text: formatPercent(unhappy),
       label: translate("are dissatisfied afterwards"),
@@ -45,6 +46,7 @@ const STAGES = [
     title: "They tell others",
     source: "market",
     measure: ({ told_bad: told }) => ({
+      metric: "told_bad",
       value: told,
       text: formatNumber(told),
       label: formatMessage("bad stories in {period}", { period: formatPeriod() }),
@@ -55,6 +57,7 @@ const STAGES = [
     title: "They leave",
     source: "market",
     measure: ({ lost }, today) => ({
+      metric: "lost",
       value: lost,
       text: formatNumber(roundLikeToday(lost, today.lost)),
       label: formatMessage("leave in {period}", { period: formatPeriod() }),
@@ -154,7 +157,10 @@ function drawLeavers({ ctx, width, height }, { lost }, [today, whatIf]) {
   }
   const y = height - 0.6 * font;
   const difference = Math.abs(Math.round(lost - today.lost));
-  const change = formatMessage(isWorse ? "{n} more leave" : "{n} fewer leave", { n: formatNumber(difference) });
+  const change = formatMessage(
+    isWorse ? "{n} more leave, counting newcomers" : "{n} fewer leave, counting newcomers",
+    { n: formatNumber(difference) },
+  );
   const key = unit > 1 ? formatMessage("= {n} customers", { n: formatNumber(unit) }) : translate("= 1 customer");
   drawSprite(ctx, (difference ? getChanged : getGrey)(0.45 * font), 0.45 * font, y);
   const style = difference ? { colour: colours.ink } : { colour: colours.soft, weight: 500 };

@@ -6,8 +6,6 @@ const { header } = pageData;
 const CALL_WORDING = {
   "give up each day": "hang up each day",
   "Visit volume": "Call volume",
-  "{n} more visits": "{n} more calls",
-  "{n} fewer visits": "{n} fewer calls",
 };
 const MODEL_NAMES = {
   cascade: "between friends",
@@ -21,16 +19,7 @@ const SLIDER_NAMES = {
   attentive: "Attentive staff",
   extra_wait: "Extra wait",
 };
-// The description of a moved slider, below and above today's value.
-const CHANGE_PHRASES = {
-  staff: ["{group} cut from {today} to {value}", "{group} raised from {today} to {value}"],
-  visits: ["{n} fewer visits", "{n} more visits"],
-  service_time: ["{n} shorter service", "{n} longer service"],
-  attentive: ["attentiveness down to {value}", "attentiveness up to {value}"],
-  extra_wait: ["{value} of extra waiting", "{value} of extra waiting"],
-};
 const MAX_NAMED_CHANGES = 2;
-const MIN_CLEAR_CUSTOMERS = 1.5; // a smaller effect rounds to one customer or none
 
 function translate(text) {
   const message = (pageData.is_phone && CALL_WORDING[text]) || text;
@@ -88,28 +77,21 @@ function formatSliderValue({ kind }, value) {
 // -- sentences -----------------------------------------------------------------------------------------------
 
 // Describe the moved sliders in a phrase that can follow "With". The phrase is empty if no slider is moved.
-function describeChanges(values) {
-  const moved = header.sliders.filter(({ name }) => name in values);
-  if (moved.length > MAX_NAMED_CHANGES) return formatMessage("these {n} changes", { n: moved.length });
-  const [first = "", second] = moved.map((slider) =>
-    formatMessage(CHANGE_PHRASES[slider.kind][Number(values[slider.name] > slider.today)], {
-      group: slider.group && getGroupName(slider).replaceAll("*", "∗"),
-      today: slider.today,
-      value: formatSliderValue(slider, values[slider.name]),
-      n: `${Math.abs(values[slider.name])}%`,
-    }),
-  );
+function describeChanges(moves) {
+  const phrases = moves[state.language].map((phrase) => phrase.replaceAll("*", "∗"));
+  if (phrases.length > MAX_NAMED_CHANGES) return formatMessage("these {n} changes", { n: phrases.length });
+  const [first = "", second] = phrases;
   return second ? formatMessage("{change} and {other_change}", { change: first, other_change: second }) : first;
 }
 
-// Return "better" or "worse" if the whole 80% range of a gain has one sign, and otherwise an empty string.
-const judgeRange = ({ low, high }) => (low > 0 ? "better" : high < 0 ? "worse" : "");
-const judgeCustomers = ({ customers }) => (Math.abs(customers.mean) < MIN_CLEAR_CUSTOMERS ? "" : judgeRange(customers));
+// Return "better" or "worse" if the decision says so of a metric. Preliminary figures are not judged.
+const getTone = (judgement, metric) => ({ better: "better", worse: "worse" })[judgement?.effects[metric]] ?? "";
+const VERDICT_TONES = { choose: "better", keep: "worse" };
 
 // Return the answer as { text, tone }. Until the customers have been simulated, the answer is about the wait.
-function writeHeadline({ values, today, what_if, effect, final, warm_up }) {
+function writeHeadline({ moves, today, what_if, effect, judgement, final, warm_up }) {
   const parts = {
-    changes: describeChanges(values),
+    changes: describeChanges(moves),
     period: formatPeriod(),
     target: formatMinutes(header.target_wait_min),
     share: formatPercent(what_if.branch.service_level),
@@ -121,49 +103,58 @@ function writeHeadline({ values, today, what_if, effect, final, warm_up }) {
     return write("Today, *{share}* are served within {target}, and *{n}* customers leave in {period}.", "", {
       n: formatNumber(today.market.lost),
     });
+  const writeChange = (sentence, metric, more) => {
+    const { text } = write(sentence, "", more);
+    const isUncertain = judgement?.effects[metric] === "uncertain";
+    const whole = isUncertain ? formatMessage("{effect}, which may be random variation", { effect: text }) : text;
+    return { text: formatMessage("{clause}.", { clause: whole }), tone: getTone(judgement, metric) };
+  };
   if (effect) {
-    const [tone, count] = [judgeCustomers(effect), Math.abs(effect.customers.mean)];
+    const count = Math.abs(effect.customers.mean);
+    if (judgement ? judgement.effects.customers_end === "same" : count < 0.5)
+      return write("With {changes}, the number of customers shows *no clear difference*.");
     const n = final
       ? formatNumber(count)
       : formatMessage("roughly {n}", { n: formatNumber(Number(count.toPrecision(2))) });
-    if (!tone) return write("With {changes}, the number of customers shows *no clear change*.");
-    if (tone === "worse") return write("With {changes}, you have *{n} fewer* customers after {period}.", tone, { n });
-    return write("With {changes}, you have *{n} more* customers after {period}.", tone, { n });
+    const sentence =
+      effect.customers.mean < 0
+        ? "With {changes}, you have *{n} fewer* customers after {period}"
+        : "With {changes}, you have *{n} more* customers after {period}";
+    return writeChange(sentence, "customers_end", { n });
   }
   if (header.has_market && warm_up >= 1) return write("With {changes}, …");
-  if (parts.share === parts.today) return write("With {changes}, *{share}* are served within {target}, as today.");
-  const tone = what_if.branch.service_level > today.branch.service_level ? "better" : "worse";
-  return write("With {changes}, *{share}* are served within {target} instead of {today}.", tone);
+  if (parts.share === parts.today || judgement?.effects.wait_within_target_fraction === "same")
+    return write("With {changes}, *{share}* are served within {target}, as today.");
+  const sentence = "With {changes}, *{share}* are served within {target} instead of {today}";
+  return writeChange(sentence, "wait_within_target_fraction");
 }
 
-// Return up to two { text, tone } entries for the line below the answer: the range of the effect, and the money.
-function writeDetails({ values, effect }) {
+// Return { text, tone } entries for the line below the answer: the range of the effect, the money and the verdict.
+function writeDetails({ values, effect, judgement }) {
   if (!Object.keys(values).length) {
     const hint = pageData.pack
       ? formatMessage("Move the first slider, and one other slider at a time.")
       : formatMessage("Move a slider to see what changes.");
     return [{ text: hint }];
   }
-  if (!effect) return [];
+  const verdict = { text: judgement && `*${judgement.words[state.language].replaceAll("*", "∗")}*`, tone: VERDICT_TONES[judgement?.verdict] };
+  if (!effect) return [verdict];
   const { customers, npv, annual_cost } = effect;
-  const range = formatMessage("80% range: *{low} to {high}* customers", {
+  const range = formatMessage("{range}: *{low} to {high}* customers", {
+    range: translate(header.has_percentiles ? "80% range" : "min to max"),
     low: formatSigned(customers.low),
     high: formatSigned(customers.high),
   });
   const amounts = { npv: formatAmount(npv.mean), low: formatMoney(npv.low), high: formatMoney(npv.high) };
-  if (header.has_margins)
-    return [
-      { text: range },
-      { text: formatMessage("3-year NPV: *{npv}* ({low} to {high})", amounts), tone: judgeRange(npv) },
-    ];
   const cost = formatMessage("Annual cost: *{cost}* (income from customers is unknown)", {
     cost: formatAmount(annual_cost),
   });
-  return [{ text: range }, { text: annual_cost ? cost : "" }];
+  const money = header.has_margins ? formatMessage("3-year NPV: *{npv}* ({low} to {high})", amounts) : annual_cost && cost;
+  return [{ text: capitalise(range) }, { text: money || "", tone: header.has_margins ? verdict.tone : "" }, verdict];
 }
 
 // Explain how much of the change in customers is due to stories. Return { text, share }; `share` can be null.
-function writeCauses({ values, effect, model }) {
+function writeCauses({ effect, judgement, model }) {
   if (!header.has_market)
     return {
       text: translate("This journey map cannot have a market, so word of mouth and churn are not shown."),
@@ -171,7 +162,7 @@ function writeCauses({ values, effect, model }) {
     };
   if (model === "none")
     return { text: translate("Word of mouth is off, so only customers' own visits count."), share: null };
-  const tone = Object.keys(values).length && effect ? judgeCustomers(effect) : "";
+  const tone = getTone(judgement, "customers_end");
   const general = {
     text: translate("Stories are only one cause: customers also leave over their own visits."),
     share: null,

@@ -1,0 +1,43 @@
+"""The decision on a finished what-if, made by the same rules as in ``journeysim run``."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import polars as pl
+
+from journeysim.answer import Run, Scorecard, decide, describe_verdict
+from journeysim.branch import Metric
+from journeysim.exploration.results import Judgement
+from journeysim.language import LANGUAGES, _, use_language
+from journeysim.running.outcome import build_run_data
+from journeysim.running.tasks import METRICS_SCHEMA
+from journeysim.scenario import Scenario
+
+_JUDGED_METRICS = (
+    "wait_within_target_fraction", "wait_mean_min", "served_fraction", "good_visits_fraction", "told_bad",
+    "lost", "customers_end",
+)  # fmt: skip
+
+
+def judge_what_if(scenario: Scenario, by_option: Sequence[Sequence[Sequence[Metric]]]) -> Judgement:
+    """Return the decision on a scenario's last option, from the metrics of each option and replication."""
+    rows = [
+        {"option": option.name, "replication": replication, **metric._asdict()}
+        for option, replications in zip(scenario.options, by_option, strict=True)
+        for replication, metrics in enumerate(replications)
+        for metric in metrics
+        if metric.scope in ("all", "day", "programmes") and metric.month <= 0
+    ]
+    table = pl.DataFrame(rows, schema=METRICS_SCHEMA).with_columns(pl.col("value").fill_nan(None))
+    run = build_run_data(Run, scenario, table, engine="compiled")
+    card = Scorecard(run)
+    what_if, words = card.options[-1], {}
+    for language in LANGUAGES:
+        with use_language(scenario.spoken(language)):
+            # The page shows the changes elsewhere, so the verdict needs no name for the what-if.
+            words[str(language)] = _("Recommended") if decide(run).option else describe_verdict(run)
+    effects: dict[str, str] = {
+        metric: card.get_effect(what_if, metric).judgement for metric in _JUDGED_METRICS
+    }
+    return Judgement(decide(run).verdict.value, effects, words)
