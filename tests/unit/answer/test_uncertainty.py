@@ -43,8 +43,9 @@ def test_runs_rarely_contradict_each_other(benefit, sign):
 
 
 def test_clear_winner_is_always_recommended_and_clear_loser_never():
-    for benefit, said in ((20, {True}), (0.05, {False, None})):
-        answers = [summarise(row[:count]).pays_off for row in sample_gains(benefit, 20) for count in COUNTS]
+    """Four wins in a row happen by chance once in 16 runs, so only the longer runs must find the winner."""
+    for benefit, counts, said in ((20, COUNTS[1:], {True}), (0.05, COUNTS, {False, None})):
+        answers = [summarise(row[:count]).pays_off for row in sample_gains(benefit, 20) for count in counts]
         assert set(answers) == said
 
 

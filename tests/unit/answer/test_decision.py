@@ -1,0 +1,171 @@
+"""The rules of the decision, checked on its data, and the link between findings and phrases."""
+
+from __future__ import annotations
+
+import ast
+import dataclasses
+import json
+import re
+
+import numpy as np
+import pytest
+from tests.conftest import ROOT
+from tests.support.synthetic_runs import make_run
+
+from journeysim.answer import choose_answer_heading, decide, describe_verdict, recommend_option
+from journeysim.answer.decision.records import Finding, Key, Verdict
+from journeysim.answer.wording.caveat_phrases import CAVEAT_PHRASES
+from journeysim.answer.wording.option_names import is_self_explanatory
+from journeysim.answer.wording.phrases import PHRASES
+from journeysim.answer.wording.sentences import COMPOSERS
+from journeysim.language import use_language
+
+TODAY, PLAN = "  Today: {}\n", "  Plan: {set: {staff.tellers.count: -1}}\n"
+LEVEL, COST, NPV = "wait_within_target_fraction", "staff_cost_per_day", "worth_3_years"
+VISITS, CUSTOMERS, NET = "good_visits_fraction", "customers_end", "net_value_per_day"
+OUTCOMES = {
+    "success_fraction": (0.6, 0),
+    "successes_per_day": (20, 0),
+    "value_per_day": (2000, 0),
+    NET: (1000, 0),
+}
+
+
+def decide_on(changes, options=PLAN, **settings):
+    return decide(make_run(TODAY + options, changes, **settings))
+
+
+def list_kinds(decision):
+    return [finding.kind for finding in decision.reasons]
+
+
+@pytest.mark.parametrize(
+    ("change", "settings", "verdict"),
+    [
+        ({LEVEL: (-0.1, 0.001)}, {}, Verdict.KEEP),
+        ({LEVEL: (0.005, 0.0001)}, {}, Verdict.KEEP),
+        ({LEVEL: (0.01, 0.03)}, {}, Verdict.UNDECIDED),
+        ({VISITS: (0.06, 0.001), LEVEL: (-0.02, 0.001)}, {}, Verdict.TRADE_OFF),
+        ({LEVEL: (0.1, 0)}, {"replications": 1}, Verdict.TOO_FEW),
+        ({}, {}, Verdict.NO_CHOICE),
+        ({NPV: (-6e5, 1e5), CUSTOMERS: (-200, 9)}, {"months": 12, "replications": 4}, Verdict.UNDECIDED),
+        ({NPV: (-6e5, 1e5), CUSTOMERS: (-200, 9)}, {"months": 12, "replications": 16}, Verdict.KEEP),
+        ({NPV: [1e4, 2e4, 3e4, 9e5]}, {"months": 12, "replications": 4}, Verdict.UNDECIDED),
+    ],
+)
+def test_answer_without_a_better_option_opens_with_its_verdict(change, settings, verdict):
+    decision = decide_on({"Plan": change}, **settings)
+    assert (decision.verdict, decision.option) == (verdict, None)
+    assert list_kinds(decision)[0] == f"verdict_{verdict}"
+
+
+def test_answer_with_a_better_option_opens_with_it():
+    decision = decide_on({"Plan": {LEVEL: (0.1, 0.001)}})
+    assert (decision.verdict, decision.option) == (Verdict.CHOOSE, "Plan")
+    assert decision.reasons[0].facts["option"] == "Plan"
+
+
+def test_harmful_event_is_not_headed_as_a_recommendation():
+    run = make_run(TODAY + "  Flu: {compare_only: true}\n", {"Flu": {LEVEL: (-0.2, 0.001)}})
+    assert (choose_answer_heading(run), describe_verdict(run)) == ("Answer", "")
+
+
+def test_decision_lists_what_each_option_changes():
+    options = PLAN + "  Other: {set: {staff.tellers.attentive: 1}}\n"
+    assessments = decide_on({}, options).options
+    assert assessments["Plan"].changes == (
+        Finding.of("fewer_staff", group="tellers", today=(3, 3), value=(2, 2)),
+    )
+    assert assessments["Other"].changes == (Finding.of("setting", key="staff.tellers.attentive", value=1),)
+
+
+STAFF = Finding.of("fewer_staff", group=Key("tellers"), today=(4, 4), value=(3, 3))
+SETTING = Finding.of("setting", key="touchpoints.app.fails", value=0.01)
+
+
+@pytest.mark.parametrize(
+    ("change", "telling", "silent"),
+    [
+        (STAFF, ["One teller fewer", "3 tellers"], ["What if", "Teller plan", "Project Blue Sky", "方案一"]),
+        (
+            SETTING,
+            ["Better app", "Fix the login screen first"],
+            ["Option B", "Our new plan for 2027", "方案二"],
+        ),
+    ],
+)
+def test_changes_are_spelt_out_unless_the_name_gives_them(change, telling, silent):
+    assert [name for name in (*telling, *silent) if is_self_explanatory(name, [change])] == telling
+
+
+def test_recommendation_names_the_change_of_a_vague_option():
+    run = make_run(TODAY + PLAN, {"Plan": {LEVEL: (0.1, 0.001)}})
+    assert recommend_option(run).sentences[0].startswith("Plan (tellers cut from 3 to 2): ")
+
+
+@pytest.mark.parametrize(("spread", "is_excluded"), [(26, False), (1, True)])
+def test_only_a_clear_loss_of_value_excludes_an_option(spread, is_excluded):
+    """With the larger spread, the loss is significant only without the correction for two options."""
+    changes = {
+        "Today": OUTCOMES,
+        "Cheap": OUTCOMES | {LEVEL: (0.1, 0.001), "value_per_day": (1978, spread), NET: (978, spread)},
+        "Dear": OUTCOMES | {LEVEL: (0.09, 0.001), COST: (230, 0), NET: (770, 0)},
+    }
+    decision = decide_on(changes, "  Cheap: {}\n  Dear: {}\n")
+    assert (decision.options["Cheap"].exclusion is not None) == is_excluded
+    assert decision.option == ("Dear" if is_excluded else "Cheap")
+    assert ("further_losses" in list_kinds(decision)) != is_excluded
+
+
+def test_longer_mean_wait_that_may_be_random_excludes_nothing():
+    assert decide_on({"Plan": {LEVEL: (0.05, 0.001), "wait_mean_min": (0.5, 3)}}).option == "Plan"
+
+
+def test_lead_that_may_be_random_does_not_justify_a_higher_cost():
+    changes = {
+        "Cheap": {VISITS: (0.08, 0.02), COST: (10, 0)},
+        "Dear": {VISITS: (0.085, 0.02), COST: (200, 0)},
+    }
+    assert decide_on(changes, "  Cheap: {}\n  Dear: {}\n").option == "Cheap"
+
+
+def test_gain_in_customers_that_may_be_random_chooses_nothing():
+    changes = {"Today": {"margin_per_year": (-2e7, 0)}, "Plan": {CUSTOMERS: [1] * 7 + [500]}}
+    assert decide_on(changes, months=12, replications=8).verdict is Verdict.UNDECIDED
+
+
+@pytest.mark.parametrize("mean", [1e6, -1e6], ids=["pays", "ruled out"])
+@pytest.mark.parametrize(("weight", "named"), [(1.0, ["word_of_mouth"]), (0.0, [])])
+def test_market_names_the_assumption_behind_the_range_if_that_is_clear(mean, weight, named):
+    random = np.random.default_rng(1)
+    worlds = {name: random.uniform(size=32) for name in ("margin", "word_of_mouth", "memory")}
+    gains = mean + 1e5 * (weight * worlds["word_of_mouth"] + random.uniform(size=32))
+    decision = decide_on({"Plan": {NPV: [*gains]}}, months=12, replications=32, worlds=worlds)
+    found = [each.facts for each in decision.reasons if each.kind == "npv_range_explained"]
+    assert [facts["what"] for facts in found] == named
+    assert all(facts["share"] == pytest.approx(0.5, abs=0.2) for facts in found)
+
+
+def test_decision_is_immutable_json_data_in_no_language():
+    documents = []
+    for language in ("en", "zh"):
+        with use_language(language):
+            run = make_run(TODAY + PLAN, {"Plan": {NPV: (1e6, 1e5), CUSTOMERS: (50, 5)}}, months=12)
+            documents.append(decide(run).to_document())
+    assert documents[0] == documents[1] == json.loads(run.to_json())["decision"]
+    assert (documents[0]["verdict"], documents[0]["option"]) == ("choose", "Plan")
+    with pytest.raises(dataclasses.FrozenInstanceError):
+        decide(run).verdict = Verdict.KEEP
+
+
+def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
+    trees = [
+        ast.parse(path.read_text("utf-8")) for path in (ROOT / "src/journeysim/answer/decision").glob("*.py")
+    ]
+    nodes = [node for tree in trees for node in ast.walk(tree)]
+    texts = {node.value for node in nodes if isinstance(node, ast.Constant)}
+    calls = [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "Finding.of"]
+    kinds = {kind for call in calls for kind in re.findall(r"(?<!f)'(\w+)'", ast.unparse(call.args[0]))}
+    phrased = [*PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
+    assert len(phrased) == len({*phrased})
+    assert kinds <= {*phrased} <= texts | {f"verdict_{verdict}" for verdict in Verdict}
