@@ -14,7 +14,16 @@ from journeysim.answer import estimate_customers
 from journeysim.errors import InputError, preview_value
 from journeysim.examples import find_shipped_file, resolve_file
 from journeysim.journey import REMOVE, Document, Journey
-from journeysim.language import _, capitalise, join_with_and, lazy_format, translate_lazy, use_language
+from journeysim.language import (
+    _,
+    capitalise,
+    get_language,
+    join_with_and,
+    lazy_format,
+    translate_lazy,
+    translate_name,
+    use_language,
+)
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.market.parameters.word_of_mouth_schema import WordOfMouthForm
 from journeysim.scenario import (
@@ -102,9 +111,7 @@ class Baseline:
         data = {**self.data, "options": _build_options(changes)}
         for language, phrases in moves.items() if changes else ():
             with use_language(language):
-                names = {WHAT_IF: capitalise(translate_lazy(join_with_and(phrases)))}
-                if _(DEFAULT_OPTION_NAME) != DEFAULT_OPTION_NAME:
-                    names[DEFAULT_OPTION_NAME] = _(DEFAULT_OPTION_NAME)
+                names = {WHAT_IF: capitalise(translate_lazy(join_with_and(phrases))), **label_baseline()}
             data["labels"] = merge_labels({"labels": {language: {"names": names}}}, data)
         return to_yaml(data)
 
@@ -127,6 +134,12 @@ class Baseline:
         market = {**self.data["market"], "word_of_mouth": settings}
         scenario = apply_arguments(self.scenario, None, {"market": market})
         return replace(self, data={**self.data, "market": market}, scenario=scenario)
+
+
+def label_baseline() -> dict[str, str]:
+    """Return the baseline's label by its name, unless the name itself suits the current language."""
+    is_fine = get_language() == "en" or translate_name(DEFAULT_OPTION_NAME) != DEFAULT_OPTION_NAME
+    return {} if is_fine else {DEFAULT_OPTION_NAME: _("the status quo")}
 
 
 def _build_options(changes: Mapping[str, Any]) -> dict[str, Any]:

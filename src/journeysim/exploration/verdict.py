@@ -9,6 +9,7 @@ import polars as pl
 from journeysim.answer import Run, Scorecard, decide, describe_verdict
 from journeysim.branch import Metric
 from journeysim.exploration.results import Judgement
+from journeysim.exploration.scenarios import label_baseline
 from journeysim.language import LANGUAGES, _, use_language
 from journeysim.running.outcome import build_run_data
 from journeysim.running.tasks import METRICS_SCHEMA
@@ -34,7 +35,10 @@ def judge_what_if(scenario: Scenario, by_option: Sequence[Sequence[Sequence[Metr
     card = Scorecard(run)
     what_if, words = card.options[-1], {}
     for language in LANGUAGES:
-        with use_language(scenario.spoken(language)):
+        spoken = scenario.spoken(language)
+        with use_language(spoken):
+            labelled = spoken.with_wording(spoken.wording.with_labels(label_baseline()))
+        with use_language(labelled):
             # The page shows the changes elsewhere, so the verdict needs no name for the what-if.
             words[str(language)] = _("Recommended") if decide(run).option else describe_verdict(run)
     effects: dict[str, str] = {

@@ -17,6 +17,7 @@ from tests.support.mortgage import mortgage
 
 import journeysim
 from journeysim import Explorer, InputError, JourneySimError, StoppedEarly
+from journeysim.answer import Scorecard, decide
 from journeysim.branch import OpenDay
 from journeysim.exploration import memory
 from journeysim.market.projection.replication import WarmMarket
@@ -65,6 +66,9 @@ def run_copy(snapshot, folder):
 
 def assert_agrees_with_run(snapshot, run):
     today, what_if = run["Today"], run["What if"]
+    card = Scorecard(run)
+    effects = {name: card.get_effect(card.others[0], name).judgement for name in snapshot.judgement.effects}
+    assert (snapshot.judgement.verdict, snapshot.judgement.effects) == (decide(run).verdict, effects)
     for figures, metrics in ((snapshot.today, today), (snapshot.what_if, what_if)):
         assert figures.branch.service_level == pytest.approx(metrics["wait_within_target_fraction"], rel=1e-9)
         assert figures.branch.unhappy == pytest.approx(1 - metrics["good_visits_fraction"], rel=1e-9)
@@ -90,10 +94,10 @@ def test_run_prints_the_final_numbers_for_the_copied_scenario(snapshots, tmp_pat
     assert printed.returncode == 0, printed.stderr
     lines = printed.stdout.replace("−", "-").replace("?", "").splitlines()
     rows = {line[:7].strip(): line.split() for line in lines}
-    for name, figures in (("Today", final.today), ("What if", final.what_if)):
+    for name, figures in (("Today", final.today), ("Tellers", final.what_if)):
         assert f"{figures.branch.service_level:.0%}" in rows[name]
         assert f"{figures.market.satisfied_customers:.0%}" in rows[name]
-    assert f"{final.effect.customers.mean:.0f}" in rows["What if"]
+    assert f"{final.effect.customers.mean:.0f}" in rows["Tellers"]
     (saved,) = (tmp_path / "runs").iterdir()
     assert_agrees_with_run(final, journeysim.open_run(saved))
 

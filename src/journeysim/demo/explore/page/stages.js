@@ -15,8 +15,18 @@ const STAGES = [
     // Today's branch decides which figure both rows show. In some maps nobody gives up.
     measure: ({ unserved_per_day: unserved, wait_mean_min: wait }, today) =>
       today.unserved_per_day >= 0.05
-        ? { metric: "served_fraction", value: unserved, text: formatAverage(unserved), label: translate("give up each day") }
-        : { metric: "wait_mean_min", value: wait, text: formatAverage(wait ?? 0), label: translate("min average wait") },
+        ? {
+            metric: "served_fraction",
+            value: unserved,
+            text: formatAverage(unserved),
+            label: translate("give up each day"),
+          }
+        : {
+            metric: "wait_mean_min",
+            value: wait,
+            text: formatAverage(wait ?? 0),
+            label: translate("min average wait"),
+          },
     caption: (branch) =>
       formatMessage("*{share}* served within {target}", {
         share: formatPercent(branch.service_level),
@@ -60,7 +70,7 @@ const STAGES = [
       metric: "lost",
       value: lost,
       text: formatNumber(roundLikeToday(lost, today.lost)),
-      label: formatMessage("leave in {period}", { period: formatPeriod() }),
+      label: formatMessage("leave in {period}, with newcomers", { period: formatPeriod() }),
     }),
     caption: ({ customers_end: count }, today) =>
       formatMessage("*{n}* customers at the end", { n: formatNumber(roundLikeToday(count, today.customers_end)) }),
@@ -157,10 +167,7 @@ function drawLeavers({ ctx, width, height }, { lost }, [today, whatIf]) {
   }
   const y = height - 0.6 * font;
   const difference = Math.abs(Math.round(lost - today.lost));
-  const change = formatMessage(
-    isWorse ? "{n} more leave, counting newcomers" : "{n} fewer leave, counting newcomers",
-    { n: formatNumber(difference) },
-  );
+  const change = formatMessage(isWorse ? "{n} more leave" : "{n} fewer leave", { n: formatNumber(difference) });
   const key = unit > 1 ? formatMessage("= {n} customers", { n: formatNumber(unit) }) : translate("= 1 customer");
   drawSprite(ctx, (difference ? getChanged : getGrey)(0.45 * font), 0.45 * font, y);
   const style = difference ? { colour: colours.ink } : { colour: colours.soft, weight: 500 };

@@ -137,7 +137,8 @@ function writeDetails({ values, effect, judgement }) {
       : formatMessage("Move a slider to see what changes.");
     return [{ text: hint }];
   }
-  const verdict = { text: judgement && `*${judgement.words[state.language].replaceAll("*", "∗")}*`, tone: VERDICT_TONES[judgement?.verdict] };
+  const words = judgement?.words[state.language];
+  const verdict = { text: words && `*${words}*`, tone: VERDICT_TONES[judgement?.verdict] };
   if (!effect) return [verdict];
   const { customers, npv, annual_cost } = effect;
   const range = formatMessage("{range}: *{low} to {high}* customers", {
@@ -149,7 +150,9 @@ function writeDetails({ values, effect, judgement }) {
   const cost = formatMessage("Annual cost: *{cost}* (income from customers is unknown)", {
     cost: formatAmount(annual_cost),
   });
-  const money = header.has_margins ? formatMessage("3-year NPV: *{npv}* ({low} to {high})", amounts) : annual_cost && cost;
+  const money = header.has_margins
+    ? formatMessage("3-year NPV: *{npv}* ({low} to {high})", amounts)
+    : annual_cost && cost;
   return [{ text: capitalise(range) }, { text: money || "", tone: header.has_margins ? verdict.tone : "" }, verdict];
 }
 
