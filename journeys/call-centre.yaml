@@ -131,7 +131,7 @@ touchpoints:
     action: Calls about an account
     channel: phone
     queue: regular line
-    service:
+    service_time:
       by_need:
         regular:
           mixture:
@@ -146,7 +146,7 @@ touchpoints:
     action: Asks about becoming a customer
     channel: phone
     queue: prospective line
-    service:
+    service_time:
       lognormal: {mean: 1.864 min, sigma: 1.092}    # 18,954 services; mean 1.827 min to 1.901 min, sigma 1.08 to 1.1
     wrap_up:    # between two services while somebody waited
       lognormal: {mean: 6.603 s, sigma: 0.4955}    # 7,006 services; mean 6.498 s to 6.708 s, sigma 0.487 to 0.504
@@ -155,7 +155,7 @@ touchpoints:
     action: Calls to trade securities
     channel: phone
     queue: securities line
-    service:
+    service_time:
       mixture:
         - {share: 0.9315, of: {lognormal: {mean: 5.238 min, sigma: 1.015}}}    # 13,954 services; mean 5.136 min to 5.34 min, sigma 1 to 1.03
         - {share: 0.0685, of: {constant: 3.483 s}}    # ended at once: 0.0646 to 0.0726
@@ -166,7 +166,7 @@ touchpoints:
     action: Asks for help with online banking
     channel: phone
     queue: internet help line
-    service:
+    service_time:
       mixture:
         - {share: 0.9454, of: {lognormal: {mean: 5.272 min, sigma: 0.9945}}}    # 1,678 services; mean 4.955 min to 5.589 min, sigma 0.961 to 1.03
         - {share: 0.0546, of: {constant: 3.216 s}}    # ended at once: 0.0450 to 0.0662

@@ -101,7 +101,7 @@ staff:
     count: 1                      # model; one works in the morning, another in the afternoon
     serves: [door]
     cost_per_hour: 40             # assumption, like all costs below
-    attentive: 0.8                # model: the same as at the counter
+    attentive_share: 0.8          # model: the same as at the counter
   machines:
     count: 3                      # model
     serves: [kiosk_line]
@@ -123,7 +123,7 @@ staff:
       - vip_line
       - counter_line
     cost_per_hour: 60
-    attentive: 0.8                # model
+    attentive_share: 0.8          # model
   supervisor:                     # back office; approves transactions above a teller's limit
     count: 1                      # assumption; a deputy covers the lunch break
     serves: [approval_line]
@@ -146,7 +146,7 @@ staff:
       - adviser_line
       - vip_adviser_line
     cost_per_hour: 90
-    attentive: 0.9                # assumption
+    attentive_share: 0.9          # assumption
   vip_window:
     # The third adviser serves VIPs first, then other customers who need advice, and takes no appointments. So
     # there are 3 advisers, as in the model, and 4 counter windows. Today this window handles no counter
@@ -167,37 +167,37 @@ staff:
       - vip_adviser_line
       - adviser_line
     cost_per_hour: 90
-    attentive: 0.9
+    attentive_share: 0.9
 
 queues:                           # all conditions are assumptions
   door: {}
   kiosk_line: {}
   counter_line:
-    conditions: [seated, informed]            # numbered tickets and a display
+    waiting_conditions: [seated, informed]    # numbered tickets and a display
   vip_line:
-    conditions: [seated, informed]
+    waiting_conditions: [seated, informed]
   adviser_line:
-    conditions: [seated, explained]           # the teller explains who is coming and why there is a wait
+    waiting_conditions: [seated, explained]   # the teller explains who is coming and why there is a wait
   vip_adviser_line:
-    conditions: [seated, explained, comfortable]
+    waiting_conditions: [seated, explained, comfortable]
   booked_line:
-    conditions: [seated, informed, comfortable]
+    waiting_conditions: [seated, informed, comfortable]
   approval_line:                  # the customer stays at the window, and the teller also waits
     patience: none
-    conditions: [explained]
+    waiting_conditions: [explained]
   complaint_line:
-    conditions: [seated, alone, anxious]
+    waiting_conditions: [seated, alone, anxious]
 
 touchpoints:
   welcome:
     stage: Arrive
     action: Tells the greeter what they need
     queue: door
-    service:                      # model
+    service_time:                 # model
       exponential:
         mean: 0.5 min
     kano: attractive              # a greeting delights customers, but they do not miss it
-    reason: staff
+    blame: staff
     moment_of_truth: true         # the first impression
     next:
       - to: complaint_room
@@ -222,21 +222,21 @@ touchpoints:
     action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
-    service:                      # model
+    service_time:                 # model
       gamma:
         mean: 3 min
         cv: 0.7
-    fails: 0.08                   # model: unreadable card, amount too large or no paper
+    failure_rate: 0.08            # model: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
-    reason: product
+    blame: product
 
   counter:
     stage: Transact
     action: Takes a ticket and sees a teller
     channel: counter
     queue: counter_line
-    service:                      # model
+    service_time:                 # model
       by_need:
         cash:
           gamma:
@@ -246,7 +246,7 @@ touchpoints:
           gamma:
             mean: 9 min
             cv: 0.7
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - name: cash_approval       # assumption: 15% exceed the teller's limit; the teller waits
@@ -272,7 +272,7 @@ touchpoints:
     action: Is called first to a teller
     channel: counter
     queue: vip_line
-    service:
+    service_time:
       by_need:
         cash:
           gamma:
@@ -282,7 +282,7 @@ touchpoints:
           gamma:
             mean: 9 min
             cv: 0.7
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - name: cash_approval
@@ -308,12 +308,12 @@ touchpoints:
     action: Waits for the supervisor to sign
     lane: back
     queue: approval_line
-    service:                      # assumption
+    service_time:                 # assumption
       gamma:
         mean: 2.5 min
         cv: 0.5
     kano: must_be
-    reason: product
+    blame: product
     next:                         # the same routing as after the counter
       - to: vip_adviser
         when:
@@ -331,11 +331,11 @@ touchpoints:
     action: Talks to an adviser
     channel: desk
     queue: adviser_line
-    service:                      # model
+    service_time:                 # model
       gamma:
         mean: 12 min
         cv: 0.7
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - to: form_check
@@ -345,11 +345,11 @@ touchpoints:
     action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
-    service:
+    service_time:
       gamma:
         mean: 12 min
         cv: 0.7
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - to: form_check
@@ -359,11 +359,11 @@ touchpoints:
     action: Meets the adviser as booked
     channel: desk
     queue: booked_line
-    service:                      # assumption
+    service_time:                 # assumption
       gamma:
         mean: 30 min
         cv: 0.4
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - to: form_check
@@ -373,24 +373,24 @@ touchpoints:
     action: Explains what went wrong
     channel: desk
     queue: complaint_line
-    service:                      # assumption
+    service_time:                 # assumption
       gamma:
         mean: 15 min
         cv: 0.6
     kano: must_be                 # customers expect to be heard, as a minimum
-    reason: staff
+    blame: staff
     moment_of_truth: true
 
   form_check:                     # assumption, not in the model: head office checks the signed form while the
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     action: Waits while the form is checked
     lane: back
-    service:
+    service_time:
       lognormal:
         mean: 3 min
         cv: 0.5
     kano: must_be
-    reason: product
+    blame: product
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

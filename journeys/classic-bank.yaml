@@ -49,7 +49,7 @@ touchpoints:
     action: Uses the cash machine
     channel: self-service
     queue: machine_line
-    service:                      # assumption
+    service_time:                 # assumption
       triangular:
         low: 0.8 min
         mode: 1 min
@@ -60,7 +60,7 @@ touchpoints:
     action: Sees a teller
     channel: counter
     queue: teller_line
-    service:
+    service_time:
       triangular:
         low: 2.5 min
         mode: 6 min

@@ -33,7 +33,7 @@ needs:
     start: counter
 
 arrivals:
-  scale: 0.65                     # the share of the city branch's walk-ins who reach the counter
+  volume_factor: 0.65             # the share of the city branch's walk-ins who reach the counter
   per_hour:
     09:00: 37.1
     10:00: 32.2
@@ -51,11 +51,11 @@ staff:
   tellers:
     count: 4                      # no lunch breaks yet: planning them is the task in the game
     serves: [line]
-    attentive: 0.8
+    attentive_share: 0.8
 
 queues:
   line:
-    conditions: [seated, informed]            # assumption: numbered tickets and a display
+    waiting_conditions: [seated, informed]    # assumption: numbered tickets and a display
 
 touchpoints:
   counter:
@@ -63,11 +63,11 @@ touchpoints:
     action: Queues and sees a teller
     channel: counter
     queue: line
-    service:
+    service_time:
       gamma:
         mean: 5 min
         cv: 0.7
-    reason: staff
+    blame: staff
     moment_of_truth: true
 
 labels:                           # shown with --lang zh; commands and data files keep the names above

@@ -41,7 +41,7 @@ touchpoints:
     stage: Repair
     action: Is repaired by a mechanic
     queue: broken_machines
-    service:
+    service_time:
       exponential:
         mean: 1 h
 

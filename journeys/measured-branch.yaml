@@ -72,7 +72,7 @@ staff:
     count: 1                      # model
     serves: [door]
     cost_per_hour: 40             # assumption, like all costs below
-    attentive: 0.8                # model: the same as at the counter
+    attentive_share: 0.8          # model: the same as at the counter
   machines:
     count: 3                      # model
     serves: [kiosk_line]
@@ -87,14 +87,14 @@ staff:
       - vip_line
       - counter_line
     cost_per_hour: 60
-    attentive: 0.8                # model
+    attentive_share: 0.8          # model
   advisers:
     count: 2                      # model: 3 advisers, one of whom works at the VIP window
     serves:
       - adviser_line
       - vip_adviser_line
     cost_per_hour: 90
-    attentive: 0.9                # assumption
+    attentive_share: 0.9          # assumption
   vip_window:
     # The third adviser serves VIPs first, then other customers who need advice. So there are 3 advisers, as
     # in the model, and 4 counter windows. Today this window handles no counter business, however long the
@@ -104,30 +104,30 @@ staff:
       - vip_adviser_line
       - adviser_line
     cost_per_hour: 90
-    attentive: 0.9
+    attentive_share: 0.9
 
 queues:                           # all conditions are assumptions
   door: {}
   kiosk_line: {}
   counter_line:
-    conditions: [seated, informed]            # numbered tickets and a display
+    waiting_conditions: [seated, informed]    # numbered tickets and a display
   vip_line:
-    conditions: [seated, informed]
+    waiting_conditions: [seated, informed]
   adviser_line:
-    conditions: [seated, explained]           # the teller explains who is coming and why there is a wait
+    waiting_conditions: [seated, explained]   # the teller explains who is coming and why there is a wait
   vip_adviser_line:
-    conditions: [seated, explained, comfortable]
+    waiting_conditions: [seated, explained, comfortable]
 
 touchpoints:
   welcome:
     stage: Arrive
     action: Tells the greeter what they need
     queue: door
-    service:                      # model
+    service_time:                 # model
       exponential:
         mean: 0.5 min
     kano: attractive              # a greeting delights customers, but they do not miss it
-    reason: staff
+    blame: staff
     moment_of_truth: true         # the first impression
     next:
       - to: vip_counter
@@ -146,21 +146,21 @@ touchpoints:
     action: Uses a cash machine
     channel: self-service
     queue: kiosk_line
-    service:                      # model
+    service_time:                 # model
       gamma:
         mean: 3 min
         cv: 0.7
-    fails: 0.08                   # model: unreadable card, amount too large or no paper
+    failure_rate: 0.08            # model: unreadable card, amount too large or no paper
     if_failed: counter
     kano: must_be                 # a working machine is taken for granted
-    reason: product
+    blame: product
 
   counter:
     stage: Transact
     action: Takes a ticket and sees a teller
     channel: counter
     queue: counter_line
-    service:                      # model
+    service_time:                 # model
       by_need:
         cash:
           gamma:
@@ -170,7 +170,7 @@ touchpoints:
           gamma:
             mean: 9 min
             cv: 0.7
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - to: adviser               # model: 50% of the customers who need advice go on to an adviser
@@ -184,7 +184,7 @@ touchpoints:
     action: Is called first to a teller
     channel: counter
     queue: vip_line
-    service:
+    service_time:
       by_need:
         cash:
           gamma:
@@ -194,7 +194,7 @@ touchpoints:
           gamma:
             mean: 9 min
             cv: 0.7
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - to: vip_adviser
@@ -208,11 +208,11 @@ touchpoints:
     action: Talks to an adviser
     channel: desk
     queue: adviser_line
-    service:                      # model
+    service_time:                 # model
       gamma:
         mean: 12 min
         cv: 0.7
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - to: form_check
@@ -222,11 +222,11 @@ touchpoints:
     action: Talks to the VIP adviser
     channel: desk
     queue: vip_adviser_line
-    service:
+    service_time:
       gamma:
         mean: 12 min
         cv: 0.7
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - to: form_check
@@ -235,12 +235,12 @@ touchpoints:
     stage: Leave                  # customer waits. This step has no queue and does not affect other waits.
     action: Waits while the form is checked
     lane: back
-    service:
+    service_time:
       lognormal:
         mean: 3 min
         cv: 0.5
     kano: must_be
-    reason: product
+    blame: product
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

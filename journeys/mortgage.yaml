@@ -61,22 +61,22 @@ staff:
 
 queues:
   advice_line:
-    conditions: [informed]
+    waiting_conditions: [informed]
   credit_files:                   # files and outgoing calls never abandon the queue
     patience: none
   call_list:
     patience: none
-    conditions: [occupied]
+    waiting_conditions: [occupied]
   signing_desk:
     patience: none                # customers do not walk out before signing
-    conditions: [seated, informed]
+    waiting_conditions: [seated, informed]
 
 touchpoints:
   apply:
     stage: Apply
     action: Fills in the form in the app
     channel: app
-    service:
+    service_time:
       gamma:
         mean: 15 min
         cv: 0.4
@@ -101,7 +101,7 @@ touchpoints:
     action: Talks through rates and terms
     channel: phone
     queue: advice_line
-    service:
+    service_time:
       gamma:
         mean: 35 min
         cv: 0.4
@@ -127,7 +127,7 @@ touchpoints:
     action: Waits for the credit decision
     lane: back
     queue: credit_files
-    service:
+    service_time:
       gamma:
         mean: 60 min
         cv: 0.4
@@ -140,7 +140,7 @@ touchpoints:
     action: Hears the decision
     channel: phone
     queue: call_list
-    service:
+    service_time:
       gamma:
         mean: 8 min
         cv: 0.5
@@ -166,7 +166,7 @@ touchpoints:
     action: Signs the contract
     channel: branch
     queue: signing_desk
-    service:
+    service_time:
       gamma:
         mean: 45 min
         cv: 0.3

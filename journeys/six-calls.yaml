@@ -89,14 +89,14 @@ staff:                            # assumption: enough staff to keep waits on th
       - application_line
       - adviser_list
     cost_per_hour: 55             # assumption, like all costs
-    attentive: 0.9                # assumption
+    attentive_share: 0.9          # assumption
   agents:                         # phone agents: incoming calls take priority over outgoing calls
     count: 2
     serves:
       - help_line
       - call_list
     cost_per_hour: 35
-    attentive: 0.8                # assumption: the same as at the counters of city-branch.yaml
+    attentive_share: 0.8          # assumption: the same as at the counters of city-branch.yaml
   file_checkers:                  # back-office staff, on whom every case depends
     count: 2
     serves: [file_tray]
@@ -104,19 +104,19 @@ staff:                            # assumption: enough staff to keep waits on th
 
 queues:                           # all conditions are assumptions
   application_line:
-    conditions: [alone, informed]             # hold music and an announced queue position
+    waiting_conditions: [alone, informed]     # hold music and an announced queue position
   help_line:
     patience: none                # assumption: customers with an open application stay on the line
-    conditions: [alone, anxious]
+    waiting_conditions: [alone, anxious]
   adviser_list:                   # outgoing calls, so no customer waits on the phone
     patience: none
-    conditions: [occupied]
+    waiting_conditions: [occupied]
   call_list:
     patience: none
-    conditions: [occupied]
+    waiting_conditions: [occupied]
   file_tray:
     patience: none
-    conditions: [occupied]
+    waiting_conditions: [occupied]
 
 touchpoints:
 
@@ -127,12 +127,12 @@ touchpoints:
     action: Calls to apply for a mortgage
     channel: phone
     queue: application_line
-    if_reneged: dials_again
-    service:                      # log: first contact, including the offer
+    if_abandoned: dials_again
+    service_time:                 # log: first contact, including the offer
       gamma:
         mean: 11.9 min
         cv: 0.87
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - name: question            # log: 26% talk to the bank again before their documents arrive
@@ -152,7 +152,7 @@ touchpoints:
     stage: Apply
     action: Hangs up and dials again
     channel: phone
-    service:
+    service_time:
       constant: 10 s
     next:
       - to: application           # assumption: 70% try again the next day; the others are lost
@@ -166,11 +166,11 @@ touchpoints:
     action: Calls to ask about the offer
     channel: phone
     queue: help_line
-    service:                      # log: a call on a later day
+    service_time:                 # log: a call on a later day
       lognormal:
         mean: 6.8 min
         cv: 1.33
-    reason: product
+    blame: product
     next:
       - to: file_check
         after:                    # log: time from the last of several contacts until documents arrive
@@ -186,12 +186,12 @@ touchpoints:
     action: Waits while the file is checked
     lane: back
     queue: file_tray
-    service:                      # log: file check
+    service_time:                 # log: file check
       gamma:
         mean: 11.4 min
         cv: 1.28
     kano: must_be
-    reason: product
+    blame: product
     next:
       - name: incomplete_self_employed
         to: missing_call          # assumption: 80%, compared with 64.6% of all customers in the log
@@ -210,13 +210,13 @@ touchpoints:
     action: Hears that a document is missing
     channel: phone
     queue: call_list
-    service:                      # log: call about missing documents
+    service_time:                 # log: call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
     wrap_up:                      # assumption: writing the letter that lists the missing documents
       constant: 2 min
-    reason: product
+    blame: product
     moment_of_truth: true
     next:
       - name: reminder_too_late   # log: 26% of incomplete checks need more than one call. Here, the customer
@@ -244,11 +244,11 @@ touchpoints:
     action: Is reminded after the deadline
     channel: phone
     queue: help_line
-    service:                      # log: call about missing documents
+    service_time:                 # log: call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
-    reason: staff
+    blame: staff
     next:
       - name: and_again           # log: 1.40 calls per incomplete check
         to: late_reminder_call
@@ -268,11 +268,11 @@ touchpoints:
     action: Sends a lost copy again
     channel: phone
     queue: help_line
-    service:                      # assumption: the same as a call about missing documents
+    service_time:                 # assumption: the same as a call about missing documents
       lognormal:
         mean: 6.9 min
         cv: 1.15
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - to: recheck
@@ -286,12 +286,12 @@ touchpoints:
     action: Waits for a second check
     lane: back
     queue: file_tray
-    service:                      # log: file check
+    service_time:                 # log: file check
       gamma:
         mean: 11.4 min
         cv: 1.28
     kano: must_be
-    reason: product
+    blame: product
     next:
       - name: still_incomplete    # log: 41.5% of second and later checks
         to: missing_call
@@ -305,11 +305,11 @@ touchpoints:
     action: Hears that the file is complete
     channel: phone
     queue: call_list
-    service:                      # assumption
+    service_time:                 # assumption
       gamma:
         mean: 3 min
         cv: 0.5
-    reason: staff
+    blame: staff
     next:
       - name: no_valuation        # assumption: the other bank's valuation is accepted in 30% of cases
         to: signature
@@ -331,13 +331,13 @@ touchpoints:
     action: Hears the valuation of the house
     channel: phone
     queue: adviser_list
-    service:                      # log: a call on a later day
+    service_time:                 # log: a call on a later day
       lognormal:
         mean: 6.8 min
         cv: 1.33
-    fails: 0.1                    # assumption: the house is worth less than the amount requested
+    failure_rate: 0.1             # assumption: the house is worth less than the amount requested
     if_failed: lower_offer
-    reason: product
+    blame: product
     next:
       - to: signature
         after:
@@ -350,11 +350,11 @@ touchpoints:
     action: Is offered a smaller loan
     channel: phone
     queue: adviser_list
-    service:                      # assumption: takes as long as the first offer
+    service_time:                 # assumption: takes as long as the first offer
       gamma:
         mean: 11.9 min
         cv: 0.87
-    reason: product
+    blame: product
     next:
       - to: signature
         after:
@@ -367,12 +367,12 @@ touchpoints:
     action: Signs the contract
     channel: desk
     queue: adviser_list
-    service:                      # assumption
+    service_time:                 # assumption
       gamma:
         mean: 25 min
         cv: 0.4
     kano: attractive
-    reason: staff
+    blame: staff
     moment_of_truth: true
     next:
       - to: leave

@@ -7,7 +7,7 @@
 lesson: Why customers leave
 journey: ../journeys/city-branch.yaml
 behaviour: evidence               # the default preset was fitted to the 68% that this lesson tests
-worlds: none                      # the ranges of the uncertain parameters would include the rule of thumb
+parameter_sampling: none          # the ranges of the uncertain parameters would include the rule of thumb
 seed: 3
 ask: All staff greet everybody and look up. How many dissatisfied customers remain?
 guesses:
@@ -22,10 +22,10 @@ today:
 changed:
   name: Everybody looks up
   set:
-    staff.greeters.attentive: 1
-    staff.tellers.attentive: 1
-    staff.advisers.attentive: 1
-    staff.vip_window.attentive: 1
+    staff.greeters.attentive_share: 1
+    staff.tellers.attentive_share: 1
+    staff.advisers.attentive_share: 1
+    staff.vip_window.attentive_share: 1
 show:
   from: 09:00
   until: 17:30

@@ -9,7 +9,7 @@ scenario: Bad month
 description: What does one bad month cost, and how much of it is the echo of word of mouth?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -33,9 +33,9 @@ options:
     compare_only: true
     description: As today, but nobody tells, and nobody follows friends who leave.
     set:
-      behaviour.telling.probability: 0
+      behaviour.word_of_mouth.probability: 0
       behaviour.complaints.media_reach: 0
-      behaviour.leaving.contagion: 0
+      behaviour.churn.contagion: 0
 
   Bad month, silent:
     compare_only: true
@@ -44,9 +44,9 @@ options:
       until: 2027-04-03
     set:
       staff.tellers.count: 2
-      behaviour.telling.probability: 0
+      behaviour.word_of_mouth.probability: 0
       behaviour.complaints.media_reach: 0
-      behaviour.leaving.contagion: 0
+      behaviour.churn.contagion: 0
 
 contrasts:
   Echo of word of mouth:

@@ -11,7 +11,7 @@ scenario: A city
 description: What does a second teller all day keep, in every branch of a city?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -23,7 +23,7 @@ market:
       customers: 3500
 
 set:
-  arrivals.scale: 0.29            # 3,500 customers instead of the map's 12,000
+  arrivals.volume_factor: 0.29    # 3,500 customers instead of the map's 12,000
   staff.machines.count: 1
   staff.tellers.count:
     09:00: 1

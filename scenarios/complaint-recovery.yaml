@@ -8,7 +8,7 @@ scenario: Complaint recovery
 description: What is it worth to resolve complaints, slowly or at once?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

@@ -7,7 +7,7 @@ scenario: Fewer calls
 description: Which remedy spares most contacts, and which most days?
 journey: ../journeys/six-calls.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 days: 250                         # nearly 10 months, open Monday to Saturday
 replications: 5
 seed: 7

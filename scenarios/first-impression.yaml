@@ -8,7 +8,7 @@ scenario: First impression
 description: What is a greeting worth, and the first visit?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -23,13 +23,13 @@ options:
     description: The greeter looks up, smiles and knows where to go, nineteen times in twenty.
     cost_per_year: 1500           # assumption: training
     set:
-      staff.greeters.attentive: 0.95
+      staff.greeters.attentive_share: 0.95
 
   Cold greeting:
     compare_only: true
     description: One greeting in five is attentive.
     set:
-      staff.greeters.attentive: 0.2
+      staff.greeters.attentive_share: 0.2
 
   Any visit counts the same:
     compare_only: true
@@ -41,7 +41,7 @@ options:
   Cold, and any visit counts the same:
     compare_only: true
     set:
-      staff.greeters.attentive: 0.2
+      staff.greeters.attentive_share: 0.2
       behaviour.satisfaction.first_visit: 0.3
 
 contrasts:

@@ -8,7 +8,7 @@ scenario: Go online
 description: What if part of the business moves to an app that sometimes sends people to the branch?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -21,10 +21,10 @@ set:
   needs.cash.start: at_home
   touchpoints.at_home:
     stage: At home
-    service:
+    service_time:
       constant: 1 s
     kano: must_be
-    reason: product
+    blame: product
     lane: back                    # no contact with the bank yet
     next:
       - name: app
@@ -35,14 +35,14 @@ set:
     stage: At home
     action: Uses the app
     channel: app
-    service:                      # assumption
+    service_time:                 # assumption
       lognormal:
         mean: 4 min
         cv: 0.6
-    fails: 0.02
+    failure_rate: 0.02
     if_failed: welcome
     kano: linear
-    reason: product
+    blame: product
 
 options:
   Today: {}
@@ -58,7 +58,7 @@ options:
     cost_per_year: 40000
     set:
       touchpoints.at_home.next.app.probability: 0.4
-      touchpoints.app.fails: 0.2
+      touchpoints.app.failure_rate: 0.2
 
   App, one teller fewer after lunch:
     description: What the app saves at the counter is saved in staff.

@@ -7,7 +7,7 @@ scenario: Greeter
 description: What does the greeter do for the lines behind?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 10 min
@@ -26,7 +26,7 @@ options:
     # Assumption: spending twice as long with each customer directs 75% to a machine. The greeter's
     # utilisation at lunchtime is then 75%, and the queue moves from the counter to the door.
     set:
-      touchpoints.welcome.service:
+      touchpoints.welcome.service_time:
         exponential:
           mean: 1 min
       touchpoints.welcome.next.cash.to:
@@ -39,7 +39,7 @@ options:
         09:00: 1
         12:00: 2
         14:00: 1
-      touchpoints.welcome.service:
+      touchpoints.welcome.service_time:
         exponential:
           mean: 1 min
       touchpoints.welcome.next.cash.to:
@@ -49,7 +49,7 @@ options:
   Sign instead of a greeter:
     # Assumption: customers read the sign in 15 seconds without queueing, and only 1 in 3 uses a machine.
     set:
-      touchpoints.welcome.service:
+      touchpoints.welcome.service_time:
         constant: 15 s
       touchpoints.welcome.next.cash.to:
         kiosk: 0.35

@@ -9,7 +9,7 @@ scenario: Indifferent staff
 description: What does training the staff keep, and whom should it begin with?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -26,30 +26,30 @@ options:
     # Assumption, like all costs here: 1,500 a year for each of the 4 tellers on duty.
     cost_per_year: 6000
     set:
-      staff.tellers.attentive: 0.9
+      staff.tellers.attentive_share: 0.9
 
   Greeter trained:
     cost_per_year: 1500
     set:
-      staff.greeters.attentive: 0.9
+      staff.greeters.attentive_share: 0.9
 
   Everybody trained:
     cost_per_year: 13500
     set:
-      staff.tellers.attentive: 0.9
-      staff.greeters.attentive: 0.9
-      staff.advisers.attentive: 0.95
-      staff.vip_window.attentive: 0.95
+      staff.tellers.attentive_share: 0.9
+      staff.greeters.attentive_share: 0.9
+      staff.advisers.attentive_share: 0.95
+      staff.vip_window.attentive_share: 0.95
 
   Everybody indifferent:
     compare_only: true
     # The opposite extreme, for comparison: the loss if staff stop caring.
     description: Half of all encounters are indifferent.
     set:
-      staff.tellers.attentive: 0.5
-      staff.greeters.attentive: 0.5
-      staff.advisers.attentive: 0.5
-      staff.vip_window.attentive: 0.5
+      staff.tellers.attentive_share: 0.5
+      staff.greeters.attentive_share: 0.5
+      staff.advisers.attentive_share: 0.5
+      staff.vip_window.attentive_share: 0.5
 
 labels:                           # shown with --lang zh; commands and data files keep the names above
   zh:

@@ -7,7 +7,7 @@ scenario: Machines
 description: More machines, or better use of those that are there?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 10 min
@@ -34,7 +34,7 @@ options:
   Fewer failures:
     # The failure rate falls from 8% to 2%, so fewer customers have to go on to the counter.
     set:
-      touchpoints.kiosk.fails: 0.02
+      touchpoints.kiosk.failure_rate: 0.02
     cost_per_year: 15000          # assumption: a better service contract
 
   Both of these:
@@ -42,7 +42,7 @@ options:
       touchpoints.welcome.next.cash.to:
         kiosk: 0.75
         counter: 0.25
-      touchpoints.kiosk.fails: 0.02
+      touchpoints.kiosk.failure_rate: 0.02
     cost_per_year: 15000
 
 labels:                           # shown with --lang zh; commands and data files keep the names above

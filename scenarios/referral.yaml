@@ -9,7 +9,7 @@ scenario: Referral programme
 description: Does a reward for recommending us pay off, and how many recommendations must win a customer?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -25,7 +25,7 @@ options:
     cost_per_year: 20000
     set:
       market.programmes.Referral:
-        referral: 0.003           # assumption: 3 in 1,000 recommendations make a rival's customer switch
+        referral_conversion_rate: 0.003  # assumption: 3 in 1,000 recommendations make a rival's customer switch
         cost_each: 300
 
 labels:                           # shown with --lang zh; commands and data files keep the names above

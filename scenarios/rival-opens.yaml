@@ -8,7 +8,7 @@ scenario: A rival opens
 description: What does a new bank take from us, and what helps against it?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
@@ -24,7 +24,7 @@ market:
       score:                      # assumption: higher than the mean score of our visits
         mean: 0.5
         sd: 0.4
-      heard: 0.4                  # assumption: the reputation that its campaign creates before it opens
+      reputation: 0.4             # assumption: the reputation that its campaign creates before it opens
 
 options:
   A rival opens:
@@ -36,10 +36,10 @@ options:
     cost_per_year: 13500          # assumption, as in indifferent-staff.yaml
     set:
       market.rivals.New bank.opens: 2027-04-01
-      staff.tellers.attentive: 0.9
-      staff.greeters.attentive: 0.9
-      staff.advisers.attentive: 0.95
-      staff.vip_window.attentive: 0.95
+      staff.tellers.attentive_share: 0.9
+      staff.greeters.attentive_share: 0.9
+      staff.advisers.attentive_share: 0.95
+      staff.vip_window.attentive_share: 0.95
 
   We add a teller at lunch:
     description: The rival opens, and we have a fifth teller from 12:00 to 14:00.

@@ -8,7 +8,7 @@ scenario: Six contacts against one talk
 description: What do six contacts for one mortgage cost in customers, beside one long talk?
 journey: ../journeys/six-calls.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 3 min
 
@@ -17,7 +17,7 @@ market:
   customers: 20000
   months: 12
   # Customers visit about once in 3 years, so their opinions need that long to reach a steady state.
-  burn_in_months: 36
+  warm_up_months: 36
 
 options:
   Six contacts:
@@ -31,7 +31,7 @@ options:
       staff.advisers.count:
         08:00: 6
         15:00: 5
-      touchpoints.application.service:
+      touchpoints.application.service_time:
         gamma:
           mean: 45 min
           cv: 0.4

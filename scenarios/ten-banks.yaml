@@ -10,42 +10,42 @@ scenario: Ten banks
 description: Where everybody has nine rivals, what does better service win?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 
 market:
   customers: 12000
   months: 12
-  heard: 0.080                    # survey: 13.73%
+  reputation: 0.080               # survey: 13.73%
   rivals:
     Second bank:
       share: 0.1423
-      heard: 0.071                # survey: 13.02%
+      reputation: 0.071           # survey: 13.02%
     Third bank:
       share: 0.1299
-      heard: 0.055                # survey: 11.88%
+      reputation: 0.055           # survey: 11.88%
     Fourth bank:
       share: 0.1274
-      heard: 0.052                # survey: 11.65%
+      reputation: 0.052           # survey: 11.65%
     Fifth bank:
       share: 0.0999
-      heard: 0.012                # survey: 9.14%
+      reputation: 0.012           # survey: 9.14%
     Sixth bank:
       share: 0.0931
-      heard: 0.000                # survey: 8.52%
+      reputation: 0.000           # survey: 8.52%
     Seventh bank:
       share: 0.0916
-      heard: -0.003               # survey: 8.38%
+      reputation: -0.003          # survey: 8.38%
     Eighth bank:
       share: 0.0683
-      heard: -0.052               # survey: 6.25%
+      reputation: -0.052          # survey: 6.25%
     Ninth bank:
       share: 0.0575
-      heard: -0.080               # survey: 5.26%
+      reputation: -0.080          # survey: 5.26%
     Tenth bank:
       share: 0.0399
-      heard: -0.141               # survey: 3.65%
+      reputation: -0.141          # survey: 3.65%
 
 options:
   Today: {}
@@ -54,10 +54,10 @@ options:
     description: Nine encounters in ten are attentive.
     cost_per_year: 13500          # assumption, as in indifferent-staff.yaml
     set:
-      staff.tellers.attentive: 0.9
-      staff.greeters.attentive: 0.9
-      staff.advisers.attentive: 0.95
-      staff.vip_window.attentive: 0.95
+      staff.tellers.attentive_share: 0.9
+      staff.greeters.attentive_share: 0.9
+      staff.advisers.attentive_share: 0.95
+      staff.vip_window.attentive_share: 0.95
 
   Two tellers fewer:
     set:

@@ -7,7 +7,7 @@ scenario: VIP window
 description: How should VIPs be served, and who waits longer for it?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 replications: 30
 seed: 7
 target_wait: 5 min                # the wait that 50% of VIPs find acceptable
@@ -25,7 +25,7 @@ options:
         count: 1
         serves: [vip_line]
         cost_per_hour: 60
-        attentive: 0.8
+        attentive_share: 0.8
 
   VIP window helps others:
     description: The VIPs' teller takes others when no VIP waits; the other three leave VIPs to that window.
@@ -36,7 +36,7 @@ options:
         count: 1
         serves: [vip_line, counter_line]
         cost_per_hour: 60
-        attentive: 0.8
+        attentive_share: 0.8
 
   Nobody first:
     description: VIPs stand in the same line as everybody, in the order of coming.

@@ -8,7 +8,7 @@ scenario: Win-back
 description: Is it worth contacting customers who leave, and how many of them must come back?
 journey: ../journeys/city-branch.yaml
 
-first_day: 2027-01-04
+start_date: 2027-01-04
 seed: 7
 target_wait: 10 min
 

@@ -8,7 +8,7 @@ scenario: 养老金发放日
 description: 每月十五日发养老金，老年客户一早来取现金，柜台前排起长队。怎样安排最有效？
 journey: ../journeys/wangdian.yaml
 
-first_day: 2027-01-15
+start_date: 2027-01-15
 replications: 30
 seed: 7
 target_wait: 10 min

@@ -46,7 +46,7 @@ def compare(
     >>> import journeysim
     >>> options = {"Today": {}, "Five": {"staff.tellers.count": 5}}
     >>> scenario = journeysim.what_if("city-branch", options, days=1)
-    >>> variants = {"usual": {}, "quiet": {"arrivals.scale": 0.6}}
+    >>> variants = {"usual": {}, "quiet": {"arrivals.volume_factor": 0.6}}
     >>> comparison = journeysim.compare(scenario, variants, replications=2)
     >>> comparison["quiet"]["Five"]["wait_mean_min"] < comparison["usual"]["Five"]["wait_mean_min"]
     True

@@ -40,7 +40,7 @@ def _find_price_change(card: Scorecard, option: OptionResult) -> Iterator[Findin
         )
         segment = max(changes, key=lambda name: abs(changes[name]))
         sold = card.definitions[option.name].journey.segments[segment].sold * (1 + changes[segment])
-        yield Finding.of("price_or_sales", key=f"segments.{segment}.sold: {sold:.3g}")
+        yield Finding.of("price_or_sales", key=f"segments.{segment}.sales_factor: {sold:.3g}")
 
 
 def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:

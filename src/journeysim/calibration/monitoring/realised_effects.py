@@ -198,7 +198,8 @@ def find_implemented_options(
             map_name = str(document.get("journey") if isinstance(document, dict) else None)
             if map_name == ALL_BRANCHES and _has_implemented_option(document):
                 problems[question.name] = lazy_format(
-                    "`since` applies to a change in one branch: move the option to a scenario for that branch"
+                    "`implemented_on` applies to a change in one branch: move the option to a scenario for "
+                    "that branch"
                 )
             journey = folder / map_name
             if journey not in maps:

@@ -46,7 +46,7 @@ DAY_PATTERN = r"^(?![0-9.:hH\s]*$).+$"
 def _validate_day_key(value: object) -> object:
     if isinstance(value, int) and 1 <= value <= 31:
         raise make_value_error(
-            "this is not a recognised day or a name defined under days",
+            "this is not a recognised day or a name defined under day_types",
             lazy_format("write {} for the day of the month", format_ordinal(value)),
         )
     return value

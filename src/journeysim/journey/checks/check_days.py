@@ -58,7 +58,9 @@ def check_days(checker: MapChecker) -> None:
         checker.error(
             ("hours",) if never_open else ("arrivals", "day_of_week"),
             "the branch is closed on every day of the week",
-            hint=gettext_noop("in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.scale: 0")
+            hint=gettext_noop(
+                "in an option: hours.2027-08-02..2027-08-20: closed, or arrivals.volume_factor: 0"
+            )
             if never_open
             else "",
         )
@@ -134,7 +136,7 @@ def _check_day_key(
             others = ("open", "close", "at_close") if loc[0] == "hours" else ()
             checker.error(
                 loc,
-                "this is not a recognised day or a name defined under days",
+                "this is not a recognised day or a name defined under day_types",
                 preview_value(term),
                 _build_days_hint(term, [*calendar.names, *others], checker.journey.country),
                 key=not key_is_value,
@@ -176,13 +178,13 @@ def _build_days_hint(term: str, names: Sequence[str], country: str) -> str:
     if (close_name := find_closest_name(named, known, cutoff=0.7)) is not None:
         return lazy_format("did you mean {}{}?", term.removesuffix(named), close_name)
     if not re.fullmatch(r"[^\W\d]+( [^\W\d]+)*", named):
-        return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name defined under days")
+        return gettext_noop("for example mon-fri, 10th, 2027-12-24, or a name defined under day_types")
     return (
         lazy_format(
-            "add country: CN, or list the dates under days, such as {}: 2027-10-01..2027-10-07", named
+            "add country: CN, or list the dates under day_types, such as {}: 2027-10-01..2027-10-07", named
         )
         if named in COUNTRY_DAY_TERMS
-        else lazy_format("list its dates under days, such as {}: 2027-10-01..2027-10-07", named)
+        else lazy_format("list its dates under day_types, such as {}: 2027-10-01..2027-10-07", named)
     )
 
 
@@ -589,7 +591,7 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         checker.error(
             ("arrivals",),
             lazy_format("the arrival rate exceeds {} an hour", MAX_PER_HOUR),
-            lazy_format("{:.6g}, including scale and the day factor", peak),
+            lazy_format("{:.6g}, including volume_factor and the day factor", peak),
         )
     has_pauses = any(len(hours.spans) > 1 for hours in journey.hours_of(dates).values())
     if arrivals.population is not None and has_pauses:
@@ -614,7 +616,9 @@ def _check_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         )
         for key in keys:
             if getattr(arrivals, key) != Arrivals.model_fields[key].default:
-                checker.warn(("arrivals", key), lazy_format(problem, key=key))
+                checker.warn(
+                    ("arrivals", key), lazy_format(problem, key=checker.document.spell(("arrivals", key))[-1])
+                )
 
 
 def _check_weekday_coverage(

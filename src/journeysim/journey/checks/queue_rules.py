@@ -8,6 +8,7 @@ from journeysim.errors import preview_value
 from journeysim.journey.schema.distributions import FALLBACK_KEY
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker
+from journeysim.journey.yaml.key_names import look_up_key
 from journeysim.journey.yaml.reader import Loc
 from journeysim.journey.yaml.scalars import format_map_duration
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
@@ -195,7 +196,9 @@ def _check_shared_rules(checker: MapChecker, lines: tuple[str, ...]) -> None:
             if not same and checker.is_valid("queues", lines[0], key):
                 checker.error(
                     ("queues", name, key),
-                    lazy_format("all queues in a line group must have the same {}", key),
+                    lazy_format(
+                        "all queues in a line group must have the same {}", look_up_key("Queue", key).current
+                    ),
                     hint=lazy_format("use the same value as in {}, the first queue of the group", lines[0]),
                     key=True,
                 )

@@ -359,16 +359,17 @@ class Arrivals(StrictModel):
         1.0,
         description="Multiplier on the number of arriving customers. If the arrivals come from a real log, a "
         "multiplier of 1.1 adds one extra customer for every 10 real ones. To keep the real peaks in demand, "
-        "each extra customer arrives within a few minutes of a real one.",
+        "each extra customer arrives within a few minutes of a real one. In a market, a value below 1 has a "
+        "second meaning: the missing customers have lost their branch, and are more likely to churn.",
         examples=[1.2],
     )
     visit_frequency: Positive = Field(
         1.0,
         description="Multiplier on how often each customer visits the branch without an appointment (1 means "
         "no change). With `visit_frequency: 0.8`, every customer of the bank visits 20% less often. To make "
-        "20% of the bank's customers stop visiting altogether, use `arrivals.scale: 0.8`. In a scenario "
-        "without a `market` section, `visit_frequency` and `arrivals.scale` have the same effect on walk-in "
-        "visits.",
+        "20% of the bank's customers stop visiting altogether, use `arrivals.volume_factor: 0.8`. In a "
+        "scenario without a `market` section, `visit_frequency` and `arrivals.volume_factor` have the same "
+        "effect on walk-in visits.",
         examples=[0.8],
     )
     day_factor: DayFactors | None = Field(

@@ -25,6 +25,7 @@ from journeysim.journey import (
     Loc,
     NonNegative,
     Positive,
+    Rate,
     Share,
     StrictModel,
     Text,
@@ -174,10 +175,10 @@ class StoryRules(StrictModel):
     intensity: Annotated[NonNegative, Field(le=10)] = Field(
         0.0,
         description="Exponent that makes customers talk more about very good or very bad visits than about "
-        "mild ones (0 means no difference). If `telling.intensity` is 1, a visit that pleases or annoys a "
-        "customer twice as much is twice as likely to be talked about. A visit rated 0.5 or -0.5 is talked "
-        "about with the probability set in `telling.probability`. For other visits, that probability is "
-        "multiplied by (|rating| ÷ 0.5) ^ `telling.intensity`.",
+        "mild ones (0 means no difference). If `word_of_mouth.intensity` is 1, a visit that pleases or "
+        "annoys a customer twice as much is twice as likely to be talked about. A visit rated 0.5 or -0.5 is "
+        "talked about with the probability set in `word_of_mouth.probability`. For other visits, that "
+        "probability is multiplied by (|rating| ÷ 0.5) ^ `word_of_mouth.intensity`.",
     )
     told_bad: NonNegative = Field(
         description="How many people hear about a bad visit, on average, if the customer talks about it."
@@ -188,7 +189,7 @@ class StoryRules(StrictModel):
     dispersion: Positive = Field(
         description="How evenly word of mouth is spread over customers: with a smaller value, a few "
         "customers do most of the talking. The number of people that a customer tells about a visit follows "
-        "a negative binomial distribution whose shape parameter is `telling.dispersion`."
+        "a negative binomial distribution whose shape parameter is `word_of_mouth.dispersion`."
     )
     relay: NonNegative = Field(
         description="How many people, on average, a listener passes a customer's story on to."
@@ -310,8 +311,8 @@ class ChurnRules(StrictModel):
     )
     heard: NonNegative = Field(
         description="How strongly a good reputation (what people have heard about the bank) keeps customers "
-        "from leaving. If `leaving.heard` is 0.3, churn falls by about 3% when the bank's reputation rises "
-        "by 0.1."
+        "from leaving. If `churn.reputation` is 0.3, churn falls by about 3% when the bank's reputation "
+        "rises by 0.1."
     )
     usual_heard: Score = Field(
         description="The reputation (-1 to 1) that counts as normal for a bank, and neither raises nor "
@@ -320,13 +321,13 @@ class ChurnRules(StrictModel):
     satisfied: NonNegative = Field(
         0.0,
         description="How strongly satisfaction keeps customers from leaving the bank (0 means not at all). "
-        "If `leaving.satisfied` is 0.8, a customer's risk of leaving falls by about 8% when their "
+        "If `churn.satisfaction_effect` is 0.8, a customer's risk of leaving falls by about 8% when their "
         "satisfaction rises by 0.1.",
     )
     usual_satisfied: Score = Field(
         0.0,
         description="The satisfaction (-1 to 1) at which customers leave the bank at the usual rate. "
-        "Customers who are more satisfied than `leaving.usual_satisfied` leave less often, and less "
+        "Customers who are more satisfied than `churn.usual_satisfied` leave less often, and less "
         "satisfied customers leave more often.",
     )
     price: NonNegative = Field(
@@ -337,8 +338,8 @@ class ChurnRules(StrictModel):
     branch: NonNegative = Field(
         0.0,
         description="How strongly an inconvenient branch or inconvenient opening hours drive customers away. "
-        "If `leaving.branch` is 1.2, customers who no longer have a convenient branch leave the bank "
-        "exp(1.2) = 3.3 times as often as before.",
+        "If `churn.inconvenience_effect` is 1.2, customers who no longer have a convenient branch leave the "
+        "bank exp(1.2) = 3.3 times as often as before.",
     )
     contagion: NonNegative = Field(
         description="Relative increase in a customer's risk of leaving the bank for each friend or relative "
@@ -367,8 +368,8 @@ class ChurnRules(StrictModel):
         UNKNOWN,
         description="How much new customers differ in their tendency to leave the bank (standard deviation ÷ "
         "mean). If customers differ in loyalty, the least loyal leave first, so churn is lower among "
-        "long-standing customers. `fit --customers` estimates `leaving.spread`, `leaving.per_year` and "
-        "`leaving.newcomer` from your customer records.",
+        "long-standing customers. `fit --customers` estimates `churn.heterogeneity`, `churn.annual_rate` and "
+        "`churn.newcomer` from your customer records.",
     )
     pull: NonNegative = Field(
         description=(
@@ -455,9 +456,7 @@ class MoneyRules(StrictModel):
         "With a value of 0.2, a customer who is never served at the branch still brings in 80% of the usual "
         "income, for example from deposits."
     )
-    discount: NonNegative = Field(
-        description="Annual discount rate used to calculate the net present value (NPV)."
-    )
+    discount: Rate = Field(description="Annual discount rate used to calculate the net present value (NPV).")
 
 
 class RelativeChange(NamedTuple):
@@ -563,7 +562,9 @@ def _check_sums(document: Document, invalid: frozenset[Loc]) -> Iterator[Problem
     for loc, names in _SUM_TO_ONE_KEYS:
         values = _get_numbers(document, loc, names, invalid)
         if values is not None and abs(sum(values) - 1) > SHARES_TOLERANCE:
-            problem = lazy_format("{} must sum to 1", ", ".join(names))
+            problem = lazy_format(
+                "{} must sum to 1", ", ".join(str(document.spell((*loc, name))[-1]) for name in names)
+            )
             yield make_problem(
                 document, _locate_error(document, loc, names), problem, f"{sum(values):.6g}", key=True
             )
@@ -579,11 +580,15 @@ def _check_order(document: Document, invalid: frozenset[Loc]) -> Iterator[Proble
                 limit = upper if culprit == lower else lower
                 bound = get_nested(document.data, (*loc, limit))
                 problem = lazy_format(
-                    "the value must be at least {} ({})", format_loc((*loc, limit)), preview_value(bound)
+                    "the value must be at least {} ({})",
+                    format_loc(document.spell((*loc, limit))),
+                    preview_value(bound),
                 )
                 if limit == upper:
                     problem = lazy_format(
-                        "the value must be at most {} ({})", format_loc((*loc, limit)), preview_value(bound)
+                        "the value must be at most {} ({})",
+                        format_loc(document.spell((*loc, limit))),
+                        preview_value(bound),
                     )
                 yield make_problem(document, place, problem, preview_value(get_nested(document.data, place)))
 
@@ -606,16 +611,26 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
             validator = _find_validator(path)
             if validator is None:
                 hint = lazy_format(
-                    "for example leaving.per_year, or for the map {}", ", ".join(MAP_FACTOR_PATHS)
+                    "for example churn.annual_rate, or for the map {}", ", ".join(MAP_FACTOR_PATHS)
                 )
-                yield make_problem(document, loc, "the path of a parameter is required", path, hint, key=True)
+                yield make_problem(
+                    document,
+                    loc,
+                    "the path of a parameter is required",
+                    str(document.spell(loc)[-1]),
+                    hint,
+                    key=True,
+                )
                 continue
             for end in _parse_range(text):
                 try:
                     validator.validate_python(end)
                 except ValidationError as error:
                     problem = lazy_format(
-                        "{} cannot be {:g}: {}", path, end, describe_requirement(error.errors()[0])
+                        "{} cannot be {:g}: {}",
+                        document.spell(loc)[-1],
+                        end,
+                        describe_requirement(error.errors()[0]),
                     )
                     yield make_problem(document, loc, problem, text)
                     break
