@@ -14,6 +14,7 @@ from math import isnan, nan
 
 import numpy as np
 
+from journeysim.answer import compute_very_satisfied_share
 from journeysim.answer.comparable_metrics import compute_metric_factors, get_comparable_metric
 from journeysim.answer.uncertainty import GainDistribution
 from journeysim.branch import UNSERVED_OUTCOME_NAMES
@@ -36,8 +37,7 @@ def build_branch_figures(metrics: Mapping[str, float], preview: Preview, scenari
     visits = _nan_to_none(metrics["visits_per_day"]) or 0.0
     unserved = sum(_nan_to_none(metrics[f"{name}_fraction"]) or 0.0 for name in UNSERVED_OUTCOME_NAMES)
     unhappy = 1 - metrics["good_visits_fraction"]
-    # The Net Promoter Score is the share of happy visits minus the share of unhappy ones.
-    happy = float(np.clip(metrics["visit_promoter_score"] + unhappy, 0.0, 1 - unhappy))
+    happy = compute_very_satisfied_share(1 - unhappy, metrics["visit_promoter_score"])
     return BranchFigures(
         visits_per_day=visits,
         wait_mean_min=_nan_to_none(metrics[get_comparable_metric("wait_mean_min", scenario)]),

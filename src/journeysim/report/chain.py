@@ -18,10 +18,11 @@ from journeysim.answer import (
     OptionResult,
     Recommendation,
     Scorecard,
+    compute_very_satisfied_share,
+    estimate_retention,
     format_days_phrase,
     format_signed,
 )
-from journeysim.answer.derived import compute_very_satisfied_share, estimate_retention
 from journeysim.language import _, translate_name
 from journeysim.report.chain_money import build_money_part
 from journeysim.report.chain_parts import (

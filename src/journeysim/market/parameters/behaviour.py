@@ -7,6 +7,7 @@ module are not used.
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
@@ -637,11 +638,14 @@ def _check_ranges(document: Document, invalid: frozenset[Loc]) -> Iterator[Probl
 
 
 def find_upper_limit(path: str) -> float:
-    """Return the largest value that a numeric behaviour parameter can have."""
+    """Return the largest value that a behaviour parameter can have; only shares and scores have a limit."""
     if tuple(path.split(".")) in _BELOW_ONE_KEYS:
         return 0.999
-    schema = validator.json_schema() if (validator := _find_validator(path)) else {}
-    return float(schema.get("oneOf", [schema])[0].get("le", "inf"))
+    try:
+        (_find_validator(path) or TypeAdapter(float)).validate_python(2.0)
+    except ValidationError:
+        return 1.0
+    return math.inf
 
 
 def _find_validator(path: str) -> TypeAdapter[Any] | None:
