@@ -327,18 +327,6 @@ teams:
     conseil, conseiller, conseillers, asesor, asesores, consulenti, 客户经理, 理财, 顾问
   greeters: greeter, greeters, lobby, reception, welcome, host, hosts, empfang, accueil, recepcion, 大堂, 引导
 
-# Columns of a monthly customer table, matched by parts of their names in the order listed.
-customers:
-  satisfied: satisf, csat, zufrieden, 满意
-  promoter_score: nps, promoter, recommend, empfehl, 推荐
-  closed: closed, lost, left, leavers, churn, attrition, kündig, abgäng, verloren, 流失, 销户
-  opened: opened, new, joined, acquired, neu, zugäng, 新增, 开户
-  start: start, beginning, opening, anfang, beginn, 月初, 期初
-  end: end, closing, 月末, 期末
-  segment: segment, group, gruppe, 客群
-  month: month, date, period, monat, datum, 月份, 日期
-  total: total, active, existing, customers, kunden, 存量, 客户总数, 客户数
-
 # Names of weekdays (with abbreviations) and months. Months are also matched by prefix.
 weekdays:
   monday: >-

@@ -173,8 +173,8 @@ def read_long_cohorts(table: SheetTable) -> ChurnRecords | None:
     names, cells = _join_labels(table, labels), table.get_cells(axis)
     rows = {name: at for at, name in enumerate(dict.fromkeys(names))}
     columns = {cell: at for at, cell in enumerate(dict.fromkeys(cells))}
-    if len(rows) == len(names):
-        return None  # totals, with the start and the end of each period
+    if len(rows) > len(names) * 2 / 3:
+        return None  # the labels do not repeat, so they are dates or figures of another layout
     places = [(rows[name], columns[cell]) for name, cell in zip(names, cells, strict=True)]
     firsts = {place: at for at, place in reversed([*enumerate(places)])}
     problem = gettext_noop("row {}: the same cohort and period appear twice")

@@ -20,6 +20,7 @@ from journeysim.calibration.retention.cells import (
     name_unit,
     normalise_heading,
     parse_duration,
+    parse_number,
 )
 from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
 from journeysim.calibration.retention.records import ChurnRecords
@@ -40,6 +41,8 @@ _ACTIVE_STATUS = (
     r"|not? churn(ed)?|未流失|未销户|(正常|在网|在行|有效|活跃|存续|存量|留存|睡眠|休眠|冻结|挂失)(客户|户)?"
 )
 _MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
+_FEW_ROWS = 0.05
+"""The share of a table's rows that can be faulty without casting doubt on how it is read."""
 _MAX_MISSING_DEPARTURES = 10
 """Departures expected before the first recorded one, above which the records must have begun later.
 
@@ -66,19 +69,21 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     joined = table.find("joined", table.has_dates)
     left = table.find("left", table.has_dates)
     flag, means_leaving = _find_flag(table)
-    if left is None and joined is not None and flag is not None:
+    ids, tenure = table.find("id"), table.find("tenure", lambda at: table.has_numbers(at, parse_duration))
+    if left is tenure is None and flag is not None:
         left = table.find("last_seen", table.has_dates)
-    has_dates = joined is not None and left is not None and not {"tenure", "entry"} & {*table.options.columns}
-    ids = table.find("id")
-    if flag is None and (left is None or (ids is None and not _has_open_ends(table, joined, left))):
+    has_open_ends = left is not None and _has_open_ends(table, joined, left)
+    if flag is None and not has_open_ends and None in (left, ids):
         return None
-    entry = None if has_dates else table.find("entry", table.has_numbers)
-    tenure = None if has_dates else table.find("tenure", lambda at: table.has_numbers(at, parse_duration))
+    entry = None if tenure is None else table.find("entry", lambda at: _is_within(table, at, tenure))
+    # Dates say more than tenures, but only if they are complete and the second is that of leaving.
+    has_dates = None not in (joined, left) and (
+        tenure is None or (has_open_ends and entry is None and _are_dates_clean(table, joined, left))
+    )
     if not has_dates and tenure is None:
         return None
-    if not has_dates:
-        unused = (joined,) if flag is None else (joined, left)
-        table.meanings = {at: how for at, how in table.meanings.items() if at not in unused}
+    unused = (tenure,) if has_dates else (joined,) if flag is None else (joined, left)
+    table.meanings = {at: how for at, how in table.meanings.items() if at not in unused}
     segment = table.find_segment()
     count = table.find("count", lambda at: ids is None and table.has_numbers(at))
     table.drop_totals(joined if has_dates else tenure, flag, ids, segment if count is not None else None)
@@ -94,7 +99,7 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
     table.refuse_rows(count, counts < 0, gettext_noop("row {}: a count of 0 or more is required"))
     spells = (
         _read_dates(table, joined, left, has_left, counts)
-        if tenure is None
+        if has_dates or tenure is None
         else _read_tenures(table, tenure, entry, has_left)
     )
     return _build_records(table, spells, counts, ids, segment)
@@ -105,6 +110,24 @@ def _has_open_ends(table: SheetTable, joined: int | None, left: int) -> bool:
     ends = [row[left] for row in table.rows if joined is None or is_date(row[joined])]
     # Counts can look like years or serial dates, and the latest count may be missing.
     return sum(map(is_missing_date, ends)) > (len(ends) / 3 if table.has_numbers(left) else 0)
+
+
+def _are_dates_clean(table: SheetTable, joined: int | None, left: int | None) -> bool:
+    """Return whether all dates are readable and none of joining is missing, unless a tenure was named."""
+    try:
+        return "tenure" not in table.options.columns and all(table.read_periods(joined, left)[0])
+    except DataFileError:
+        return False
+
+
+def _is_within(table: SheetTable, entry: int, tenure: int) -> bool:
+    """Return whether a column can hold the tenures at entry, which a person's age or a year cannot."""
+    pairs = np.array(
+        [(parse_number(row[entry]), parse_duration(row[tenure])) for row in table.rows], np.float64
+    )
+    units = [find_unit(table.header[at]) for at in (entry, tenure)]
+    scale = units[0] / units[1] if units[0] and units[1] else 1
+    return table.has_numbers(entry) and bool(np.mean(pairs[:, 0] * scale > pairs[:, 1] + 1) < _FEW_ROWS)
 
 
 def _parse_flag(cell: Cell, yes_means_leaving: bool | None) -> bool | None:
@@ -157,7 +180,7 @@ def _drop_incomplete(
         sentence = gettext_noop("{}: {:,} rows without a tenure or a status were left out.")
         if left is not None:
             sentence = gettext_noop("{}: {:,} rows without a date of joining or leaving were left out.")
-        is_many = dropped > len(keep) / 20
+        is_many = dropped > _FEW_ROWS * len(keep)
         (table.add_warning if is_many else table.add_note)(sentence, dropped)
         table.keep_rows(keep)
 
@@ -217,8 +240,8 @@ def _read_tenures(table: SheetTable, at: int, entry_at: int | None, has_left: Bo
         entry_unit = find_unit(table.header[entry_at]) or unit
         table.add_detail(entry_at, name_unit(entry_unit))
         entry = entry * entry_unit / unit
-        problem = gettext_noop("row {}: the tenure at entry must not exceed the tenure")
-        table.refuse_rows(entry_at, entry > tenure + 1, problem)
+        if faulty := np.count_nonzero(entry > tenure + 1):
+            table.add_note(gettext_noop("{}: {:,} rows that end before their entry were left out."), faulty)
     if unit < 1 or (tenure % 1).any():
         return _Spells(entry * unit, tenure * unit, has_left)
     # A tenure of 0 shows that the periods are completed ones, so the customer was on average halfway through
@@ -253,7 +276,7 @@ def _read_dates(
     joined, arrived, left = _to_days(periods[0], 0), _to_days(periods[0], 0.5), _to_days(periods[1], 0.75)
     is_early = has_left & (_to_days(periods[1], 1) <= joined)
     problem = gettext_noop("row {}: the date of leaving must not be before the date of joining")
-    if is_early.sum() > len(left) / 100:
+    if is_early.mean() > _FEW_ROWS:
         table.refuse_rows(
             left_at,
             is_early,
@@ -338,6 +361,7 @@ def _build_records(
     is_seconds = wait is not None and re.search(r"\b(s|secs?|seconds)\b|秒", table.words[wait])
     if wait is not None:
         table.add_detail(wait, lazy_format("seconds") if is_seconds else lazy_format("minutes"))
+    waits = pl.Series([*map(parse_number, table.get_cells(wait))], dtype=pl.Float64).fill_nan(None)
     customers = pl.DataFrame({
         "id": pl.Series(table.get_texts(ids), dtype=pl.String),
         "joined": pl.Series(spells.joined or table.get_cells(None), dtype=pl.Date),
@@ -348,7 +372,7 @@ def _build_records(
         "count": count,
         "segment": pl.Series(table.get_texts(segment), dtype=pl.String),
         "branch": pl.Series(table.get_texts(branch), dtype=pl.String),
-        "mean_wait_min": pl.Series(table.read_numbers(wait) / (60 if is_seconds else 1), nan_to_null=True),
+        "mean_wait_min": waits / (60 if is_seconds else 1),
     })  # fmt: skip
     is_observed = pl.col("joined").is_null() | (pl.col("tenure_months") > pl.col("entry_months"))
     customers = customers.filter(is_observed, pl.col("count") > 0)

@@ -183,7 +183,11 @@ def customers_text(
     """
     with use_language(language):
         listed = list_parameters(loaded.behaviour, find_parameter_sources(loaded))
-        assumed = [parameter.path for parameter in listed if "assumption" in parameter.source]
+        assumed = [
+            parameter.path
+            for parameter in listed
+            if "assumption" in parameter.source and parameter.path not in fit.parameters
+        ]
         churn_assumed = [
             to_current_path(path, "Behaviour").split(".")[1]
             for path in assumed

@@ -67,7 +67,7 @@ def _find_figures(table: SheetTable) -> dict[str, int | None]:
         pattern = "%" if re.search("[万千]|thousand|000", table.words[at]) else r"%|\.\d*[1-9]"
         return is_count(at) and not any(re.search(pattern, str(cell)) for cell in table.sample_cells(at))
 
-    at = {role: table.find(role, is_figure) for role in _SURVEYS}
+    at = {role: table.find(role, table.has_numbers) for role in _SURVEYS}
     at["closed"] = table.find("closed", has_whole_numbers)
     at["retention_rate"] = table.find("retention_rate", lambda each: at["closed"] is None and is_figure(each))
     at |= {role: table.find(role, is_count) for role in ("opened", "start", "end", "retained")}
@@ -176,6 +176,8 @@ def _read_periods(table: SheetTable, at: int, year_at: int | None) -> list[Perio
 def _find_length(table: SheetTable, at: int, periods: list[Period]) -> float:
     """Return the length of a row's period in months, from its label or else from the spacing of the rows."""
     named, spacing = max(each.months for each in periods), find_spacing(periods)
+    if not named and find_unit(table.header[at]) == 1 and (spacing or 1) >= 1:
+        named = 1.0  # a month that is written as a date
     if spacing == PERIOD_MONTHS["day"]:
         # The departures of a weekend are booked on the next working day.
         days = {each.start for each in periods}

@@ -99,7 +99,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     "retained": (gettext_noop("customers who remain"), r"retained|留存"),
     "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugäng|新增|开户"),
     "start": (gettext_noop("customers at the start"), r"start|begin|opening|anfang|[月期年季周]初"),
-    "end": (gettext_noop("customers at the end"), r"\bend|closing|[月期年季周]末"),
+    "end": (gettext_noop("customers at the end"), r"\bend|ende?\b|closing|[月期年季周]末"),
     "total": (
         gettext_noop("customers"),
         rf"^(?!.*({LEAVING_WORDS})).*(total|active|existing|{_CUSTOMERS}s|kunden|存量|总数|[客用]户数)",

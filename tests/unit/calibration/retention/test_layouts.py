@@ -105,6 +105,9 @@ LAYOUTS = {
     "tenure with its unit": people(
         "户龄,状态", lambda n, a, b: [f"{days(a, b)}天", "1-销户" if b else "0-正常"]
     ),
+    "tenure beside other dates": people(
+        "opened,contract_end,tenure_days,entry_age,churn", lambda n, a, b: [a, END, days(a, b), 9000, bool(b)]
+    ),
     "last seen": people("signup_date,last_seen,is_active", lambda n, a, b: [a, b or END, b is None]),
     "only recent leavers": people("id,joined,left", lambda n, a, b: [n, a, b], date(2024, 1, 1), 6000),
     "tenure in days": people(
@@ -176,6 +179,7 @@ LAYOUTS = {
         "Cohort,Size", "MOB{}".format, lambda age: f"{100 - percent(age):.2f}%", size=[9000]
     ),
     "cohorts in columns": turn(triangle("Months since opening")),
+    "segments in columns": by_period("month,Segment A,Segment B", lambda n: [n, count(n), count(n, 5000)]),
     "total row": [*triangle("Cohort"), ["Grand Total", *(count(age) * min(6, 7 - age) for age in range(7))]],
     "unlabelled total": [*triangle("Cohort"), [None, *(count(age) * min(6, 7 - age) for age in range(7))]],
     "total column": [[*row, "合计" if not n else 50_000] for n, row in enumerate(triangle("批次"))],
@@ -328,6 +332,11 @@ def test_small_percentages_follow_their_heading():
     unnamed = table.rename({"churn_rate_pct": "churn"})
     assert "--values" in fit_churn(unnamed).warnings[0]
     assert fit_churn(unnamed, values="percent").recorded_churn == pytest.approx(1 - 0.9985**12)
+
+
+def test_survey_results_need_no_counts():
+    table = pl.DataFrame({"month": [month(0), month(1)], "Net Promoter Score": [20, 30], "满意率": "80%"})
+    assert fit_churn(table).parameters == {"survey.satisfied": 0.8, "survey.promoter_score": 0.25}
 
 
 def test_rescaling_is_never_silent(tmp_path):
