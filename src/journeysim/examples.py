@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 from collections.abc import Iterable
 from pathlib import Path
+from types import ModuleType
+from typing import NoReturn
 
 EXAMPLE_KINDS = ("scenarios", "journeys", "lessons")
 """The folders whose files can be referred to by name alone."""
@@ -111,3 +114,11 @@ def collect_referenced_files(file: Path) -> list[Path]:
 def list_shipped_names(kind: str) -> list[str]:
     """Return the names of the bundled example files of one type, excluding translations."""
     return sorted(file.stem for file in (SHIPPED_DIR / kind).glob("*.yaml") if "." not in file.stem)
+
+
+class _ModuleWithHint(ModuleType):
+    def __call__(self, *_: object, **__: object) -> NoReturn:
+        raise TypeError('a module cannot be called; use journeysim.examples.list_shipped_names("scenarios")')
+
+
+sys.modules[__name__].__class__ = _ModuleWithHint  # people try journeysim.examples()

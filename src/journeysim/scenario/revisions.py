@@ -29,13 +29,20 @@ def apply_arguments(
 ) -> Scenario:
     """Return a scenario updated with the arguments that were passed to `journeysim.run`.
 
-    The arguments are ``options``, ``days`` and ``grid``.
+    The arguments are ``options``, ``days``, ``months`` and ``grid``.
 
     Raises
     ------
     InputError
         If an argument does not apply to a scenario, or a value is invalid.
     """
+    if "months" in settings:
+        others = {key: value for key, value in settings.items() if key != "months"}
+        scenario = apply_arguments(given, options, others)
+        if scenario.baseline_option.market is None:
+            hint = 'use days, or add one with what_if(..., market={"customers": 12000})'
+            raise InputError.at("months", "a horizon in months needs a market", "", hint)
+        return _add_changes(scenario, {"market.months": settings["months"]})
     if isinstance(given, Journey) or not (isinstance(given, Scenario) or is_scenario(given)):
         return what_if(given, {DEFAULT_OPTION_NAME: {}} if options is None else options, **settings)
     if options is not None:
@@ -47,7 +54,7 @@ def apply_arguments(
         )
     scenario = given if isinstance(given, Scenario) else load_scenario(given)
     if "days" in settings and scenario.baseline_option.market is not None:
-        hint = 'use load_scenario(..., changes={"market.months": 6})'
+        hint = "use months instead"
         raise InputError.at("days", "a scenario with a market is simulated in months, not days", "", hint)
     return _replace_settings(scenario, settings)
 

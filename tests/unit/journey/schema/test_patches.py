@@ -222,7 +222,7 @@ def nested(depth: int) -> list[Any]:
         (float("inf"), "finite number"),
         (10**400, "finite number"),
         ({"09:00": None}, "null is not allowed"),
-        ({9: 3}, "keys must be text"),
+        ({9: 3}, "hint: write 09:00"),
         ({"": 3}, "keys must be text"),
         ({1, 2}, "a value of type set cannot be used in a map"),
         (b"5", "a value of type bytes cannot be used in a map"),
