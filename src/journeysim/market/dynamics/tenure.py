@@ -100,7 +100,7 @@ class TenureCurve:
     @property
     def _mean_hazard(self) -> float:
         """The monthly hazard of all customers in the steady state."""
-        return float(-np.log(1 - self._share_below_tenure[1]))
+        return float(-np.log(max(1 - self._share_below_tenure[1], np.finfo(float).tiny)))
 
     @property
     def annual_churn(self) -> float:
