@@ -23,13 +23,19 @@ MAP = {
             "margin_per_year": 1000,
             "patience": {"lognormal": {"median": "15 min", "sigma": 0.6}},
         }
-        for name in ("student", "other")
+        for name in ("student", "retail")
     },
     "needs": {"cash": {"share": 1, "start": "counter"}},
     "arrivals": {"per_hour": {"09:00": PER_DAY / 8}, "day_of_week": {"sat": 0, "sun": 0}},
     "staff": {"tellers": {"count": 4, "serves": ["line"]}},
     "queues": {"line": {}},
-    "touchpoints": {"counter": {"queue": "line", "service": {"gamma": {"mean": "5.5 min", "cv": 0.7}}}},
+    "touchpoints": {
+        "counter": {
+            "stage": "Transact",
+            "queue": "line",
+            "service": {"gamma": {"mean": "5.5 min", "cv": 0.7}},
+        }
+    },
 }
 """The same branch as a journey map."""
 
@@ -50,7 +56,7 @@ def make_bank(seed, ratio, *, months=24, size=8000, monthly_churn=0.012, tellers
 
     def list_customers(which, left):
         joined_on = (FIRST_MONTH + joined[which]).astype("datetime64[D]") + 27
-        segment = np.where(is_student[which], "student", "other")
+        segment = np.where(is_student[which], "student", "retail")
         rows = pl.DataFrame({"customer_id": ids[which], "segment": segment, "joined": joined_on})
         return rows.with_columns(left=pl.lit(left, pl.Date))
 

@@ -21,7 +21,7 @@ from journeysim.market.customers.remembered_waits import (
 )
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.banks import SimulatedBranch
-from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, WAITING, weigh_waiting
+from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, weigh_waiting
 from journeysim.market.parameters.behaviour import ChurnRules
 from journeysim.units import FloatArray
 
@@ -75,23 +75,18 @@ class WaitEffect:
         hazard, satisfaction, wait = hazard[:, ours], state.satisfaction[ours], self.remembered[ours]
         stratum = number_groups(state.segment[ours], np.searchsorted(TENURE_STRATA, state.tenure[ours]))
         involuntary, voluntary = hazard[:FIRST_VOLUNTARY].sum(axis=0), hazard[FIRST_VOLUNTARY:].sum()
+        if state.propensity is not None:  # they are independent of the waits, and would only add noise
+            hazard[FIRST_VOLUNTARY:] /= state.propensity[ours]
 
-        def build_months(strength: float) -> tuple[CustomerMonths, float]:
-            by_reason = weigh_waiting(hazard, satisfaction, rules, strength)
-            switching = by_reason[FIRST_VOLUNTARY:].sum(axis=0)
-            total = max(float(switching.sum()), 1e-300)
-            months = CustomerMonths(wait, -np.expm1(-involuntary - switching * voluntary / total), stratum)
-            return months, 1 - by_reason[WAITING].sum() / total
+        def build_months(strength: float) -> CustomerMonths:
+            switching = weigh_waiting(hazard, satisfaction, rules, strength)[FIRST_VOLUNTARY:].sum(axis=0)
+            switching *= voluntary / max(switching.sum(), 1e-300)
+            return CustomerMonths(wait, -np.expm1(-involuntary - switching), stratum)
 
-        slopes, other_share = np.array(
-            [(months.fit_log_ratio()[0], share) for months, share in map(build_months, _STRENGTHS)]
-        ).T
-        # Waits have no effect at a strength of 0, so the slope there is a chance correlation with the other
-        # reasons for leaving. Among 9,000 customers, it is as large as the error of a bank's own estimate.
-        self._slopes.append(slopes - slopes[0] * other_share)
+        self._slopes.append([build_months(strength).fit_log_ratio()[0] for strength in _STRENGTHS])
         mean = np.maximum.accumulate(np.mean(self._slopes, axis=0))
-        rises = np.diff(mean, prepend=-1.0) > 0
+        rises = np.diff(mean, prepend=-np.inf) > 0
         if rises[1:].any():  # otherwise nobody waits, and the assumed strength stays
             self.strength = float(np.interp(np.log(self.target), mean[rises], _STRENGTHS[rises]))
-        self.ratio = float(np.clip(self.target, 1.0, np.exp(mean[-1])))
-        self.customers = build_months(self.strength)[0]
+        self.ratio = float(np.clip(self.target, *np.exp(mean[[0, -1]])))
+        self.customers = build_months(self.strength)
