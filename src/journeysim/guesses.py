@@ -124,11 +124,11 @@ def hint_at_arguments(function: Callable[P, T]) -> Callable[P, T]:
     def call(*args: P.args, **kwargs: P.kwargs) -> T:
         for name in kwargs:
             if name not in known:
-                hint = (
+                advice = (
                     _suggest(name, known, synonyms) or f"it takes {', '.join(known).removeprefix('self, ')}"
                 )
                 raise TypeError(
-                    f"{function.__qualname__}() got an unexpected keyword argument {name!r}; {hint}"
+                    f"{function.__qualname__}() got an unexpected keyword argument {name!r}; {advice}"
                 )
         return function(*args, **kwargs)
 

@@ -31,6 +31,7 @@ from journeysim.exploration.sliders import (
     list_sliders,
 )
 from journeysim.exploration.workers import Cancelled, make_checkpoint
+from journeysim.guesses import hint_at_arguments
 from journeysim.journey import has_outcomes
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.scenario import Scenario
@@ -106,6 +107,7 @@ class Explorer:
     True
     """
 
+    @hint_at_arguments
     def __init__(
         self,
         source: Source = "city-branch",

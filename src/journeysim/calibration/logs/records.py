@@ -37,6 +37,7 @@ from journeysim.calibration.logs.ticket_rules import (
 )
 from journeysim.errors import AmbiguousInputError, InputError, Problem, suggest_name
 from journeysim.examples import resolve_records_file
+from journeysim.guesses import hint_at_arguments
 from journeysim.journey import (
     MAX_KINDS,
     get_holiday_name,
@@ -143,6 +144,7 @@ class DataFrameLike(Protocol):
     def columns(self) -> Any: ...
 
 
+@hint_at_arguments
 def read_log(
     paths: str | Path | Iterable[str | Path] | DataFrameLike,
     *,

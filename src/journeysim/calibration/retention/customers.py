@@ -40,6 +40,7 @@ from journeysim.calibration.retention.survey import SurveyFit
 from journeysim.calibration.retention.tenure_fit import fit_retention
 from journeysim.calibration.retention.wait_ratio import WaitRatio
 from journeysim.errors import InputError
+from journeysim.guesses import hint_at_arguments
 from journeysim.journey import to_current_path
 from journeysim.language import join_with_commas, lazy_format, translate_lazy
 from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
@@ -164,6 +165,7 @@ class CustomerFit(Mapping[str, Any]):
         return "\n".join(map(translate_lazy, lines))
 
 
+@hint_at_arguments
 def fit_churn(
     customers: Any,
     *,
