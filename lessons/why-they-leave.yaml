@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../schemas/lesson.json
 #
-# On the right no staff are indifferent, yet most dissatisfied customers are still dissatisfied. With this preset,
-# indifferent service causes less churn than the 68% that service training teaches.
-# Neither share was measured.
+# On the right no staff are indifferent, yet most dissatisfied customers are still dissatisfied. With this
+# preset, indifferent service causes less churn than the 68% that service training teaches. Neither share was
+# measured.
 #   journeysim teach lessons/why-they-leave.yaml
 
 lesson: Why customers leave
