@@ -158,8 +158,17 @@ def _read_sheet(tables: Sequence[SheetTable]) -> ChurnRecords | None:
     attempts += [(read_period_totals, table) for table in (*tables, *turned)]
     for read, table in attempts:
         if table.rows and (records := read(replace(table, meanings={}, notes=[], warnings=[]))):
-            return records
+            is_turned = read is read_triangle and any(table is each for each in turned)
+            return _describe_columns_as_cohorts(records, table.header[0]) if is_turned else records
     return None
+
+
+def _describe_columns_as_cohorts(records: ChurnRecords, corner: Cell) -> ChurnRecords:
+    """Say how a triangle with a column per cohort was read, in terms of its own columns."""
+    names = [table.name for table in records.tables]
+    cohorts = " … ".join(dict.fromkeys(names[:1] + names[-1:]))
+    columns = (format_cell(corner) or "#1", lazy_format("period")), (cohorts, records.columns[-1][1])
+    return replace(records, columns=columns)
 
 
 def _transpose(table: SheetTable) -> SheetTable:

@@ -352,6 +352,11 @@ def test_estimate_at_its_limit_and_a_wide_difference_are_warnings():
     assert f"differs widely from the recorded {fit.recorded_churn:.1%}" in fit.warnings[1]
 
 
+def test_cohorts_in_columns_are_described_by_their_headings():
+    fit = fit_churn(pl.DataFrame({"year": [0, 1], "2020": [900, 800], "2021": [700, 600]}))
+    assert "year: period\n  2020 … 2021: customers who remain (counts), by years" in str(fit)
+
+
 def test_pandas_pivots_are_read():
     header, *rows = LAYOUTS["long"]
     table = pd.DataFrame(rows, columns=header).astype({"cohort": "period[M]"})
