@@ -22,7 +22,7 @@ from journeysim.calibration.retention.wait_ratio import (
 )
 from journeysim.calibration.validation.ratings import classify_ratings
 from journeysim.errors import InputError
-from journeysim.journey import join_path
+from journeysim.journey import join_path, sanitise_name
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market import MarketBranch, load_behaviour
 from journeysim.market.customers.remembered_waits import CustomerMonths
@@ -77,7 +77,9 @@ def add_chain(fit: CustomerFit, tickets: CustomerTickets | None, journey: str | 
         ratio = _fit_ratio(follow_table_rows(customers), "table", list_sources(fit.records), new)
     # A churn rate from totals by period already reflects today's tenures.
     if customers is not None and all(each.has_ages for each in fit.records):
-        new.market |= _list_tenures(customers)
+        _add_tenures(customers, new)
+    if scenario is not None:
+        _check_segments(fit, scenario, new)
     notes = [note for note in fit.notes if note not in fit.warnings]
     return replace(
         fit,
@@ -251,14 +253,29 @@ def _estimate_branch_size(scenario: Scenario, visits_per_customer: float) -> int
     return max(round(float(f"{visits / visits_per_customer:.2g}")), _MIN_CUSTOMERS)
 
 
-def _list_tenures(customers: pl.DataFrame) -> dict[str, list[int]]:
-    """Return the key ``tenures`` of a market: the percentiles of today's customers' tenures, if any."""
+def _check_segments(fit: CustomerFit, scenario: Scenario, new: _Additions) -> None:
+    """Say which segments' churn the scenario cannot use, because the map lacks them."""
+    known = {name.casefold() for name in scenario.baseline_option.journey.segments}
+    if missing := [each.name for each in fit.segments if sanitise_name(each.name).casefold() not in known]:
+        sentence = gettext_noop(
+            "The map lacks these segments, so the scenario does not use their own churn rates: {}."
+        )
+        new.notes.append(lazy_format(sentence, join_with_commas(missing)))
+
+
+def _add_tenures(customers: pl.DataFrame, new: _Additions) -> None:
+    """Add the percentiles of today's customers' tenures, if anybody is still a customer."""
     current = customers.filter(~pl.col("churned")).sort("tenure_months")
     if current.is_empty():
-        return {}
+        return
     below = current["count"].to_numpy().cumsum()
     months = current["tenure_months"].to_numpy()[np.searchsorted(below, _TENURE_QUANTILES * below[-1])]
-    return {"tenures": months.astype(int).tolist()}
+    new.market["tenures"] = months.astype(int).tolist()
+    sentence = gettext_noop(
+        "The scenario starts from today's tenures, so its churn is that of today's customers and can drift "
+        "as they age."
+    )
+    new.notes.append(lazy_format(sentence))
 
 
 def simulate_customer_months(fit: CustomerFit) -> CustomerMonths:
