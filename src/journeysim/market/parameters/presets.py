@@ -73,6 +73,21 @@ _MAX_LISTED_PATHS = 3
 _CHOICE_KEYS = ("preset", "file", "set", "add")
 _BEHAVIOUR_KEYS = frozenset(Behaviour.model_fields)
 _FILE_SUFFIXES = (".yaml", ".yml")
+_QUALITY_MEANING = "{} quality of service (0 to 1) that a customer can get from {} employee."
+_RATING_MEANING = "Rating (-1 to 1) that a customer gives when {}."
+_OWN_MEANINGS = {
+    "encounters.attentive.low": _QUALITY_MEANING.format("Lowest", "a friendly, attentive"),
+    "encounters.attentive.high": _QUALITY_MEANING.format("Highest", "a friendly, attentive"),
+    "encounters.indifferent.low": _QUALITY_MEANING.format("Lowest", "an indifferent"),
+    "encounters.indifferent.high": _QUALITY_MEANING.format("Highest", "an indifferent"),
+    "encounters.linear.best": _RATING_MEANING.format("an ordinary service is performed perfectly"),
+    "encounters.linear.worst": _RATING_MEANING.format("an ordinary service is performed very badly"),
+    "encounters.attractive.best": _RATING_MEANING.format("an optional courtesy is performed perfectly"),
+    "encounters.attractive.worst": _RATING_MEANING.format("an optional courtesy is performed very badly"),
+    "encounters.must_be.best": _RATING_MEANING.format("a basic, essential service is performed perfectly"),
+    "encounters.must_be.worst": _RATING_MEANING.format("a basic, essential service is performed very badly"),
+}
+"""Descriptions of the parameters that share one general description in the schema."""
 
 
 @dataclass(frozen=True)
@@ -572,7 +587,9 @@ def list_parameters(
     """
     sources = sources or {}
     return tuple(
-        BehaviourParameter(path, value, field.description or "", sources.get(path) or NO_SOURCE)
+        BehaviourParameter(
+            path, value, _OWN_MEANINGS.get(path, field.description or ""), sources.get(path) or NO_SOURCE
+        )
         for path, value, field in _iter_parameters(behaviour, ())
         if with_unset or value != _OWN_DATA_DEFAULTS.get(path)
     )
