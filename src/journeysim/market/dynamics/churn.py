@@ -49,6 +49,8 @@ DEFAULT_ANNUAL_CHURN = 0.15
 _MAX_LOG_FACTOR = 5.0
 """Limit on the logarithm of a hazard factor; beyond it, virtually every customer leaves."""
 _NEWTON_STEPS = 6
+_MAX_NEWTON_RATIO = 1.5
+"""Limit on a step, for groups so small that their churn hardly responds to the factor."""
 _TENURE_BANDS = np.array([4, 12, 24, 48, 96])
 """Boundaries of the tenure bands of `ChurnCalibration.by_tenure`, in months."""
 _MIN_CONTAGION_WEIGHT = 0.01
@@ -306,15 +308,17 @@ def _solve_group_factors(
 
     The target is the churn that ``target_hazard`` gives.
     """
-    # Start from the ratio of the hazards. People who are sure to leave say nothing about it, and would keep
-    # the iteration from getting there.
+    # Start from the ratio of the hazards. People who are sure to leave say nothing about it.
     stays = np.exp(-target_hazard)
     wanted, given = (np.bincount(group, stays * each, groups) for each in (target_hazard, hazard))
     factor = np.divide(wanted, given, out=np.ones(groups), where=given > 0)
     target = np.bincount(group, 1 - stays, groups)
     for _ in range(_NEWTON_STEPS):
-        lost = np.bincount(group, -np.expm1(-factor[group] * hazard), groups)
-        factor *= np.divide(target, lost, out=np.ones(groups), where=lost > 0)
+        scaled = factor[group] * hazard
+        leaves = -np.expm1(-scaled)
+        lost, slope = (np.bincount(group, each, groups) for each in (leaves, scaled * (1 - leaves)))
+        step = np.divide(target - lost, slope, out=np.zeros(groups), where=slope > 1e-12)
+        factor *= np.clip(1 + step, 1 / _MAX_NEWTON_RATIO, _MAX_NEWTON_RATIO)
     return factor
 
 
