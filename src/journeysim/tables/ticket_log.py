@@ -162,9 +162,10 @@ def _drop_rows_without_times(cleaner: LogCleaner, timeless: pl.Expr) -> None:
 
 
 def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> None:
-    """Treat a time of 00:00:00 as missing in log rows whose other times are during the day.
+    """Treat a time of 00:00:00 as missing where a system writes it for "never".
 
-    Some systems write that time for "never".
+    That is plain in rows whose other times are far from midnight. If a column has mostly such rows, its other
+    midnights are placeholders too.
 
     A customer with a start time but no arrival time is taken to have been served immediately.
     """
@@ -172,10 +173,13 @@ def _clear_placeholder_midnights(cleaner: LogCleaner, times: Sequence[str]) -> N
         return
     midnight = {key: pl.col(key) == pl.col(key).dt.truncate("1d") for key in times}
     other = pl.coalesce(pl.when(~midnight[key]).then(key) for key in times)
-    by_day = other.dt.time().is_between(time(1), time(23, 45)) | other.is_null()
-    # A midnight that comes after the row's other times is real: a service ended then.
-    is_next = {key: (pl.col(key) > other).fill_null(value=False) for key in times}
-    never = [(midnight[key] & by_day & ~is_next[key]).fill_null(value=False) for key in times]
+    never = []
+    for key in times:
+        # A midnight that comes after the row's other times is real: a service ended then.
+        doubtful = midnight[key].fill_null(value=False) & ~(pl.col(key) > other).fill_null(value=False)
+        latest = time.max if key == times[0] else time(23, 45)  # nothing precedes the arrival
+        is_far = other.dt.time().is_between(time(1), latest) | other.is_null()
+        never.append(doubtful & (is_far | (2 * (doubtful & is_far).sum() > doubtful.sum())))
     changed: dict[str, pl.Expr] = {
         key: pl.when(~bad).then(key) for key, bad in zip(times, never, strict=True)
     }

@@ -20,10 +20,11 @@ WARSAW = "warsaw_queues_snapshots.parquet"
 def test_call_centre_gets_a_valid_map_with_its_friday_closure(tmp_path):
     log = find_real_file("anonymous_bank_1999_jan_jul.parquet")
     made = maps_from_log(log, tmp_path / "map.yaml", until="1999-06-30")
-    assert (made.fit.customers, len(made.fit.dates)) == (179_372, 156)
+    assert (made.fit.customers, len(made.fit.dates)) == (180_400, 157)
     friday = made.journey.hours_on(date(1999, 7, 2))
     assert friday.includes(10 * 60)
     assert not friday.includes(18 * 60)
+    assert not friday.includes(23 * 60 + 45)
     assert made.journey.limitations == ()
     assert load_journey(made.recorded_days).arrivals.recorded.dates == made.fit.dates
 
