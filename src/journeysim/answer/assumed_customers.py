@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from journeysim.answer.comparable_metrics import count_open_days_per_year
 from journeysim.running.tasks import build_first_weeks_task
-from journeysim.scenario import Scenario
+from journeysim.scenario import Scenario, scenario_from_journey
 
 _VISITS_PER_CUSTOMER_PER_YEAR = 6.85
 """Assumption: customers visit as often as at the example city branch, which has 12,000 customers."""
@@ -14,7 +14,11 @@ _MIN_ASSUMED_CUSTOMERS = 100
 
 
 def estimate_customers(scenario: Scenario) -> int:
-    """Estimate a branch's number of customers from its simulated visits, to two significant digits."""
+    """Estimate a branch's number of customers from its simulated visits, to two significant digits.
+
+    The estimate depends on the baseline's map alone, not on the scenario's dates or seed.
+    """
+    scenario = scenario_from_journey(scenario.baseline_option.journey)
     today = scenario.baseline_option
     (result,) = replace(build_first_weeks_task(scenario, today), keep_steps=False).run_replication(0)
     visits = next(row.value for row in result.metrics if (row.scope, row.metric) == ("all", "visits_per_day"))

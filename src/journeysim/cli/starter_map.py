@@ -27,6 +27,7 @@ from journeysim.journey import (
     group_weekdays,
     make_value_error,
     normalise_spans,
+    parse_journey,
     parse_spans,
 )
 from journeysim.language import (
@@ -42,7 +43,7 @@ from journeysim.language import (
     translate_lazy,
     use_language,
 )
-from journeysim.scenario import to_yaml
+from journeysim.scenario import scenario_from_journey, to_yaml
 from journeysim.tables import (
     DataFileError,
     NoCountsError,
@@ -150,7 +151,6 @@ class StarterBranch:
     hours: Mapping[str, tuple[Span, ...]]  # opening hours by weekday key, the most common first
     arrivals: str  # the YAML lines of the ``arrivals`` section
     counter_staff: int  # number of employees at the counter
-    daily_arrivals: float  # customers on a typical day
     peak_per_hour: float  # highest arrival rate, in customers per hour
 
     @property
@@ -188,7 +188,7 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
     sheets = None if table is None else _read_count_sheets(table)
     with use_language(lang or _choose_default_language(sheets or {})):
         branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets or {})
-        customers = _ask_customers(branch.daily_arrivals) if market else None
+        customers = _ask_customers(branch, None if table is None else table.parent) if market else None
         make_folder(folder)
         if table is not None:
             shutil.copyfile(table, folder / table.name)
@@ -332,8 +332,6 @@ _ARRIVAL_PROFILES: dict[Language, tuple[float, ...]] = {
 
 The peak is at lunchtime, except in Chinese branches, where it is in the morning.
 """
-_CUSTOMERS_PER_DAILY_VISIT = 20
-"""The size of the customer base per daily visit, assuming about one visit per customer per month."""
 _DEFAULT_CHURN = "15%"
 """The annual churn rate of the ``rules-of-thumb`` preset."""
 _APPROXIMATE_PREFIX: dict[Language, str] = {"en": "about ", "zh": "约 "}
@@ -443,12 +441,15 @@ def _parse_churn_rate(text: str) -> float | None:
     return round(share, 6)
 
 
-def _ask_customers(daily_arrivals: float) -> CustomerBase:
+def _ask_customers(branch: StarterBranch, data_folder: Path | None) -> CustomerBase:
     """Ask the user for the number of customers, the bank's annual profit on each, and the churn rate.
 
     These three inputs affect the NPV most.
     """
-    default = min(round(daily_arrivals * _CUSTOMERS_PER_DAILY_VISIT) or 1, _MAX_ANSWER)
+    from journeysim.answer import estimate_customers  # slow to import
+
+    journey = parse_journey(render_map("Branch", branch, None), folder=data_folder)
+    default = min(estimate_customers(scenario_from_journey(journey)), _MAX_ANSWER)
     prefix = _APPROXIMATE_PREFIX[get_language()]
     return CustomerBase(
         _ask(
@@ -499,7 +500,7 @@ def _ask_branch() -> StarterBranch:
     lines = "\n".join(f"    {format_time(minute)}: {rate:g}" for minute, rate in rates.items())
     arrivals = _(RATES_TEMPLATE).format(customers=customers, rates=lines)
     peak_rate = max(rates.values())
-    return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), customers, peak_rate)
+    return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), peak_rate)
 
 
 def _read_count_sheets(table: Path) -> Mapping[str, Sheet]:
@@ -539,6 +540,4 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Start
     hours = {format_weekdays_key(weekdays): (span,) for span, weekdays in commonest_first}
     peak_rate = max(rate for day in grid.counts for _, rate in grid.per_hour_on(day))
     arrivals = _(COUNTS_TEMPLATE).format(file=to_yaml({"file": table.name}).strip())
-    totals = [sum(counts.values()) for counts in grid.counts.values()]
-    daily_arrivals = sum(totals) / sum(total > 0 for total in totals)
-    return StarterBranch(hours, arrivals, _ask_counter_staff(peak_rate), daily_arrivals, peak_rate)
+    return StarterBranch(hours, arrivals, _ask_counter_staff(peak_rate), peak_rate)
