@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 from tests.support.market.small_town import town
 
+from journeysim.errors import InputError
 from journeysim.market import OURS, MarketOption, project_options
 
 _NO_INFLUENCE = "heard satisfied contagion pull product indifferent_staff waiting died moved rival"
@@ -46,6 +47,28 @@ def test_save_call_retains_its_share_and_pays_per_call():
     ((_, option),) = simulate({"win_back": 0.2, "cost_each": 10}, months=12)
     assert retention(option) == pytest.approx((1 - 0.8 * P) ** 12)
     assert monthly(option, "programme_cost") == pytest.approx(10 * P * monthly(option, "customer_months"))
+
+
+@pytest.mark.parametrize(("at_risk", "called"), [(0.2, 5 * P), (0.001, 1)])
+def test_save_call_also_pays_for_those_who_were_not_leaving(at_risk, called):
+    ((_, option),) = simulate({"win_back": 0.2, "at_risk_share": at_risk, "cost_each": 10}, customers=140)
+    assert retention(option) == pytest.approx((1 - 0.8 * P) ** 3)
+    assert monthly(option, "programme_cost") == pytest.approx(
+        10 * called * monthly(option, "customer_months")
+    )
+
+
+@pytest.mark.parametrize(
+    "programme",
+    [
+        {"win_back": 0.2, "at_risk_share": 0},
+        {"win_back": 0.2, "at_risk_share": 0.5, "after_months": 3},
+        {"churn": 0.5, "at_risk_share": 0.5},
+    ],
+)
+def test_at_risk_share_is_positive_and_only_for_save_calls(programme):
+    with pytest.raises(InputError, match="at_risk_share"):
+        simulate(programme)
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The break-even of an option's programmes: the effect at which its mean 3-year NPV is zero.
+"""The break-even of an option's programmes: the effect at which its mean NPV is zero.
 
 The run has the option's NPV at the assumed effect and at none (see `market.programme_controls`). The
 break-even is interpolated linearly between them, so it is most exact near the assumed effect.
@@ -21,7 +21,11 @@ from journeysim.answer.scorecard import FormattedRange
 from journeysim.answer.uncertainty import GainDistribution
 from journeysim.language import _, gettext_noop
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
-from journeysim.market.projection.programme_controls import NPV_WITHOUT_EFFECT, find_added_programmes
+from journeysim.market.projection.programme_controls import (
+    NPV_WITH_TERMINAL_VALUE,
+    WITHOUT_EFFECT,
+    find_added_programmes,
+)
 from journeysim.statistics import paired_difference
 from journeysim.units import FloatArray
 
@@ -58,6 +62,8 @@ class BreakEven:
     programmes: Mapping[str, Programme]  # the programmes that the option adds or changes
     npv: FloatArray  # relative to the baseline
     npv_without_effect: FloatArray
+    # the same for the NPV with the terminal value; None in runs that were saved without it
+    with_terminal_value: BreakEven | None = None
 
     @property
     def status(self) -> BreakEvenStatus:
@@ -129,8 +135,31 @@ class BreakEven:
     def describe(self, range_text: str) -> list[str]:
         """Describe how effective a retention programme must be to cover its cost.
 
-        A warning that the effect is assumed follows the description.
+        The break-even with the terminal value follows, and then a warning that the effect is assumed.
         """
+        first, *others = self.programmes.values()
+        assumed = (
+            _("These effects are your own assumptions.")
+            if others
+            else _("The effect is your own assumption.")
+        )
+        if self.is_found and not others and first.effect != "stars":
+            assumed = _("The effect of {size} is your own assumption.").format(size=self._format_fraction(1))
+        return [self._state(range_text), *self._state_with_terminal_value(), assumed]
+
+    def _state_with_terminal_value(self) -> list[str]:
+        if (other := self.with_terminal_value) is None:
+            return []
+        if other.status is not self.status:
+            sentence = _("With the lifetime value of the customers gained by month 36: {result}")
+            return [sentence.format(result=other._state(""))]
+        if not self.is_found:
+            return [_("The same holds with the lifetime value of the customers gained by month 36.")]
+        sentence = _("With the lifetime value of the customers gained by month 36, about {size} is enough.")
+        return [sentence.format(size=other.format_range().mean)]
+
+    def _state(self, range_text: str) -> str:
+        """Return the sentence that gives the break-even point, or the reason why there is none."""
         first, *others = self.programmes.values()
         if self.is_found:
             several = _(
@@ -147,14 +176,7 @@ class BreakEven:
                 "{option} has no break-even point, because its effect does not clearly raise the NPV."
             )
         size = self._format_fraction(self._fraction) if self.is_found else ""
-        assumed = (
-            _("These effects are your own assumptions.")
-            if others
-            else _("The effect is your own assumption.")
-        )
-        if self.is_found and not others and first.effect != "stars":
-            assumed = _("The effect of {size} is your own assumption.").format(size=self._format_fraction(1))
-        return [sentence.format(option=self.option, size=size, range=range_text), assumed]
+        return sentence.format(option=self.option, size=size, range=range_text)
 
     def to_document(self) -> dict[str, Any]:
         """Return a retention programme's break-even point as JSON-compatible data.
@@ -182,7 +204,11 @@ class BreakEven:
                 }
                 for name, each in self.programmes.items()
             },
-        }
+        } | (
+            {"with_terminal_value": self.with_terminal_value.to_document()}
+            if self.with_terminal_value
+            else {}
+        )
 
 
 def _compute_effect_size(programme: Programme) -> float:
@@ -195,15 +221,23 @@ def find_break_even(comparer: OptionComparer, option: OptionResult) -> BreakEven
 
     Return None if the option adds no programme or the map has no margins.
     """
-    key = MetricKey(*NPV_WITHOUT_EFFECT)
+    with_terminal_value = _find_break_even(comparer, option, NPV_WITH_TERMINAL_VALUE)
+    return _find_break_even(comparer, option, NPV, with_terminal_value)
+
+
+def _find_break_even(
+    comparer: OptionComparer, option: OptionResult, metric: str, with_terminal_value: BreakEven | None = None
+) -> BreakEven | None:
+    key = MetricKey(*WITHOUT_EFFECT, metric)
     before, after = comparer.get_definition_pair(option)
     if key not in option.estimates or not comparer.uses_npv or before.market is None or after.market is None:
         return None
     rows = comparer.comparable_run.samples.filter(pl.col("scope") == key.scope)
-    baseline_npv = comparer.get_samples(comparer.baseline, NPV)
+    baseline_npv = comparer.get_samples(comparer.baseline, metric)
     return BreakEven(
         option.name,
         find_added_programmes(after.market, before.market),
-        comparer.get_samples(option, NPV) - baseline_npv,
+        comparer.get_samples(option, metric) - baseline_npv,
         group_values_by_metric(rows, option.name)[key] - baseline_npv,
+        with_terminal_value,
     )

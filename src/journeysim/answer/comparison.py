@@ -16,7 +16,7 @@ from journeysim.answer.results import Comparison, MetricKey, OptionResult, group
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, translate_name
-from journeysim.market.projection.programme_controls import PROGRAMME_COST
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE, PROGRAMME_COST
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
@@ -41,7 +41,8 @@ DAYS_TO_RESOLUTION = "days_to_resolution_mean"
 SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
 DAYS_TO_SUCCESS, _STEP_COST = "days_to_success_mean", "step_cost_per_day"
 _METRICS_WITH_OPTION_COSTS = (
-    NPV, "worth", DAILY_NET_VALUE, "net_value_per_year", "option_cost_per_year", "option_cost_once",
+    NPV, NPV_WITH_TERMINAL_VALUE, "worth", DAILY_NET_VALUE, "net_value_per_year", "option_cost_per_year",
+    "option_cost_once",
 )  # fmt: skip
 """Metrics that contain the costs entered for an option."""
 _MULTI_CONTACT_THRESHOLD = 1.5

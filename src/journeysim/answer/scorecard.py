@@ -467,10 +467,10 @@ class Scorecard(OptionComparer):
         """Format a what-if option's 3-year net present value for the results table."""
         return _format_scaled_npv(self.get_gain_distribution(option).spread, self.npv_scale)
 
-    def format_npv_for_sentence(self, option: OptionResult) -> FormattedRange:
+    def format_npv_for_sentence(self, option: OptionResult, metric: str | None = None) -> FormattedRange:
         """Format an option's 3-year net present value in a unit that suits its size."""
         return format_npv_for_sentence(
-            self.get_gain_distribution(option).spread, self.largest_npv, self.currency
+            self.get_gain_distribution(option, metric).spread, self.largest_npv, self.currency
         )
 
     def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:

@@ -14,7 +14,8 @@ from journeysim.answer import (
     format_currency,
     format_signed,
 )
-from journeysim.language import _, translate_name
+from journeysim.language import _, join_sentences, translate_name
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.chain_parts import (
     ChainContext,
     ChainPart,
@@ -74,8 +75,24 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
-    sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
+    sentence = join_sentences(
+        [
+            _describe_payback(card, selection.named, compute_gains(selection.named)),
+            *_describe_terminal_value(card, selection.named),
+        ]
+    )
     return ChainPart("money", _("The money"), sentence, (chart,), series, note=selection.note)
+
+
+def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]:
+    """Return a sentence with an option's NPV including the terminal value, if that differs visibly."""
+    if NPV_WITH_TERMINAL_VALUE not in option.metrics:
+        return []
+    npv = card.format_npv_for_sentence(option, NPV_WITH_TERMINAL_VALUE)
+    if npv.mean == card.format_npv_for_sentence(option).mean:
+        return []
+    sentence = _("With the lifetime value of the customers gained or lost by then, its NPV is {amount}.")
+    return [sentence.format(amount=f"{npv.mean} {npv.unit}".rstrip())]
 
 
 def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from functools import cache, partial
 
 import numpy as np
@@ -71,6 +72,19 @@ def test_break_even_sentence(found, sentence):
     assert json.dumps(found.to_document(), allow_nan=False)
 
 
+@pytest.mark.parametrize(
+    ("npv", "with_terminal_value", "ending"),
+    [
+        (0, 200, "by month 36, about 20% is enough."),
+        (-150, 200, "by month 36: X pays off if it wins back more than 20% of lost customers."),
+        (-190, -150, "The same holds with the lifetime value of the customers gained by month 36."),
+    ],
+)
+def test_break_even_is_also_given_with_the_terminal_value(npv, with_terminal_value, ending):
+    short, long = (build_break_even(-200, CALL, npv=(each, each)) for each in (npv, with_terminal_value))
+    assert replace(short, with_terminal_value=long).describe("")[1].endswith(ending)
+
+
 def run_option(programme, option=None, replications=2, **market):
     options = {"Today": {}, "Option": {"set": {"market.programmes.P": programme}} | (option or {})}
     market = {"customers": 400, "months": 36, "churn_per_year": {"young": 0.2, "old": 0.2}} | market
@@ -95,8 +109,11 @@ def test_terminal_report_and_json_give_the_same_break_even():
     assert "break_even" not in today
     assert needed["easiest"] <= needed["break_even"] <= needed["hardest"] < needed["assumed"] == 0.4
     share = f"{100 * needed['break_even']:.2g}%"
+    lower = option["break_even"]["with_terminal_value"]["programmes"]["P"]["break_even"]
+    assert 0 < lower < needed["break_even"] / 1.5
     page = build_first_page(run)
     for text in (format_answer(run), " ".join(page.lead), option["answer"]):
+        assert f"by month 36, about {100 * lower:.2g}% is enough." in " ".join(text.split())
         assert f"pays off if it wins back more than {share} of lost customers" in " ".join(text.split())
         assert "The effect of 40% is your own assumption." in " ".join(text.split())
     with use_language("zh"):

@@ -8,6 +8,7 @@ missing from the reported counts, which follow the expected moves (see `flows`).
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 import numpy as np
@@ -32,6 +33,7 @@ from journeysim.market.dynamics.people import sample_dispositions
 from journeysim.market.dynamics.programmes import ProgrammeEffects, record_movers
 from journeysim.market.dynamics.propagation import compute_custom_hazard_factor
 from journeysim.market.dynamics.risk_selection import RISK_FADING
+from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.word_of_mouth import has_market_rule
 from journeysim.units import BoolArray, FloatArray, IntArray
 
@@ -157,7 +159,9 @@ class ChurnChoiceModel:
         )
         return CustomerFlows(out.size, out.by_reason, out.to_bank), movers, out
 
-    def count_treated(self, effects: ProgrammeEffects, customers: FloatArray) -> dict[str, float]:
+    def count_treated(
+        self, effects: ProgrammeEffects, customers: FloatArray, programmes: Mapping[str, Programme]
+    ) -> dict[str, float]:
         """Return how many people each marketing programme is expected to spend money on this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
@@ -170,8 +174,14 @@ class ChurnChoiceModel:
             (effects.contacted, self.interventions.would_switch),
             (effects.referred, self.interventions.joins),
         )
+        # A save call also reaches people who were not going to leave, at most everybody whom it covers.
         return {
-            name: float((weight * probability)[people].sum())
+            name: float(
+                min(
+                    (weight * probability)[people].sum() / programmes[name].at_risk_share,
+                    weight[people].sum(),
+                )
+            )
             for by_programme, probability in probabilities
             for name, people in by_programme.items()
         }

@@ -12,6 +12,7 @@ from journeysim.market import OURS, MarketOption
 from journeysim.market.dynamics.churn import FIRST_VOLUNTARY, ChurnCalibration
 from journeysim.market.dynamics.flows import RETAINED_COHORT, CustomerFlows, merge_our_cohorts
 from journeysim.market.dynamics.programmes import ProgrammeEffects, mark_referred
+from journeysim.market.parameters.word_of_mouth_schema import Programme
 from journeysim.market.projection.replication import project_options
 from journeysim.market.word_of_mouth import MarketRules
 
@@ -78,7 +79,9 @@ def test_programmes_by_hand():
     assert_allclose(treated.churn[:2], plain.churn[:2])
     assert_allclose(treated.churn[2:].sum(axis=0), [0.8 * switches[0], joins])
     customers = model.compute_expected_flows().before
-    assert model.count_treated(treatment, customers) == pytest.approx({"call": switches[0], "reward": joins})
+    programmes = {"call": Programme(win_back=0.2), "reward": Programme(referral=0.1)}
+    counts = model.count_treated(treatment, customers, programmes)
+    assert counts == pytest.approx({"call": switches[0], "reward": joins})
 
 
 def test_cohort_without_simulated_people_churns_like_its_bank():

@@ -1,0 +1,38 @@
+"""Whether the customers gained or lost by the end of the third year would change what the NPV says."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from journeysim.answer.comparison import NPV
+from journeysim.answer.decision.records import Finding, Money
+from journeysim.answer.scorecard import Scorecard
+from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
+
+_MAX_REVERSALS = 3
+
+
+def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
+    """Yield a finding if the terminal value changes the sign of an option's NPV, or the options' order."""
+    if not card.uses_npv or NPV_WITH_TERMINAL_VALUE not in card.baseline.metrics:
+        return
+    # Less than one unit of the currency is a rounding error.
+    npv, with_terminal_value = (
+        {
+            option.name: round(card.get_comparison(option, metric).difference.difference)
+            for option in filter(card.has_npv, card.others)
+        }
+        for metric in (NPV, NPV_WITH_TERMINAL_VALUE)
+    )
+    changes = [
+        Finding.of("turns_into_gain" if amount > 0 else "turns_into_loss", option=name, amount=Money(amount))
+        for name, amount in sorted(with_terminal_value.items(), key=lambda item: -item[1])
+        if amount * npv[name] < 0
+    ][:_MAX_REVERSALS]
+    order = sorted((option.name for option in card.ranked_options), key=lambda name: -npv[name])
+    for before, after in zip(order, sorted(order, key=lambda name: -with_terminal_value[name]), strict=True):
+        if before != after:
+            changes.append(Finding.of("overtakes", option=after, other=before))
+            break
+    if changes:
+        yield Finding.of("terminal_value", effects=tuple(changes))
