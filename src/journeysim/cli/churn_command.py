@@ -47,40 +47,34 @@ def fit_churn(
         Path | None,
         typer.Option(
             metavar="FILE",
-            help="With --map, draw churn and satisfaction against the wait, recorded beside simulated (PNG, "
-            "SVG or PDF).",
+            help="With --map, draw recorded and simulated churn against the wait (.png, .svg, .pdf).",
         ),
     ] = None,
     column: Annotated[
         list[str] | None,
         typer.Option(
             metavar="MEANING=NAME",
-            help="Say what a column contains, as in `--column left=Closed`; repeatable. The usual meanings "
-            "are id, joined, left, tenure, churned, active, entry, count, segment, cohort, size, age, "
-            "remaining, period, start, end, closed, opened and churn_rate. A ticket log has those of `fit`, "
-            "and customer.",
+            help="Say what a column holds, such as left=Closed (see above); repeatable.",
         ),
     ] = None,
     period: Annotated[
         str | None,
         typer.Option(
-            metavar="day|week|month|quarter|half-year|year",
-            help="The unit of tenures, or the time that each row of totals covers; default: from the "
-            "headings and dates.",
+            metavar="PERIOD",
+            help="Unit of tenures or totals: day, week, month, quarter, half-year or year.",
         ),
     ] = None,
     values: Annotated[
         str | None,
         typer.Option(
-            metavar="counts|shares|percent", help="What the figures in a table of cohorts or rates are."
+            metavar="KIND", help="What a table of cohorts or rates holds: counts, shares or percent."
         ),
     ] = None,
     measure: Annotated[
         str | None,
         typer.Option(
-            metavar="remaining|lost|cumulative",
-            help="Whether a cohort's cells count those who remain, who left in each period, or who have "
-            "left so far.",
+            metavar="KIND",
+            help="Whom a cohort's cells count: remaining, lost (in each period) or cumulative (lost so far).",
         ),
     ] = None,
     since: Annotated[

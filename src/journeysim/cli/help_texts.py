@@ -84,6 +84,10 @@ A table can have one row per customer (dates of joining and leaving, or a tenure
 customers who remain in each cohort, or give totals or churn rates by period. The output says how each column
 was read. If a table is ambiguous, the message names the option that resolves it.
 
+The usual meanings for --column are `id`, `joined`, `left`, `tenure`, `churned`, `active`, `entry`, `count`,
+`segment`, `cohort`, `size`, `age`, `remaining`, `period`, `start`, `end`, `closed`, `opened` and churn_rate.
+A ticket log has those of `fit`, and `customer`.
+
 \b
 Examples, with your own records:
   journeysim fit-churn customers.csv
