@@ -108,7 +108,7 @@ class ChurnChoiceModel:
         u = memo.get_or_compute(
             ("leaving", month), lambda: _draw_uniforms(streams, "leaving", np.arange(state.people), 0, month)
         )
-        expected, movers, sums = self._evaluate(u)
+        expected, movers, future_risk, risk_surprise = self._evaluate(u)
         person = movers.person
         # Death and moving away come first, so that they affect the same people in every option.
         reason = (u[person] >= movers.churn[:-1].cumsum(axis=0)).sum(axis=0)
@@ -125,16 +125,17 @@ class ChurnChoiceModel:
         cell = find_cells(state, self.is_retained, person)
         np.add.at(sampled.by_reason, (*cell, reason), moves.origin == OURS)
         np.add.at(sampled.to_bank, (*cell, moves.destination), 1.0)
-        mean_risk = sums.future_risk / np.maximum(expected.before, 1.0)
+        mean_risk = future_risk / np.maximum(expected.before, 1.0)
         surplus = (sampled.by_reason - expected.by_reason).sum(axis=2)
-        return MonthEndMoves(moves, sampled, expected, sums.risk_surprise - mean_risk * surplus)
+        return MonthEndMoves(moves, sampled, expected, risk_surprise - mean_risk * surplus)
 
     def _evaluate(
         self, u: FloatArray | None
-    ) -> tuple[CustomerFlows, MoveProbabilities, market_loops.MoveOutputs]:
+    ) -> tuple[CustomerFlows, MoveProbabilities, FloatArray, FloatArray]:
         """Evaluate the churn model, returning the expected customer flows between banks.
 
-        The probabilities of the people who churn at the uniform random numbers ``u`` are also returned.
+        The probabilities of the people who churn at the uniform random numbers ``u`` are also returned,
+        followed by each cell's future risk and risk surprise (see `risk_selection`).
         """
         banks, reasons, capacity = self.state.banks, len(ALL_REASONS), 0 if u is None else u.size
         cells = banks + 1, self.hazard_inputs.segments
@@ -157,12 +158,12 @@ class ChurnChoiceModel:
         movers = MoveProbabilities(
             out.mover[:count].copy(), rows[:reasons], rows[reasons:-banks], rows[-banks:]
         )
-        return CustomerFlows(out.size, out.by_reason, out.to_bank), movers, out
+        return CustomerFlows(out.size, out.by_reason, out.to_bank), movers, out.future_risk, out.risk_surprise
 
     def count_treated(
         self, effects: ProgrammeEffects, customers: FloatArray, programmes: Mapping[str, Programme]
     ) -> dict[str, float]:
-        """Return how many people each marketing programme is expected to spend money on this month.
+        """Return how many people each programme is expected to spend money on this month.
 
         Call this after the moves have been sampled. Like the flows, the counts are scaled from the simulated
         people to ``customers``, shape (cohorts, segments).
@@ -242,7 +243,7 @@ def build_interventions(
     penalties: FloatArray | None = None,
     effects: ProgrammeEffects | None = None,
 ) -> market_loops.Interventions:
-    """Collect the effects of proposed changes on churn, as arrays for the C code.
+    """Collect the effects of an option on churn, as arrays for the C code.
 
     These are hazard factors, an option's churn penalties and programme effects.
     """
