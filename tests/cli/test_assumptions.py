@@ -27,7 +27,7 @@ def printed(cli):
 def test_accepts_presets_scenarios_maps_and_behaviour_files(cli, printed):
     default = printed()
     assert default.startswith("Rules of thumb: ")
-    assert "telling.told_bad" in default
+    assert "word_of_mouth.told_bad" in default
     assert printed("rules-of-thumb") == printed("map.yaml") == printed("scenario.yaml") == default
     assert printed("evidence").startswith("Evidence: ")
     cli.write("own.yaml", load_preset("evidence").text.replace("behaviour: Evidence", "behaviour: Ours"))
@@ -102,7 +102,7 @@ def test_check_validates_behaviour_files(cli):
     assert f"bare.yaml: ok, Evidence: {count} assumptions, 1 without a source\n" in good
     bad = cli("check", "bad.yaml", "own.yaml")
     assert bad.returncode == 2
-    assert "telling.told_bad: a number of 0 or more is required, found -9" in bad.stderr
+    assert "word_of_mouth.told_bad: a number of 0 or more is required, found -9" in bad.stderr
     assert "complaints: grumble, complain, media must sum to 1, found 0.93" in bad.stderr
     assert "own.yaml: ok" in bad.stdout
 

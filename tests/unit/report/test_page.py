@@ -311,16 +311,16 @@ def test_branch_report_lists_only_experience_parameters(reports: Reports) -> Non
     set_by_scenario = "Parameters set by this scenario"
     judging = {"waiting", "encounters", "effort", "visits"}
     assert {row[0].partition(".")[0] for row in of_visits[all_constants][1:]} == judging
-    assert "telling.told_bad" in {row[0] for row in of_market[all_constants]}
+    assert "word_of_mouth.told_bad" in {row[0] for row in of_market[all_constants]}
     assert set_by_scenario not in of_visits
-    assert [row[:2] for row in of_market[set_by_scenario][1:]] == [["telling.told_bad", "12.0"]]
+    assert [row[:2] for row in of_market[set_by_scenario][1:]] == [["word_of_mouth.told_bad", "12.0"]]
     drawn = (
         'Assumptions sampled in each simulation. Entries that start with "map" are multipliers of the '
         "map's values"
     )
     assert drawn not in of_visits
     source = "TARP, according to secondary sources: 2 to 20, depending on the industry"
-    assert ["money.acquisition", "2 to 20", source] in [list(row) for row in of_market[drawn]]
+    assert ["money.acquisition_cost_ratio", "2 to 20", source] in [list(row) for row in of_market[drawn]]
     for kind, shown in (("options", of_visits), ("market", of_market)):
         rows = shown[all_constants][1:]
         assert sum(int(row[1]) for row in shown["Behaviour parameters by type of source"][1:]) == len(rows)

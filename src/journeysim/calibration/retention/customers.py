@@ -41,7 +41,7 @@ from journeysim.calibration.retention.tenure_fit import fit_retention
 from journeysim.calibration.retention.wait_ratio import WaitRatio
 from journeysim.errors import InputError
 from journeysim.guesses import hint_at_arguments
-from journeysim.journey import to_current_path
+from journeysim.journey import accept_either_name, to_current_path
 from journeysim.language import join_with_commas, lazy_format, translate_lazy
 from journeysim.market import DEFAULT_PRESET, TenureCurve, is_file_name, load_behaviour
 from journeysim.tables import parse_date_order
@@ -90,8 +90,8 @@ class CustomerFit(Mapping[str, Any]):
 
     @property
     def parameters(self) -> dict[str, float | str]:
-        """The estimated customer behaviour parameters, keyed by dotted name such as ``leaving.spread``."""
-        return {parameter.path: parameter.value for parameter in self.found}
+        """The estimated customer behaviour parameters, keyed by dotted name such as ``churn.newcomer``."""
+        return accept_either_name({parameter.path: parameter.value for parameter in self.found}, ".Behaviour")
 
     @property
     def is_poor(self) -> bool:

@@ -182,7 +182,8 @@ def test_shift_is_not_worked_on_excepted_days() -> None:
     on_duty = [get_step_value(journey.roster_on("tellers", day), 600) for day in week]
     assert on_duty == [1, 1, 3, 3, 1]
     with pytest.raises(
-        InputError, match="except: this is not a recognised day or a name defined under days, found someday"
+        InputError,
+        match="except: this is not a recognised day or a name defined under day_types, found someday",
     ):
         read({"shifts": {"usual": {**shift, "except": ["someday"]}}})
 
@@ -268,18 +269,18 @@ SHIFT = {"people": 1, "on": "fri", "hours": "09:00-15:00"}
 
 REFUSED: dict[str, tuple[Data, str]] = {
     "reserved name": ({"days": {"mon": ["2027-01-04"]}, "hours": {"mon-fri": "09:00-17:00"}}, "days.mon: this name is reserved or already in use, found mon, hint: choose another name"),
-    "number": ({"days": {**NAMES, "rent": [10]}}, ("days.rent[1]: this is not a recognised day or a name defined under days, found 10, hint: write "
+    "number": ({"days": {**NAMES, "rent": [10]}}, ("days.rent[1]: this is not a recognised day or a name defined under day_types, found 10, hint: write "
         "10th for the day of the month")),
-    "self-reference": ({"days": {**NAMES, "rent": ["rent"]}}, "days.rent: this is not a recognised day or a name defined under days, found rent"),
-    "last working day": ({"days": {**NAMES, "rent": "last working day"}}, ("days.rent: this is not a recognised day or a name defined under days, found last working day, "
+    "self-reference": ({"days": {**NAMES, "rent": ["rent"]}}, "days.rent: this is not a recognised day or a name defined under day_types, found rent"),
+    "last working day": ({"days": {**NAMES, "rent": "last working day"}}, ("days.rent: this is not a recognised day or a name defined under day_types, found last working day, "
         "hint: write last day or before, which means the last day of the month, or the previous working day "
         "if the branch is closed then")),
-    "month": ({"days": {**NAMES, "rent": "august"}}, ("days.rent: this is not a recognised day or a name defined under days, found august, hint: write "
+    "month": ({"days": {**NAMES, "rent": "august"}}, ("days.rent: this is not a recognised day or a name defined under day_types, found august, hint: write "
         "2027-08-01..2027-08-31")),
-    "date with dots": ({"hours": {**HOURS, "24.12.2027": "closed"}}, ('hours."24.12.2027": this is not a recognised day or a name defined under days, found 24.12.2027, '
+    "date with dots": ({"hours": {**HOURS, "24.12.2027": "closed"}}, ('hours."24.12.2027": this is not a recognised day or a name defined under day_types, found 24.12.2027, '
         "hint: write 2027-12-24")),
-    "a holiday in Chinese": ({"hours": {**HOURS, "春节": "closed"}}, "hint: list its dates under days, such as 春节: 2027-10-01..2027-10-07"),
-    "no such date": ({"hours": {**HOURS, "2027-02-30": "closed"}}, "hours.2027-02-30: this is not a recognised day or a name defined under days"),
+    "a holiday in Chinese": ({"hours": {**HOURS, "春节": "closed"}}, "hint: list its dates under day_types, such as 春节: 2027-10-01..2027-10-07"),
+    "no such date": ({"hours": {**HOURS, "2027-02-30": "closed"}}, "hours.2027-02-30: this is not a recognised day or a name defined under day_types"),
     "hours without minutes": ({"hours": {**HOURS, "sun": "9-12"}}, ("hours.sun: a start and end time are required, in the form HH:MM-HH:MM, found 9-12, hint: write "
         "09:00-12:00")),
     "hours of an afternoon": ({"hours": {**HOURS, "sun": "9-5"}}, "found 9-5, hint: write 09:00-17:00"),
@@ -291,7 +292,7 @@ REFUSED: dict[str, tuple[Data, str]] = {
         "09:00-12:30, 14:00-16:30")),
     "hours from midnight": ({"hours": {"fri": "22:00-23:00, 24:00-03:00"}}, ("hours.fri: a start and end time are required, found 22:00-23:00, 24:00-03:00, hint: write "
         "00:00-03:00")),
-    "unknown name": ({"arrivals": {"per_hour": 6, "day_factor": {"payday": 2}}}, ("arrivals.day_factor.payday: this is not a recognised day or a name defined under days, found "
+    "unknown name": ({"arrivals": {"per_hour": 6, "day_factor": {"payday": 2}}}, ("arrivals.day_factor.payday: this is not a recognised day or a name defined under day_types, found "
         "payday, hint: did you mean pay day?")),
     "unknown name after": ({"arrivals": {"per_hour": 6, "day_factor": {"after holidays": 2}}}, "found after holidays, hint: did you mean after holiday?"),
     "no entry for a day": ({"arrivals": {"per_hour": {"mon-fri": 6}}}, ("arrivals.per_hour: there is no entry for sat 2027-01-02, although the branch is open, hint: add "

@@ -59,7 +59,7 @@ def test_unknown_country_is_rejected(country):
 
 
 def test_holiday_without_country_gets_hint():
-    with pytest.raises(InputError, match="add country: CN, or list the dates under days"):
+    with pytest.raises(InputError, match="add country: CN, or list the dates under day_types"):
         in_country("")
 
 

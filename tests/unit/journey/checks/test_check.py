@@ -67,7 +67,7 @@ REFUSED = {
     "segment's share": ("    share: 0.9\n", "", "segments.regular.share: the key share is missing, hint: for example share: 0.9"),
     "needs": ("{regular: 0.3, vip: 0.6}", "{regular: 0.3, vip: 0.5}", "needs: the need shares of segment vip must sum to 1, found 0.9"),
     "need's share": ("{share: {regular: 0.3, vip: 0.6}, start", "{start", "needs.advice.share: the key share is missing"),
-    "need's share in percent": ("{regular: 0.3, vip: 0.6}", "30%", "needs.advice.share: a number is required, found 30%, hint: write 0.3"),
+    "need's share with a comma": ("{regular: 0.3, vip: 0.6}", "0,3", "needs.advice.share: a number is required, found 0,3, hint: write 0.3"),
     "cost with its currency": ("cost_per_hour: 60", "cost_per_hour: 60 EUR", "staff.tellers.cost_per_hour: a number is required, found 60 EUR, hint: write 60"),
     "need's segment": ("{regular: 0.3, vip: 0.6}", "{regular: 0.3, vip: 0.6, vipp: 0.1}", "needs.advice.share.vipp: unknown segment, found vipp, hint: did you mean vip?"),
     "split": ("counter: 0.4}, when", "counter: 0.5}, when", "touchpoints.welcome.next[2].to: these shares must sum to 1, found 1.1"),
@@ -97,7 +97,7 @@ REFUSED = {
     "acceptable wait": ("{constant: 5 min}", "{constant: 0 min}", "segments.vip.acceptable_wait: an acceptable wait above 0 is required"),
     "no rate": ("{09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}", "{}", "arrivals.per_hour: at least one time is required, found {}"),
     "no arrivals": ("  per_hour: {09:00: 24, 10:00: 40, 12:00: 55, 14:00: 30}\n", "", "arrivals: either per_hour or from_log is required, found neither"),
-    "arrival rate too high": ("scale: 1.0", "scale: 10000", "arrivals: the arrival rate exceeds 100000 an hour, found 660000, including scale and the day factor"),
+    "arrival rate too high": ("scale: 1.0", "scale: 10000", "arrivals: the arrival rate exceeds 100000 an hour, found 660000, including volume_factor and the day factor"),
     "never open": ("{mon: 1.2, sat: 0.6, sun: 0}", "{mon: 0, tue: 0, wed: 0, thu: 0, fri: 0, sat: 0, sun: 0}", "arrivals.day_of_week: the branch is closed on every day of the week"),
     "balk without reason": ("balk: {at_length: 6, probability: 0.5}", "balk: {probability: 0.5}", "queues.kiosk_line.balk: at_length or expected_wait is required"),
     "last rule": ("      - {to: leave}\n", "", ("touchpoints.counter.next[1]: the last rule must apply to all remaining customers, hint: add - {to: "

@@ -173,7 +173,7 @@ touchpoints:
 
 def test_less_common_forms_validate() -> None:
     data = parse_document(FURTHER_FORMS, "x").data
-    VALIDATOR.validate(data)
+    VALIDATOR.validate(to_current_data(data, "Journey"))
     Journey.model_validate(data)
 
 

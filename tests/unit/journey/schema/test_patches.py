@@ -181,7 +181,10 @@ def test_series_and_arrays_become_lists(column) -> None:
                 "instead"
             ),
         ),
-        ("queues.counter_line.conditions.seated", "entries of queues.counter_line.conditions have no names"),
+        (
+            "queues.counter_line.waiting_conditions.seated",
+            "entries of queues.counter_line.waiting_conditions have no names",
+        ),
         ("segments.regular.patience.gama.mean", "unknown path, found gama, hint: did you mean gamma?"),
         ("", "a path of names joined by dots is required"),
         ("staff..count", "a path of names joined by dots is required"),
@@ -290,22 +293,22 @@ options:
 def test_errors_point_at_patching_file(city: Journey) -> None:
     scenario = parse_document(SCENARIO, "scenario.yaml")
     with pytest.raises(InputError) as caught:
-        apply_patches(city.document, read_patches(scenario, ("options", "Fewer", "set")))
+        apply_patches(city.document, read_patches(scenario, ("options", "Fewer")))
     expected = "scenario.yaml:6:7: touchpoints.welcome.servce: unknown path, found servce, hint: did you mean"
     assert str(caught.value) == f"{expected} service?"
     with pytest.raises(InputError) as caught:
-        apply_patches(city.document, read_removals(scenario, ("options", "Worse", "remove")))
+        apply_patches(city.document, read_removals(scenario, ("options", "Worse")))
     assert str(caught.value).startswith(
         "scenario.yaml:13:14: segments.vip.patience: there is nothing to remove"
     )
-    first = read_patches(scenario, ("options", "Fewer", "set"))[:1]
+    first = read_patches(scenario, ("options", "Fewer"))[:1]
     with pytest.raises(InputError) as caught:
         build_journey(apply_patches(city.document, first))
     assert str(caught.value).startswith(
         "scenario.yaml:5:46: staff.tellers.count.10:00: a number of 0 or more"
     )
     with pytest.raises(InputError) as caught:
-        build_journey(apply_patches(city.document, read_patches(scenario, ("options", "Worse", "set"))))
+        build_journey(apply_patches(city.document, read_patches(scenario, ("options", "Worse"))))
     assert str(caught.value).startswith(
         "scenario.yaml:10:13: touchpoints.counter.next[1].to: unknown touchpoint"
     )
@@ -314,7 +317,7 @@ def test_errors_point_at_patching_file(city: Journey) -> None:
 def test_errors_in_unpatched_keys_point_at_map(city: Journey) -> None:
     scenario = parse_document("set: {queues.door.capacity: 5, segments.regular.share: 0.8}", "scenario.yaml")
     with pytest.raises(InputError) as caught:
-        build_journey(apply_patches(city.document, read_patches(scenario, ("set",))))
+        build_journey(apply_patches(city.document, read_patches(scenario, ())))
     assert str(caught.value) == (
         "map.yaml:6:1: segments: the segment shares must sum to 1, found 0.9, hint: the total is 0.1 too "
         "low, so adjust another share as well"

@@ -157,7 +157,7 @@ def test_invalid_name_is_rejected(text: str, words: str) -> None:
         ("queues.line.capacity", True, "a whole number is required"),
         ("touchpoints.counter.moment_of_truth", 1, "true or false is required"),
         ("touchpoints.counter.moment_of_truth", "true", "true or false is required"),
-        ("touchpoints.counter.moment_of_truth", "yes", "true or false is required"),
+        ("touchpoints.counter.moment_of_truth", "maybe", "true or false is required"),
         ("staff.tellers.serves", [], "at least 1 entry"),
     ],
 )

@@ -13,7 +13,7 @@ from tests.unit.market.parameters.test_presets import MAP
 
 from journeysim.answer.remarks import collect_assumptions
 from journeysim.files import to_yaml
-from journeysim.journey import get_nested
+from journeysim.journey import get_nested, to_current_path
 from journeysim.market import (
     PRESETS,
     default_behaviour,
@@ -133,4 +133,4 @@ def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     assert "service training teaches that a dissatisfied customer tells 8 to 10 people" in joined
     for path in leaves(default_behaviour().model_dump()):
         if path not in ("behaviour", "description", "preset", "known"):
-            assert any(line.startswith(f"{path} ") for line in lines), path
+            assert any(line.startswith(to_current_path(path, "Behaviour") + " ") for line in lines), path

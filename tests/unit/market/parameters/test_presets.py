@@ -12,7 +12,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
-from journeysim.journey import get_nested
+from journeysim.journey import get_nested, to_current_data
 from journeysim.market import (
     PRESETS,
     Behaviour,
@@ -256,15 +256,18 @@ def test_all_errors_in_a_file_are_reported_together(folder: Path) -> None:
     )
     (folder / "bad.yaml").write_text(text)
     problems = scenario_problems("behaviour: bad.yaml\nseed: -1\nset: {staff.tellers.cuont: 3}\n", folder)
-    starts = ("telling.told_bad: a number is required, found nine", "waiting.overestimaton: unknown key")
+    starts = (
+        "word_of_mouth.told_bad: a number is required, found nine",
+        "waiting.overestimaton: unknown key",
+    )
     starts += (
         "complaints: grumble, complain, media must sum to 1, found 1.03",
         "waiting.acceptable.median: the unit",
     )
-    starts += ("leaving.contagion_months: this key has no value",)
+    starts += ("churn.contagion_months: this key has no value",)
     for start in starts:
         assert any(line.startswith("bad.yaml:") and f": {start}" in line for line in problems), start
-    assert any("leaving.rival" in line for line in problems)
+    assert any("churn.rival" in line for line in problems)
     assert not any("indifferent_staff" in line for line in problems)
     assert any(line.startswith("s.yaml:4:7: seed") for line in problems)
     assert any(line.startswith("s.yaml:5:7: staff.tellers.cuont") for line in problems)
@@ -310,8 +313,9 @@ def test_ordering_constraints_between_parameters(path: str, word: str, limit: st
         # The upper quality bound is already 1, so lower that bound instead.
         path, word, limit, bound, beyond = limit, "at least", path, 0.6, 0.599
     (line,) = behaviour_problems({"set": {path: beyond}})
+    shown = limit.replace("telling", "word_of_mouth")
     assert line.startswith(
-        f"behaviour: behaviour.{path}: the value must be {word} {limit} ({bound}), found {beyond}"
+        f"behaviour: behaviour.{path}: the value must be {word} {shown} ({bound}), found {beyond}"
     )
 
 
@@ -353,7 +357,7 @@ def test_missing_parameters_are_taken_from_the_preset() -> None:
         ("own.yaml", True),
         ({"preset": "evidence"}, True),
         ({"file": "own.yaml", "set": {"telling.told_bad": 3, "leaving.per_year": "unknown"}}, True),
-        (load_preset("evidence").data, True),
+        (to_current_data(load_preset("evidence").data, "Behaviour"), True),
         ("evidenc", False),
         ({"prest": "evidence"}, False),
         ({"preset": "evidenc"}, False),
@@ -368,5 +372,5 @@ def test_schema_validates_behaviour_forms(behaviour: Any, right: bool) -> None:
 
 def test_schema_lists_parameter_paths() -> None:
     choice = build_scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
-    assert choice["properties"]["telling.told_bad"]["description"]
+    assert choice["properties"]["word_of_mouth.told_bad"]["description"]
     assert list(choice["properties"]) == [constant.path for constant in list_parameters(default_behaviour())]
