@@ -243,11 +243,14 @@ class Scorecard(OptionComparer):
         It must be clearly better on one of the two, and clearly worse on no key metric.
         """
 
-        def beats(first: OptionResult, second: OptionResult, metric: str) -> bool:
-            return self.is_clearly_better(first, second, metric, self.get_effect(first, metric).threshold)
+        def get_lead(metric: str, first: OptionResult = option, second: OptionResult = other) -> float:
+            return self.get_effect(first, metric).gain - self.get_effect(second, metric).gain
 
-        def get_lead(metric: str) -> float:
-            return self.get_effect(option, metric).gain - self.get_effect(other, metric).gain
+        def beats(first: OptionResult, second: OptionResult, metric: str) -> bool:
+            threshold = self.get_effect(first, metric).threshold
+            return get_lead(metric, first, second) > 0 and self.is_clearly_better(
+                first, second, metric, threshold
+            )
 
         saving = self.compute_full_cost(other) - self.compute_full_cost(option)
         if min(get_lead(SERVICE_LEVEL), get_lead(DAILY_NET_VALUE) if self.has_outcome_values else saving) < 0:

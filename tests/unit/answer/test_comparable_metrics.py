@@ -61,7 +61,10 @@ def test_cutting_needed_appointments_is_not_recommended(advisers: Run):
     advice = recommend_option(advisers)
     assert advice.option == "One fewer"
     assert advice.sentences[:2] == (
-        "One fewer saves 333 a day; the share served within 10 min does not clearly change.",
+        (
+            "One fewer (advisers cut from 4 to 3) saves 333 a day; the share served within 10 min does not "
+            "clearly change."
+        ),
         (
             "The share of appointment slots booked changes from 75% to 100%, and the next free slot is "
             "still 1 day away."
@@ -80,9 +83,7 @@ def test_extra_adviser_does_not_create_demand(advisers: Run):
 def test_branch_without_customers_reports_no_service_level():
     nobody = "{staff.tellers.count: 0, staff.advisers.count: 0}"
     closed = run_options(f"days: 6\nreplications: 2\noptions: {{Today: {{}}, Closed: {{set: {nobody}}}}}\n")
-    assert closed.answers["Closed"].startswith(
-        "Closed: no customers come at all. 210 customers a week stay away"
-    )
+    assert "): no customers come at all. 210 customers a week stay away" in closed.answers["Closed"]
 
 
 def test_closing_one_day_shows_the_same_saving_everywhere():
@@ -144,7 +145,7 @@ def test_customers_moved_out_of_the_queue_count_as_served_immediately():
     advice = recommend_option(moved)
     assert advice.option == "App"
     change = f"rises from {today.metrics[SERVICE_LEVEL].mean:.0%} to {app.metrics[SERVICE_LEVEL].mean:.0%}"
-    assert f"App: the share of customers served within 10 min {change}" in advice.sentences[0]
+    assert f"): the share of customers served within 10 min {change}" in advice.sentences[0]
     assert "customers who do not need to queue count as served immediately" in describe_basis(moved, "App")
 
 

@@ -132,7 +132,7 @@ def test_an_option_that_changes_an_unnamed_exit_is_not_ranked_and_the_lines_are_
     run = simulate(build_mortgage_scenario(MOST_DROP, named=False))
     advice = recommend_option(run)
     assert advice.subject is None
-    assert advice.sentences[0].startswith("Not ranked: Most drop out. The share of cases that end at talk")
+    assert advice.sentences[1].startswith("Not ranked: Most drop out. The share of cases that end at talk")
     assert advice.lines[0] == "outcomes:"
     assert "\n".join(advice.lines) in format_answer(run)
     assert build_first_page(run).lines == advice.lines
@@ -148,7 +148,7 @@ def test_a_log_shorter_than_the_warm_up_is_not_ranked(tmp_path):
     )
     advice = recommend_option(simulate(scenario))
     assert advice.subject is None
-    assert advice.sentences[0].startswith("The options are not ranked: the log covers 5 days")
+    assert advice.sentences[1].startswith("The options are not ranked: the log covers 5 days")
     with pytest.raises(InputError, match="a log longer than the warm-up"):
         select(scenario, "successes_per_day", SelectionRule(0.1), execution=SINGLE_PROCESS)
 

@@ -40,5 +40,7 @@ def is_self_explanatory(name: str, changes: Sequence[Finding]) -> bool:
 def _mentions(text: str, names: Iterable[str]) -> bool:
     """Return whether a text has a word that begins like a word of one of the names or of their labels."""
     words = _WORD.findall(" ".join(f"{name} {translate_name(name)}" for name in names).lower())
-    stems = {word.removesuffix("s")[:_STEM_LENGTH] for word in words if not word.isdigit()}
-    return any(word.removesuffix("s")[:_STEM_LENGTH] in stems for word in _WORD.findall(text))
+    stems = tuple(
+        word[:_STEM_LENGTH] for word in words if not word.isascii() or (word.isalpha() and word[2:])
+    )
+    return any(word.startswith(stems) for word in _WORD.findall(text))

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import polars as pl
 
-from journeysim.answer import Run, describe_verdict
+from journeysim.answer import Run, describe_option, describe_verdict
 from journeysim.branch import list_warm_up_days
 from journeysim.errors import InputError, suggest_name
 from journeysim.journey import Journey, Touchpoint
@@ -167,7 +167,9 @@ def build_persona_map(
     consequences = collect_consequences(run, options)
     names = tuple(format_option_name(each.sample.option.name) for each in reversed(options))
     shown_options = (
-        _("As-is: {before} → To-be: {after}").format(before=names[0], after=names[-1]) if as_is else names[0]
+        _("As-is: {before} → To-be: {after}").format(before=names[0], after=describe_option(run, to_be.name))
+        if as_is
+        else names[0]
     )
     # One persona can gain from an option that the run as a whole advises against.
     verdict = describe_verdict(run) if as_is else ""
