@@ -240,7 +240,8 @@ class Scorecard(OptionComparer):
     def dominates(self, option: OptionResult, other: OptionResult) -> bool:
         """Return whether an option is at least as good as another on service and on money, and beats it.
 
-        It must be clearly better on one of the two, and clearly worse on no key metric.
+        It must be clearly better on one of the two, and clearly worse on no key metric. If it is clearly
+        better on both, only a result of whole cases that has no price, such as fewer contacts, offsets it.
         """
 
         def get_lead(metric: str, first: OptionResult = option, second: OptionResult = other) -> float:
@@ -257,10 +258,12 @@ class Scorecard(OptionComparer):
             return False
         earns_more = beats(option, other, DAILY_NET_VALUE) if self.has_outcome_values else saving > 0
         wins = earns_more + beats(option, other, SERVICE_LEVEL)
-        # An option without a clear gain of its own could be ahead in one respect by chance.
-        return wins >= (1 if self.list_gains(option) else 2) and not any(
-            beats(other, option, effect.key.metric) for effect in self.list_key_effects(other)
-        )
+        drawbacks = [each for each in self.list_key_effects(other) if beats(other, option, each.key.metric)]
+        if wins == 2:
+            priced = (SUCCESS_RATE, SUCCESSES) if self._has_priced_successes else ()
+            return all(is_about_visits(each) or each.key.metric in priced for each in drawbacks)
+        # An option without a clear gain of its own could be level in the other respect by chance.
+        return wins == 1 and bool(self.list_gains(option)) and not drawbacks
 
     def saves_by_serving_fewer(self, option: OptionResult) -> bool:
         """Return whether an option saves money while leaving more customers unserved.

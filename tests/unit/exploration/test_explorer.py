@@ -6,7 +6,7 @@ import gc
 import json
 import os
 import signal
-from itertools import pairwise
+from itertools import dropwhile, pairwise
 from pathlib import Path
 
 import polars as pl
@@ -93,7 +93,10 @@ def test_run_prints_the_final_numbers_for_the_copied_scenario(snapshots, tmp_pat
     printed = command("run", "copied.yaml", "--jobs", "1", "--lang", "en", folder=tmp_path, columns=120)
     assert printed.returncode == 0, printed.stderr
     lines = printed.stdout.replace("−", "-").replace("?", "").splitlines()
-    rows = {line[:7].strip(): line.split() for line in lines}
+    today, *below = dropwhile(lambda line: not line.startswith("Today"), lines)
+    # The option's label is too long to share a line with its numbers.
+    rows = {"Today": today.split(), "Tellers": " ".join(below[:2]).split()}
+    assert below[0].startswith("Tellers cut from 2 to 1, 20% fewer visits and 5 min of extra waiting")
     for name, figures in (("Today", final.today), ("Tellers", final.what_if)):
         assert f"{figures.branch.service_level:.0%}" in rows[name]
         assert f"{figures.market.satisfied_customers:.0%}" in rows[name]

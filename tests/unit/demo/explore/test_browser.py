@@ -105,8 +105,11 @@ def test_page_shows_the_final_figures_and_copies_a_scenario_that_gives_them(
     page = open_page(server.address, values=ONE_TELLER, permissions=["clipboard-read", "clipboard-write"])
     result = explorer.evaluate(ONE_TELLER)
     fewer = round(-result.effect.customers.mean)
+    doubt = {"worse": "", "uncertain": ", which may be random variation"}
+    assert result.judgement.words["en"] in page.locator("#details").inner_text()
     assert page.locator("h1").inner_text() == (
-        f"With tellers cut from 2 to 1, you have {fewer} fewer customers after a year."
+        f"With tellers cut from 2 to 1, you have {fewer} fewer customers after a year"
+        f"{doubt[result.judgement.effects['customers_end']]}."
     )
     assert page.locator("h2").all_inner_texts() == [
         "They wait",
