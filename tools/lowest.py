@@ -15,7 +15,9 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 ENVIRONMENT = ROOT / "build/lowest"
 SMALL_MARKET = "--set market.customers=600 --set market.months=2 --set market.burn_in_months=2"
-TICKETS = shlex.quote(str(ROOT / "journeys/data/branch-tickets.csv"))
+TICKETS_FILE = ROOT / "journeys/data/branch-tickets.csv"
+TICKETS = shlex.quote(str(TICKETS_FILE))
+CUSTOMERS = "month,customers at start,accounts closed\n2026-01,9000,90\n2026-02,8990,101\n"
 COUNTS = "time,Mon,Tue,Wed,Thu,Fri\n09:00,5,4,4,5,6\n09:30,9,8,8,8,9\n"
 MARKET = """
 scenario: Small market
@@ -25,6 +27,7 @@ market: {customers: 600, months: 2, burn_in_months: 2}
 
 COMMANDS = (
     "new branch --market",
+    "examples",
     "check four-tellers",
     "arrivals city-branch counts.csv",
     "assumptions evidence",
@@ -38,6 +41,8 @@ COMMANDS = (
     "draw four-tellers -o map.svg",
     f"fit {TICKETS} --until 2027-03-31 -o fitted.yaml",
     f"backtest fitted.yaml {TICKETS}",
+    "review bank",
+    "fit-churn customers.csv",
     "roster four-tellers --replications 2 --confirm-replications 2",
     "optimise market.yaml --replications 2 --confirm-replications 2",
     "best branch/what-if.yaml --metric wait_mean_min --minimise --min-difference 5 --max-replications 20",
@@ -63,6 +68,9 @@ def main() -> None:
     program, failed = install_lowest_versions(), 0
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "counts.csv").write_text(COUNTS, encoding="utf-8")
+        Path(folder, "customers.csv").write_text(CUSTOMERS, encoding="utf-8")
+        Path(folder, "bank/records").mkdir(parents=True)
+        shutil.copy(TICKETS_FILE, Path(folder, "bank/records"))
         Path(folder, "market.yaml").write_text(MARKET, encoding="utf-8")
 
         def call(command: str) -> subprocess.CompletedProcess[str]:

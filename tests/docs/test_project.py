@@ -128,7 +128,7 @@ def test_lowest_versions_check_covers_every_command() -> None:
     from tools.lowest import COMMANDS
 
     documented = re.findall(
-        r"^## ([a-z]+)$", (ROOT / "docs/reference/cli.md").read_text("utf-8"), re.MULTILINE
+        r"^## ([a-z-]+)$", (ROOT / "docs/reference/cli.md").read_text("utf-8"), re.MULTILINE
     )
     assert {command.split()[0] for command in COMMANDS} == set(documented)
 
