@@ -100,6 +100,7 @@ class TicketColumnMatcher:
             get_known_names("tickets", folder, "words"),
         )
         self._cells = cells
+        self._given_numbers = [given[role] for role in ("customer", "rating") if role in given]
         self.by_role, self.proposal = dict(given), dict[str, str]()
         unassigned = [name for name in cells.columns if name not in given.values()]
         self._normalised = {name: normalise_name(name) for name in unassigned}
@@ -164,7 +165,9 @@ class TicketColumnMatcher:
 
     def _assign_by_values(self) -> None:
         """Identify a log's timestamp and duration columns from their values rather than their names."""
-        columns, rows = self.by_role, self._cells.head(_SAMPLE_ROWS)
+        columns = self.by_role
+        # Customer ids and ratings are numbers that could pass for durations.
+        rows = self._cells.head(_SAMPLE_ROWS).drop(self._given_numbers, strict=False)
         mapping = infer_column_mapping(rows)
         inferred, is_confident = (
             self._infer_from_two_timestamps(rows)

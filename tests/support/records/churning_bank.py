@@ -16,6 +16,7 @@ FIRST_MONTH = np.datetime64("2025-01")
 PER_DAY, DAYS_PER_MONTH = 304, 21
 MAP = {
     "journey": "Test branch",
+    "assumed": [],
     "hours": {"open": "09:00", "close": "17:00"},
     "segments": {
         name: {

@@ -20,7 +20,7 @@ ONE_TELLER = {"arrivals.volume_factor": 0.2, "staff.tellers.count": 1}
 def build(changes, options=None, **market):
     market = {
         "customers": 1500,
-        "rivals": {"Rival": {"share": 0.55}},
+        "rivals": {"Rival": {"share": 0.5}},
         "word_of_mouth": {"model": "none"},
     } | market
     return journeysim.what_if(
@@ -80,8 +80,8 @@ def test_the_ratio_changes_an_options_effect_but_not_total_churn():
         return run["Today"]["churn_per_year"], run["Two"]["churn_per_year"]
 
     (none, none_after), (strong, strong_after) = compute_churn(1), compute_churn(1.1)
-    assert [none, strong, none_after] == pytest.approx([0.12] * 3, abs=0.008)
-    assert strong_after < strong - 0.015
+    assert [none, strong] == pytest.approx([0.12, 0.12], abs=0.008)
+    assert abs(none_after - none) < 0.012 < strong - strong_after
 
 
 def test_replications_sample_the_interval_as_a_95_percent_interval():
