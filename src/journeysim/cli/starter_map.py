@@ -95,9 +95,9 @@ queues:
   advice_line: {{}}
 
 touchpoints:                     # service times: mean and variability (cv = standard deviation / mean)
-  counter: {{stage: Transact, queue: counter_line, service: {{gamma: {{mean: {counter_min} min, cv: 0.7}}}}}}
-  advice: {{stage: Advise, queue: advice_line, service: {{gamma: {{mean: {advice_min} min, cv: 0.5}}}}}}
-""")
+  counter: {{stage: Transact, queue: counter_line, service_time: {{gamma: {{mean: {counter_min} min, cv: 0.7}}}}}}
+  advice: {{stage: Advise, queue: advice_line, service_time: {{gamma: {{mean: {advice_min} min, cv: 0.5}}}}}}
+""")  # noqa: E501 -- the line is shorter once it is filled in
 
 RATES_TEMPLATE = gettext_noop("""\
   per_hour:                      # customers per hour from each time onwards; {customers} a day in total
@@ -313,7 +313,7 @@ def render_what_if(branch: StarterBranch, customers: CustomerBase | None) -> str
 
 def _render_market(customers: CustomerBase) -> str:
     share = customers.annual_churn
-    setting = f"set: {{behaviour.leaving.per_year: {share or 0.05}}}"
+    setting = f"set: {{behaviour.churn.annual_rate: {share or 0.05}}}"
     churn_line = (
         _("# {setting}     # annual churn rate: uncomment this line once you know it")
         if share is None

@@ -242,7 +242,7 @@ def _list_current_keys(kind: Any) -> dict[str, FieldInfo]:
     return {look_up_key(section, key).current: field for key, field in fields.items()}
 
 
-def suggest_key(name: str, kind: Any, present: Container[str] = ()) -> str:
+def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
     """Return a hint with the key that an unknown name probably means, or else with all valid keys.
 
     ``kind`` is the type of the mapping, and ``present`` holds the keys that it has already.
@@ -296,7 +296,7 @@ def _convert_error_detail(
             document, loc[:-1], describe_requirement(detail), hint=_get_hint(context), key=True
         )
     if kind == "extra_forbidden":
-        hint = suggest_key(
+        hint = build_key_hint(
             str(loc[-1]), find_type(model, loc[:-1]), get_nested(document.data, loc[:-1]) or ()
         )
         return make_problem(document, loc, lazy_format(UNKNOWN_KEY), hint=hint, key=True)

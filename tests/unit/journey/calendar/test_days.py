@@ -297,7 +297,7 @@ REFUSED: dict[str, tuple[Data, str]] = {
     "unknown name after": ({"arrivals": {"per_hour": 6, "day_factor": {"after holidays": 2}}}, "found after holidays, hint: did you mean after holiday?"),
     "no entry for a day": ({"arrivals": {"per_hour": {"mon-fri": 6}}}, ("arrivals.per_hour: there is no entry for sat 2027-01-02, although the branch is open, hint: add "
         "sat: 0")),
-    "time among days": ({"arrivals": {"per_hour": {"mon-sat": 6, "09:00": 7}}}, ("arrivals.per_hour.09:00: this is not a recognised day or a name defined under days, found 09:00, "
+    "time among days": ({"arrivals": {"per_hour": {"mon-sat": 6, "09:00": 7}}}, ("arrivals.per_hour.09:00: this is not a recognised day or a name defined under day_types, found 09:00, "
         "hint: put times under a day, such as every day: {09:00: 3}")),
     "key and its alias": ({"arrivals": {"per_hour": 6, "day_factor": {"mon": 2}, "day_of_week": {"mon": 2}}}, "arrivals.day_of_week: use either day_factor or day_of_week, not both"),
     "break outside": ({"tellers": {"shifts": {"a": {**SHIFT, "break": "1 h", "between": "14:30-15:30"}}}}, ("staff.tellers.shifts.a.between: the break is outside the shift, found 14:30-15:30, hint: choose "

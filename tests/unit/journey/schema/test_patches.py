@@ -295,7 +295,7 @@ def test_errors_point_at_patching_file(city: Journey) -> None:
     with pytest.raises(InputError) as caught:
         apply_patches(city.document, read_patches(scenario, ("options", "Fewer")))
     expected = "scenario.yaml:6:7: touchpoints.welcome.servce: unknown path, found servce, hint: did you mean"
-    assert str(caught.value) == f"{expected} service?"
+    assert str(caught.value) == f"{expected} service_time?"
     with pytest.raises(InputError) as caught:
         apply_patches(city.document, read_removals(scenario, ("options", "Worse")))
     assert str(caught.value).startswith(
