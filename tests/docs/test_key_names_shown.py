@@ -17,7 +17,8 @@ FORMER_NAME = re.compile(
     r"\b(?:burn_in_months|if_reneged|first_day|sold_if_satisfied|first_months|by_strength)\b"
     r"|\b(?:leaving|telling)\.(?!md\b)[a-z]\w+|\b(?:arrivals\.scale|money\.(?:discount|acquisition))\b"
     r"|\b(?:staff|touchpoints|segments|queues)\.\w+\.(?:sick|attentive|service|fails|sold|calls|conditions)\b"
-    r"|(?<![\w.])(?:(?:service|rules): \{|(?:fails|sick|sold|attentive|heard): \d|worlds: (?:none|random))"
+    r"|(?<![\w.])(?:service: \{(?:constant|exponential|gamma|lognormal|by_need)|rules: \{"
+    r"|(?:fails|sick|sold|attentive|heard): \d|worlds: (?:none|random))"
 )
 """The former names that cannot be mistaken for ordinary words or for the keys of results."""
 

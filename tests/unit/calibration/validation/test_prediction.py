@@ -41,9 +41,9 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
     path = maps_from_log([tmp_path / "march.csv"], tmp_path / "branch.yaml").path
     written = path.read_bytes()
     for before in (
-        re.sub(rb"(?m)^trust: .*$", b"trust: no-queue  # says Ann", written),
-        re.sub(rb"(?m)^trust: .*\n", b"", written),
-        re.sub(rb"(?m)^trust: .*\n", b"", written).replace(b"\n", b"\r\n"),
+        re.sub(rb"(?m)^validation_status: .*$", b"validation_status: no-queue  # says Ann", written),
+        re.sub(rb"(?m)^validation_status: .*\n", b"", written),
+        re.sub(rb"(?m)^validation_status: .*\n", b"", written).replace(b"\n", b"\r\n"),
     ):
         path.write_bytes(before)
         validate(path, [tmp_path / "march.csv"], replications=1, write=True)
@@ -54,7 +54,7 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
         validate(path, [tmp_path / "april.csv"], replications=5, write=True)
         assert load_journey(path).trust == "what-ifs"
         lines = set(path.read_bytes().split(b"\n")) - set(before.split(b"\n"))
-        assert [line.split(b"#")[0].strip() for line in lines] == [b"trust: what-ifs"]
+        assert [line.split(b"#")[0].strip() for line in lines] == [b"validation_status: what-ifs"]
 
 
 def test_validate_reads_its_map_once(branch, monkeypatch, capsys):
