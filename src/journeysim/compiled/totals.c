@@ -1,4 +1,4 @@
-/* Integer totals over simulated steps and visits, by segment and by touchpoint. */
+/* Integer totals over simulated steps and visits, by segment, by touchpoint and by need. */
 #include <stddef.h>
 
 #include "branch_day.h"
@@ -20,7 +20,7 @@ typedef struct {
         *queue_length_seen, *outcome, *released, *follow_up;
     const RuleEffects *effects; /* NULL if the map has no optional queue rules */
     int64_t steps;
-    const int64_t *segment, *contact, *case_day; /* by visit */
+    const int64_t *segment, *need, *contact, *case_day; /* by visit */
     const uint32_t *day;
     int64_t opens, closes, target_wait; /* ticks */
     int64_t segments;
@@ -28,6 +28,7 @@ typedef struct {
     int64_t half_hour;                                        /* ticks */
     int64_t sum_columns;                                      /* length of VisitSum in Python, as a check */
     int64_t *sums, *longest_wait, *longest_queue, *histogram; /* by unit: all, segments, touchpoints */
+    int64_t *need_sums;                                       /* by need: the columns of add_to_need() */
     int64_t *busy, *late;                                     /* by staff group: ticks before and after closing */
     int64_t *half_hours; /* by half hour of arrival: visits, those queued, those served within target */
 } TotalsArgs;
@@ -116,6 +117,17 @@ INLINE void add_to_unit(const TotalsArgs *in, int64_t unit, const Tally *tally) 
         in->histogram[unit * (in->bins + 1) + min_value((tally->wait - 1) / in->bin_ticks, in->bins)]++;
 }
 
+/* Adds a visit to its need. Only the columns that are reported by need are filled. */
+INLINE void add_to_need(const TotalsArgs *in, int64_t need, const Tally *visit) {
+    int64_t *sums = in->need_sums + need * SUMS;
+    sums[COUNT]++;
+    sums[WITHIN_TARGET] += visit->within_target;
+    sums[QUEUED] += visit->queued;
+    sums[CASES] += visit->ends_case;
+    sums[CONTACTS] += visit->contacts;
+    sums[CASE_DAYS] += visit->case_days;
+}
+
 INLINE void add_queue_length(
     const TotalsArgs *in, int64_t i, int64_t segment_unit, int64_t touchpoint_unit, const Tally *step) {
     int64_t length = in->queue_length_seen[i] + (step->wait > 0);
@@ -163,6 +175,7 @@ INLINE void add_steps(const TotalsArgs *args, const RuleEffects *effects) {
         if (i + 1 == in->steps || in->visit[i + 1] != in->visit[i]) {
             end_visit(in, &visit, first, i);
             add_to_unit(in, segment_unit, &visit);
+            add_to_need(in, in->need[in->visit[i]], &visit);
             add_to_half_hour(in, in->joined[first], &visit);
             visit = (Tally){0};
             first = i + 1;

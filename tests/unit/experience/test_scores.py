@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from tests.support.branch.worked_visits import PLAIN, HandBuiltVisits, Step, build_visits, rules
 
-from journeysim.branch import RandomStreams, StepOutcome
+from journeysim.branch import NeedSums, RandomStreams, StepOutcome
 from journeysim.experience import (
     SCORE_SCALE,
     ScoreSum,
@@ -97,7 +97,9 @@ def test_metrics_are_ratios_of_sums() -> None:
     sums[0] = sums[1] = [4, unit, 3, 2, 1, 2, -unit, 5, unit]
     metrics = {
         (m.scope, m.name, m.metric): m.value
-        for m in compute_score_metrics(ScoreTotals(("all",), ("counter",), sums))
+        for m in compute_score_metrics(
+            ScoreTotals(("all",), ("counter",), sums, NeedSums(("cash",), sums[:1]))
+        )
     }
     assert metrics["all", "", "score_mean"] == 0.25
     assert metrics["all", "", "good_visits_fraction"] == 0.75

@@ -189,7 +189,8 @@ def test_open_cases_continue_or_withdraw_after_a_map_change():
     )
     for journey, outcome in ((at_once, "signed"), (no_signing, "withdrawn")):
         batches = simulate_batches(journey, days[5:], streams, pending=pending.carry_over(days))
-        assert sum(batch.compute_totals(10).cases.cases_by_outcome[outcome] for batch in batches) == began > 0
+        counts = (batch.compute_totals(10).cases.cases_by_outcome.items() for batch in batches)
+        assert sum(n for each in counts for (_, name), n in each if name == outcome) == began > 0
 
 
 @pytest.mark.parametrize(
