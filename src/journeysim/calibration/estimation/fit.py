@@ -154,7 +154,9 @@ def fit_branch(
         The log contains too few services.
     """
     typical = impute_segments(tickets.filter("usual_day"))
-    services = int((typical["service_s"] > 0).sum())
+    # A log of steps that take no time still gives routes and delays, as long as it has no queues to staff.
+    needs_durations = "line" not in typical.columns or typical["line"].is_not_null().any()
+    services = int((typical["service_s"] > 0).sum()) if needs_durations else typical["service_s"].count()
     if services < MIN_SAMPLE_SIZE:
         raise _build_too_few_error(typical, services)
     steps = to_steps(typical)
@@ -340,12 +342,14 @@ def _add_routes(steps: pl.DataFrame) -> pl.DataFrame:
 def _count_outcomes(steps: pl.DataFrame) -> dict[str, int]:
     """Count how many customer cases, such as loan applications, ended with each outcome.
 
-    The most common outcome comes first. Only cases whose last step was served are counted.
+    The most common outcome comes first. Only cases that began in the log and whose last step was served are
+    counted.
     """
     if "exit" not in steps.columns:
         return {}
+    steps = steps.with_columns(is_new=pl.col("begins").any().over("case"))
     ended = steps.filter(pl.col("served"), ~pl.col("failed")).drop_nulls("exit")
-    return {name: part.height for name, part in partition_by_size(ended, "exit")}
+    return {name: int(part["is_new"].sum()) for name, part in partition_by_size(ended, "exit")}
 
 
 def _fit_touchpoints(steps: pl.DataFrame, rules: QueueRules) -> dict[str, TouchpointFit]:
@@ -371,7 +375,8 @@ def _assume_service(steps: pl.DataFrame) -> dict[str, dict[str, ServiceFit]]:
 
     The fallback pools the service times of all touchpoints.
     """
-    fitted = fit_durations(steps.filter(pl.col("service_s") > 0)["service_s"].to_numpy())
+    seconds = steps.filter(pl.col("service_s") > 0)["service_s"].to_numpy()
+    fitted = fit_durations(seconds if seconds.size else np.zeros(1))
     return {ANY: {ANY: ServiceFit(replace(fitted, mean_s=replace(fitted.mean_s, n=0)))}}
 
 

@@ -140,7 +140,8 @@ def fit_routing(steps: pl.DataFrame) -> RoutingFit:
     only_late = steps.filter(~_IS_UNNAMED_EXIT).join(
         early, on=["next", "exit"], how="anti", nulls_equal=True, maintain_order="left"
     )
-    served = (steps if cut_short else pl.concat([early, only_late])).filter("served")
+    has_too_few = cut_short and early.height < MIN_SAMPLE_SIZE
+    served = (steps if has_too_few else pl.concat([early, only_late])).filter("served")
     succeeded = served.filter(~pl.col("failed"))
     failed = served.filter("failed")
     reneged = steps.filter(~pl.col("served"), pl.col("wait_s").is_not_null())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from pathlib import Path
 from typing import Unpack
@@ -14,7 +14,8 @@ import polars as pl
 from journeysim.branch import STEPS_COLUMNS, is_booked_visit
 from journeysim.calibration.estimation.arrival_rates import MIN_COMPARABLE
 from journeysim.calibration.estimation.case_outcomes import CASE_OUTCOME, rename_built_in
-from journeysim.calibration.estimation.log_times import MAX_DURATION_S
+from journeysim.calibration.estimation.log_times import GOLDEN_RATIO_CONJUGATE, MAX_DURATION_S
+from journeysim.calibration.logs.censoring import STEP_MOMENT, censor_open_cases, find_earlier_cases
 from journeysim.calibration.logs.records import (
     Log,
     LogReadOptions,
@@ -28,7 +29,7 @@ from journeysim.calibration.logs.records import (
     read_files,
 )
 from journeysim.errors import InputError, Problem, suggest_name
-from journeysim.language import describe_os_error, gettext_noop, lazy_format
+from journeysim.language import describe_os_error, gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
     MAX_FILE_BYTES,
     MAX_ROWS,
@@ -42,6 +43,7 @@ from journeysim.tables import (
     LogLayout,
     LogRows,
     LogSources,
+    QualityFinding,
     RawTable,
     UnusableLogError,
     drop_stray_dates,
@@ -66,6 +68,7 @@ EVENT_LAYOUT = LogLayout(
     ("at",),
     "at",
     gettext_noop("the time of each event"),
+    time_kinds=("moment", "day"),
 )
 _TICKET_TO_STEP_COLUMNS = {
     "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
@@ -156,14 +159,15 @@ def read_step_log(
         cleaning.rows.with_columns(pl.col("activity").cast(pl.String)), "activity"
     )
     pool_rare_names(cleaning, "activity", _MAX_ACTIVITIES)
-    moment = pl.coalesce("start", "end", "left", "queued")
-    outcome = clean_outcomes(cleaning, pl.col("case"), moment)
+    outcome = clean_outcomes(cleaning, pl.col("case"), STEP_MOMENT)
+    if outcome:
+        censor_open_cases(cleaning)
     if outcome and until is not None:
         # The result of a case that continues after the cut-off is not known by then.
-        has_ended = moment.max().over("case").dt.date() <= until
+        has_ended = STEP_MOMENT.max().over("case").dt.date() <= until
         cleaning.rows = cleaning.rows.with_columns(pl.when(has_ended).then(CASE_OUTCOME))
     steps = cleaning.rows.sort("case", "start", "end", maintain_order=True)
-    steps, cutoff_notes = drop_later_rows(steps, moment.dt.date(), until)
+    steps, cutoff_notes = drop_later_rows(steps, STEP_MOMENT.dt.date(), until)
     texts = [pl.col(key).cast(pl.String) for key in ("case", "activity", "resource")]
     named = steps.select(*texts, *_TIME_COLUMNS, "service_s", *outcome)
     return CleanRows(named, (*read.reading, *cutoff_notes), read.sources, tuple(cleaning.findings))
@@ -244,6 +248,8 @@ def _clean_steps(cleaning: LogCleaner) -> None:
     key = "start" if cleaning.rows["start"].is_not_null().any() else "end"
     fix_week_years(cleaning, key, _TIME_COLUMNS)
     drop_stray_dates(cleaning, key)
+    if sum(cleaning.rows[name].is_not_null().any() for name in ("queued", "start", "end")) == 1:
+        _make_steps_instant(cleaning, key)
     service = (pl.col("end") - pl.col("start")).dt.total_milliseconds() / 1000
     cleaning.rows = cleaning.rows.with_columns(service_s=service)
     is_long = pl.col("service_s") > MAX_DURATION_S
@@ -260,6 +266,23 @@ def _clean_steps(cleaning: LogCleaner) -> None:
     is_early = pl.coalesce("start", "left") < pl.col("queued")
     cleaning.fix_rows(
         "started before it was queued", is_early, "treated as no wait", queued=pl.coalesce("start", "left")
+    )
+
+
+def _make_steps_instant(cleaning: LogCleaner, key: str) -> None:
+    """Let each step start and end at its only timestamp, which is in the column ``key``."""
+    at = pl.col(key)
+    time_of_day = pl.duration(
+        minutes=9 * 60 + 8 * 60 * (pl.col("case").rank("dense") * GOLDEN_RATIO_CONJUGATE % 1)
+    )
+    cleaning.fix_rows(
+        "a date without a time of day",
+        at.is_not_null() & (at == at.dt.truncate("1d")).all(),
+        "assumed to be between 09:00 and 17:00",
+        **{key: at + time_of_day},
+    )
+    cleaning.fix_rows(
+        "only one timestamp for each step", at.is_not_null(), "treated as taking no time", start=at, end=at
     )
 
 
@@ -398,7 +421,17 @@ def read_cases(paths: Sequence[Path], **read_options: Unpack[LogReadOptions]) ->
             )
         return Log(tickets, tuple(reading), ())
     log = read_step_log(paths, **read_options)
-    return Log(case_steps_to_tickets(log.rows), log.reading, log.findings, log.sources.names)
+    earlier, findings = find_earlier_cases(log.rows), list(log.findings)
+    if earlier:
+        findings.append(
+            QualityFinding(
+                gettext_noop("a case that began before the log"),
+                int(log.rows["case"].is_in(earlier).sum()),
+                gettext_noop("kept, but not counted as a new case"),
+                join_with_commas(earlier[:3]),
+            )
+        )
+    return Log(case_steps_to_tickets(log.rows, earlier), log.reading, tuple(findings), log.sources.names)
 
 
 def is_exported_step_log(paths: Sequence[Path]) -> bool:
@@ -532,7 +565,7 @@ def exported_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     )  # fmt: skip
 
 
-def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
+def case_steps_to_tickets(steps: pl.DataFrame, earlier: Collection[str] = ()) -> pl.DataFrame:
     """Convert a log of multi-step cases, such as loan applications, to the ticket log format.
 
     See `fit_branch` for the columns. All the steps of a case on one day form a visit. If the log does not
@@ -542,17 +575,18 @@ def case_steps_to_tickets(steps: pl.DataFrame) -> pl.DataFrame:
     Parameters
     ----------
     steps : as returned by `read_step_log`.
+    earlier : the cases that began before the log. None of their steps is an arrival.
     """
     begun = pl.coalesce("start", "left", "end")
     table = (
         steps.with_columns(arrived=pl.coalesce("queued", begun), started=begun)
         .with_columns(date=pl.col("arrived").map_batches(compute_business_date, pl.Date))
-        .sort("case", "arrived", "started")
+        .sort("case", "arrived", "started", maintain_order=True)
         .with_columns(
             step=pl.int_range(1, pl.len() + 1).over("case", "date"),
             visit=pl.struct("case", "date").rank("dense"),
             came=pl.col("arrived").first().over("case", "date"),
-            begins=pl.int_range(pl.len()).over("case") == 0,
+            begins=(pl.int_range(pl.len()).over("case") == 0) & ~pl.col("case").is_in(earlier),
             served=pl.col("start").is_not_null() | pl.col("end").is_not_null(),
             queues=pl.col("queued").is_not_null().any().over("activity"),
         )

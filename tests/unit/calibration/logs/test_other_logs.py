@@ -107,16 +107,6 @@ def test_enabled_time_is_read_as_the_queueing_time(tmp_path: Path) -> None:
         assert (steps["start"] - steps["queued"]).dt.total_seconds().to_list() == [10, 0, 0, 0]
 
 
-def test_steps_with_a_single_timestamp_are_rejected(tmp_path: Path) -> None:
-    rows = [
-        f"{case},{step},2027-03-0{1 + case % 5} 1{step}:{case:02}:00" for case in range(40) for step in (0, 1)
-    ]
-    (tmp_path / "steps.csv").write_text("\n".join(["case_id,activity,timestamp", *rows]), encoding="utf-8")
-    with pytest.raises(InputError, match="export both the start time and the end time of each step"):
-        maps_from_log(tmp_path / "steps.csv", tmp_path / "map.yaml", until="2027-12-31")
-    assert not (tmp_path / "map.yaml").exists()
-
-
 def test_step_log_with_several_branches_requires_a_choice(tmp_path: Path) -> None:
     head, *rows = STEPS.splitlines()[:-1]
     path = tmp_path / "steps.csv"
