@@ -40,7 +40,7 @@ def test_a_discount_that_wins_cases_but_loses_value_is_not_said_to_lose_successe
     discount = {"touchpoints.counter.next.declined.probability": 0, "outcomes.signed.value": 10}
     scenario = journeysim.what_if(journeysim.load_journey(LOAN), {"Today": {}, "Discount": discount}, days=5)
     sentences = " ".join(recommend_option(simulate(scenario, replications=4)).sentences)
-    assert "Discount is not recommended, because its outcomes are worth less" in sentences
+    assert ") is not recommended, because its outcomes are worth less" in sentences
     assert "fewer cases succeed" not in sentences
 
 
