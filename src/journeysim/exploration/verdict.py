@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import cast
 
 import polars as pl
 
@@ -10,7 +11,7 @@ from journeysim.answer import Run, Scorecard, decide, describe_verdict
 from journeysim.branch import Metric
 from journeysim.exploration.results import Judgement
 from journeysim.exploration.scenarios import label_baseline
-from journeysim.language import LANGUAGES, _, use_language
+from journeysim.language import LANGUAGES, MapLanguage, _, use_language
 from journeysim.running.outcome import build_run_data
 from journeysim.running.tasks import METRICS_SCHEMA
 from journeysim.scenario import Scenario
@@ -35,7 +36,7 @@ def judge_what_if(scenario: Scenario, by_option: Sequence[Sequence[Sequence[Metr
     card = Scorecard(run)
     what_if, words = card.options[-1], {}
     for language in LANGUAGES:
-        spoken = scenario.spoken(language)
+        spoken = cast(MapLanguage, scenario.spoken(language))
         with use_language(spoken):
             labelled = spoken.with_wording(spoken.wording.with_labels(label_baseline()))
         with use_language(labelled):
