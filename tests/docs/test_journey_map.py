@@ -19,6 +19,7 @@ from journeysim.journey import (
     list_queue_rules,
     parse_document,
     parse_journey,
+    to_current_path,
 )
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
@@ -34,7 +35,7 @@ def test_generated_reference_is_up_to_date(page: str) -> None:
 def test_reference_lists_every_key_once_per_kind() -> None:
     text = render_schema_reference(build_journey_schema())
     for name in Journey.model_fields:
-        assert f"`{Journey.model_fields[name].alias or name}" in text
+        assert f"`{to_current_path(Journey.model_fields[name].alias or name)}" in text
     sections = re.findall(r"^## (.+)$", text, re.MULTILINE)
     assert len(sections) == len(set(sections))
     links = set(re.findall(r"\]\(#(.+?)\)", text))
