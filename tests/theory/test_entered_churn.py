@@ -5,12 +5,15 @@ from __future__ import annotations
 import pytest
 from tests.support.market.small_town import simulate, town
 
+BUSIER = {"set": {"arrivals.per_hour": 20, "staff.tellers.count": 4}}  # two visits per customer and year
 
-def simulate_annual_churn(rate, spread, customers, replications, worlds="none"):
+
+def simulate_annual_churn(rate, spread, customers, replications, settings=None):
     """Return the mean churn of years 1 to 3."""
     entered = {"behaviour.leaving.per_year": rate, "behaviour.leaving.spread": spread}
     market = {"customers": customers, "months": 36, "burn_in_months": None}
-    run = simulate(town(replications=replications, settings={"set": entered, "worlds": worlds}, **market))
+    settings = (settings or {}) | {"set": entered | (settings or {}).get("set", {})}
+    run = simulate(town(replications=replications, settings=settings, **market))
     lost, at_risk = (
         run.months.filter(metric=metric, scope="all")
         .sort("replication", "month")["value"]
@@ -31,16 +34,16 @@ def test_a_few_replications_come_close_to_the_entered_churn(spread):
 @pytest.mark.slow
 @pytest.mark.claims
 @pytest.mark.parametrize(
-    ("rate", "spread", "customers", "replications", "worlds"),
+    ("rate", "spread", "customers", "replications", "settings"),
     [
-        (0.12, "unknown", 2000, 16, "none"),
-        (0.12, 0, 2000, 16, "none"),
-        (0.06, 1, 4000, 16, "none"),
-        (0.12, 2, 8000, 24, "spread"),
-        (0.16, 2.5, 2500, 80, "none"),
-        (0.12, 3, 8000, 48, "none"),
+        (0.12, "unknown", 2000, 16, {}),
+        (0.12, 0, 2000, 16, {}),
+        (0.06, 1, 4000, 16, {}),
+        (0.12, 2, 8000, 24, {"worlds": "spread"}),
+        (0.16, 2.5, 2500, 80, {}),
+        (0.12, 3, 8000, 48, BUSIER),
     ],
 )
-def test_each_year_is_within_3_percent_of_the_entered_churn(rate, spread, customers, replications, worlds):
-    churn = simulate_annual_churn(rate, spread, customers, replications, worlds)
+def test_each_year_is_within_3_percent_of_the_entered_churn(rate, spread, customers, replications, settings):
+    churn = simulate_annual_churn(rate, spread, customers, replications, settings)
     assert churn == pytest.approx(rate, rel=0.03)
