@@ -126,7 +126,8 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
     """Adjust a run's metrics so that all options are measured over the same customers and days."""
     if waits_cover_all_visits(scenario):
         metrics = _substitute_all_visit_waits(metrics)
-    is_overall = (pl.col("scope") == "all") & (pl.col("month") == 0)
+    metrics = _add_empty_backlogs(metrics)
+    is_overall = pl.col("scope").is_in(["all", "need"]) & (pl.col("month") == 0)
     rows = [
         (name, metric, factor)
         for name, option_factors in compute_metric_factors(scenario).items()
@@ -142,6 +143,16 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
         is_net = is_overall & (pl.col("metric") == DAILY_NET_VALUE)
         metrics = metrics.with_columns(value=pl.when(is_net).then(pl.col("value") - cost).otherwise("value"))
     return metrics
+
+
+def _add_empty_backlogs(metrics: pl.DataFrame) -> pl.DataFrame:
+    """Give a backlog of 0 to the options that have no work on files, if other options have some."""
+    rows = metrics.filter(pl.col("scope") == "all", pl.col("metric").str.starts_with("backlog_"))
+    if rows.is_empty():
+        return metrics
+    zeros = rows.filter(option=rows["option"][0]).with_columns(value=0.0)
+    missing = sorted({*metrics["option"]} - {*rows["option"]})
+    return pl.concat([metrics, *(zeros.with_columns(option=pl.lit(name)) for name in missing)])
 
 
 def _substitute_all_visit_waits(metrics: pl.DataFrame) -> pl.DataFrame:

@@ -40,6 +40,8 @@ CONTACTS = "contacts_per_case"
 DAYS_TO_RESOLUTION = "days_to_resolution_mean"
 SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
 DAYS_TO_SUCCESS, _STEP_COST = "days_to_success_mean", "step_cost_per_day"
+CLOSED_IN_TIME, ENQUIRIES = "closed_in_time_fraction", "status_enquiries_per_day"
+BACKLOG, BACKLOG_GROWTH = "backlog_mean", "backlog_growth_per_day"
 _METRICS_WITH_OPTION_COSTS = (
     NPV, NPV_WITH_TERMINAL_VALUE, "worth", DAILY_NET_VALUE, "net_value_per_year", "option_cost_per_year",
     "option_cost_once",
@@ -220,7 +222,8 @@ class OptionComparer:
         Confidence intervals are computed from this sample.
         """
         rows = self.comparable_run.samples.filter(pl.col("metric") == metric)
-        return group_values_by_metric(rows, option.name)[MetricKey("all", "", metric)]
+        missing = np.full(option.replications, math.nan)  # as for a promise that an option removes
+        return group_values_by_metric(rows, option.name).get(MetricKey("all", "", metric), missing)
 
     @cached_property
     def cost_period(self) -> Literal["year", "week", "day"]:

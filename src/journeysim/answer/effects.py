@@ -14,7 +14,7 @@ from typing import Literal
 
 from journeysim.answer.comparison import format_signed
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.language import _, get_language
+from journeysim.language import _, get_language, translate_name
 from journeysim.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
@@ -98,7 +98,7 @@ class MetricEffect:
 
     def format(self, value: float) -> str:
         """Format a metric's value as a number without a unit, or as an empty string for NaN."""
-        return "" if math.isnan(value) else f"{value * self.display.factor:,.{self.decimals}f}"
+        return "" if math.isnan(value) else f"{value * self.display.factor:z,.{self.decimals}f}"
 
     def format_with_unit(self, value: float) -> str:
         """Format a metric's value for display, adding a percent sign if the metric is a proportion.
@@ -140,7 +140,7 @@ class MetricEffect:
             raise ValueError(f"{self.key.metric}: cannot quote an effect that the table shows as 'same'")
         clauses = self.display.clauses
         clause = clauses[get_language()] if clauses else _("{metric} {changes} from {before} to {after}")
-        return clause.format(
+        text = clause.format(
             metric=self.display.phrase,
             changes=_("rises") if self.after > self.before else _("falls"),
             after=self.format_with_unit(self.after),
@@ -148,6 +148,14 @@ class MetricEffect:
             change=f"{self.change_text} {currency}".rstrip(),
             target=target,
         )
+        if self.key.scope != "need":
+            return text
+        return _("{clause} for {need}").format(clause=text, need=format_need(self.key.name))
+
+
+def format_need(name: str) -> str:
+    """Return a need's name as a reader sees it."""
+    return translate_name(name).replace("_", " ")
 
 
 def compare_options(

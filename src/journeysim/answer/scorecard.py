@@ -8,11 +8,16 @@ from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
+from journeysim.answer.backlogs import Overload, find_overloads, is_rising
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
 from journeysim.answer.comparison import (
+    BACKLOG,
+    BACKLOG_GROWTH,
+    CLOSED_IN_TIME,
     CONTACTS,
     DAYS_TO_RESOLUTION,
     DAYS_TO_SUCCESS,
+    ENQUIRIES,
     MAX_MEASURED_PRICE_RISE,
     OUTCOME_VALUE,
     SATISFIED_CUSTOMERS,
@@ -46,13 +51,18 @@ _MIN_AMOUNT_IN_UNIT = 0.1
 """A sentence switches to a smaller unit than the table's for amounts below this value."""
 _DAY_CONCENTRATION_FACTOR = 2.0
 """A day type is reported if an option's effect on it is at least this multiple of the overall effect."""
+_MAX_NAMED_NEEDS = 2
 _PRECEDENCE = {
+    CLOSED_IN_TIME: 0,
     SUCCESS_RATE: 0,
     SUCCESSES: 0,
+    BACKLOG_GROWTH: 1,
     DAILY_NET_VALUE: 1,
     CONTACTS: 2,
     DAYS_TO_RESOLUTION: 2,
     DAYS_TO_SUCCESS: 2,
+    BACKLOG: 3,
+    ENQUIRIES: 3,
 }
 """Rank of each metric: a case's outcome matters more than its duration, and both more than one visit."""
 
@@ -118,6 +128,76 @@ class Scorecard(OptionComparer):
     def _effects(self) -> dict[MetricKey, dict[str, MetricEffect]]:
         return {}
 
+    @cached_property
+    def needs(self) -> tuple[str, ...]:
+        """The baseline's needs; empty for runs saved by earlier versions."""
+        reported = self.baseline.by("need")
+        return tuple(
+            dict.fromkeys(
+                (
+                    *filter(reported.__contains__, self.definitions[self.baseline.name].journey.needs),
+                    *reported,
+                )
+            )
+        )
+
+    def list_case_effects(self, option: OptionResult, metric: str) -> list[MetricEffect]:
+        """Return an option's effect on the one or two needs that it clearly changes, or else overall.
+
+        The overall figure would dilute such an effect with the cases of the other needs.
+        """
+        by_need = (self.get_effect(option, metric, "need", need) for need in self.needs)
+        changed = [effect for effect in by_need if effect.size is EffectSize.CLEAR and len(self.needs) > 1]
+        return changed if 0 < len(changed) <= _MAX_NAMED_NEEDS else [self.get_effect(option, metric)]
+
+    def list_shown_keys(self, metric: str) -> list[MetricKey]:
+        """Return the keys under which a table shows a metric: by changed need, or overall."""
+        overall = MetricKey("all", "", metric)
+        by_need = [
+            key for need in self.needs if (key := MetricKey("need", need, metric)) in self.baseline.estimates
+        ]
+        quoted = [
+            each for option in self.others for each in self.list_key_effects(option) if each.is_significant
+        ]
+        changed = [key for key in by_need if any(each.key[:2] == key[:2] for each in quoted)]
+        if len(by_need) < 2 or not changed or is_about_visits(self.get_effect(self.baseline, metric)):
+            return [overall]
+        return [*changed, *([overall] if any(each.key == overall for each in quoted) else [])]
+
+    @cached_property
+    def overloads(self) -> dict[str, tuple[Overload, ...]]:
+        """The overloaded teams, by option name."""
+        return {
+            option.name: tuple(find_overloads(option, self.definitions[option.name].journey))
+            for option in self.options
+        }
+
+    def has_growing_backlog(self, option: OptionResult) -> bool:
+        """Return whether the backlog of any team keeps growing under an option."""
+        return any(each.growth_per_day for each in self.overloads[option.name])
+
+    def is_rising(self, option: OptionResult, key: MetricKey) -> bool:
+        """Return whether a figure is a duration that an overloaded team makes grow with the run's length."""
+        return is_rising(key, option, self.overloads[option.name])
+
+    def list_open_case_metrics(self, *options: OptionResult) -> list[str]:
+        """Return the metrics on promises, backlogs and status enquiries that describe some options."""
+        metrics = [CLOSED_IN_TIME, BACKLOG, BACKLOG_GROWTH, ENQUIRIES]
+        if not any(map(self.has_growing_backlog, options)):
+            metrics.remove(BACKLOG_GROWTH)
+        return [
+            metric
+            for metric in metrics
+            if any(
+                self.get_effect(each, metric).after > (-1 if metric == CLOSED_IN_TIME else 0)
+                for each in options
+            )
+        ]
+
+    def harms_open_cases(self, option: OptionResult) -> bool:
+        """Return whether an option clearly breaks more promises, or overloads a team further."""
+        return any(each.key.metric in (CLOSED_IN_TIME, BACKLOG_GROWTH) for each in self.list_losses(option))
+
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
         """Return whether to rate an option by how many visits or calls each request takes.
 
@@ -129,13 +209,17 @@ class Scorecard(OptionComparer):
     def list_key_effects(self, option: OptionResult) -> list[MetricEffect]:
         """Return a what-if option's effects on the key metrics, the most important first.
 
-        Which metrics are key depends on the run.
+        Which metrics are key depends on the run. Durations that are not stable are left out.
         """
-        metrics = [SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS]
+        effects = [
+            self.get_effect(option, metric)
+            for metric in (SERVICE_LEVEL, SATISFIED_CUSTOMERS if self.has_market else SATISFIED_VISITS)
+        ]
+        metrics = self.list_open_case_metrics(self.baseline, option)
         if self.is_judged_by_contacts(option):
             metrics.append(CONTACTS)
         if self.has_outcomes:
-            rate, count = self.get_effect(option, SUCCESS_RATE), self.get_effect(option, SUCCESSES)
+            rate, count = (self.list_case_effects(option, each)[0] for each in (SUCCESS_RATE, SUCCESSES))
             # The count adds nothing to the rate unless the number of cases changes.
             is_by_count = count.size > rate.size or (
                 count.size is EffectSize.CLEAR and count.gain * rate.gain < 0
@@ -145,7 +229,13 @@ class Scorecard(OptionComparer):
             metrics.append(DAYS_TO_RESOLUTION)
         if not self.has_market and self.get_effect(option, OUTCOME_VALUE).is_significant:
             metrics.append(DAILY_NET_VALUE)
-        return sorted((self.get_effect(option, metric) for metric in metrics), key=get_importance_key)
+        effects += [
+            effect
+            for metric in metrics
+            for effect in self.list_case_effects(option, metric)
+            if not any(self.is_rising(each, effect.key) for each in (self.baseline, option))
+        ]
+        return sorted(effects, key=get_importance_key)
 
     def list_gains(self, option: OptionResult) -> list[MetricEffect]:
         """Return the clear improvements that an option brings, the most important first."""
@@ -370,8 +460,15 @@ class Scorecard(OptionComparer):
             self.get_effect(option, metric) for metric in (SUCCESS_RATE, SUCCESSES, OUTCOME_VALUE)
         )
         # With more applicants, successes can rise even though the success rate falls.
-        effects = (count, value) if count.is_significant and count.gain > 0 else (rate, count, value)
-        return [effect for effect in effects if effect.is_significant and effect.gain < 0]
+        effects = [count, value] if count.is_significant and count.gain > 0 else [rate, count, value]
+        if self.has_growing_backlog(self.baseline) and self.get_effect(option, BACKLOG_GROWTH).is_gain:
+            effects = [count]  # the baseline has merely put off its rejections and payouts
+        return [
+            effect
+            for overall in effects
+            for effect in self.list_case_effects(option, overall.key.metric)
+            if effect.is_significant and max(effect.gain, overall.gain) < 0
+        ]
 
     def loses_value_only(self, option: OptionResult) -> bool:
         """Return whether a what-if option makes as many sales as before but earns less from them.

@@ -21,6 +21,7 @@ from journeysim.answer import (
     compute_very_satisfied_share,
     estimate_retention,
     format_days_phrase,
+    format_need,
     format_signed,
 )
 from journeysim.language import _, translate_name
@@ -73,19 +74,31 @@ def _build_waits(context: ChainContext) -> ChainPart | None:
 
 def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     card, selection = context.card, context.select_by_metric(metric)
-    effects = [card.get_effect(option, metric) for option in (context.baseline, *selection.options)]
+    key, options = card.list_shown_keys(metric)[0], (context.baseline, *selection.options)
+    effects = {option.name: card.get_effect(option, metric, key.scope, key.name) for option in options}
+    rising = [option.name for option in options if card.is_rising(option, key)]
     bars = tuple(
-        Bar(translate_name(option.name), (("neutral", effect.after),), effect.format(effect.after))
-        for option, effect in zip((context.baseline, *selection.options), effects, strict=True)
+        Bar(
+            translate_name(name),
+            (("neutral", effect.after),),
+            _("rising") if name in rising else effect.format(effect.after),
+        )
+        for name, effect in effects.items()
     )
     finding, title = (
         (_("A successful case takes {days} days on average"), _("Days from the first contact to success"))
         if metric == DAYS_TO_SUCCESS
         else (_("A case takes {days} days on average"), _("Days from the first contact to the last"))
     )
-    clause = ""
-    if (option := selection.named) is not None:
-        effect = card.get_effect(option, metric)
+    finding, clause = finding.format(days=bars[0].text), ""
+    if context.baseline.name in rising:
+        finding = _("Cases take ever longer, because a team is overloaded")
+    elif key.scope == "need":
+        finding = _("{clause} for {need}").format(clause=finding, need=format_need(key.name))
+    if (option := selection.named) is not None and option.name in rising:
+        clause = _("with “{option}”, the backlog keeps growing").format(option=option.name)
+    elif option is not None:
+        effect = effects[option.name]
         change = _("with “{option}”, it takes {days} days").format(
             option=option.name, days=effect.format(effect.after)
         )
@@ -94,7 +107,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
             if effect.size is EffectSize.SAME
             else qualify(change, is_significant=effect.is_significant)
         )
-    sentence = compose_sentence(finding.format(days=bars[0].text), clause)
+    sentence = compose_sentence(finding, clause)
     return ChainPart("waits", _("The waits"), sentence, bars=BarChart(title, bars), note=selection.note)
 
 
