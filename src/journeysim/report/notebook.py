@@ -32,6 +32,7 @@ from journeysim.answer import (
     recommend_option,
     select_headline_columns,
 )
+from journeysim.answer.recommendation import describe_links
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
 from journeysim.language import _, join_sentences, use_language
 from journeysim.report.page_sections import tabulate_compared_options
@@ -139,7 +140,7 @@ def _render_answer(run: Run) -> list[str]:
             f"<pre>{escape(lines)}</pre>" if lines else "",
             _render_table("", table.head, table.rows),
             _render_paragraph(_("; ").join(table.legend)),
-            *map(_render_paragraph, collect_answer_notes(run)),
+            *map(_render_paragraph, (*collect_answer_notes(run), *describe_links(run))),
             *(
                 _render_paragraph(answer)
                 for answer in describe_main_effects(run).values()

@@ -47,7 +47,9 @@ class Bank(NamedTuple):
     churn: float  # the expected annual churn in the last 12 months
 
 
-def make_bank(seed, ratio, *, months=24, size=8000, monthly_churn=0.012, tellers=lambda month: 4):
+def make_bank(
+    seed, ratio, *, months=24, size=8000, monthly_churn=0.012, per_day=PER_DAY, tellers=lambda month: 4
+):
     rng = np.random.default_rng(seed)
     impatience, is_student = rng.normal(size=size), rng.random(size) < 0.5
     risk = np.exp(0.5 * impatience) * (1 + is_student)
@@ -65,7 +67,7 @@ def make_bank(seed, ratio, *, months=24, size=8000, monthly_churn=0.012, tellers
         hazard = risk * ratio ** (remembered - 3)
         hazards.append(hazard.mean())
         first = (FIRST_MONTH + month).astype("datetime64[D]")
-        who = rng.integers(size, size=(DAYS_PER_MONTH, PER_DAY))
+        who = rng.integers(size, size=(DAYS_PER_MONTH, per_day))
         minute = np.sort(rng.uniform(9 * 60, 17 * 60, who.shape))
         service = rng.gamma(1 / 0.49, 5.5 * 0.49, who.shape)
         wait, served = _queue(minute, service, 15 * np.exp(-0.6 * impatience[who]), tellers(month))

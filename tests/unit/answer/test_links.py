@@ -5,6 +5,7 @@ from __future__ import annotations
 from tests.support.records.churning_bank import MAP
 
 import journeysim
+from journeysim import report
 from journeysim.answer import collect_assumptions, describe_basis, summarise_basis
 
 RATIO = "behaviour.churn.hazard_ratio_per_minute"
@@ -33,6 +34,7 @@ def test_own_and_assumed_links_are_listed():
         "from the bank's own data: arrivals and service times, how waits affect churn, customers' tenures",
         "still assumed: how waits affect satisfaction, the churn rate, the effect of word of mouth",
     )
+    assert "still assumed" in report.notebook_html(result)
 
 
 def test_weak_evidence_and_a_doubled_wait_are_warned_of():

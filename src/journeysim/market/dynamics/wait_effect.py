@@ -41,7 +41,7 @@ class WaitEffect:
     ratio: float = 1.0  # the hazard ratio that this strength gives; the target unless that is out of reach
     # our customers in the latest fit, with their probabilities of leaving at this strength
     customers: CustomerMonths | None = None
-    _slopes: list[list[float]] = field(default_factory=list)  # by fit, the log ratio at each strength
+    _slopes: list[FloatArray] = field(default_factory=list)  # by fit, the log ratio at each strength
 
     @staticmethod
     def start_month(month: int, branches: Sequence[SimulatedBranch]) -> None:
@@ -83,10 +83,13 @@ class WaitEffect:
             switching *= voluntary / max(switching.sum(), 1e-300)
             return CustomerMonths(wait, -np.expm1(-involuntary - switching), stratum)
 
-        self._slopes.append([build_months(strength).fit_log_ratio()[0] for strength in _STRENGTHS])
+        slopes = np.array([build_months(strength).fit_log_ratio()[0] for strength in _STRENGTHS])
+        # At a strength of 0, waits are no reason to leave. The small slope that remains is due to chance, and
+        # to customers who abandon the queue before the staff can annoy them, so it does not count.
+        self._slopes.append(slopes - slopes[0])
         mean = np.maximum.accumulate(np.mean(self._slopes, axis=0))
         rises = np.diff(mean, prepend=-np.inf) > 0
         if rises[1:].any():  # otherwise nobody waits, and the assumed strength stays
             self.strength = float(np.interp(np.log(self.target), mean[rises], _STRENGTHS[rises]))
-        self.ratio = float(np.clip(self.target, *np.exp(mean[[0, -1]])))
+        self.ratio = float(np.clip(self.target, 1.0, np.exp(mean[-1])))
         self.customers = build_months(self.strength)

@@ -62,12 +62,13 @@ def test_waits_that_depend_only_on_the_line_and_hour_explain_nothing():
 
 @pytest.mark.parametrize("ratio", [1.03, 1.1])
 def test_customers_hazards_have_the_given_ratio(ratio):
-    effect = warm_up({RATIO: ratio}).wait_effect
-    assert effect.ratio == ratio
-    assert np.exp(effect.customers.fit_log_ratio()[0]) == pytest.approx(ratio, abs=0.015)
+    none, effect = (warm_up({RATIO: each}).wait_effect for each in (1, ratio))
+    assert (none.strength, effect.ratio) == (0, ratio)
+    slope = effect.customers.fit_log_ratio()[0] - none.customers.fit_log_ratio()[0]
+    assert np.exp(slope) == pytest.approx(ratio, abs=0.015)
 
 
-@pytest.mark.parametrize(("ratio", "low", "high"), [(0.9, 0.96, 1.02), (5, 1.1, 2)])
+@pytest.mark.parametrize(("ratio", "low", "high"), [(0.9, 1, 1), (5, 1.1, 2)])
 def test_a_ratio_out_of_reach_is_clipped(ratio, low, high):
     assert low <= warm_up({RATIO: ratio}).wait_effect.ratio <= high
 
