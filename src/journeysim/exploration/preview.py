@@ -9,7 +9,7 @@ from math import ceil, isnan, nan
 import numpy as np
 import polars as pl
 
-from journeysim.branch import Metric, list_warm_up_days, plan_day
+from journeysim.branch import IS_VISIT_STEP, Metric, list_warm_up_days, plan_day
 from journeysim.market.projection.stored_baseline import Checkpoint
 from journeysim.running.tasks import build_first_weeks_task
 from journeysim.scenario import Option, Scenario
@@ -102,7 +102,7 @@ def _list_interval_edges(today: Option) -> FloatArray:
 
 def _sum_waiting_minutes(steps: pl.DataFrame, edges: FloatArray) -> FloatArray:
     """Return the total time that customers spend in queues within each interval of the day, in minutes."""
-    waits = steps.select("joined_min", left_min=pl.coalesce("started_min", "ended_min"))
+    waits = steps.filter(IS_VISIT_STEP).select("joined_min", left_min=pl.coalesce("started_min", "ended_min"))
     joined, left = waits.filter(pl.col("left_min") > pl.col("joined_min")).to_numpy().T
 
     def sum_until(times: FloatArray) -> FloatArray:

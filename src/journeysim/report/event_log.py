@@ -48,9 +48,9 @@ class ExportedStep:
 
     ``visit``, ``case`` and ``customer`` are ids as strings. If there are several branches, the first two are
     prefixed with the branch. A string is empty if it does not apply: the branch of a single-branch bank, an
-    unknown customer, or the queue or staff group of a step that has none. ``server`` is the server's number
-    within the group, starting at 1. Scores run from -1 to 1, and are None for a step or visit without a
-    score.
+    unknown customer, the visit of work without the customer, or the queue or staff group of a step that has
+    none. ``server`` is the server's number within the group, starting at 1. Scores run from -1 to 1, and are
+    None for a step or visit without a score.
     """
 
     branch: str
@@ -96,7 +96,9 @@ class ExportedStep:
             yield self._make_event(StepEventKind.JOINED, self.joined_min)
         if self.started_min is not None:
             yield self._make_event(StepEventKind.STARTED, self.started_min)
-            if self.outcome != "in_progress":
+            if self.outcome == "reneged":  # a case that ended during the work on its file
+                yield self._make_event(StepEventKind.LEFT, self.ended_min)
+            elif self.outcome != "in_progress":
                 yield self._make_event(StepEventKind.ENDED, self.ended_min)
         elif self.outcome in UNSERVED_OUTCOME_NAMES:
             yield self._make_event(StepEventKind.LEFT, self.ended_min)
@@ -138,7 +140,7 @@ class ExportedLog:
             pl.col("score", "visit_score").fill_nan(None),
             branch=branch,
             **optional,
-            visit=pl.concat_str(prefix, "visit_id"),
+            visit=pl.concat_str(prefix, "visit_id").fill_null(""),
             case=pl.concat_str(prefix, "case_id"),
             customer=pl.col("customer_id").cast(pl.String).fill_null(""),
         )
@@ -155,7 +157,7 @@ class ExportedLog:
     def compute_step_cost(self, step: ExportedStep) -> float | None:
         """Return the cost of one journey step: the touchpoint's fixed cost plus the staff time.
 
-        Wrap-up time is excluded.
+        Wrap-up time is excluded, and so is the time spent on a file, which includes interruptions.
 
         The result is None if the customer was not served, or if the fixed cost and the hourly rate are both
         0.
@@ -163,7 +165,7 @@ class ExportedLog:
         if step.service_min is None:
             return None
         journey = self.get_journey(step.branch)
-        per_hour = journey.staff[step.staff_group].cost_per_hour if step.staff_group else 0.0
+        per_hour = journey.staff[step.staff_group].cost_per_hour if step.staff_group and step.visit else 0.0
         fixed = journey.touchpoints[step.touchpoint].cost
         return fixed + per_hour * step.service_min / 60 if fixed or per_hour else None
 

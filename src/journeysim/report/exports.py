@@ -319,6 +319,7 @@ def _format_xes_trace(log: ExportedLog, case: str, steps: list[ExportedStep]) ->
         "branch": first.branch, "case_outcome": log.case_outcomes.get(case), "node_id": first.node_id,
     }  # fmt: skip
     yield "  <trace>\n" + _format_xes_attributes("    ", case_attributes)
+    events = []
     for step in steps:
         point, cost = log.get_journey(step.branch).touchpoints[step.touchpoint], log.compute_step_cost(step)
         step_attributes = {
@@ -343,7 +344,10 @@ def _format_xes_trace(log: ExportedLog, case: str, steps: list[ExportedStep]) ->
                 **step_attributes,
                 **event_attributes.get(event.kind, {}),
             }
-            yield f"    <event>\n{_format_xes_attributes('      ', values)}    </event>\n"
+            events.append((event.timestamp, _format_xes_attributes("      ", values)))
+    if not all(step.visit for step in steps):  # files overlap with each other and with enquiries
+        events.sort(key=lambda event: event[0])
+    yield from (f"    <event>\n{attributes}    </event>\n" for _, attributes in events)
     yield "  </trace>\n"
 
 
@@ -424,9 +428,9 @@ def _list_event_types(log: ExportedLog) -> list[tuple[str, dict[str, str]]]:
 
 
 def _build_ocel_events(log: ExportedLog, objects: dict[str, dict[str, Any]]) -> Iterator[dict[str, Any]]:
-    names = dict.fromkeys(step.visit for step in log.iter_steps())
+    names = dict.fromkeys(step.visit for step in log.iter_steps() if step.visit)
     ends = visits_from_steps(log.steps).select("wait_min", "outcome").iter_rows()
-    visits = dict(zip(names, ends, strict=True))
+    visits = dict(zip(names, ends, strict=True)) | {"": (0.0, "")}
     numbers = count(1)
     for step in log.iter_steps():
         related = _add_objects(log, step, objects, *visits[step.visit])
@@ -522,10 +526,13 @@ _VidigiRow = tuple[int, str, str, float, int | None, str, int, str, str, str, st
 def build_vidigi_table(log: ExportedLog) -> pl.DataFrame:
     """Convert an event log to the table format of vidigi, a library that animates queues.
 
-    Each visit is one entity, and rows are sorted by time. ``resource_id`` is the server's number in its
-    group.
+    Each visit and each piece of work on a file is one entity, and rows are sorted by time. ``resource_id`` is
+    the server's number in its group.
     """
-    visits = groupby(log.iter_steps(), key=lambda step: step.visit)
+    with_events = (
+        step for step in log.iter_steps() if step.visit or step.queue or step.started_min is not None
+    )
+    visits = groupby(with_events, key=lambda step: step.visit or step)
     rows = [
         row for number, (_, steps) in enumerate(visits, 1) for row in _build_vidigi_rows(log, number, steps)
     ]
@@ -551,12 +558,12 @@ def _build_vidigi_rows(log: ExportedLog, number: int, steps: Iterable[ExportedSt
     for step, event in events:
         if event.kind is StepEventKind.JOINED:
             yield row("queue", f"{step.touchpoint} wait", step, event)
-        elif event.kind is StepEventKind.STARTED and step.staff_group:
+        elif event.kind is StepEventKind.STARTED and step.server:
             yield row("resource_use", step.touchpoint, step, event, step.server)
         elif event.kind is StepEventKind.STARTED:
-            # An unstaffed touchpoint has no resource, so vidigi draws it as a queue.
+            # An unstaffed touchpoint or a file has no resource, so vidigi draws it as a queue.
             yield row("queue", step.touchpoint, step, event)
-        elif event.kind is StepEventKind.ENDED and step.staff_group:
+        elif event.kind is StepEventKind.ENDED and step.server:
             yield row("resource_use_end", f"{step.touchpoint} ends", step, event, step.server)
     if events[-1][1].kind in (StepEventKind.ENDED, StepEventKind.LEFT):
         yield row("arrival_departure", "depart", *events[-1])

@@ -176,7 +176,7 @@ def test_log_shorter_than_a_case_is_reported(tmp_path):
     assert detect_short_log(journey, list_open_days(journey, MONDAY)) == (12, 14)
 
 
-def test_open_cases_continue_or_withdraw_after_a_map_change():
+def test_open_cases_continue_after_a_map_change():
     before = mortgage({DROPS: 0}, [PATIENCE])
     at_once = before.patched({"touchpoints.talk.next": [{"to": "sign"}], "arrivals.scale": 0.001})
     no_signing = at_once.patched(
@@ -187,10 +187,10 @@ def test_open_cases_continue_or_withdraw_after_a_map_change():
     began = sum(
         batch.arrivals.tick.size for batch in simulate_batches(before, days[:5], streams, pending=pending)
     )
-    for journey, outcome in ((at_once, "signed"), (no_signing, "withdrawn")):
+    for journey in (at_once, no_signing):
         batches = simulate_batches(journey, days[5:], streams, pending=pending.carry_over(days))
         counts = (batch.compute_totals(10).cases.cases_by_outcome.items() for batch in batches)
-        assert sum(n for each in counts for (_, name), n in each if name == outcome) == began > 0
+        assert sum(n for each in counts for (_, name), n in each if name == "signed") == began > 0
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,70 @@
+"""The expected number of status enquiries, for estimates of the workload."""
+
+from __future__ import annotations
+
+import numpy as np
+
+from journeysim.journey.calendar.public_holidays import compute_days_per_workday
+from journeysim.journey.checks.routes import RuleShare, build_routing_matrix, iter_rule_shares
+from journeysim.journey.schema.distributions import Distribution
+from journeysim.journey.schema.model import Journey
+from journeysim.units import MINUTES_PER_DAY, FloatArray
+
+_ROUNDS = 50
+"""The number of successive steps over which a file or an enquiry is followed."""
+
+
+def add_enquiry_steps(journey: Journey, states: FloatArray) -> FloatArray:
+    """Add the steps of status enquiries to a result of `compute_case_state_steps`.
+
+    Assumption: every wait has its mean length, and files do not queue. A backlog causes more enquiries.
+    """
+    points = journey.touchpoints
+    if not any(rule.status_enquiries for point in points.values() for rule in point.next):
+        return states
+    names, total = list(points), states.copy()
+    in_person = np.tile([not point.without_customer for point in points.values()], 2)
+    kinds = [(segment, need) for segment in journey.segments for need in journey.needs]
+    for column, kind in enumerate(kinds):
+        file_days, steps = _estimate_file_days(journey, *kind), np.zeros(len(states))
+        for state in np.flatnonzero(states[:, column]).tolist():
+            point = points[names[state % len(names)]]
+            for route in iter_rule_shares(point, *kind, failed_before=state >= len(names)):
+                if (enquiries := route.rule.status_enquiries) is not None:
+                    weeks = (
+                        _compute_delay_days(journey, route, *kind) + file_days.get(route.target, 0.0)
+                    ) / 7
+                    waits = states[state, column] * (1 - point.fails) * route.share
+                    steps[names.index(enquiries.to)] += waits * _count_enquiries(enquiries.per_week, weeks)
+        within_visit = build_routing_matrix(journey, *kind) * in_person
+        for _ in range(_ROUNDS):
+            total[:, column] += steps
+            steps = steps @ within_visit
+    return total
+
+
+def _count_enquiries(per_week: tuple[float, ...], weeks: float) -> float:
+    whole = min(int(weeks), len(per_week) - 1)
+    return sum(per_week[:whole]) + per_week[whole] * (weeks - whole)
+
+
+def _compute_delay_days(journey: Journey, route: RuleShare, segment: str, need: str) -> float:
+    after = route.rule.after or 0.0
+    days = (after.mean_min(segment, need) if isinstance(after, Distribution) else after) / MINUTES_PER_DAY
+    return days * (compute_days_per_workday(journey.country) if route.rule.in_working_days else 1)
+
+
+def _estimate_file_days(journey: Journey, segment: str, need: str) -> dict[str, float]:
+    """Return the mean days from each piece of work on a file to the end of the customer's wait."""
+    files = {name: point for name, point in journey.touchpoints.items() if point.without_customer}
+    routes = {name: list(iter_rule_shares(files[name], segment, need, failed_before=False)) for name in files}
+    days = dict.fromkeys(files, 0.0)
+    for _ in range(_ROUNDS):
+        for name, point in files.items():
+            own = point.service.mean_min(segment, need) / MINUTES_PER_DAY
+            days[name] = max([own, *(days[other] for other in point.in_parallel)]) + sum(
+                route.share
+                * (_compute_delay_days(journey, route, segment, need) + days.get(route.target, 0.0))
+                for route in routes[name]
+            )
+    return days
