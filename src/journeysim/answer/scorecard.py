@@ -49,8 +49,8 @@ _ACQUISITION_THRESHOLD = 0.5
 """The acquisition cost is always reported if it reaches this fraction of an option's NPV."""
 _MIN_AMOUNT_IN_UNIT = 0.1
 """A sentence switches to a smaller unit than the table's for amounts below this value."""
-_DAY_CONCENTRATION_FACTOR = 2.0
-"""A day type is reported if an option's effect on it is at least this multiple of the overall effect."""
+_CONCENTRATION_FACTOR = 2.0
+"""A day type or a need is reported if an option's effect on it is this multiple of the overall effect."""
 _MAX_NAMED_NEEDS = 2
 _PRECEDENCE = {
     CLOSED_IN_TIME: 0,
@@ -142,13 +142,25 @@ class Scorecard(OptionComparer):
         )
 
     def list_case_effects(self, option: OptionResult, metric: str) -> list[MetricEffect]:
-        """Return an option's effect on the one or two needs that it clearly changes, or else overall.
+        """Return an option's effects on the one or two needs that it singles out, or else the overall effect.
 
-        The overall figure would dilute such an effect with the cases of the other needs.
+        A need is singled out if it clearly changes while the others hardly do, or if the overall figure
+        dilutes its change.
         """
-        by_need = (self.get_effect(option, metric, "need", need) for need in self.needs)
-        changed = [effect for effect in by_need if effect.size is EffectSize.CLEAR and len(self.needs) > 1]
-        return changed if 0 < len(changed) <= _MAX_NAMED_NEEDS else [self.get_effect(option, metric)]
+        overall = self.get_effect(option, metric)
+        effects = (self.get_effect(option, metric, "need", need) for need in self.needs)
+        by_need = [each for each in effects if not math.isnan(each.before)]
+        changed = [each for each in by_need if each.size is EffectSize.CLEAR]
+        if len(self.needs) < 2 or not 0 < len(changed) <= _MAX_NAMED_NEEDS:
+            return [overall]
+        others = [each.magnitude for each in by_need if each not in changed]
+        smallest, largest = (pick(each.magnitude for each in changed) for pick in (min, max))
+        are_others_spared = (
+            len(by_need) == 1 or max(others, default=math.inf) * _CONCENTRATION_FACTOR < smallest
+        )
+        return (
+            changed if are_others_spared or largest > _CONCENTRATION_FACTOR * overall.magnitude else [overall]
+        )
 
     def list_shown_keys(self, metric: str) -> list[MetricKey]:
         """Return the keys under which a table shows a metric: by changed need, or overall."""
@@ -274,7 +286,7 @@ class Scorecard(OptionComparer):
             effect
             for effect in by_kind
             if effect.size in (EffectSize.UNCERTAIN, EffectSize.CLEAR)
-            and abs(effect.gain) >= max(effect.threshold, _DAY_CONCENTRATION_FACTOR * abs(overall.gain))
+            and abs(effect.gain) >= max(effect.threshold, _CONCENTRATION_FACTOR * abs(overall.gain))
         ]
         if overall.size is EffectSize.CLEAR:
             return None

@@ -92,7 +92,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     )
     finding, clause = finding.format(days=bars[0].text), ""
     if context.baseline.name in rising:
-        finding = _("Cases take ever longer, because a team is overloaded")
+        finding = _("A case takes ever longer, because a team is overloaded")
     elif key.scope == "need":
         finding = _("{clause} for {need}").format(clause=finding, need=format_need(key.name))
     if (option := selection.named) is not None and option.name in rising:
