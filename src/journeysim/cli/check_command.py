@@ -6,7 +6,6 @@ import sys
 from collections.abc import Callable, Sequence
 from datetime import date
 from functools import partial
-from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, NamedTuple
 
@@ -16,7 +15,9 @@ from journeysim.cli.commands import JsonOption, LanguageOption
 from journeysim.cli.guard import (
     EXIT_INVALID_INPUT,
     choose_language,
+    collect_notes,
     format_error,
+    format_note,
     format_warnings,
     guess_language,
     print_json,
@@ -27,7 +28,6 @@ from journeysim.errors import InputError, Problem
 from journeysim.language import (
     Language,
     _,
-    get_language,
     lazy_format,
     translate_lazy,
     translate_plural,
@@ -122,29 +122,24 @@ class _ValidFile(NamedTuple):
     warnings: tuple[Problem, ...] = ()
     journey: Journey | None = None
     first_day: date = date(2027, 1, 4)
-    notes: tuple[Problem, ...] = ()  # about delays that cost nothing; printed only by `check`
+    notes: tuple[Problem, ...] = ()  # see `_collect_map_notes`
 
 
-def _collect_free_delay_notes(*maps: Journey) -> tuple[Problem, ...]:
-    """Return a note for each delay between visits that simulated customers ignore.
+def _collect_map_notes(*maps: Journey) -> tuple[Problem, ...]:
+    """Return the notes on delays that customers ignore, and on back-office work that counts as a visit."""
+    from journeysim.journey import note_back_office_visits, note_cost_free_delays
 
-    The delay must have no modelled cost in any of the journey maps.
-    """
-    from journeysim.journey import note_cost_free_delays
-
-    notes: dict[str, Problem] = {}
-    for note in chain.from_iterable(map(note_cost_free_delays, maps)):
-        notes.setdefault(note.path, note)
-    return tuple(notes.values())
+    return (*collect_notes(note_cost_free_delays, *maps), *collect_notes(note_back_office_visits, *maps))
 
 
 def _format_notes(notes: Sequence[Problem]) -> str:
-    """Format warnings that customers ignore a delay between visits, with advice on fixing it."""
-    lines = [_("note: {note}").format(note=note.in_language(get_language())) for note in notes]
+    """Format the notes on a map. Those without a hint are about cost-free delays, and share one advice."""
     advice = _(
         "Add patience to a delay if customers withdraw during it, and acceptable_wait if they mind it."
     )
-    return "\n".join([*lines, advice])
+    delays = [format_note(note) for note in notes if not note.hint]
+    others = [format_note(note) for note in notes if note.hint]
+    return "\n".join([*delays, advice, *others] if delays else others)
 
 
 def _check_map(file: Path) -> _ValidFile | None:
@@ -165,7 +160,7 @@ def _check_map(file: Path) -> _ValidFile | None:
         partial(_summarise_map, journey.name, journey),
         journey.warnings,
         journey,
-        notes=_collect_free_delay_notes(journey),
+        notes=_collect_map_notes(journey),
     )
     return valid if log is None or not log.dates else valid._replace(first_day=log.dates[0])
 
@@ -201,7 +196,7 @@ def _check_scenario(file: Path) -> _ValidFile:
     if not isinstance(loaded, Scenario):
         return _ValidFile(partial(_summarise_behaviour, loaded), loaded.warnings)
     summary, option = partial(_summarise_scenario, loaded), loaded.baseline_option
-    notes = _collect_free_delay_notes(option.journey, *(each.journey for each in loaded.options))
+    notes = _collect_map_notes(option.journey, *(each.journey for each in loaded.options))
     if not option.days:
         return _ValidFile(summary, loaded.warnings, option.journey, notes=notes)
     first, last = option.days[0].date, option.days[-1].date

@@ -270,20 +270,20 @@ def suggest_outcome_yaml(baseline: Journey, options: Mapping[str, Journey]) -> l
     lines = ["outcomes:"] if namer.kinds else []
     for name, kind in namer.guess_kinds().items():
         other = _("or {kind}").format(kind="loss" if kind == "success" else "success")
-        lines.append(f"  {_format_flow_yaml(name)}: {{kind: {kind}}}  # {other}")
+        lines.append(f"  {format_flow_yaml(name)}: {{kind: {kind}}}  # {other}")
     lines += ["touchpoints:"] if map_rules else []
     for name, listed in map_rules.items():
         lines += [
-            f"  {_format_flow_yaml(name)}:",
+            f"  {format_flow_yaml(name)}:",
             "    next:",
-            *(f"      - {_format_flow_yaml(rule)}" for rule in listed),
+            *(f"      - {format_flow_yaml(rule)}" for rule in listed),
         ]
     lines += ["options:"] if option_rules else []
     for title, own in option_rules.items():
-        lines += [f"  {_format_flow_yaml(title)}:", "    set:"]
+        lines += [f"  {format_flow_yaml(title)}:", "    set:"]
         for name, listed in own.items():
-            lines.append(f"      {_format_flow_yaml(join_path('touchpoints', name, 'next'))}:")
-            lines += [f"        - {_format_flow_yaml(rule)}" for rule in listed]
+            lines.append(f"      {format_flow_yaml(join_path('touchpoints', name, 'next'))}:")
+            lines += [f"        - {format_flow_yaml(rule)}" for rule in listed]
     return lines
 
 
@@ -349,7 +349,7 @@ def _inherits_rules(option: Journey, baseline: Journey, touchpoint: str) -> bool
     return touchpoint in baseline.touchpoints and list_rules(option) == list_rules(baseline)
 
 
-def _format_flow_yaml(value: Any) -> str:
+def format_flow_yaml(value: Any) -> str:
     """Format a value as YAML on one line."""
     text = yaml.safe_dump(
         [value], default_flow_style=True, sort_keys=False, allow_unicode=True, width=1 << 20
