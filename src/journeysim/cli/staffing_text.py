@@ -20,10 +20,10 @@ from journeysim.journey import (
     format_span,
     list_queue_rules,
 )
-from journeysim.language import _, join_sentences, join_with_commas, translate_name
+from journeysim.language import _, join_sentences, join_with_commas, translate_lazy, translate_name
 from journeysim.scenario import Scenario
 from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
-from journeysim.search.staffing import RosterPlan
+from journeysim.search.staffing import RosterPlan, find_file_groups, suggest_headcounts
 from journeysim.units import WEEKDAYS, format_duration
 
 ROSTER_PAGE = "week.html"
@@ -63,6 +63,7 @@ def format_staffing(
         rest = format_labelled(
             _("Headcount"), [takes.format(hours=f"{hours_a_week:g}", people=_(", ").join(people))]
         )
+    rest += format_labelled(_("Not planned"), [*_describe_back_office(staffing)])
     rest += format_labelled(_("Pay"), [*_describe_unplanned_pay(staffing)])
     rest += format_labelled(_("Based on"), [_("; ").join(_describe_basis(staffing))])
     rest += format_labelled(_("Next steps"), [*_list_output_files(staffing)], width=sys.maxsize)
@@ -80,6 +81,14 @@ def _list_output_files(staffing: Staffing) -> Iterator[str]:
             page = _("printable roster, with each change highlighted: {file}")
         yield page.format(file=folder / ROSTER_PAGE)
     yield format_report_hint(folder)
+
+
+def _describe_back_office(staffing: Staffing) -> Iterator[str]:
+    """Yield a sentence for each group that works on files, whose staffing stays as it is."""
+    for group in find_file_groups(staffing.journey):
+        yield _("{group} work on files and keep today's staffing; {hint}").format(
+            group=translate_name(group), hint=translate_lazy(suggest_headcounts(group))
+        )
 
 
 def _describe_unplanned_pay(staffing: Staffing) -> Iterator[str]:

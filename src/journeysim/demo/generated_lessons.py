@@ -91,12 +91,17 @@ def generate_lessons(
     ------
     InputError
         If no option has the same structure as the baseline, so that none can be drawn next to it.
+        Also if every option changes only work without the customer.
     """
     with use_language(choose_page_language(scenario, language)):
         if len(scenario.options) == 1:
             scenario = _add_absence_option(scenario)
         today = scenario.baseline_option
         others = [option for option in scenario.options if option.name != today.name]
+        if not (others := [each for each in others if not _changes_only_files(today.journey, each.journey)]):
+            problem = "a lesson shows one day of customers, so it cannot show a change to the work on files"
+            hint = "journeysim run shows the backlog and the time that cases take"
+            raise InputError.at(scenario.name, problem, hint=hint)
         lessons = [
             _build_option_lesson(scenario, today, option, start_progress)
             for option in others
@@ -185,10 +190,33 @@ def _add_absence_option(scenario: Scenario) -> Scenario:
                 )
             ]
         )
-    largest = max(people, key=lambda name: _count_peak_staff(today, name))
+    behind = _find_back_office(today.journey)["staff"]
+    largest = max(people, key=lambda name: (name not in behind, _count_peak_staff(today, name)))
     one_fewer = {join_path("staff", largest, "absent"): {"every day": 1}}
     options = {today.name: {}, _(_ONE_FEWER_LABEL).format(staff=largest): one_fewer}
     return what_if(today.journey, options, name=scenario.name, seed=scenario.seed, days=1)
+
+
+def _find_back_office(journey: Journey) -> dict[str, set[str]]:
+    """Return the touchpoints, queues and staff groups that handle only files, by section of the map."""
+    files = {name: point for name, point in journey.touchpoints.items() if point.without_customer}
+    queues = {point.queue for point in files.values() if point.queue}
+    groups = {name for name, group in journey.staff.items() if queues.issuperset(group.serves)}
+    return {"touchpoints": {*files}, "queues": queues, "staff": groups}
+
+
+def _changes_only_files(today: Journey, changed: Journey) -> bool:
+    """Return whether two maps differ, but only in the work without the customer."""
+
+    def hide_back_office(journey: Journey) -> dict[str, Any]:
+        data = dict(journey.document.data)
+        for section, hidden in _find_back_office(journey).items():
+            data[section] = {name: part for name, part in data.get(section, {}).items() if name not in hidden}
+        return data
+
+    return today.document.data != changed.document.data and hide_back_office(today) == hide_back_office(
+        changed
+    )
 
 
 def _count_peak_staff(option: Option, group: str) -> int:

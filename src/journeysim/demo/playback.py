@@ -34,6 +34,7 @@ from journeysim.branch import (
     list_warm_up_days,
     simulate_batches,
 )
+from journeysim.errors import InputError
 from journeysim.experience import (
     HARM_CAUSES,
     SATISFIED_THRESHOLD,
@@ -287,6 +288,12 @@ def simulate_resolved_cases(
     ----------
     fault : the party at fault (one of `FAULT_PARTIES`) by touchpoint.
     """
+    has_enquiries = any(
+        rule.status_enquiries for point in journey.touchpoints.values() for rule in point.next
+    )
+    if has_enquiries or any(point.without_customer for point in journey.touchpoints.values()):
+        problem = "a lesson follows a case from visit to visit, and cannot show files or status enquiries"
+        raise InputError.at(journey.name, problem, hint="remove without_customer and status_enquiries")
     in_front = {name for name, point in journey.touchpoints.items() if point.lane == "front"}
     open_cases: dict[int, tuple[PlaybackContact, ...]] = {}
     for batch in simulate_batches(journey, days, RandomStreams(seed, REPLICATION)):

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from journeysim.answer import SERVICE_LEVEL, Run, open_run, run_scenario
 from journeysim.errors import InputError
 from journeysim.journey import Journey, Span, format_span, format_weekdays_key, join_path
-from journeysim.language import _
+from journeysim.language import _, join_sentences
 from journeysim.running import Execution
 from journeysim.scenario import DEFAULT_OPTION_NAME, Scenario
 from journeysim.search.ranking import claim_unique_name, reload_scenario
-from journeysim.search.staffing.targets import find_serving_groups
+from journeysim.search.staffing.targets import find_file_groups, find_serving_groups
 from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
 _IDEAS_FOLDER = "ideas"
@@ -31,11 +31,12 @@ A user who asks for a longer run probably has a specific question already.
 
 
 def run_suggested_options(run: Run, execution: Execution) -> Run:
-    """Simulate two automatically suggested staffing changes and return results that include them.
+    """Simulate automatically suggested staffing changes and return results that include them.
 
     Parameters
     ----------
-    run : a finished run. It is returned unchanged if it is long, has options, or has hardly any long waits.
+    run : a finished run. It is returned unchanged if it is long, has options, or has hardly any long waits
+        and no backlog.
     execution : the execution settings. The new run is saved inside the folder of ``run``.
     """
     scenario = _build_suggestion_scenario(run)
@@ -53,7 +54,7 @@ def load_suggested_options(run: Run) -> Run:
 
 
 def _build_suggestion_scenario(run: Run) -> Scenario | None:
-    """Build a scenario that adds one employee at peak time or all day.
+    """Build a scenario with one more employee where customers or files wait.
 
     Return None if the map is unsuitable.
     """
@@ -64,37 +65,68 @@ def _build_suggestion_scenario(run: Run) -> Scenario | None:
         return None
     if scenario.replications * len(scenario.baseline_option.days) > _MAX_SIMULATED_DAYS:
         return None
-    late = _count_late_by_half_hour(run)
-    group = _find_busiest_group(run, journey)
-    if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
+    ideas = [*_suggest_for_backlog(run, journey), *_suggest_for_waits(run, journey)]
+    if not ideas:
         return None
-    hour, span = _find_worst_span(late, 60), _find_worst_span(late, _EXTRA_SHIFT_MIN)
     options: dict[str, Any] = {_(DEFAULT_OPTION_NAME): {}}
-    shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
-    texts = {"group": group.replace("_", " "), "start": format_time(span[0]), "end": format_end_time(span[1])}
-    for title, changes in (
-        (
-            _("One more of the {group} from {start} to {end}"),
-            {join_path("staff", group, "shifts", _("extra help")): shift},
-        ),
-        (_("One more of the {group} all day"), {join_path("staff", group, "count"): "+1"}),
-    ):
-        options[claim_unique_name(title.format(**texts), {*options})] = {"set": changes}
-    worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.")
+    for title, changes in {
+        title: changes for idea in ideas for title, changes in idea.options.items()
+    }.items():
+        options[claim_unique_name(title, {*options})] = {"set": changes}
     resolved = {
         **scenario.resolved,
         "baseline": _(DEFAULT_OPTION_NAME),
         "options": options,
-        "description": worst.format(
-            start=format_time(hour[0]),
-            end=format_end_time(hour[1]),
-            n=f"{_sum_late_customers(late, hour):.0f}",
-        ),
+        "description": join_sentences(idea.reason for idea in ideas),
     }
     try:
         return reload_scenario(resolved, scenario.files)
     except InputError:
         return None  # for example, if the group's headcount is given by hour
+
+
+class _Idea(NamedTuple):
+    """A problem of the branch as a sentence, with the changes that could solve it, by option name."""
+
+    reason: str
+    options: dict[str, dict[str, Any]]
+
+
+def _suggest_for_waits(run: Run, journey: Journey) -> Iterator[_Idea]:
+    """Yield one more employee, at peak time or all day, if customers wait too long."""
+    late = _count_late_by_half_hour(run)
+    group = _find_busiest_group(run, journey)
+    if group is None or sum(late.values()) < _MIN_LATE_CUSTOMERS:
+        return
+    hour, span = _find_worst_span(late, 60), _find_worst_span(late, _EXTRA_SHIFT_MIN)
+    shift = {"people": 1, "on": _format_open_weekdays(journey, span), "hours": format_span(span)}
+    title = _("One more of the {group} from {start} to {end}").format(
+        group=group.replace("_", " "), start=format_time(span[0]), end=format_end_time(span[1])
+    )
+    worst = _("The worst hour is from {start} to {end}: {n} customers a day wait too long then.").format(
+        start=format_time(hour[0]), end=format_end_time(hour[1]), n=f"{_sum_late_customers(late, hour):.0f}"
+    )
+    yield _Idea(worst, {title: {join_path("staff", group, "shifts", _("extra help")): shift}} | _hire(group))
+
+
+def _suggest_for_backlog(run: Run, journey: Journey) -> Iterator[_Idea]:
+    """Yield one more employee for the largest backlog of files that exceeds a day's work."""
+    work = run.baseline.by("work")
+    backlogs = [
+        (work[place]["backlog_mean"].mean, place, group)
+        for group, places in find_file_groups(journey).items()
+        for place in places
+        if place in work and work[place]["backlog_mean"].mean > max(work[place]["files_per_day"].mean, 1)
+    ]
+    if backlogs:
+        _files, place, group = max(backlogs)
+        reason = _("More than a day's work is waiting at {place}.").format(place=place.replace("_", " "))
+        yield _Idea(reason, _hire(group))
+
+
+def _hire(group: str) -> dict[str, dict[str, Any]]:
+    title = _("One more of the {group} all day").format(group=group.replace("_", " "))
+    return {title: {join_path("staff", group, "count"): "+1"}}
 
 
 def _count_late_by_half_hour(run: Run) -> dict[int, float]:

@@ -13,7 +13,7 @@ from journeysim.search.staffing.curves import ExtraShift, propose_extra_shifts
 from journeysim.search.staffing.roster_problem import Illness, RosterPlan, Staffing
 from journeysim.search.staffing.search import staff
 from journeysim.search.staffing.shifts import RosterDayKind, ShiftRule, classify_days
-from journeysim.search.staffing.targets import Target
+from journeysim.search.staffing.targets import Target, find_file_groups, suggest_headcounts
 
 __all__ = [
     "ExtraShift",
@@ -25,6 +25,8 @@ __all__ = [
     "Staffing",
     "Target",
     "classify_days",
+    "find_file_groups",
     "propose_extra_shifts",
     "staff",
+    "suggest_headcounts",
 ]  # fmt: skip
