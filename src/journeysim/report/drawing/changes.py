@@ -13,6 +13,7 @@ from journeysim.report.drawing.formats import (
     build_shown_value,
     format_display_name,
     format_duration,
+    format_mean_count,
     format_score,
     format_share,
     format_staff_count,
@@ -23,6 +24,7 @@ from journeysim.scenario import Option, Scenario
 
 _RESULT_TEXTS = (
     ("wait_mean_min", gettext_noop("wait {change}"), format_duration),
+    ("backlog_mean", gettext_noop("backlog {change}"), format_mean_count),
     ("gave_up", gettext_noop("give up {change}"), format_share),
     ("turned_away", gettext_noop("turned away {change}"), format_share),
     ("withdrawn", gettext_noop("withdraw {change}"), format_share),

@@ -72,10 +72,15 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Replicate
     told = _build_audience_expression(option, word)
     visits = cases.steps.filter(is_first)
     per_visit = cases.measure(visits, told)
-    contacts = visits.height / cases.endings.height if visits["delay_min"].is_not_null().any() else 1.0
+    contacts = (
+        visits.height / cases.endings.height if (visits["visit_id"] != visits["case_id"]).any() else 1.0
+    )
     # Customers also talk about withdrawing, which they remember like a visit on which they gave up.
-    withdrawals = cases.endings.with_columns(visit_score=pl.lit(option.behaviour.waiting.given_up))
-    per_withdrawal = cases.measure(withdrawals, told * pl.col("cause").eq_missing(WITHDRAWN))
+    # An outcome that reaches them between visits is remembered like a visit with its score.
+    score = pl.col("outcome_score")
+    withdrawals = cases.endings.with_columns(visit_score=score.fill_null(option.behaviour.waiting.given_up))
+    is_told = pl.col("cause").eq_missing(WITHDRAWN) | score.is_not_null()
+    per_withdrawal = cases.measure(withdrawals, told * is_told)
     expected = ReplicatedValue(
         100 * (per_visit.value * contacts + per_withdrawal.value),
         100 * (per_visit.by_replication * contacts + per_withdrawal.by_replication),

@@ -10,7 +10,7 @@ import numpy as np
 
 from journeysim.language import _
 from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
-from journeysim.report.drawing.formats import format_share
+from journeysim.report.drawing.formats import format_duration, format_mean_count, format_share
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.rows import (
     GAP,
@@ -46,6 +46,7 @@ from journeysim.report.drawing.shapes import (
     stack_texts,
     wrap_to_width,
 )
+from journeysim.units import MINUTES_PER_DAY
 
 SMALL_FONT, LANE_FONT = Font(7.5), Font(9, bold=True)
 _UNLABELLED_SHARE_THRESHOLD = 0.995
@@ -66,6 +67,7 @@ _ROUTE_STROKES = {
     RouteKind.DIRECT: StrokeKind.ROUTE,
     RouteKind.LATER: StrokeKind.LATER,
     RouteKind.OCCASIONAL: StrokeKind.OCCASIONAL,
+    RouteKind.ENQUIRY: StrokeKind.OCCASIONAL,
 }
 
 
@@ -234,7 +236,9 @@ def build_queue_lane(row: CardRow) -> Lane:
                 yield Panel(Box(box.x, y, box.width, measure_stack_height(parts) + 0.12), PanelKind.QUEUE)
                 yield from stack_texts(parts, box.middle, y + 0.06, align=Align.CENTRE)
 
-    return Lane(_("Queues"), _("where customers wait"), height + 0.12 if height else 0.0, build_shapes)
+    has_files = any(card.is_file and card.queue for card in row.cards)
+    note = _("where customers or files wait") if has_files else _("where customers wait")
+    return Lane(_("Queues"), note, height + 0.12 if height else 0.0, build_shapes)
 
 
 def build_staff_lane(row: CardRow) -> Lane:
@@ -332,6 +336,20 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
             (simulated.withdrawn_share, 0.0, _("✗ {share} withdraw"), TextRole.WORST),
         )
         if share > least
+    ]
+    tags += [
+        (text.format(n=format_value(value)), ink)
+        for value, format_value, text, ink in (
+            (
+                simulated.backlog if card.queue else math.nan,
+                format_mean_count,
+                _("backlog of {n}"),
+                TextRole.STRONG,
+            ),
+            (simulated.overload_per_day, format_mean_count, _("overloaded: {n} more a day"), TextRole.WORST),
+            (simulated.turnaround_days * MINUTES_PER_DAY, format_duration, _("takes {n}"), TextRole.STRONG),
+        )
+        if not math.isnan(value)
     ]
     return [
         ((str(card.number),) if card.number else (), NAME_FONT, TextRole.FAINT),

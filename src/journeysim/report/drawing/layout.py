@@ -217,6 +217,11 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
             StrokeKind.OCCASIONAL,
             _("only after a long wait or at a full queue"),
         ),
+        (
+            RouteKind.ENQUIRY in route_kinds,
+            StrokeKind.OCCASIONAL,
+            _("status enquiries while the customer waits"),
+        ),
         (not content.compared, PanelKind.PLANNED, _("expected from the map")),
         (content.has_results and not content.compared, PanelKind.SIMULATED, _("simulated")),
         *((True, kind, name) for kind, name in zip(_COMPARED_BARS, content.compared, strict=False)),
@@ -294,7 +299,8 @@ def _build_bar_lane(
     has_lower = content.has_results or bool(content.compared)
     upper = PanelKind.BEFORE if content.compared else PanelKind.PLANNED
     table = np.array(list(bars.values()))
-    largest = max(full_scale, float(np.nan_to_num(table).max()))
+    # Work on a file can take days, which would flatten every other bar, so its own bar is cut off instead.
+    largest = max(full_scale, float(np.nan_to_num(table[[not card.is_file for card in content.cards]]).max()))
     has_plan, _has_mean, has_tail = (~np.isnan(table).all(axis=0)).tolist()
     height = (has_lower + has_plan) * _BAR_STEP + (compute_line_height(SMALL_FONT) if has_tail else 0.0)
     scale = _BAR_LENGTH / largest if largest > 0 else 0.0
@@ -308,7 +314,7 @@ def _build_bar_lane(
             if has_plan:
                 planned = {upper: plan * scale}
                 yield from _build_bar(box, y, planned, format_value(plan), _TEXT_FONT, TextRole.FAINT)
-            if has_lower:
+            if has_lower and not (card.is_file and math.isnan(mean)):
                 simulated = {PanelKind.TAIL: tail * scale, PanelKind.SIMULATED: mean * scale}
                 yield from _build_bar(box, below, simulated, format_value(mean), _BOLD_FONT, TextRole.STRONG)
                 if not math.isnan(tail):
@@ -331,6 +337,7 @@ def _build_bar(
 
     Bars whose length is NaN are skipped.
     """
+    lengths = {surface: min(length, _BAR_LENGTH) for surface, length in lengths.items()}
     for surface, length in lengths.items():
         if not math.isnan(length):
             yield Panel(

@@ -95,7 +95,10 @@ def _iter_losses(
         shares = [each.measure(each.endings, is_cause) for each in options]
         count = build_shown_count([each.get((touchpoint, cause), 0) for each in losses], shares)
         waited_min = lost.filter(is_cause).select(pl.col("queue_min").mean()).item()
-        template = _LOSS_TEXTS.get(cause, gettext_noop("{n} in 100 end as “{outcome}”"))
+        # A map may name an outcome like a way of leaving a queue, such as "rejected".
+        is_outcome = any(cause in each.sample.option.journey.outcomes for each in options)
+        built_in = None if is_outcome else _LOSS_TEXTS.get(cause)
+        template = built_in or gettext_noop("{n} in 100 end as “{outcome}”")
         text = _(template).format(
             n=count, time=format_duration(waited_min or 0.0), outcome=format_display_name(cause)
         )
@@ -104,7 +107,7 @@ def _iter_losses(
             if not any(math.isnan(delay.value) for delay in delays):
                 delay = build_shown_value(delays, format_duration)
                 text = _("{n} in 100 withdraw in the next {time}").format(n=count, time=delay)
-        weight = _LOSS_WEIGHT if cause in _LOSS_TEXTS else _OUTCOME_WEIGHT
+        weight = _LOSS_WEIGHT if built_in else _OUTCOME_WEIGHT
         yield _Finding(weight * max(share.value for share in shares), text, cause == WITHDRAWN)
 
 

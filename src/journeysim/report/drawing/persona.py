@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 import polars as pl
 
-from journeysim.answer import Run, describe_option, describe_verdict
+from journeysim.answer import Run, Scorecard, describe_option, describe_verdict
 from journeysim.branch import list_warm_up_days
 from journeysim.errors import InputError, suggest_name
 from journeysim.journey import Journey, Touchpoint
@@ -174,6 +174,12 @@ def build_persona_map(
     # One persona can gain from an option that the run as a whole advises against.
     verdict = describe_verdict(run) if as_is else ""
     shared = [_("+n: more touchpoints in the column.")] if any(step.touchpoints[1:] for step in steps) else []
+    card = Scorecard(run)
+    unstable = [
+        _("In {option}, the backlog and its wait keep growing.").format(option=format_option_name(each.name))
+        for each in card.options
+        if each.name in (to_be.name, as_is and as_is.name) and card.has_growing_backlog(each)
+    ]
     return PersonaMap(
         segment=segment,
         need=need,
@@ -186,7 +192,7 @@ def build_persona_map(
         lost=lost,
         pain_points=pain_points,
         consequences=consequences,
-        notes=(*_describe_basis(run, options[0]), *shared, consequences.note),
+        notes=(*_describe_basis(run, options[0]), *unstable, *shared, consequences.note),
     )
 
 

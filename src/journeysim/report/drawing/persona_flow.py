@@ -28,6 +28,8 @@ _COLUMNS_OF_LONG_PATH = 5
 _MIN_REACH = 0.01
 """Share of the customers below which a touchpoint shares a column with its neighbour."""
 _CASE = ("replication", "case_id")
+_IS_AWAY = pl.col("visit_id").is_null()
+"""Whether a row is work on a file, or an ending between visits."""
 WITHDRAWN = "withdrawn"
 IS_LOST = pl.col("cause").is_not_null()
 """Whether a row of `PersonaCases.endings` is a lost customer rather than one who finished."""
@@ -46,6 +48,7 @@ class PersonaCases:
     steps: pl.DataFrame
     # One row per ended case: ``replication``, ``case_id``, ``touchpoint``, ``queue_min``, the last
     # ``visit_score``, and ``cause``, which is the step outcome or case outcome of a loss and otherwise null.
+    # A case that ended between visits has the ``outcome_score`` instead, if its outcome has one.
     endings: pl.DataFrame
 
     def measure(self, table: pl.DataFrame, value: pl.Expr, weight: pl.Expr | None = None) -> ReplicatedValue:
@@ -72,14 +75,17 @@ def follow_cases(sample: StepSample, segment: str, need: str) -> PersonaCases:
     queue_min = pl.col("started_min").fill_null(pl.col("ended_min")) - pl.col("joined_min")
     minute = pl.col("date").cast(pl.Int64) * MINUTES_PER_DAY
     is_later = (pl.col("step") == 1) & pl.all_horizontal(pl.col(key) == pl.col(key).shift() for key in _CASE)
+    points = journey.touchpoints.values()
+    asked = [rule.status_enquiries.to for point in points for rule in point.next if rule.status_enquiries]
+    is_later &= ~pl.col("touchpoint").is_in(asked)  # the customer was not waiting for an enquiry
     days = sample.option.days[: sample.days]
     span_min = ((days[-1].date - days[0].date).days + 1) * MINUTES_PER_DAY
     steps = (
         sample.steps.filter(segment=segment, need=need)
-        .sort(_CASE, maintain_order=True)
+        .sort(*_CASE, "date", _IS_AWAY, maintain_order=True)
         .with_columns(
             queue_min=pl.when(pl.col("queue").is_not_null()).then(queue_min),
-            previous=pl.when(is_later).then(pl.col("touchpoint").shift()),
+            previous=pl.when(is_later & ~_IS_AWAY.shift()).then(pl.col("touchpoint").shift()),
             delay_min=pl.when(is_later).then(
                 minute + pl.col("joined_min") - (minute + pl.col("ended_min")).shift()
             ),
@@ -92,13 +98,36 @@ def follow_cases(sample: StepSample, segment: str, need: str) -> PersonaCases:
             delay_weight=1 / (span_min - pl.col("delay_min")).clip(MINUTES_PER_DAY),
         )
     )
-    return PersonaCases(sample, steps, _find_endings(steps, journey))
+    away = _find_endings_away(steps.filter(_IS_AWAY), journey)
+    endings = _find_endings(steps.filter(~_IS_AWAY), journey, has_outcomes=not away.is_empty())
+    return PersonaCases(sample, steps, pl.concat([endings, away], how="diagonal"))
 
 
-def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
+def _list_losses(journey: Journey) -> list[str]:
+    return [WITHDRAWN, *(name for name, each in journey.outcomes.items() if each.kind == "loss")]
+
+
+def _find_endings_away(files: pl.DataFrame, journey: Journey) -> pl.DataFrame:
+    """Return the cases that ended between visits. Work in parallel counts at the step that started it."""
+    outcome, ended = pl.col("case_outcome").cast(pl.String), files.drop_nulls("case_outcome")
+    starters = {other: name for name, point in journey.touchpoints.items() for other in point.in_parallel}
+    scores = {name: each.score for name, each in journey.outcomes.items() if each.score}
+    return ended.select(
+        *_CASE,
+        touchpoint=pl.col("touchpoint").cast(pl.String).replace(starters),
+        cause=pl.when(outcome.is_in(_list_losses(journey)))
+        .then(outcome)
+        .when(pl.col("outcome") == "failed")
+        .then(pl.lit("failed")),
+        outcome_score=outcome.replace_strict(scores, default=None, return_dtype=pl.Float64),
+    ).cast({"touchpoint": files.schema["touchpoint"], "cause": files.schema["case_outcome"]})
+
+
+def _find_endings(steps: pl.DataFrame, journey: Journey, *, has_outcomes: bool) -> pl.DataFrame:
     """Return the journey step at which each customer request was completed or lost.
 
-    There is one row per ended case, with the cause if the customer was lost.
+    There is one row per ended case, with the cause if the customer was lost. ``has_outcomes`` says that
+    cases are known to end with an outcome, even if none does so during a visit.
     """
     is_last = pl.col("step").shift(-1).fill_null(1) == 1
     deciding = steps[
@@ -108,7 +137,7 @@ def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
             (steps["outcome"] == "served").to_numpy(),
         )
     ].with_columns(last=steps.filter(is_last)["touchpoint"])
-    if deciding["case_outcome"].is_not_null().any():
+    if has_outcomes or deciding["case_outcome"].is_not_null().any():
         ended = deciding.drop_nulls("case_outcome")
     else:
         # Without outcomes, a contact is known to be a case's last only if the next would have come by now.
@@ -117,9 +146,8 @@ def _find_endings(steps: pl.DataFrame, journey: Journey) -> pl.DataFrame:
             age_min = (pl.lit(steps["date"].max()) - pl.col("date")).dt.total_minutes()
             settled = ended.filter(age_min >= pl.min_horizontal(longest, age_min.max() / 2))
             ended = settled if settled.height else ended
-    outcome, kinds = pl.col("case_outcome"), {name: each.kind for name, each in journey.outcomes.items()}
-    losses = [WITHDRAWN, *(name for name, kind in kinds.items() if kind == "loss")]
-    is_named = outcome.is_in([WITHDRAWN, *kinds]).fill_null(value=False)
+    outcome, losses = pl.col("case_outcome"), _list_losses(journey)
+    is_named = outcome.is_in([WITHDRAWN, *journey.outcomes]).fill_null(value=False)
     is_unserved = ~is_named & (pl.col("outcome") != "served")
     return ended.filter(pl.col("outcome") != "in_progress").select(
         *_CASE,
@@ -200,6 +228,9 @@ def _order_touchpoints(options: Sequence[PersonaCases], in_map: Sequence[str]) -
         )
         counts = pairs.filter("is_whole").drop_nulls().group_by("source", "target").len()
         moves.update({(source, target): count for source, target, count in counts.iter_rows()})
+        for name, point in each.sample.option.journey.touchpoints.items():
+            # The case moves on from the step that started the work in parallel, so that step comes last.
+            moves.update({(other, name): each.steps.height for other in point.in_parallel})
     used = {name for each in options for name in each.steps["touchpoint"].unique()}
     left, order = [name for name in in_map if name in used], []
     while left:
@@ -237,12 +268,14 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
     earlier touchpoint is counted in the furthest column reached, so that no path runs backwards.
     """
     places = {name: place for place, column in enumerate(columns) for name in column.touchpoints}
-    place = pl.col("touchpoint").replace_strict(places, return_dtype=pl.Int64)
+    place = pl.col("touchpoint").replace_strict(places, default=None, return_dtype=pl.Int64)
     paths = cases.steps.group_by(_CASE).agg(
         visited=place.unique(), furthest=place.max(), is_whole=(pl.col("visit_id") == pl.col("case_id")).any()
     )
     endings = cases.endings.join(paths, on=_CASE).with_columns(
-        end=pl.when(IS_LOST).then(place).otherwise("furthest")
+        end=pl.when(IS_LOST)
+        .then(place.fill_null(pl.col("furthest")))
+        .otherwise(pl.max_horizontal(place, "furthest"))
     )
     whole = (
         paths.filter("is_whole")

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.answer import MetricKey, OptionResult, Run, group_values_by_metric
+from journeysim.answer import MetricKey, OptionResult, Run, Scorecard, group_values_by_metric
 from journeysim.branch import format_exit_name
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.steps import (
@@ -27,16 +27,24 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
     """Return the simulated metrics of each service point, with NaN for missing values.
 
     The quantities are the `_METRICS`, the steps ``per_hundred`` visits, and the shares of the customers who
-    ``gave_up``, were ``turned_away``, were ``withdrawn`` during the next delay or were ``unhappy``.
+    ``gave_up``, were ``turned_away``, were ``withdrawn`` during the next delay or were ``unhappy``. Work
+    without the customer counts its files as steps. It has a ``backlog_mean`` and either the daily growth of
+    an ``overload`` or a stable ``turnaround`` in days.
     """
     option = next(each for each in run.scenario.options if each.name == name)
     values = group_values_by_metric(run.samples.filter(month=0), name)
     visits = values[MetricKey("all", "", "visits_per_day")]
     nothing = np.full(visits.size, math.nan)
     sample = sample_steps(run, option) if has_step_sample(run) else None
+    overloads = Scorecard(run).overloads[name]
+    growing = {step for each in overloads if each.growth_per_day for step in each.steps}
 
     def get(point: str, metric: str, scope: str = "touchpoint") -> FloatArray:
         return values.get(MetricKey(scope, point, metric), nothing)
+
+    def count_steps(point: str) -> FloatArray:
+        is_file = option.journey.touchpoints[point].without_customer
+        return get(point, "files_per_day", "work") if is_file else get(point, "visits_per_day")
 
     def average(samples: FloatArray) -> ReplicatedValue:
         return ReplicatedValue(estimate_mean(samples).mean, samples)
@@ -49,12 +57,19 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
     return {
         point: {metric: average(get(point, metric)) for metric in _METRICS}
         | {
-            "per_hundred": divide(100 * get(point, "visits_per_day"), visits),
+            "backlog_mean": average(get(point, "backlog_mean", "work")),
+            "overload": average(
+                get(point, "backlog_growth_per_day", "work") if point in growing else nothing
+            ),
+            "turnaround": average(
+                nothing if point in growing else get(point, "turnaround_days_mean", "work")
+            ),
+            "per_hundred": divide(100 * count_steps(point), visits),
             "gave_up": average(get(point, "balked_fraction") + get(point, "reneged_fraction")),
             "turned_away": average(get(point, "rejected_fraction") + get(point, "closed_fraction")),
             "withdrawn": divide(
                 get(format_exit_name(point, "withdrawn"), "cases_per_day", "exit"),
-                get(point, "visits_per_day"),
+                count_steps(point),
             ),
             "unhappy": average(nothing)
             if sample is None
@@ -84,7 +99,8 @@ def compute_bar_scales(run: Run) -> BarScales:
     rows = [
         (point.acceptable_min, point.service_min, point.per_hundred)
         for option in run.scenario.options
-        for point in compute_planned_flows(option.journey)[0].values()
+        for name, point in compute_planned_flows(option.journey)[0].items()
+        if not option.journey.touchpoints[name].without_customer
     ]
     rows += [row for result in run.options for row in _list_simulated_bars(result)]
     return BarScales(*np.nan_to_num(rows).max(axis=0).tolist())
