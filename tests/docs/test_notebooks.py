@@ -44,6 +44,7 @@ LONG = {
     "8-how-a-story-spreads",
     "9-cohorts-and-lifetime-value",
     "10-sliders",
+    "11-from-records-to-an-npv",
 }
 
 

@@ -5,6 +5,8 @@ and also leave the bank more often, so their own waits understate the effect of 
 as often as the others.
 """
 
+# mypy: ignore-errors
+
 from __future__ import annotations
 
 from typing import NamedTuple
