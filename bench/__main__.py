@@ -1,7 +1,8 @@
 """Command-line entry point of the benchmark.
 
 The benchmark fails if the engines disagree, if 8 times the work takes more than `MAX_TIME_RATIO` times as
-long, if a command is slower than in the last release, or if the main example is less precise than required.
+long, if a delay between visits makes a market take more than `MAX_DELAY_RATIO` times as long, if a command is
+slower than in the last release, or if the main example is less precise than required.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ import polars as pl
 
 from bench import machine, own, speed_page, textbook_ciw, textbook_simpy
 from bench.agreement import RatioEstimate, estimate_metrics, find_disagreements
+from bench.delays import check_delay_ratio, measure_delay_ratio
 from bench.explore import run_explore_benchmark
 from bench.market import SIZES, measure_market, print_markets
 from bench.models import STEPS_SCHEMA, BenchmarkModel, load_model
@@ -94,6 +96,7 @@ def main() -> int:
     markets = [measure_market(people) for people in options.people]
     if markets:
         print_markets(markets)
+    delay_ratio = measure_delay_ratio() if markets else None
     fits = measure_fits(options.rows)
     if fits:
         print_fits(fits)
@@ -129,6 +132,7 @@ def main() -> int:
             }
             for market in markets
         ],
+        "delay_ratio": delay_ratio,
         "fits": [asdict(fit) for fit in fits],
         "help_s": [round(value, 4) for value in help_s],
         **{name: round(value, 2) for name, value in page_ms.items()},
@@ -137,6 +141,7 @@ def main() -> int:
     failed = [scaled.what for scaled in scaling if scaled.ratio > MAX_TIME_RATIO]
     for what in failed:
         print(f"FAILED CPU time grows too fast with the number of {what}")
+    failed += check_delay_ratio(delay_ratio)
     if options.days:
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:
