@@ -127,7 +127,9 @@ class Decision(Choice):
 
     def to_document(self) -> dict[str, Any]:
         """Return the decision as JSON-compatible data."""
-        return {"verdict": self.verdict.value, "option": self.option, **_serialise(self)}
+        document = {"verdict": self.verdict.value, "option": self.option, **_serialise(self)}
+        document["options"] = [{"name": name, **each} for name, each in document["options"].items()]
+        return document
 
 
 def _serialise(value: Any) -> Any:
