@@ -75,13 +75,9 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
-    sentence = join_sentences(
-        [
-            _describe_payback(card, selection.named, compute_gains(selection.named)),
-            *_describe_terminal_value(card, selection.named),
-        ]
-    )
-    return ChainPart("money", _("The money"), sentence, (chart,), series, note=selection.note)
+    sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
+    note = join_sentences([*_describe_terminal_value(card, selection.named), *filter(None, [selection.note])])
+    return ChainPart("money", _("The money"), sentence, (chart,), series, note=note)
 
 
 def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]:
@@ -91,8 +87,11 @@ def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]
     npv = card.format_npv_for_sentence(option, NPV_WITH_TERMINAL_VALUE)
     if npv.mean == card.format_npv_for_sentence(option).mean:
         return []
-    sentence = _("With the lifetime value of the customers gained or lost by then, its NPV is {amount}.")
-    return [sentence.format(amount=f"{npv.mean} {npv.unit}".rstrip())]
+    sentence = _(
+        "With the lifetime value of the customers gained or lost by month 36, “{option}” has an NPV "
+        "of {amount}."
+    )
+    return [sentence.format(option=option.name, amount=f"{npv.mean} {npv.unit}".rstrip())]
 
 
 def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:

@@ -12,7 +12,7 @@ from tests.support.small_branch import SMALL_MAP
 from journeysim.answer.finished_run import run
 from journeysim.errors import InputError
 from journeysim.files import to_yaml
-from journeysim.journey import get_nested, to_current_data
+from journeysim.journey import get_nested, to_current_data, to_current_path
 from journeysim.market import (
     PRESETS,
     Behaviour,
@@ -373,4 +373,5 @@ def test_schema_validates_behaviour_forms(behaviour: Any, right: bool) -> None:
 def test_schema_lists_parameter_paths() -> None:
     choice = build_scenario_schema()["$defs"]["BehaviourChoice"]["properties"]["set"]
     assert choice["properties"]["word_of_mouth.told_bad"]["description"]
-    assert list(choice["properties"]) == [constant.path for constant in list_parameters(default_behaviour())]
+    parameters = list_parameters(default_behaviour(), with_unset=True)
+    assert list(choice["properties"]) == [to_current_path(each.path, "Behaviour") for each in parameters]
