@@ -25,7 +25,7 @@ options:
     cost_per_year: 20000
     set:
       market.programmes.Referral:
-        referral_conversion_rate: 0.003  # assumption: 3 in 1,000 recommendations make a rival's customer switch
+        referral_conversion_rate: 0.003  # assumption: 3 in 1,000 recommendations win a rival's customer
         cost_each: 300
 
 labels:                           # shown with --lang zh; commands and data files keep the names above

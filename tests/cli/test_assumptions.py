@@ -69,8 +69,8 @@ def test_lists_sampled_parameters_and_scenario_overrides(cli, printed):
     assert (numbers["money.acquisition"]["low"], numbers["money.acquisition"]["high"]) == (2, 20)
     assert numbers["money.acquisition"]["source"].startswith("TARP, according to secondary sources: 2 to 20")
     text = printed("s.yaml")
-    assert re.search(r"^leaving\.per_year +your own value +CMA 2014", text, re.MULTILINE)
-    assert re.search(r"^money\.acquisition +2 to 20 +TARP", text, re.MULTILINE)
+    assert re.search(r"^churn\.annual_rate +your own value +CMA 2014", text, re.MULTILINE)
+    assert re.search(r"^money\.acquisition_cost_ratio +2 to 20 +TARP", text, re.MULTILINE)
 
 
 @pytest.mark.parametrize(

@@ -97,7 +97,7 @@ def test_setting_is_refused_for_a_lesson_and_for_an_unknown_path(tmp_path: Path)
     (tmp_path / "map.yaml").write_text(SMALL_MAP, encoding="utf-8")
     for file, said in (
         ("lesson.yaml", "give a journey map or a scenario"),
-        ("map.yaml", "did you mean scale"),
+        ("map.yaml", "did you mean volume_factor"),
     ):
         done = journeysim("demo", file, "--set", "arrivals.scal=1.2", "--file", "demo.html", folder=tmp_path)
         assert (done.returncode, said in done.stderr) == (2, True), done.stderr

@@ -10,6 +10,7 @@ import pytest
 from tests.conftest import ROOT
 from tools.reference import render_behaviour_reference
 
+from journeysim.journey import to_current_path
 from journeysim.market import PRESETS, list_parameters, load_preset
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -20,9 +21,11 @@ DIFFERENT = [path for path in LISTED["evidence"] if len({LISTED[name][path].valu
 
 def test_reference_lists_every_parameter_once() -> None:
     text = render_behaviour_reference()
-    assert re.findall(r"^- [*]*`([\w.]+): ", text, re.MULTILINE) == list(LISTED["evidence"])
+    parameters = list_parameters(load_preset("evidence").behaviour, with_unset=True)
+    listed = re.findall(r"^- [*]*`([\w.]+): ", text, re.MULTILINE)
+    assert listed == [to_current_path(one.path, "Behaviour") for one in parameters]
     bold = re.findall(r"^- \*\*`([\w.]+): ", text, re.MULTILINE)
-    assert bold == DIFFERENT
+    assert bold == [to_current_path(path, "Behaviour") for path in DIFFERENT]
 
 
 def test_calculations_on_the_page_match_the_presets() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from pathlib import Path
+from typing import get_args, get_type_hints
 
 import polars as pl
 import pytest
@@ -12,6 +13,7 @@ from tests.conftest import ROOT
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import Run, run
+from journeysim.cli import commands
 from journeysim.report import export
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -25,9 +27,10 @@ def found() -> Run:
 
 
 def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path) -> None:
-    reference = (ROOT / "docs/reference/cli.md").read_text(encoding="utf-8")
-    (formats,) = re.findall(r"`--format <(xes\S+)>`", reference)
-    assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats.split("|")
+    formats = list(get_args(get_type_hints(commands.export)["format_"]))
+    reference = (ROOT / "docs/reference/cli.md").read_text(encoding="utf-8").split("\n## export\n")[1]
+    assert re.findall(r"(?:^|  )(\w+)  +\w", reference.split("```")[1], re.MULTILINE) == formats
+    assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats
     for table in re.findall(r"`(\w+)`", PAGE.split("## Tables")[1].split(":")[0]):
         assert export(found, "csv", tmp_path / f"{table}.csv", table=table).is_file()
 

@@ -14,6 +14,7 @@ from tests.conftest import ROOT
 from journeysim.errors import InputError
 from journeysim.journey.schema.bounds import get_annotated_type, iter_bounds, with_tightest_bound
 from journeysim.journey.schema.problems import describe_requirement
+from journeysim.journey.yaml.key_names import find_class_section, look_up_key
 from journeysim.scenario import load_scenario
 
 MB, DAY_MIN = 1_000_000, 1440
@@ -105,9 +106,9 @@ def keys_of_all_files(base=BaseModel):
     for model in base.__subclasses__():
         if model.__module__.startswith("journeysim."):
             model.model_rebuild()
-            yield from (
-                (field.alias or name, get_annotated_type(field)) for name, field in model.model_fields.items()
-            )
+            for name, field in model.model_fields.items():
+                key = look_up_key(find_class_section(model), field.alias or name).current
+                yield key, get_annotated_type(field)
             yield from keys_of_all_files(model)
 
 

@@ -18,4 +18,4 @@ WORDS = {3: "three", 6: "six"}
 def test_documented_limits_match_the_code() -> None:
     assert f"up to {WORDS[MAX_DIFFERENT_OPTIONS]} options that differ most" in REPORT
     assert f"{WORDS[MIN_OPTIONS_FOR_OVERVIEW]} or more options besides the baseline" in REPORT
-    assert f"must be at least {MIN_REPLICATIONS}." in COMMANDS
+    assert f"fit in this time, such as 60s or 5min, but at least {MIN_REPLICATIONS}." in COMMANDS

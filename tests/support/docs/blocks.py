@@ -33,7 +33,7 @@ DISPLAYED = {
     ): "tests/docs/test_readme.py compares it, whole, with what `make run` prints",
     (
         "docs/reference/journey-map.md",
-        "map.yaml:31:21",
+        "error: map.yaml:31:21",
     ): "tests/docs/test_journey_map.py reproduces these errors",
     (
         "docs/reference/cli.md",

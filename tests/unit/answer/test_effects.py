@@ -22,26 +22,26 @@ def convert_interval(low, high):
             0,
             {"wait_within_target_fraction": convert_interval(0.02, 0.06)},
             (
-                "Other: the share of customers served within 10 min rises from 86% to 90%; no cost has been "
-                "entered for it. The 95% confidence interval of the difference is +2 to +6 percentage points."
+                "Other (line capacity set to 99): the share of customers served within 10 min rises from 86% "
+                "to 90%; no cost has been entered for it. The 95% confidence interval of the difference is "
+                "+2 to +6 percentage points."
             ),
         ),
         (
             0,
             {"wait_within_target_fraction": convert_interval(-0.02, 0.06)},
             (
-                "Other: the share of customers served within 10 min rises from 86% to 88%, which may be "
-                "random variation. The 95% confidence interval of the difference is −2.0 to +6.0 "
-                "percentage points."
+                "Other (line capacity set to 99): the share of customers served within 10 min rises from 86% "
+                "to 88%, which may be random variation. The 95% confidence interval of the difference is "
+                "−2.0 to +6.0 percentage points."
             ),
         ),
         (
             12,
             {"worth_3_years": (3e6, 5e5)},
             (
-                "Other pays off: its 3-year NPV is +3.00 million CNY (80% range +2.50 to +3.50) and is "
-                "positive in "
-                "10 of 10 simulations."
+                "Other (line capacity set to 99) pays off: its 3-year NPV is +3.00 million CNY (80% range "
+                "+2.50 to +3.50) and is positive in 10 of 10 simulations."
             ),
         ),
     ],

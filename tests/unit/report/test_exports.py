@@ -291,7 +291,7 @@ def test_only_step_exports_require_saved_steps(tmp_path):
     scenario = parse_scenario(scenario_text("days: 1\nreplications: 2\n"))
     bare = run(scenario, jobs=1, steps=False, out=tmp_path)
     for to in ("xes", "ocel", "vidigi", "csv", "parquet"):
-        with pytest.raises(InputError, match="--steps"):
+        with pytest.raises(InputError, match="--save-steps"):
             export(bare, to)
     for to, table in (("mermaid", None), ("csv", "metrics"), ("parquet", "summary")):
         path = export(bare, to, table=table)

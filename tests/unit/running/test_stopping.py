@@ -262,11 +262,13 @@ def test_listed_metric_names_match_those_of_a_run(stopped):
 
 
 def without_optional(names):
-    """Return the metrics of a map without a population, outcomes, step costs, reviews or callbacks."""
+    """Return the metrics of a plain map, which uses none of the features that add metrics."""
     optional = {
         "away_fraction", "cases_per_day", "success_fraction", "successes_per_day", "days_to_success_mean",
         "value_per_day", "step_cost_per_day", "net_value_per_day", "rating_stars", "callback_fraction",
-        "callback_wait_mean_min",
+        "callback_wait_mean_min", "backlog_mean", "backlog_growth_per_day", "files_per_day",
+        "turnaround_days_mean", "closed_in_time_fraction", "status_enquiries_per_day",
+        "status_enquiries_per_case", "hazard_ratio_per_minute",
     }  # fmt: skip
     return tuple(name for name in names if name not in optional)
 

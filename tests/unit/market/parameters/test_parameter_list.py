@@ -124,6 +124,11 @@ def test_resolved_scenario_keeps_inherited_sources(folder: Path) -> None:
 def test_table_fits_the_width_with_long_names(folder: Path) -> None:
     name = "柜台[/red]" * 9
     text = HEAD + f"options: {{A: {{}}, '{name}': {{set: {{behaviour.telling.told_bad: 3}}}}}}\n"
+    # The parameters that no preset has are listed once they are set.
+    text += (
+        "set: {behaviour.visits.satisfied_score: 0.1, behaviour.churn.hazard_ratio_per_minute: 1.05, "
+        "behaviour.churn.hazard_ratio_source: tickets}\n"
+    )
     (folder / "s.yaml").write_text(text)
     lines = journeysim("assumptions", "s.yaml", folder=folder).stdout.splitlines()
     assert max(cell_len(line) for line in lines) <= 100
