@@ -22,7 +22,7 @@ import polars as pl
 
 from journeysim.branch import OpenDay, compute_queueing_share, is_open, list_open_days
 from journeysim.market import MONTHS_PER_YEAR, NPV_MONTHS, OURS
-from journeysim.scenario import Option, Scenario
+from journeysim.scenario import Option, Scenario, list_journeys
 
 DAILY_NET_VALUE = "net_value_per_day"
 WEEKS_PER_YEAR = 365.25 / 7
@@ -126,7 +126,7 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
     """Adjust a run's metrics so that all options are measured over the same customers and days."""
     if waits_cover_all_visits(scenario):
         metrics = _substitute_all_visit_waits(metrics)
-    metrics = _add_empty_backlogs(metrics)
+    metrics = _make_backlogs_comparable(metrics, scenario)
     is_overall = pl.col("scope").is_in(["all", "need"]) & (pl.col("month") == 0)
     rows = [
         (name, metric, factor)
@@ -145,13 +145,22 @@ def make_metrics_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.Dat
     return metrics
 
 
-def _add_empty_backlogs(metrics: pl.DataFrame) -> pl.DataFrame:
-    """Give a backlog of 0 to the options that have no work on files, if other options have some."""
+def _make_backlogs_comparable(metrics: pl.DataFrame, scenario: Scenario) -> pl.DataFrame:
+    """Count only the growth of the teams' backlogs, and give a backlog of 0 to options without files.
+
+    Files that wait for nobody's time, such as for a merchant's reply, only add noise to the growth.
+    """
     rows = metrics.filter(pl.col("scope") == "all", pl.col("metric").str.starts_with("backlog_"))
     if rows.is_empty():
         return metrics
     zeros = rows.filter(option=rows["option"][0]).with_columns(value=0.0)
     missing = sorted({*metrics["option"]} - {*rows["option"]})
+    maps = list_journeys(scenario)
+    staffed = [name for journey in maps for name, point in journey.touchpoints.items() if point.queue]
+    is_growth = pl.col("metric") == "backlog_growth_per_day"
+    of_teams = pl.col("value").filter(is_growth, pl.col("scope") == "work", pl.col("name").is_in(staffed))
+    growth = pl.when(is_growth, pl.col("scope") == "all").then(of_teams.sum().over("option", "replication"))
+    metrics = metrics.with_columns(value=growth.otherwise("value"))
     return pl.concat([metrics, *(zeros.with_columns(option=pl.lit(name)) for name in missing)])
 
 

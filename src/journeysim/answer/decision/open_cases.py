@@ -13,11 +13,14 @@ from journeysim.scenario import Scenario, list_journeys
 
 def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> Iterator[Finding]:
     """Yield each option's overloaded teams, with the daily growth of their backlog."""
+    growing = set[tuple[str, ...]]()
     for option in options:
         for each in card.overloads[option.name]:
             facts = {"option": option.name, "team": tuple(map(Key, each.groups))}
             if each.growth_per_day:
-                yield Finding.of("overloaded", **facts, growth_per_day=each.growth_per_day)
+                kind = "also_overloaded" if each.groups in growing else "overloaded"
+                growing.add(each.groups)
+                yield Finding.of(kind, **facts, growth_per_day=each.growth_per_day)
             else:
                 yield Finding.of("no_spare_time", **facts, backlog=Count(each.backlog))
 
