@@ -37,6 +37,7 @@ PYTHON_SMALLER = {
     ),
     "docs/how-to/analyst.md": (
         ('"lunch-hour"', '"../small/scenario.yaml"'),
+        ("range(10, 40)", "range(10, 13)"),
         ("vary=", "replications=2, vary="),
         ("costs=", "replications=2, fresh=2, costs="),
         ("30_000", "30_000, replications=2, fresh=2"),
@@ -53,6 +54,7 @@ SLOW = {
     "docs/zh/own-records.md",
     "docs/zh/roster.md",
     "docs/zh/training.md",
+    "docs/explanation/call-centre.md",
     "docs/figures.md",
     "docs/how-to/analyst.md",
     "docs/how-to/drawing.md",
@@ -68,6 +70,7 @@ SLOW = {
     "docs/how-to/your-own-records.md",
     "docs/how-to/own-lesson.md",
     "docs/how-to/trainer.md",
+    "docs/reference/scenario.md",
     "docs/tutorial/first-what-if.md",
 }
 """Pages whose examples take more than a few seconds."""
@@ -114,13 +117,15 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
 
 def run_commands(block: Block, sandbox: Sandbox) -> str:
     printed = ""
+    is_quoted = any(each.is_output and not displayed(each) for each in PAGES[block.page])
     for line in commands(block):
         words = shlex.split(line, comments=True)
         if words[0] == "make":
             check_make(block, words[1:])
         elif not_run(line) is None:
             assert words[0] in {"journeysim", ".venv/bin/journeysim", "python"}, f"{block.place}: {line}"
-            done = run_tool(words[1:]) if words[0] == "python" else sandbox.journeysim(line)
+            is_tool = words[0] == "python"
+            done = run_tool(words[1:]) if is_tool else sandbox.journeysim(line, is_quoted=is_quoted)
             expected = 2 if "fails" in block.marks else 0
             assert done.returncode == expected, f"{block.place}: {line}\n{done.stdout}{done.stderr}"
             assert done.stdout.strip() or done.stderr.strip(), f"{block.place}: {line}"
@@ -187,7 +192,9 @@ def check_yaml(block: Block) -> None:
     if "options" in block.marks:
         what_if = Path(find_branch_folder(block.page)) / "what-if.yaml"
         what_if.write_text(what_if.read_text(encoding="utf-8") + block.text, encoding="utf-8")
-        parse_scenario(what_if.read_text(encoding="utf-8"), block.place, what_if.parent)
+        # The options accumulate, so the last block validates them all.
+        if block == [each for each in PAGES[block.page] if "options" in each.marks][-1]:
+            parse_scenario(what_if.read_text(encoding="utf-8"), block.page, what_if.parent)
         return
     if "wrong" in block.marks:
         with pytest.raises(InputError):

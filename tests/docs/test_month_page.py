@@ -79,8 +79,8 @@ def test_month_goes_as_the_guide_describes(
         elif block.written_to:
             question = Path(block.written_to)
             question.write_text(block.text, encoding="utf-8")
-        elif "since:" in block.text:
-            before = re.sub(r" +since: .*\n", "", block.text)
+        elif "implemented_on:" in block.text:
+            before = re.sub(r" +implemented_on: .*\n", "", block.text)
             text = question.read_text(encoding="utf-8")
             assert before in text
             question.write_text(text.replace(before, block.text), encoding="utf-8")

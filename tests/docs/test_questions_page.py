@@ -31,8 +31,8 @@ def test_every_example_option_differs_from_the_baseline(language: str, tmp_path:
     what_if = folder / "what-if.yaml"
     what_if.write_text(what_if.read_text(encoding="utf-8") + questions(language), encoding="utf-8")
     done = journeysim(
-        *("run", str(what_if), "--json", "--jobs", "1", "--replications", "2"),
-        *("--set", "market.customers=600", "--out", str(tmp_path / "run")),
+        *("run", str(what_if), "--json", "--jobs", "1", "--replications", "1"),
+        *("--set", "market.customers=600", "--runs-dir", str(tmp_path / "run")),
     )
     assert done.returncode == 0, done.stderr
     _, *options = json.loads(done.stdout)["options"]

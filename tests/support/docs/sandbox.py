@@ -31,14 +31,14 @@ SMALLER_FILES = {
     "scenarios/*.yaml": (
         (r"^replications: .*\n", ""),
         (r"^seed: ", "replications: 2\nseed: "),
-        (r"\n +burn_in_months: \d+$", ""),
-        (r"^( +)months: \d+$", r"\1months: 1\n\1burn_in_months: 1"),
+        (r"\n +warm_up_months: \d+$", ""),
+        (r"^( +)months: \d+$", r"\1months: 1\n\1warm_up_months: 1"),
         (r"^( +)customers: \d+", r"\g<1>customers: 600"),
         (r"opens: \d{4}-\d\d-\d\d$", "opens: 2027-01-05"),
         (r"^days: \d+", "days: 5"),
     ),
     "lessons/*.yaml": ((r"^market:(\n .*)+$|^year.*$", ""),),
-    "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  scale: 0.1"),),
+    "journeys/city-branch.yaml": ((r"^arrivals:$", "arrivals:\n  volume_factor: 0.1"),),
 }
 """Regular-expression replacements that scale down the copies of shipped files, by glob pattern."""
 UNSCALED_FILES = ("yanglaojin.yaml",)
@@ -72,8 +72,8 @@ IN_THE_PROJECT = {
 TICKETS = (("Tickets", "Mon", "Tue", "Wed", "Thu", "Fri"), ("09:00", 5, 4, 4, 5, 6), ("09:30", 9, 8, 8, 8, 9))
 """The ticket-machine table that the docs refer to."""
 
-BARE_MAP = ("--replications", "2")
-"""Options appended when a shipped map is run directly."""
+FEW_REPLICATIONS = ("--replications", "2")
+"""Options appended to a run of a shipped map, or of a page's own file if the page quotes no output."""
 
 
 def dated_counts() -> str:
@@ -158,24 +158,27 @@ class Sandbox:
         ):
             yield
 
-    def journeysim(self, line: str) -> CompletedProcess[str]:
-        """Run one command line in the working folder, scaled down if it uses shipped files."""
+    def journeysim(self, line: str, *, is_quoted: bool = True) -> CompletedProcess[str]:
+        """Run one command line in the working folder, scaled down as described in `smaller`."""
         command, _, target = line.partition(" > ")
-        words = [self._made(word) for word in shlex.split(command, comments=True)[1:]]
-        done = journeysim(*self.smaller(_expanded(words)), columns=100)
+        _program, name, *rest = shlex.split(command, comments=True)
+        words = [name, *(self._made(word, name) for word in rest)]
+        done = journeysim(*self.smaller(_expanded(words), is_quoted=is_quoted), columns=100)
         if target:
             Path(target.split("#")[0].strip()).write_text(done.stdout, encoding="utf-8")
         return done
 
-    def smaller(self, arguments: list[str]) -> list[str]:
-        """Scale down a command's arguments, except for runs of files that the page itself wrote."""
+    def smaller(self, arguments: list[str], *, is_quoted: bool) -> list[str]:
+        """Scale down a command's arguments, except for runs of its own files on a page that quotes output."""
         name = arguments[0]
         shipped = [file for word in arguments[1:] if (file := examples.find_shipped_file(word))]
+        if name == "run" and not (shipped or is_quoted) and arguments[1].endswith(".yaml"):
+            return [*arguments, *QUICK_OPTIONS[name], *FEW_REPLICATIONS]
         if name not in QUICK_OPTIONS or not (shipped or name in SEARCHES):
             return arguments
         if name in SEARCHES:
             arguments = [self._searched(word) for word in arguments]
-        bare = BARE_MAP if name == "run" and shipped[0].parent.name == "journeys" else ()
+        bare = FEW_REPLICATIONS if name == "run" and shipped[0].parent.name == "journeys" else ()
         return [*arguments, *QUICK_OPTIONS[name], *bare]
 
     def _searched(self, word: str) -> str:
@@ -183,12 +186,13 @@ class Sandbox:
         name = SEARCHED.get(Path(word).stem if word.endswith(".yaml") else word, word)
         return str(self.small / name) if name.endswith(".yaml") and name != word else name
 
-    def _made(self, word: str) -> str:
+    def _made(self, word: str, command: str) -> str:
         """Replace a run folder placeholder with the newest run, creating a run if there is none."""
         if not re.fullmatch(RUN, word) or Path(word).is_dir():
             return word
         if not Path("runs").is_dir():
-            done = self.journeysim("journeysim run lunch-hour")
+            example = self._searched("lunch-hour") if command in SEARCHES else "lunch-hour"
+            done = journeysim("run", example, *QUICK_OPTIONS["run"])
             assert done.returncode == 0, done.stderr
         return str(max(Path("runs").iterdir(), key=lambda run: run.stat().st_mtime_ns))
 
