@@ -47,6 +47,7 @@ def test_released_exports_are_importable_and_only_renamed_ones_warn(package):
         assert [each.category for each in caught] == [DeprecationWarning] * is_renamed, name
 
 
+@pytest.mark.slow
 def test_guide_imports_work_in_a_new_process_without_warnings():
     command = [sys.executable, "-W", "error::DeprecationWarning:__main__", "-c", "\n".join(GUIDE_IMPORTS)]
     result = subprocess.run(command, capture_output=True, text=True, check=False)

@@ -184,6 +184,7 @@ def test_invariants_hold_with_simultaneous_events(data: dict[str, Any]) -> None:
     assert_rules_hold(make_journey(data), at_once=True)
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(journey_maps(per_hour=40, files=True), st.booleans())
 def test_invariants_hold_on_random_maps_with_all_features(data: dict[str, Any], at_once: bool) -> None:

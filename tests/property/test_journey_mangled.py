@@ -144,6 +144,7 @@ def mangled_maps(draw: st.DrawFn) -> Data:
     return data
 
 
+@pytest.mark.slow
 @given(mangled_texts())
 def test_mangled_shipped_map_is_accepted_or_rejected(text: str) -> None:
     parse_or_reject(text)

@@ -6,6 +6,7 @@ import copy
 import re
 from typing import Any
 
+import pytest
 from hypothesis import given, strategies as st
 from tests.property.test_journey_mangled import VALUES
 from tests.support.strategies import Data, journey_maps, to_text
@@ -90,6 +91,7 @@ def test_remove_deletes_one_entry_and_preserves_locations(data: Data, draw: st.D
             assert lines[place.line - 1][place.column :].startswith(value)
 
 
+@pytest.mark.slow
 @given(journey_maps())
 def test_setting_the_current_value_changes_nothing(data: Data) -> None:
     journey = parse_journey(to_text(data), "map.yaml")

@@ -115,6 +115,7 @@ def test_reputation_stays_within_bounds(
     assert (np.abs(state.heard) <= 1).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(states(), exposures(), st.randoms(use_true_random=False))
 def test_exposure_order_does_not_affect_reputation(
