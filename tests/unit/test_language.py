@@ -32,7 +32,7 @@ from journeysim.language import (
     use_language,
 )
 from journeysim.language.po_files import parse_po, read_po_folder
-from journeysim.market import PRESETS, load_preset
+from journeysim.market import PRESETS, list_parameters, load_preset
 from journeysim.running.processes import open_pool
 from journeysim.scenario import list_sampled_parameters
 
@@ -155,6 +155,7 @@ def english():
         assumptions = collect_assumptions(preset)
         texts = [assumptions.name, assumptions.description]
         texts += [text for constant in assumptions.parameters for text in (constant.meaning, constant.source)]
+        texts += [each.meaning for each in list_parameters(preset.behaviour, with_unset=True)]
         texts += [number.source for number in list_sampled_parameters(preset)]
         found |= {text: (text,) for text in texts}
     return found
