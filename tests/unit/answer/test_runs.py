@@ -182,7 +182,9 @@ def test_run_with_another_results_version_is_rejected(folder):
     small = build_scenario(folder, "Today")
     path = run(small, jobs=1, out=folder / "runs").folder / "run.json"
     path.write_text(json.dumps(json.loads(path.read_text()) | {"results": 0}))
-    with pytest.raises(InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* --out"):
+    with pytest.raises(
+        InputError, match=rf"cannot be extended \(RESULTS 0, now {RESULTS}\), hint: .* --runs-dir"
+    ):
         run(small, jobs=1, out=folder / "runs", resume=True)
 
 
@@ -233,7 +235,7 @@ def test_journey_without_scenario_has_one_option(folder):
 def test_result_document_keys(folder):
     result = run(build_scenario(folder, "Today", "More"), jobs=1, out=folder / "runs")
     document = result.document
-    assert list(document) == ["scenario", "seed", "engine", "run", "recommendation", "options"]
+    assert list(document) == ["scenario", "seed", "engine", "run", "recommendation", "decision", "options"]
     assert document["run"] == str(result.folder)
     today, more = document["options"]
     assert list(today) == [
@@ -263,6 +265,7 @@ def test_result_document_has_the_currency():
         "run",
         "currency",
         "recommendation",
+        "decision",
         "options",
     ]
     assert result.document["currency"] == "CNY"
