@@ -83,7 +83,7 @@ def marked_in(source: str) -> dict[str, tuple[str, ...]]:
         else:
             forms = [keyword.value for keyword in node.keywords if keyword.arg == "help"]
         texts = tuple(form.value for form in forms if isinstance(form, ast.Constant))
-        if texts:
+        if any(texts):
             found[texts[0]] = texts
     return found
 

@@ -693,7 +693,7 @@ def test_all_input_problems_are_reported_together(tmp_path: Path) -> None:
     unnamed = write(tmp_path / "unnamed.csv", [row[:4] for row in make_tickets()], head=list("abcd"))
     missing = tmp_path / "none.csv"
     message = error_message([open_dates, missing, good, unnamed, notes], zone="Mars")
-    wrong = [missing, notes, "--zone", open_dates, unnamed]
+    wrong = [missing, notes, "--timezone", open_dates, unnamed]
     assert [line.split(":")[0] for line in message.splitlines()] == list(map(str, wrong))
 
 
