@@ -37,7 +37,7 @@ def test_values_become_scenario_changes(city):
     assert (changes["staff.tellers.count"], changes["staff.advisers.count"]) == ("+1", -1)
     assert changes["arrivals.visit_frequency"] == 0.8
     assert changes["staff.tellers.time_factor"] == 1.1
-    assert changes["staff.tellers.attentive"] == changes["staff.advisers.attentive"] == 1
+    assert changes["staff.tellers.attentive_share"] == changes["staff.advisers.attentive_share"] == 1
     assert not any(path.startswith("staff.machines") for path in changes)
 
 
