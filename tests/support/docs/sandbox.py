@@ -161,8 +161,7 @@ class Sandbox:
     def journeysim(self, line: str, *, is_quoted: bool = True) -> CompletedProcess[str]:
         """Run one command line in the working folder, scaled down as described in `smaller`."""
         command, _, target = line.partition(" > ")
-        _program, name, *rest = shlex.split(command, comments=True)
-        words = [name, *(self._made(word, name) for word in rest)]
+        words = [self._made(word) for word in shlex.split(command, comments=True)[1:]]
         done = journeysim(*self.smaller(_expanded(words), is_quoted=is_quoted), columns=100)
         if target:
             Path(target.split("#")[0].strip()).write_text(done.stdout, encoding="utf-8")
@@ -186,13 +185,12 @@ class Sandbox:
         name = SEARCHED.get(Path(word).stem if word.endswith(".yaml") else word, word)
         return str(self.small / name) if name.endswith(".yaml") and name != word else name
 
-    def _made(self, word: str, command: str) -> str:
+    def _made(self, word: str) -> str:
         """Replace a run folder placeholder with the newest run, creating a run if there is none."""
         if not re.fullmatch(RUN, word) or Path(word).is_dir():
             return word
         if not Path("runs").is_dir():
-            example = self._searched("lunch-hour") if command in SEARCHES else "lunch-hour"
-            done = journeysim("run", example, *QUICK_OPTIONS["run"])
+            done = self.journeysim("journeysim run lunch-hour")
             assert done.returncode == 0, done.stderr
         return str(max(Path("runs").iterdir(), key=lambda run: run.stat().st_mtime_ns))
 

@@ -76,6 +76,7 @@ def moments(steps: pl.DataFrame) -> Counter[str]:
     )
 
 
+@pytest.mark.slow
 def test_xes_is_read_by_pm4py(kept, pm4py, tmp_path):
     frame = pm4py.read_xes(str(export(kept, "xes", tmp_path / "log.xes")))
     steps = own_steps(kept)

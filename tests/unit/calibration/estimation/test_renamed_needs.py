@@ -56,6 +56,7 @@ def test_repeated_renames_resolve_to_the_latest_name(branch):
     assert detect_renamed_needs(thrice) == {"Cash": "Notes", "Money": "Notes", "Advice": "Talks"}
 
 
+@pytest.mark.slow
 def test_manual_edits_follow_renamed_needs(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     before, both = tmp_path / "before.csv", tmp_path / "both.csv"

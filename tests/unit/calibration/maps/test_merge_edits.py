@@ -286,6 +286,7 @@ def test_copied_map_is_recognised_by_its_data_files(tmp_path):
     assert read_last_fitted_map(tmp_path / "copy.yaml") is None
 
 
+@pytest.mark.slow
 def test_refit_reports_preserved_edits_and_the_backup_path(tmp_path):
     log, path = tickets(15, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     columns = ("arrived", "started", "ended", "left", "server")
