@@ -307,10 +307,11 @@ def test_changes_for_all_banks_give_one_note_and_no_warning():
     }
     scenario = what_if(SMALL_MAP, options, market=MARKET)
     assert scenario.warnings == ()
-    (note,) = phrase_findings(find_notes(scenario), Terms.of(scenario))
+    findings = [finding for finding in find_notes(scenario) if finding.kind != "fixed_parameter"]
+    (note,) = phrase_findings(findings, Terms.of(scenario))
     assert note.startswith("More stories and Newcomers stay: changes under behaviour apply to the customers")
     with use_language("zh"):
-        assert "所有银行" in phrase_findings(find_notes(scenario), Terms.of(scenario))[0]
+        assert "所有银行" in phrase_findings(findings, Terms.of(scenario))[0]
     assert not list_changes_for_all_banks(make_scenario(options["Recovery"], market=MARKET))
 
 

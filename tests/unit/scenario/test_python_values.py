@@ -149,7 +149,7 @@ def test_days_argument_overrides_scenario(tmp_path):
 @pytest.mark.parametrize(
     ("call", "message"),
     [
-        (lambda: journeysim.run("lunch-hour", days=3), "market.months"),
+        (lambda: journeysim.run("lunch-hour", days=3), "not days, hint: use months instead"),
         (lambda: journeysim.run("lunch-hour", options={"Today": {}}), "not a scenario"),
         (lambda: journeysim.run(SCENARIO, days=0), "days"),
         (lambda: what_if("lunch-hour", {}), "not a scenario"),

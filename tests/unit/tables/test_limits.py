@@ -15,7 +15,6 @@ from journeysim.tables import (
     limits,
     read_sheets,
     read_tickets,
-    spreadsheets,
 )
 from journeysim.tables.spreadsheets import read_table
 
@@ -104,8 +103,7 @@ def test_repeated_cells_of_an_opendocument_file_are_counted(tmp_path):
 @pytest.mark.parametrize(
     "text", ["1,2,3\n" * 60, "1," * 20 + "\n" + "1\n" * 20, "<table>" + "<tr><td>1<td>2" * 60], ids=range(3)
 )
-def test_a_grid_of_too_many_cells_is_refused(tmp_path, monkeypatch, text):
-    monkeypatch.setattr(spreadsheets, "MAX_GRID_CELLS", 100)
+def test_a_grid_of_too_many_cells_is_refused(tmp_path, text):
     (tmp_path / "t.csv").write_text(text)
     with pytest.raises(DataFileError, match="must not have more than 100 cells"):
-        read_sheets(tmp_path / "t.csv")
+        read_sheets(tmp_path / "t.csv", max_cells=100)
