@@ -74,15 +74,15 @@ def test_progress_can_be_true_or_false(monkeypatch, capsys):
     [
         ("nps", "net_promoter_score"),
         ("NPS", "net_promoter_score"),
-        ("abandonment_rate", "reneged_fraction"),
-        ("abandonment", "reneged_fraction"),
+        ("abandon_rate", "abandonment_rate"),
+        ("abandonment", "abandonment_rate"),
         ("utilization", "utilisation"),
-        ("service level", "wait_within_target_fraction"),
+        ("service level", "service_level"),
         ("avg_wait_time", "wait_mean_min"),
         ("wait_maen_min", "wait_mean_min"),
         ("churn_rate", "churn_per_year"),
         ("retension", "retained_fraction"),
-        ("npv", "worth_3_years"),
+        ("npv", "npv_3_years"),
     ],
 )
 def test_a_wrong_metric_name_suggests_the_right_one(market, name, meant):

@@ -53,7 +53,8 @@ _CODE = (
 _ENGLISH_TERMS = re.compile(
     rf"{_CODE}|\bbank holiday|"
     r"\b(?:(?P<article>an?)(?P<space>\s))?"
-    r"(?P<term>(?:bank )?branch|bank|customer|teller)(?P<plural>e?s)?\b(?![./=]\w)(?P<apostrophe>'(?!s))?",
+    r"(?P<term>(?:bank )?branch|bank|customer|teller)(?P<plural>e?s)?\b(?![./=]\w|\":)"
+    r"(?P<apostrophe>'(?!s))?",
     re.IGNORECASE,
 )
 _ROLE_BY_ENGLISH_TERM = {
