@@ -319,6 +319,8 @@ def _solve_group_factors(
         lost, slope = (np.bincount(group, each, groups) for each in (leaves, scaled * (1 - leaves)))
         step = np.divide(target - lost, slope, out=np.zeros(groups), where=slope > 1e-12)
         factor *= np.clip(1 + step, 1 / _MAX_NEWTON_RATIO, _MAX_NEWTON_RATIO)
+        if np.abs(step).max() < 1e-7:  # the error is now about its square, so processors still agree
+            break
     return factor
 
 
