@@ -90,7 +90,7 @@ def permuted(state: State, order: np.ndarray[Any, Any]) -> State:
             if f.name in BANK_FIELDS
             else getattr(state, f.name)[order]
             for f in fields(state)
-            if getattr(state, f.name) is not None
+            if isinstance(getattr(state, f.name), np.ndarray)
         }
     )
 

@@ -93,7 +93,7 @@ def test_words_are_replaced_only_once_and_never_in_values():
 
 def test_chinese_messages_use_the_words_of_the_map():
     with speak("zh", **CHINESE_CLINIC):
-        assert _("the bank has {} customers at the end") == "期末患者 {}位"
+        assert METRICS["customers_end"].statements["zh"] == "期末患者 {}位"
         assert _("Reputation of our bank") == "本诊所口碑"
         assert _("Other rows") == "其他行"
         assert "staff.柜员.count" in _(
