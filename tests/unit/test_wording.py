@@ -16,6 +16,7 @@ from journeysim.language import (
     Noun,
     _,
     capitalise,
+    get_language,
     join_with_and,
     translate_lazy,
     translate_name,
@@ -93,7 +94,7 @@ def test_words_are_replaced_only_once_and_never_in_values():
 
 def test_chinese_messages_use_the_words_of_the_map():
     with speak("zh", **CHINESE_CLINIC):
-        assert METRICS["customers_end"].statements["zh"] == "期末患者 {}位"
+        assert METRICS["customers_end"].statements[get_language()] == "期末患者 {}位"
         assert _("Reputation of our bank") == "本诊所口碑"
         assert _("Other rows") == "其他行"
         assert "staff.柜员.count" in _(

@@ -11,7 +11,7 @@ from tests.support.records.known_branch import tickets
 
 from journeysim.calibration import maps_from_log, predict_days
 from journeysim.calibration.validation import prediction
-from journeysim.cli.record_commands import validate
+from journeysim.cli.record_commands import backtest
 from journeysim.journey import load_journey
 
 
@@ -46,12 +46,12 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
         re.sub(rb"(?m)^validation_status: .*\n", b"", written).replace(b"\n", b"\r\n"),
     ):
         path.write_bytes(before)
-        validate(path, [tmp_path / "march.csv"], replications=1, write=True)
+        backtest(path, [tmp_path / "march.csv"], replications=1, write=True)
         assert path.read_bytes() == before
         assert "Nothing was written" in capsys.readouterr().out
-        validate(path, [tmp_path / "april.csv"], replications=5)
+        backtest(path, [tmp_path / "april.csv"], replications=5)
         assert path.read_bytes() == before
-        validate(path, [tmp_path / "april.csv"], replications=5, write=True)
+        backtest(path, [tmp_path / "april.csv"], replications=5, write=True)
         assert load_journey(path).trust == "what-ifs"
         lines = set(path.read_bytes().split(b"\n")) - set(before.split(b"\n"))
         assert [line.split(b"#")[0].strip() for line in lines] == [b"validation_status: what-ifs"]
@@ -60,5 +60,5 @@ def test_validate_writes_the_trust_level_only_for_new_days(tmp_path, capsys):
 def test_validate_reads_its_map_once(branch, monkeypatch, capsys):
     path, log = branch
     monkeypatch.setattr(prediction, "load_journey", lambda _: pytest.fail("the map is read a second time"))
-    validate(path, [log], replications=1)
+    backtest(path, [log], replications=1)
     assert "customers" in capsys.readouterr().out
