@@ -27,6 +27,8 @@ from journeysim.running import build_run_data
 ROOT = Path(__file__).resolve().parents[1]
 RUNS = ROOT / "runs" / "answers"
 REPLICATION_COUNTS = 4, 8, 12, 14, 16, 32
+MIN_DECISIVE_REPLICATIONS = 6
+"""With fewer replications, even a gain in all of them may be chance."""
 
 
 @dataclass(frozen=True)
@@ -37,10 +39,12 @@ class Answer:
     ----------
     recommended : the name of the recommended option, or an empty set.
     ruled_out : names of the options that the run says do not pay off or do not help.
+    replications : the number of replications behind the answer.
     """
 
     recommended: frozenset[str]
     ruled_out: frozenset[str]
+    replications: int = REPLICATION_COUNTS[-1]
 
 
 def truncate_run(full_run: Run, replications: int, *, reverse: bool = False) -> Run:
@@ -61,7 +65,7 @@ def extract_answer(part: Run) -> Answer:
         if keeps_baseline or (card.has_market and card.get_gain_distribution(option).pays_off is False)
     }
     recommended = frozenset[str]() if advice.option is None else frozenset({advice.option})
-    return Answer(recommended, frozenset(ruled_out))
+    return Answer(recommended, frozenset(ruled_out), card.baseline.replications)
 
 
 def extract_all_answers(full_run: Run) -> Iterator[Answer]:
@@ -74,9 +78,8 @@ def extract_all_answers(full_run: Run) -> Iterator[Answer]:
 def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Iterator[str]:
     """Yield each contradiction among a scenario's answers.
 
-    An option must not be both recommended and ruled out, and every answer must make a recommendation if there
-    is
-    a clear winner: an option that beats the baseline in every replication of every run.
+    An option must not be both recommended and ruled out, and every answer with enough replications must make
+    a recommendation if there is a clear winner: an option that beats the baseline in every replication.
     """
     for name in frozenset[str]().union(*(answer.recommended for answer in answers)):
         against = sum(name in answer.ruled_out for answer in answers)
@@ -88,7 +91,9 @@ def find_contradictions(runs: Sequence[Run], answers: Sequence[Answer]) -> Itera
     for option in cards[0].ranked_options:
         results = [(card, card.get_result(option.name)) for card in cards]
         if all(result and (card.get_gain_distribution(result).gains > 0).all() for card, result in results):
-            silent = sum(not answer.recommended for answer in answers)
+            silent = sum(
+                not each.recommended for each in answers if each.replications >= MIN_DECISIVE_REPLICATIONS
+            )
             if silent:
                 yield f"{option.name}: a clear winner, but {silent} of the answers recommend nothing"
 
