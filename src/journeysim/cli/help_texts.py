@@ -35,7 +35,7 @@ of a file.
 \b
 Examples:
   journeysim examples
-  journeysim new --example lunch-hour my-lunch-hour
+  journeysim new --example win-back my-win-back
 """,
     ),
     "review": (

@@ -64,6 +64,9 @@ NOT_RUN = {
     "jupyter lab": "it opens a browser; tests/docs/test_notebooks.py runs every notebook",
     "journeysim teach": "it opens a browser; tests/cli/test_demo.py runs it without one",
     "journeysim explore": "it opens a browser or takes long; tests/cli/test_explore.py runs it on small maps",
+    "journeysim fit-churn customers.csv --tickets": (
+        "it needs years of records; tests/unit/calibration/retention/test_chain.py generates them"
+    ),
     "journeysim fit calls.parquet --until 1999": "only the fitted map is shipped, not its records",
     "journeysim backtest before-march.yaml": "the monthly records are not shipped",
 }

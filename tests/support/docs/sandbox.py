@@ -72,6 +72,13 @@ IN_THE_PROJECT = {
 TICKETS = (("Tickets", "Mon", "Tue", "Wed", "Thu", "Fri"), ("09:00", 5, 4, 4, 5, 6), ("09:30", 9, 8, 8, 8, 9))
 """The ticket-machine table that the docs refer to."""
 
+COHORTS = (
+    ("cohort", 0, 1, 2, 3, 4, 5, 6),
+    ("first", 900, 840, 795, 760, 730, 706, 685),
+    ("second", 800, 750, 708, 677, 650, 628),
+)
+"""The customers who remain in two cohorts, by quarter."""
+
 FEW_REPLICATIONS = ("--replications", "2")
 """Options appended to a run of a shipped map, or of a page's own file if the page quotes no output."""
 
@@ -98,6 +105,10 @@ def write_records(folder: Path) -> None:
     with xlsxwriter.Workbook(folder / "tickets.xlsx") as book:
         sheet = book.add_worksheet()
         for number, row in enumerate(TICKETS):
+            sheet.write_row(number, 0, row)
+    with xlsxwriter.Workbook(folder / "cohorts.xlsx") as book:
+        sheet = book.add_worksheet()
+        for number, row in enumerate(COHORTS):
             sheet.write_row(number, 0, row)
     (folder / "quarter.csv").write_text(dated_counts(), encoding="utf-8")
     sample = (ROOT / "journeys/data/branch-tickets.csv").read_text(encoding="utf-8")
