@@ -41,7 +41,7 @@ def compute_transition_share(
 @pytest.mark.claims
 def test_readme_results_match_the_simulation() -> None:
     remedies = run(load_scenario(ROOT / "scenarios/fewer-calls.yaml"), replications=2, jobs=1, steps=False)
-    text = README.read_text(encoding="utf-8").split("## six-calls")[1].split("\n## ")[0]
+    text = README.read_text(encoding="utf-8").split("## Results for six-calls")[1].split("\n## ")[0]
     rows = re.findall(r"^\| ([a-z ]+) \| ([−\d.]+)(?: ± [\d.]+)? \| ([−\d.]+)(?: ± [\d.]+)? \|$", text, re.M)
     assert [row[0].capitalize() for row in rows] == [option.name for option in remedies.options]
     for (_, contacts, days), option in zip(rows, remedies.options, strict=True):
