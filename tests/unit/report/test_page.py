@@ -228,8 +228,9 @@ def test_huge_grid_lists_the_100_most_different_options() -> None:
     page = report_html(result)
     assert len(page.encode()) <= MOST_BYTES
     tree = parsed(page)
-    (differences,) = (rows for caption, rows in tables(tree).items() if caption.startswith("Difference"))
-    listed = {row[0] for row in differences[1:]}
+    # A wide table is continued below, and every part lists the same options.
+    parts = (rows for caption, rows in tables(tree).items() if caption.startswith("Difference"))
+    (listed,) = {frozenset(row[0] for row in rows[1:]) for rows in parts}
     assert len(listed) == 99
     assert f"and the 99 of {len(result.options) - 1} options" in text_of(tree)
     size = {
