@@ -81,7 +81,8 @@ def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
     assert "score" in heading
     assert "satisfied" in heading
     assert "The lowest point of the emotion curve (the mean score at each touchpoint) is counter." in lines
-    (form,) = [line for line in lines if line.startswith("form ")]
+    # Every option has a table of touchpoints, and the baseline's comes first.
+    form = next(line for line in lines if line.startswith("form "))
     assert "-" in form.split()
 
 
