@@ -17,9 +17,7 @@ import polars as pl
 
 from journeysim.answer.comparison import NPV, OptionComparer
 from journeysim.answer.results import MetricKey, OptionResult, group_values_by_metric
-from journeysim.answer.scorecard import FormattedRange
 from journeysim.answer.uncertainty import GainDistribution
-from journeysim.language import _, gettext_noop
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (
     NPV_WITH_TERMINAL_VALUE,
@@ -31,14 +29,6 @@ from journeysim.units import FloatArray
 
 _FULL_EFFECT = {"churn": 0.0, "win_back": 1.0, "referral": 1.0, "stars": 4.0}
 """The largest possible effect of each kind of programme."""
-_BREAK_EVEN_TEMPLATES = {
-    "churn": gettext_noop("{option} pays off if it cuts switching by more than {size}{range}."),
-    "win_back": gettext_noop("{option} pays off if it wins back more than {size} of lost customers{range}."),
-    "referral": gettext_noop(
-        "{option} pays off if more than {size} of recommendations win a customer{range}."
-    ),
-    "stars": gettext_noop("{option} pays off if it adds more than {size} stars to a review{range}."),
-}
 
 
 class BreakEvenStatus(StrEnum):
@@ -72,9 +62,9 @@ class BreakEven:
         is_clear = (gain > 0).all() or paired_difference(self.npv, self.npv_without_effect).low > 0
         if not is_clear or not 0 < self._max_fraction < math.inf:
             return BreakEvenStatus.UNCLEAR
-        if self._fraction <= 0:
+        if self.fraction <= 0:
             return BreakEvenStatus.ALWAYS
-        return BreakEvenStatus.FOUND if self._fraction <= self._max_fraction else BreakEvenStatus.NEVER
+        return BreakEvenStatus.FOUND if self.fraction <= self._max_fraction else BreakEvenStatus.NEVER
 
     @property
     def is_found(self) -> bool:
@@ -82,7 +72,7 @@ class BreakEven:
         return self.status is BreakEvenStatus.FOUND
 
     @property
-    def _fraction(self) -> float:
+    def fraction(self) -> float:
         """How effective the retention programmes must be to cover their cost (1 = as assumed).
 
         All effects are scaled together.
@@ -96,14 +86,14 @@ class BreakEven:
         The multiplier is negative if a programme is harmful.
         """
         fractions = (
-            (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / _compute_effect_size(each)
+            (_FULL_EFFECT[each.effect] - NEUTRAL_EFFECT_SIZES[each.effect]) / compute_effect_size(each)
             for each in self.programmes.values()
-            if _compute_effect_size(each)
+            if compute_effect_size(each)
         )
         return min(fractions, default=math.inf)
 
     @property
-    def _fraction_range(self) -> tuple[float, float] | None:
+    def fraction_range(self) -> tuple[float, float] | None:
         """The range across simulations of the effect that retention programmes need to cover their cost.
 
         The effect is a share of the assumed effect. The range is None if too many simulations never break
@@ -116,75 +106,13 @@ class BreakEven:
         low, high = GainDistribution(np.maximum(fractions, 0.0)).range
         return (low, high) if high <= self._max_fraction else None
 
-    def format_range(self) -> FormattedRange:
-        """Format a retention programme's break-even point and its uncertainty range as text."""
-        low, high = self._fraction_range or (self._fraction, self._fraction)
-        return FormattedRange(*map(self._format_fraction, (self._fraction, low, high)))
-
-    def _format_fraction(self, fraction: float) -> str:
-        """Format the size of a retention programme's effect for display.
-
-        The size is ``fraction`` times the assumed effect, in the programme's unit, to 2 significant digits.
-        """
-        first, *others = self.programmes.values()
-        size = fraction if others else abs(fraction * _compute_effect_size(first))
-        factor, unit = (1, "") if first.effect == "stars" and not others else (100, "%")
-        digits = 3 if fraction == 1 else 2
-        return np.format_float_positional(size * factor, digits, fractional=False, trim="-") + unit
-
-    def describe(self, range_text: str) -> list[str]:
-        """Describe how effective a retention programme must be to cover its cost.
-
-        The break-even with the terminal value follows, and then a warning that the effect is assumed.
-        """
-        first, *others = self.programmes.values()
-        assumed = (
-            _("These effects are your own assumptions.")
-            if others
-            else _("The effect is your own assumption.")
-        )
-        if self.is_found and not others and first.effect != "stars":
-            assumed = _("The effect of {size} is your own assumption.").format(size=self._format_fraction(1))
-        return [self._state(range_text), *self._state_with_terminal_value(), assumed]
-
-    def _state_with_terminal_value(self) -> list[str]:
-        if (other := self.with_terminal_value) is None:
-            return []
-        if other.status is not self.status:
-            sentence = _("With the lifetime value of the customers gained by month 36: {result}")
-            return [sentence.format(result=other._state(""))]
-        if not self.is_found:
-            return [_("The same holds with the lifetime value of the customers gained by month 36.")]
-        sentence = _("With the lifetime value of the customers gained by month 36, about {size} is enough.")
-        return [sentence.format(size=other.format_range().mean)]
-
-    def _state(self, range_text: str) -> str:
-        """Return the sentence that gives the break-even point, or the reason why there is none."""
-        first, *others = self.programmes.values()
-        if self.is_found:
-            several = _(
-                "{option} pays off if its programmes achieve more than {size} of their assumed "
-                "effects{range}."
-            )
-            sentence = several if others else _(_BREAK_EVEN_TEMPLATES[first.effect])
-        elif self.status is BreakEvenStatus.ALWAYS:
-            sentence = _("{option} needs no minimum effect to pay off.")
-        elif self.status is BreakEvenStatus.NEVER:
-            sentence = _("{option} does not pay off even with the largest possible effect.")
-        else:
-            sentence = _(
-                "{option} has no break-even point, because its effect does not clearly raise the NPV."
-            )
-        size = self._format_fraction(self._fraction) if self.is_found else ""
-        return sentence.format(option=self.option, size=size, range=range_text)
-
     def to_document(self) -> dict[str, Any]:
         """Return a retention programme's break-even point as JSON-compatible data.
 
         This is an option's ``break_even`` entry in the JSON document.
         """
-        fraction = self._fraction if self.is_found else None
-        ends = (self._fraction_range if self.is_found else None) or (None, None)
+        fraction = self.fraction if self.is_found else None
+        ends = (self.fraction_range if self.is_found else None) or (None, None)
         return {
             "status": self.status.value,
             "fraction_of_assumed": fraction,
@@ -196,7 +124,7 @@ class BreakEven:
                     **{
                         key: None
                         if part is None
-                        else NEUTRAL_EFFECT_SIZES[each.effect] + part * _compute_effect_size(each)
+                        else NEUTRAL_EFFECT_SIZES[each.effect] + part * compute_effect_size(each)
                         for key, part in zip(
                             ("break_even", "easiest", "hardest"), (fraction, *ends), strict=True
                         )
@@ -211,7 +139,7 @@ class BreakEven:
         )
 
 
-def _compute_effect_size(programme: Programme) -> float:
+def compute_effect_size(programme: Programme) -> float:
     """Return a retention programme's effect size minus the value that means "no effect"."""
     return programme.size - NEUTRAL_EFFECT_SIZES[programme.effect]
 

@@ -1,7 +1,6 @@
 """The metrics by which options are judged, and the effect of an option on one metric.
 
-A `MetricEffect` decides once whether a difference counts and how its numbers are rounded. Table cells and
-sentences both take their text from it.
+A `MetricEffect` decides once whether a difference counts and how its numbers are rounded.
 """
 
 from __future__ import annotations
@@ -100,6 +99,19 @@ class MetricEffect:
             return "better" if self.gain > 0 else "worse"
         return "uncertain" if self.size is EffectSize.UNCERTAIN else "same"
 
+    @property
+    def rounded_after(self) -> float:
+        """The option's mean as tables show it: in the unit of display, and rounded."""
+        return round(self.after * self.display.factor, self.decimals)
+
+    @property
+    def rounded_change(self) -> float:
+        """The change as tables show it. Beside two levels it is their difference, so the table adds up."""
+        before = self.before * self.display.factor
+        if self.display.is_shown_as_change:
+            return round(self.after * self.display.factor - before, self.decimals)
+        return self.rounded_after - round(before, self.decimals)
+
     def format(self, value: float) -> str:
         """Format a metric's value as a number without a unit, or as an empty string for NaN."""
         return "" if math.isnan(value) else f"{value * self.display.factor:z,.{self.decimals}f}"
@@ -180,7 +192,7 @@ def compare_options(
         for name, effect in effects.items()
     }
     return {
-        name: replace(effect, size=EffectSize.SAME) if effect.change_text == "0" else effect
+        name: effect if abs(effect.rounded_change) > 0 else replace(effect, size=EffectSize.SAME)
         for name, effect in rounded.items()
     }
 

@@ -12,6 +12,7 @@ from tests.support.market.small_town import BRANCH, simulate
 
 from journeysim.answer import Scorecard, recommend_option
 from journeysim.answer.break_even import BreakEven
+from journeysim.answer.wording.break_evens import describe_break_even
 from journeysim.cli.printed_answer import format_answer
 from journeysim.files import to_yaml
 from journeysim.language import use_language
@@ -66,7 +67,7 @@ def build_break_even(without_effect, *programmes, npv=(90, 100, 110)):
     ],
 )
 def test_break_even_sentence(found, sentence):
-    first, second = found.describe("")
+    first, second = describe_break_even(found, "")
     assert first.startswith(sentence)
     assert "your own assumption" in second
     assert json.dumps(found.to_document(), allow_nan=False)
@@ -82,7 +83,7 @@ def test_break_even_sentence(found, sentence):
 )
 def test_break_even_is_also_given_with_the_terminal_value(npv, with_terminal_value, ending):
     short, long = (build_break_even(-200, CALL, npv=(each, each)) for each in (npv, with_terminal_value))
-    assert replace(short, with_terminal_value=long).describe("")[1].endswith(ending)
+    assert describe_break_even(replace(short, with_terminal_value=long), "")[1].endswith(ending)
 
 
 def run_option(programme, option=None, replications=2, **market):
