@@ -21,11 +21,11 @@ from journeysim.answer.results import (
     ContrastResult,
     MetricKey,
     OptionResult,
+    SampleTable,
     build_contrasts_frame,
     build_differences_frame,
     build_summary_frame,
     compute_contrasts,
-    group_values_by_metric,
     summarise_options,
 )
 from journeysim.journey import Journey, get_nested, split_path, to_current_path
@@ -33,7 +33,7 @@ from journeysim.language import get_translations, translate_name, use_language
 from journeysim.metric_table import to_former_metric
 from journeysim.running import RunData, assign_jackknife_parts, to_pseudovalues
 from journeysim.scenario import DEFAULT_OPTION_NAME, Option
-from journeysim.statistics import finite_or_none, paired_difference
+from journeysim.statistics import Samples, finite_or_none, paired_difference
 from journeysim.units import HALF_HOUR_MIN, MINUTES_PER_DAY, BoolArray, FloatArray
 
 _ROUNDING_TOLERANCE = 1e-9
@@ -45,11 +45,15 @@ class ComparedRun(RunData):
     """A finished run with estimates for each option and comparisons with the baseline."""
 
     @cached_property
+    def _sample_table(self) -> SampleTable:
+        return SampleTable(self.samples, "day" if self.recorded_days else "replication")
+
+    @cached_property
     def options(self) -> tuple[OptionResult, ...]:
         """Estimates and comparisons of each option, in the order of the scenario."""
         descriptions = {option.name: option.description for option in self.scenario.options}
         return summarise_options(
-            self.samples,
+            self._sample_table,
             list(descriptions),
             self.scenario.baseline,
             descriptions,
@@ -92,11 +96,12 @@ class ComparedRun(RunData):
         key = MetricKey(scope, segment, metric)
         if not self.recorded_days:
             return self.baseline.estimates[key].contains(observed)
-        simulated = group_values_by_metric(self.samples, self.baseline.name)[key]
+        simulated = self._sample_table.get(self.baseline.name, key)
         leave_one_out = np.array([log.value(segment, metric) for log in self._leave_one_out_logs])
-        if simulated.shape != leave_one_out.shape:
+        if simulated.values.shape != leave_one_out.shape:
             return None
-        gap = paired_difference(simulated, observed - leave_one_out.mean() + to_pseudovalues(leave_one_out))
+        logged = simulated.with_values(observed - leave_one_out.mean() + to_pseudovalues(leave_one_out))
+        gap = paired_difference(simulated, logged)
         return (
             None
             if math.isnan(gap.low)
@@ -107,10 +112,11 @@ class ComparedRun(RunData):
     def _leave_one_out_logs(self) -> list[ObservedMetrics]:
         """Jackknife samples of the ticket log's metrics, for estimating their uncertainty.
 
-        Each sample leaves out one group of days. See `assign_jackknife_parts`.
+        Each sample leaves out one group of the baseline's days. See `assign_jackknife_parts`.
         """
         parts = assign_jackknife_parts(self.scenario)
-        days = [{day for day in parts if parts[day] == part} for part in sorted({*parts.values()})]
+        open_parts = sorted({parts[day.date] for day in self.scenario.baseline_option.days})
+        days = [{day for day in parts if parts[day] == part} for part in open_parts]
         logs = (
             compute_observed_metrics(self.scenario.baseline_option, excluded_days) for excluded_days in days
         )
@@ -122,7 +128,7 @@ class ComparedRun(RunData):
 
         There is one for each of the scenario's contrasts, in the order of the scenario.
         """
-        return compute_contrasts(self.samples, self.scenario.contrasts)
+        return compute_contrasts(self._sample_table, self.scenario.contrasts)
 
     def named_in(self, language: str) -> Self:
         """Translate the default baseline name, "Today", in a copy of the results.
@@ -227,6 +233,15 @@ class ComparedRun(RunData):
         It has the differences of differences, overall and by month (see `build_contrasts_frame`).
         """
         return build_contrasts_frame(self.contrasted)
+
+
+def get_samples(run: ComparedRun, option: str, metric: str, scope: str = "all", name: str = "") -> Samples:
+    """Return an option's samples of one metric, which are NaN if it lacks the metric.
+
+    Compare them with `paired_difference` or by subtraction, never through their bare values. Pass
+    `Run.on_equal_terms` to count closed days as the answer does.
+    """
+    return run._sample_table.get(option, MetricKey(scope, name, metric))
 
 
 def _get_map_value(journey: Journey, path: str) -> Any:

@@ -10,16 +10,16 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, WEEKS_PER_YEAR, count_open_days_per_year
-from journeysim.answer.compared_run import ComparedRun
+from journeysim.answer.compared_run import ComparedRun, get_samples
 from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, format_money
-from journeysim.answer.results import Comparison, MetricKey, OptionResult, group_values_by_metric
+from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
 from journeysim.language import _, translate_name
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE, PROGRAMME_COST
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, find_option_effect
-from journeysim.statistics import SIGNIFICANCE_LEVEL, paired_difference
+from journeysim.statistics import SIGNIFICANCE_LEVEL, Samples, paired_difference
 from journeysim.units import FloatArray, format_duration
 
 SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
@@ -122,18 +122,14 @@ class OptionComparer:
             abs(option.metrics[OUTCOME_VALUE].mean) > 0 for option in self.options
         )
 
-    def _compute_step_costs(self, option: OptionResult) -> FloatArray:
-        """Return the total cost of the steps in all customer journeys, for each replication.
+    def _compute_step_costs(self, option: OptionResult) -> Samples:
+        """Return the samples of the total cost of the steps in all customer journeys.
 
         Costs are per `cost_period`, and are zeros if steps are free.
         """
-        if _STEP_COST not in option.metrics or math.isnan(option.metrics[_STEP_COST].mean):
-            return np.zeros(option.replications)
-        return (
-            np.nan_to_num(self.get_samples(option, _STEP_COST))
-            * self._open_days_per_year
-            / self.periods_per_year
-        )
+        costs = self.sample(option, _STEP_COST)
+        daily = np.nan_to_num(costs.values)
+        return costs.with_values(daily * self._open_days_per_year / self.periods_per_year)
 
     def _compute_extra_step_cost(self, option: OptionResult) -> float:
         """Return how much a what-if option changes the total cost of the steps in customer journeys.
@@ -166,7 +162,7 @@ class OptionComparer:
         """
         metric = metric or self.market_metric
         if (option.name, metric) not in self._gain_distributions:
-            gains = self.get_samples(option, metric) - self.get_samples(self.baseline, metric)
+            gains = (self.sample(option, metric) - self.sample(self.baseline, metric)).values
             parameter_samples = (
                 self.run.worlds if self.uses_npv else self._drop_money_parameters(self.run.worlds)
             )
@@ -210,20 +206,19 @@ class OptionComparer:
         self, option: OptionResult, other: OptionResult, metric: str, min_difference: float
     ) -> bool:
         """Return whether one option significantly beats another, with Bonferroni's correction."""
-        difference = paired_difference(self.get_samples(option, metric), self.get_samples(other, metric))
+        difference = paired_difference(self.sample(option, metric), self.sample(other, metric))
         return (
             METRICS[metric].direction * difference.difference >= min_difference
             and difference.p * len(self.others) < SIGNIFICANCE_LEVEL
         )
 
-    def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
-        """Return the sample of a metric's values for one what-if option.
+    def sample(self, option: OptionResult, metric: str, scope: str = "all", name: str = "") -> Samples:
+        """Return an option's samples of one metric, on equal terms. They are NaN if it lacks the metric."""
+        return get_samples(self.comparable_run, option.name, metric, scope, name)
 
-        Confidence intervals are computed from this sample.
-        """
-        rows = self.comparable_run.samples.filter(pl.col("metric") == metric)
-        missing = np.full(option.replications, math.nan)  # as for a promise that an option removes
-        return group_values_by_metric(rows, option.name).get(MetricKey("all", "", metric), missing)
+    def get_samples(self, option: OptionResult, metric: str) -> FloatArray:
+        """Return the bare values of `sample`."""
+        return self.sample(option, metric).values
 
     @cached_property
     def cost_period(self) -> Literal["year", "week", "day"]:
@@ -440,7 +435,9 @@ class OptionComparer:
         staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
         option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
         option_cost += get_programme_cost(option)
-        return staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).mean())
+        return (
+            staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).values.mean())
+        )
 
     def get_definition_pair(self, option: OptionResult) -> tuple[Option, Option]:
         """Return the scenario settings of the baseline and of one what-if option."""

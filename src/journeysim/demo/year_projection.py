@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.answer import Run, run
+from journeysim.answer import Run, get_samples, run
 from journeysim.answer.results import summarise_options
 from journeysim.answer.uncertainty import MIN_SAMPLES_FOR_PERCENTILES, GainDistribution
 from journeysim.demo.lesson_loader import YEAR_METRICS, Lesson
@@ -170,9 +170,8 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
         for option in (before, after)
     ]
     differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
-    ends = result.samples.filter(scope="all", metric="customers_end", month=0).sort("replication")
     gains = GainDistribution(
-        (ends.filter(option=right)["value"] - ends.filter(option=left)["value"]).to_numpy()
+        (get_samples(result, right, "customers_end") - get_samples(result, left, "customers_end")).values
     )
     has_range = gains.sample_count >= MIN_SAMPLES_FOR_PERCENTILES
     today = next(option for option in result.options if option.name == result.scenario.baseline)

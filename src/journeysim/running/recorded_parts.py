@@ -47,8 +47,8 @@ def assign_jackknife_parts(scenario: Scenario) -> dict[date, int]:
 def tag_leave_one_out_metrics(metrics: Iterable[Iterable[Metric]]) -> Iterator[Metric]:
     """Yield metrics computed with a block of days left out, labelled with that block's number.
 
-    The ``month`` field is set to minus that number, so that these rows can be stored in the same table as the
-    ordinary metrics.
+    An option numbers only the blocks in which it is open. The ``month`` field is set to minus that number, so
+    that these rows can be stored in the same table as the ordinary metrics.
     """
     for part, rows in enumerate(metrics, 1):
         yield from (row._replace(month=-part) for row in rows)
@@ -62,7 +62,9 @@ def is_leave_one_out_row() -> pl.Expr:
     return pl.col("month") < 0
 
 
-def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl.DataFrame:
+def compute_pseudovalues(
+    whole: pl.DataFrame, leave_one_out: pl.DataFrame, scenario: Scenario
+) -> pl.DataFrame:
     """Estimate each metric for each block of days, as a jackknife pseudo-value.
 
     Parameters
@@ -72,13 +74,16 @@ def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl
 
     Returns
     -------
-    A table with the columns of ``whole`` and a part in place of each replication. The mean over parts equals
+    A table with the columns of ``whole`` and a part in place of each replication. A part has the same number,
+    from 0, in every option, and an option lacks the parts in which it is closed. The mean over parts equals
     the mean over replications, and its standard error is the jackknife estimate.
     """
     means = _group_into_lists(whole, _METRIC_KEYS).select(*_METRIC_KEYS, mean=pl.col("value").list.mean())
-    # An unobservable metric, such as the wait where there is no queue, has no value in any part.
-    unobserved = means.filter(pl.col("mean").is_null()).select(
-        *_METRIC_KEYS, month=pl.lit(-1, pl.Int64), value="mean"
+    # An unobservable metric, such as the wait where there is no queue, has no value in any part, and an
+    # option that is open in a single part cannot leave it out.
+    has_parts = pl.col("option").is_in(leave_one_out["option"].unique().to_list())
+    unobserved = means.filter(pl.col("mean").is_null() | ~has_parts).select(
+        *_METRIC_KEYS, month=pl.lit(-1, pl.Int64), value=0.0
     )
     return (
         pl.concat(
@@ -88,9 +93,10 @@ def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl
             ]
         )
         .join(means, on=_METRIC_KEYS, maintain_order="left")
+        .join(_list_open_parts(scenario), on=["option", "month"], how="left", maintain_order="left")
         .select(
             "option",
-            (-1 - pl.col("month")).alias("replication"),
+            pl.col("part").fill_null(-1 - pl.col("month")).alias("replication"),
             "scope",
             "name",
             "metric",
@@ -98,6 +104,17 @@ def compute_pseudovalues(whole: pl.DataFrame, leave_one_out: pl.DataFrame) -> pl
             value=pl.col("mean") + pl.col("value"),
         )
     )
+
+
+def _list_open_parts(scenario: Scenario) -> pl.DataFrame:
+    """Return the ``part``, from 0, for which each ``month`` of an option's leave-one-out rows stands."""
+    parts = assign_jackknife_parts(scenario)
+    rows = [
+        (option.name, -place, part - 1)
+        for option in scenario.options
+        for place, part in enumerate(sorted({parts[day.date] for day in option.days if parts}), 1)
+    ]
+    return pl.DataFrame(rows, {"option": pl.String, "month": pl.Int64, "part": pl.Int64}, orient="row")
 
 
 def to_leave_one_out(values: FloatArray) -> FloatArray:

@@ -16,6 +16,7 @@ from journeysim.report.drawing.persona_flow import PersonaCases
 from journeysim.report.drawing.steps import ReplicatedValue, measure_mean
 from journeysim.report.drawing.waits import WITHDRAWN
 from journeysim.scenario import Option
+from journeysim.statistics import Samples
 from journeysim.units import FloatArray
 
 _SERVICE_REASONS = ("waiting", "indifferent_staff")
@@ -87,7 +88,7 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Replicate
     per_withdrawal = cases.measure(withdrawals, told * is_told)
     expected = ReplicatedValue(
         100 * (per_visit.value * contacts + per_withdrawal.value),
-        100 * (per_visit.by_replication * contacts + per_withdrawal.by_replication),
+        Samples.of(100 * (per_visit.samples.values * contacts + per_withdrawal.samples.values)),
     )
     if option.market is None or option.branches > 1:  # a market counts the stories of all branches together
         return expected
@@ -103,10 +104,10 @@ def _estimate_people_told(run: Run, cases: PersonaCases, word: str) -> Replicate
     people = values[MetricKey("all", "", f"told_{word}")]
     all_visits = values[MetricKey("all", "", "visits_per_day")] * len(option.days)
     with np.errstate(divide="ignore", invalid="ignore"):
-        factors = (people / all_visits)[: cases.sample.replications] / assumed.by_replication
-        by_replication = np.where(np.isfinite(factors), expected.by_replication * factors, np.nan)
+        factors = (people / all_visits)[: cases.sample.replications] / assumed.samples.values
+        by_replication = np.where(np.isfinite(factors), expected.samples.values * factors, np.nan)
     return ReplicatedValue(
-        expected.value * float(people.sum() / all_visits.sum()) / assumed.value, by_replication
+        expected.value * float(people.sum() / all_visits.sum()) / assumed.value, Samples.of(by_replication)
     )
 
 
@@ -132,7 +133,7 @@ def _measure_annual_churn(run: Run, option: Option, keys: Sequence[MetricKey]) -
     # Runs saved by early versions lack some of the reasons.
     counts = [values[key] for key in keys if key in values]
     lost: FloatArray = np.sum(counts, axis=0) * 12 / option.market.months
-    return ReplicatedValue(float(lost.mean()), lost)
+    return ReplicatedValue(float(lost.mean()), Samples.of(lost))
 
 
 def _format_people(count: float) -> str:

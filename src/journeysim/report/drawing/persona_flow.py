@@ -29,6 +29,7 @@ from journeysim.report.drawing.waits import (
     move_withdrawals_to_waits,
     score_file_endings,
 )
+from journeysim.statistics import Samples
 from journeysim.units import MINUTES_PER_DAY, FloatArray
 
 MAX_COLUMNS = 6
@@ -321,10 +322,10 @@ def count_flow(cases: PersonaCases, columns: Sequence[PathColumn]) -> list[Colum
         )
         if math.isnan(stopping.value):
             is_used = float(paths["visited"].list.contains(number).any())
-            stopping = ReplicatedValue(is_used, np.full_like(stopping.by_replication, is_used))
+            stopping = ReplicatedValue(is_used, Samples.of(np.full_like(stopping.samples.values, is_used)))
         this_far = cases.measure(endings, end >= number)
         share = ReplicatedValue(
-            this_far.value * stopping.value, this_far.by_replication * stopping.by_replication
+            this_far.value * stopping.value, Samples.of(this_far.samples.values * stopping.samples.values)
         )
         ending = finished_counts[number] + lost_counts[number]
         reached = arriving if stopping.value == 1 else min(max(round(100 * share.value), ending), arriving)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from journeysim.answer import MetricKey, OptionResult, Run, Scorecard, group_values_by_metric
+from journeysim.answer import OptionResult, Run, Scorecard, get_samples
 from journeysim.branch import format_exit_name
 from journeysim.report.drawing.planned import compute_planned_flows
 from journeysim.report.drawing.steps import (
@@ -32,27 +32,28 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
     an ``overload`` or a stable ``turnaround`` in days.
     """
     option = next(each for each in run.scenario.options if each.name == name)
-    values = group_values_by_metric(run.samples.filter(month=0), name)
-    visits = values[MetricKey("all", "", "visits_per_day")]
-    nothing = np.full(visits.size, math.nan)
+    visits = get_samples(run, name, "visits_per_day")
+    nothing = np.full(visits.values.size, math.nan)
     sample = sample_steps(run, option) if has_step_sample(run) else None
     overloads = Scorecard(run).overloads[name]
     growing = {step for each in overloads if each.growth_per_day for step in each.steps}
 
     def get(point: str, metric: str, scope: str = "touchpoint") -> FloatArray:
-        return values.get(MetricKey(scope, point, metric), nothing)
+        return get_samples(run, name, metric, scope, point).values
 
     def count_steps(point: str) -> FloatArray:
         is_file = option.journey.touchpoints[point].without_customer
         return get(point, "files_per_day", "work") if is_file else get(point, "visits_per_day")
 
     def average(samples: FloatArray) -> ReplicatedValue:
-        return ReplicatedValue(estimate_mean(samples).mean, samples)
+        return ReplicatedValue(estimate_mean(samples).mean, visits.with_values(samples))
 
     def divide(part: FloatArray, whole: FloatArray) -> ReplicatedValue:
         total = estimate_mean(whole).mean
         ratios = np.divide(part, whole, out=nothing.copy(), where=whole > 0)
-        return ReplicatedValue(estimate_mean(part).mean / total if total else math.nan, ratios)
+        return ReplicatedValue(
+            estimate_mean(part).mean / total if total else math.nan, visits.with_values(ratios)
+        )
 
     return {
         point: {metric: average(get(point, metric)) for metric in _METRICS}
@@ -66,7 +67,7 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
             "turnaround": average(
                 nothing if point in growing else get(point, "turnaround_days_mean", "work")
             ),
-            "per_hundred": divide(100 * count_steps(point), visits),
+            "per_hundred": divide(100 * count_steps(point), visits.values),
             "gave_up": average(get(point, "balked_fraction") + get(point, "reneged_fraction")),
             "turned_away": average(get(point, "rejected_fraction") + get(point, "closed_fraction")),
             "withdrawn": divide(

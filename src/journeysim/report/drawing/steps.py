@@ -14,8 +14,7 @@ from journeysim.experience import SATISFIED_THRESHOLD
 from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.running import replay_branch_steps
 from journeysim.scenario import Option, Scenario
-from journeysim.statistics import paired_difference
-from journeysim.units import FloatArray
+from journeysim.statistics import Samples, paired_difference
 
 _MAX_VISITS = 120_000
 """Number of visits above which further replications are left out, to keep drawing fast."""
@@ -154,22 +153,22 @@ def _remove_market(
 
 @dataclass(frozen=True)
 class ReplicatedValue:
-    """A simulated quantity, with its overall value and its value in each replication."""
+    """A simulated quantity, with its overall value and its value in each replication or recorded day."""
 
     value: float  # over all replications; NaN if nothing was observed
-    by_replication: FloatArray
+    samples: Samples
 
     def differs_from(self, other: ReplicatedValue) -> bool:
         """Return whether this measurement differs significantly from another.
 
         The difference is significant if the 95% confidence interval of the paired difference excludes 0.
         """
-        difference = paired_difference(self.by_replication, other.by_replication)
+        difference = paired_difference(self.samples, other.samples)
         return difference.low > 0 or difference.high < 0
 
     def scale(self, factor: float) -> ReplicatedValue:
         """Return a copy with the estimate and all its samples multiplied by ``factor``."""
-        return ReplicatedValue(self.value * factor, self.by_replication * factor)
+        return ReplicatedValue(self.value * factor, self.samples.with_values(self.samples.values * factor))
 
 
 def measure_mean(
@@ -186,7 +185,7 @@ def measure_mean(
     sums = np.bincount(numbers, rows["value"].to_numpy() * weights, replications)
     counts = np.bincount(numbers, weights, replications)
     means = np.divide(sums, counts, out=np.full(replications, np.nan), where=counts > 0)
-    return ReplicatedValue(float(sums.sum() / counts.sum()) if rows.height else math.nan, means)
+    return ReplicatedValue(float(sums.sum() / counts.sum()) if rows.height else math.nan, Samples.of(means))
 
 
 IS_UNHAPPY = pl.col("score") < SATISFIED_THRESHOLD
