@@ -1,0 +1,129 @@
+"""The rule for tables that are built by simulating a run again: the replay must reproduce the run's metrics.
+
+Random numbers are counter-based, so a replay is exact unless the model, the inputs or the custom rules have
+changed. The version that saved the run therefore does not matter, only the numbers do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+import polars as pl
+
+from journeysim.answer.comparable_metrics import make_metrics_comparable
+from journeysim.branch import Metric, OwnRules
+from journeysim.errors import InputError, format_shell_command
+from journeysim.language import lazy_format
+from journeysim.running import RunData, get_run_header
+from journeysim.running.tasks import (
+    METRICS_SCHEMA,
+    OptionReplication,
+    SerialisedTasks,
+    build_tasks,
+    deserialise_task,
+)
+from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS
+
+_RELATIVE_TOLERANCE, _ABSOLUTE_TOLERANCE = 1e-7, 1e-9
+"""Processors differ in the last bits of exp and log."""
+
+MetricsByOption = Mapping[str, Iterable[Metric]]
+
+
+def is_of_earlier_version(run: RunData) -> bool:
+    """Return whether a run was saved by a version whose results may differ from this one's."""
+    return run.folder is not None and get_run_header(run).results != RESULTS
+
+
+def may_replay_differ(run: RunData) -> bool:
+    """Return whether figures from simulating a run again, without custom rules, may disagree with the run.
+
+    This is for callers that warn instead of refusing. A run of an earlier version is simulated once.
+    """
+    if run.has_own_rules or not is_of_earlier_version(run):
+        return run.has_own_rules
+    if "_replay_differs" not in vars(run):
+        results = _simulate(build_tasks(run.scenario, "auto", steps=False, rules=None), 0)
+        vars(run)["_replay_differs"] = not _reproduces(run, 0, _index_metrics(results))
+    return bool(vars(run)["_replay_differs"])
+
+
+def replay_tasks(
+    run: RunData, rules: OwnRules | None, tasks: SerialisedTasks, replications: Iterable[int]
+) -> Iterator[tuple[int, OptionReplication]]:
+    """Simulate replications of a run again, and yield each option's result with the replication's number.
+
+    Raises
+    ------
+    InputError
+        See `require_custom_rules` and `check_replay`.
+    """
+    require_custom_rules(run, rules)
+    for replication in replications:
+        results = _simulate(tasks, replication)
+        check_replay(run, rules, replication, _index_metrics(results))
+        yield from ((replication, result) for result in results)
+
+
+def require_custom_rules(run: RunData, rules: OwnRules | None) -> None:
+    """Raise `InputError` if a run was reopened without the custom rules that a replay needs."""
+    if run.has_own_rules and rules is None:
+        problem = "this table is built by simulating the run again, which needs its custom rules"
+        hint = lazy_format(
+            "in Python, use open_run(FOLDER, {}=...) with the code in {}",
+            "processes" if any(option.processes for option in run.scenario.options) else "rules",
+            CUSTOM_RULES_FILE,
+        )
+        raise InputError.at(locate_run(run), problem, hint=hint)
+
+
+def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics: MetricsByOption) -> None:
+    """Raise `InputError` unless the replay of a replication agrees with the run on the metrics of both."""
+    if _reproduces(run, replication, metrics):
+        return
+    problem = "simulating the run again gave different results, so this table would not match the run"
+    found, hint = "", "run the scenario again"
+    if is_of_earlier_version(run):
+        found = lazy_format("RESULTS {}, now {}", get_run_header(run).results, RESULTS)
+    if rules is not None:
+        hint = (
+            "pass the same custom rules as in the original run; they must use month.uniform and "
+            "month.memory instead of keeping their own state"
+        )
+    elif found and run.folder is not None:
+        command = format_shell_command(["journeysim", "run", str(run.folder / "scenario.yaml")])
+        hint = lazy_format("run it again with {}, and use the new run", command)
+    raise InputError.at(locate_run(run), problem, found, hint)
+
+
+def locate_run(run: RunData) -> str:
+    """Return how an error names a run: by its folder or, if it is not saved, by its scenario."""
+    return run.scenario.name if run.folder is None else str(run.folder)
+
+
+def _simulate(tasks: SerialisedTasks, replication: int) -> list[OptionReplication]:
+    return [result for task in tasks for result in deserialise_task(task).run_replication(replication)]
+
+
+def _index_metrics(results: Iterable[OptionReplication]) -> MetricsByOption:
+    return {result.option: result.metrics for result in results}
+
+
+def _reproduces(run: RunData, replication: int, metrics: MetricsByOption) -> bool:
+    columns = ["option", "replication", *Metric._fields]
+    rows = [(option, replication, *metric) for option, each in metrics.items() for metric in each]
+    replayed = pl.DataFrame(rows, {name: METRICS_SCHEMA[name] for name in columns}, orient="row")
+    replayed = replayed.select(*METRICS_SCHEMA).with_columns(pl.col("value").fill_nan(None))
+    # The run may be the adjusted copy that `Run.on_equal_terms` returns.
+    return _agree(run.metrics, replayed) or _agree(
+        run.metrics, make_metrics_comparable(replayed.filter(pl.col("month") >= 0), run.scenario)
+    )
+
+
+def _agree(saved: pl.DataFrame, replayed: pl.DataFrame) -> bool:
+    """Return whether two tables of metrics share some rows, and have the same values in all of those."""
+    both = saved.join(replayed, [name for name in METRICS_SCHEMA if name != "value"])
+    before, now = pl.col("value"), pl.col("value_right")
+    is_close = (before - now).abs() <= _ABSOLUTE_TOLERANCE + _RELATIVE_TOLERANCE * now.abs()
+    is_same = before.eq_missing(now) | is_close.fill_null(value=False)
+    return both.height > 0 and bool(both.select(is_same.all()).item())
