@@ -20,9 +20,13 @@ from journeysim.answer import (
     Scorecard,
     compute_very_satisfied_share,
     estimate_retention,
+    format_change,
     format_days_phrase,
+    format_level,
     format_need,
     format_signed,
+    format_target,
+    format_value,
 )
 from journeysim.language import _, translate_name
 from journeysim.report.chain_money import build_money_part
@@ -81,7 +85,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
         Bar(
             translate_name(name),
             (("neutral", effect.after),),
-            _("rising") if name in rising else effect.format(effect.after),
+            _("rising") if name in rising else format_value(effect, effect.after),
         )
         for name, effect in effects.items()
     )
@@ -100,7 +104,7 @@ def _build_case_durations(context: ChainContext, metric: str) -> ChainPart:
     elif option is not None:
         effect = effects[option.name]
         change = _("with “{option}”, it takes {days} days").format(
-            option=option.name, days=effect.format(effect.after)
+            option=option.name, days=format_value(effect, effect.after)
         )
         clause = (
             describe_no_difference(option)
@@ -141,7 +145,7 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
     first, last = min(today), max(today) + HALF_HOUR_MIN // 2
     hours = range(60 * (first // 60), last + 1, 60 * math.ceil((last - first) / 60 / _MAX_HOUR_LABELS))
     chart = lay_out_lines(
-        _("Customers not served within {target}, by arrival time").format(target=card.target_label),
+        _("Customers not served within {target}, by arrival time").format(target=format_target(card)),
         series,
         {hour: format_time(hour) for hour in hours},
         unit="%",
@@ -155,7 +159,7 @@ def _build_waits_by_time(context: ChainContext) -> ChainPart | None:
         time=format_time(starts[context.baseline.name]),
         peak=series[0].label,
         share=_format_shortfall(card, context.baseline, SERVICE_LEVEL),
-        target=card.target_label,
+        target=format_target(card),
     )
     sentence = compose_sentence(finding, clause)
     return ChainPart("waits", _("The waits"), sentence, (chart,), series, note=selection.note)
@@ -195,8 +199,8 @@ def _describe_day_change(card: Scorecard, option: OptionResult) -> str:
     return _("with “{option}”, the whole day's share {days} goes from {before} to {after}").format(
         option=option.name,
         days=format_days_phrase(day.key.name),
-        before=day.format_with_unit(1 - day.before),
-        after=day.format_with_unit(1 - day.after),
+        before=format_level(day, 1 - day.before),
+        after=format_level(day, 1 - day.after),
     )
 
 
@@ -225,11 +229,11 @@ def _build_waits_by_option(context: ChainContext) -> ChainPart:
             Bar(
                 translate_name(option.name),
                 (("bad", 1 - effect.after), ("good", effect.after)),
-                effect.format_with_unit(effect.after),
+                format_level(effect, effect.after),
                 _format_shortfall(card, option, SERVICE_LEVEL),
             )
         )
-    target = card.target_label
+    target = format_target(card)
     chart = BarChart(
         _("Customers by their wait"),
         tuple(bars),
@@ -253,7 +257,7 @@ def _format_shortfall(card: Scorecard, option: OptionResult, metric: str) -> str
     The result is rounded like the metric in the recommendation.
     """
     effect = card.get_effect(option, metric)
-    return effect.format_with_unit(1 - effect.after)
+    return format_level(effect, 1 - effect.after)
 
 
 def _describe_shortfall_change(card: Scorecard, option: OptionResult | None, metric: str) -> str:
@@ -288,7 +292,7 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
             Bar(
                 translate_name(option.name),
                 (("bad", 1 - satisfied), ("neutral", satisfied - very), ("good", very)),
-                _("{share} satisfied").format(share=effect.format_with_unit(satisfied)),
+                _("{share} satisfied").format(share=format_level(effect, satisfied)),
                 _format_shortfall(card, option, SATISFIED_VISITS),
             )
         )
@@ -437,9 +441,9 @@ def _describe_retention(
             ).format(option=option.name, n=f"{abs(kept):,}"),
             is_significant=card.get_comparison(option, _RETAINED).real,
         )
-    if not total.is_significant or total.change_text == format_signed(kept):
+    if not total.is_significant or total.rounded_change == kept:
         return clause
     # The first page quotes the total, which would otherwise seem to contradict this number.
     return _("{effect} ({total} customers in all, counting newcomers)").format(
-        effect=clause, total=total.change_text
+        effect=clause, total=format_change(total)
     )

@@ -11,7 +11,13 @@ from journeysim.answer import (
     OptionResult,
     Scorecard,
     choose_column_scale,
+    choose_npv_scale,
     format_currency,
+    format_entered_money,
+    format_money,
+    format_npv,
+    format_option_npv,
+    format_period,
     format_signed,
 )
 from journeysim.language import _, join_sentences, translate_name
@@ -62,7 +68,7 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     )
     if selection.named is None:
         return None
-    factor, _decimals, unit = card.npv_scale
+    factor, _decimals, unit = choose_npv_scale(card)
 
     def compute_gains(option: OptionResult) -> dict[int, float]:
         values = _get_cumulative_npv(option)
@@ -71,7 +77,7 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     series = context.build_series(
         selection,
         compute_gains,
-        lambda option: "" if option is context.baseline else card.format_npv(option).mean,
+        lambda option: "" if option is context.baseline else format_npv(card, option).mean,
     )
     title = _("Cumulative gain over {baseline}, after costs").format(baseline=context.baseline.name)
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
@@ -84,9 +90,11 @@ def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]
     """Return a sentence with an option's NPV including the terminal value, if that differs visibly."""
     if NPV_WITH_TERMINAL_VALUE not in option.metrics:
         return []
-    npv = card.format_npv_for_sentence(option, NPV_WITH_TERMINAL_VALUE)
-    if npv.mean == card.format_npv_for_sentence(option).mean:
+    factor, decimals, _unit = choose_npv_scale(card)
+    means = (card.get_gain_distribution(option, metric).mean for metric in (NPV_WITH_TERMINAL_VALUE, None))
+    if len({round(mean * factor, decimals) for mean in means}) == 1:
         return []
+    npv = format_option_npv(card, option, NPV_WITH_TERMINAL_VALUE)
     sentence = _(
         "With the lifetime value of the customers gained or lost by month 36, “{option}” has an NPV "
         "of {amount}."
@@ -100,7 +108,7 @@ def _get_cumulative_npv(option: OptionResult) -> dict[int, float]:
 
 def _describe_payback(card: Scorecard, option: OptionResult, gains: Mapping[int, float]) -> str:
     """Return a sentence on when a what-if option breaks even and how much it gains or loses overall."""
-    npv, summary = card.format_npv_for_sentence(option), card.get_gain_distribution(option)
+    npv, summary = format_option_npv(card, option), card.get_gain_distribution(option)
     if npv.mean == "0":
         return compose_sentence(describe_no_difference(option))
     last_behind = max((month for month, gain in gains.items() if gain < 0), default=0)
@@ -145,7 +153,7 @@ def _build_net_results(context: ChainContext) -> ChainPart | None:
         else _("After costs, “{option}” earns {amount} less {period} than {baseline}")
     ).format(
         option=named.name,
-        amount=card.format_amount(gains[named.name]),
+        amount=format_money(gains[named.name], card.currency),
         period=period,
         baseline=context.baseline.name,
     )
@@ -165,7 +173,7 @@ def _build_extra_costs(context: ChainContext) -> ChainPart | None:
     amounts = [(option.name, card.compute_extra_cost(option)) for option in selection.options]
     if (named := selection.named) is None or not any(cost for _name, cost in amounts):
         return None
-    period = _("a year") if card.has_market else card.period_label
+    period = _("a year") if card.has_market else format_period(card.cost_period)
     cost, total = card.compute_extra_cost(named), card.compute_total_cost(context.baseline)
     clause = (
         _("“{option}” costs {amount} more {period}")
@@ -173,8 +181,10 @@ def _build_extra_costs(context: ChainContext) -> ChainPart | None:
         else _("“{option}” saves {amount} {period}")
         if cost < 0
         else _("“{option}” does not change the running costs")
-    ).format(option=named.name, amount=card.format_amount(cost), period=period)
-    finding = _("Running costs are {amount} {period}").format(amount=card.format_amount(total), period=period)
+    ).format(option=named.name, amount=format_money(cost, card.currency), period=period)
+    finding = _("Running costs are {amount} {period}").format(
+        amount=format_money(total, card.currency), period=period
+    )
     title = _("Running costs {period}, and each option's difference").format(period=period)
     sentence = compose_sentence(finding if total else "", _add_one_off_cost(card, named, clause))
     chart = _plot_changes(card, title, total, amounts, direction=-1)
@@ -185,7 +195,7 @@ def _add_one_off_cost(card: Scorecard, option: OptionResult, clause: str) -> str
     if card.compute_one_off_cost(option) <= 0:
         return clause
     return _("{effect}, and has a one-off cost of {amount}").format(
-        effect=clause, amount=card.format_one_off_amount(option)
+        effect=clause, amount=format_entered_money(card.compute_one_off_cost(option), card.currency)
     )
 
 
@@ -204,7 +214,9 @@ def _build_baseline_account(card: Scorecard) -> ChainPart | None:
             _("Income is {income} {period}, of which {net} remains after costs")
             if net >= 0
             else _("Income is {income} {period}, which is {net} less than the costs")
-        ).format(income=card.format_amount(income), period=period, net=card.format_amount(net))
+        ).format(
+            income=format_money(income, card.currency), period=period, net=format_money(net, card.currency)
+        )
         chart = _plot_amounts(card, _("Income and costs {period}").format(period=period), amounts)
         return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
     costs = [(name, metrics["staff_cost_per_day"].mean) for name, metrics in baseline.by("staff").items()]
@@ -213,7 +225,7 @@ def _build_baseline_account(card: Scorecard) -> ChainPart | None:
     if not costs or not visits > 0:
         return None
     finding = _("Staff cost {amount} a day, or {each} per visit").format(
-        amount=card.format_amount(total), each=_format_small_amount(card, total / visits)
+        amount=format_money(total, card.currency), each=_format_small_amount(card, total / visits)
     )
     chart = _plot_amounts(card, _("Daily staff cost"), costs, tone="neutral")
     return ChainPart("money", _("The money"), compose_sentence(finding), bars=chart)
@@ -222,7 +234,7 @@ def _build_baseline_account(card: Scorecard) -> ChainPart | None:
 def _format_small_amount(card: Scorecard, amount: float) -> str:
     """Format an amount of money, with two decimals if it is below 10."""
     if amount >= 10:
-        return card.format_amount(amount)
+        return format_money(amount, card.currency)
     return f"{amount:.2f} {format_currency(card.currency)}".rstrip()
 
 

@@ -7,6 +7,11 @@ from journeysim.answer import (
     EffectSize,
     OptionResult,
     Scorecard,
+    choose_npv_scale,
+    format_change,
+    format_money,
+    format_need,
+    format_npv,
     format_signed,
     get_programme_cost,
     join_names,
@@ -33,12 +38,12 @@ def explain_npv(card: Scorecard, option: OptionResult) -> str:
         else _("Customers in month {month}: {change}.")
         if customers.is_significant
         else _("Customers in month {month}: {change}, which may be random variation.")
-    ).format(month=market.months, change=customers.change_text)
+    ).format(month=market.months, change=format_change(customers))
     cost = _compute_present_cost(card, option)
     complaints = _compute_extra_complaint_cost(option)
     if cost is None:
         # Without costs, the NPV is the income.
-        is_free = not (card.compute_extra_cost(option) or card.compute_one_off_cost(option))
+        is_free = not (_compute_steady_cost(card, option) or card.compute_one_off_cost(option))
         more = (
             _explain_conflict(card, option, npv + complaints)
             if is_free
@@ -46,9 +51,9 @@ def explain_npv(card: Scorecard, option: OptionResult) -> str:
         )
         return join_sentences([count, *more, *_describe_complaint_cost(card, complaints)])
     cost += complaints
-    factor, _decimals, unit = card.npv_scale
+    factor, _decimals, unit = choose_npv_scale(card)
     # Rounding both amounts like the NPV makes the printed numbers add up.
-    decimals = len(card.format_npv(option).mean.partition(".")[2])
+    decimals = len(format_npv(card, option).mean.partition(".")[2])
     shown_cost, shown_npv = round(cost * factor, decimals), round(npv * factor, decimals)
     # A programme's cost is stored as an annual mean, so its discounting is approximate.
     period = _("Over 3 years, roughly") if get_programme_cost(option) else _("Over 3 years")
@@ -73,7 +78,7 @@ def _describe_complaint_cost(card: Scorecard, extra: float) -> list[str]:
         if extra > 0
         else _("Savings on complaints lower the 3-year costs by {amount}.")
     )
-    return [sentence.format(amount=card.format_amount(extra))] if round(extra) else []
+    return [sentence.format(amount=format_money(extra, card.currency))] if round(extra) else []
 
 
 def describe_discounting(card: Scorecard) -> str:
@@ -84,6 +89,11 @@ def describe_discounting(card: Scorecard) -> str:
     ).format(rate=f"{100 * rate:g}%")
 
 
+def _compute_steady_cost(card: Scorecard, option: OptionResult) -> float:
+    """Return an option's extra annual cost without complaints, whose discounted cost the run stores."""
+    return round(card.compute_extra_cost(option) - card.compute_extra_complaint_cost(option))
+
+
 def _compute_present_cost(card: Scorecard, option: OptionResult) -> float | None:
     """Return the discounted sum of a what-if option's extra costs over 3 years.
 
@@ -92,7 +102,7 @@ def _compute_present_cost(card: Scorecard, option: OptionResult) -> float | None
     if any(each.passes for each in card.get_definition_pair(option)):
         return None
     discount = compute_discount_factors(card.run.scenario.behaviour.behaviour.money)
-    monthly = card.compute_extra_cost(option) / MONTHS_PER_YEAR
+    monthly = _compute_steady_cost(card, option) / MONTHS_PER_YEAR
     return float(monthly * discount.sum() + card.compute_one_off_cost(option) * discount[0])
 
 
@@ -110,7 +120,9 @@ def _describe_total_cost(card: Scorecard, option: OptionResult) -> list[str]:
         if cost > 0
         else _("The change is temporary, and saves {amount} in all in running costs up to month {month}.")
     )
-    return [sentence.format(amount=card.format_amount(cost * months / MONTHS_PER_YEAR), month=months)]
+    return [
+        sentence.format(amount=format_money(cost * months / MONTHS_PER_YEAR, card.currency), month=months)
+    ]
 
 
 def _explain_conflict(card: Scorecard, option: OptionResult, income: float) -> list[str]:
@@ -136,7 +148,7 @@ def _explain_conflict(card: Scorecard, option: OptionResult, income: float) -> l
             if income < 0
             else _("The gain of {n} {segments} customers outweighs the loss of other customers.")
         )
-        segments = join_names([card.format_key(name) for name in opposed], _("and"))
+        segments = join_names([format_need(name) for name in opposed], _("and"))
         return [sentence.format(n=f"{abs(sum(opposed.values())):,.0f}", segments=segments)]
     if card.get_comparison(option, "acquisition_cost_per_year").difference.difference > 0 > income:
         return [_("The new customers cost more to acquire than they bring in within 3 years.")]
