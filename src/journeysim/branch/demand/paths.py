@@ -31,6 +31,8 @@ def mask_visits_avoiding(
     avoids = ~np.isin(current, avoided)
     for _ in plan.touchpoints:
         current = destination[current, visit]
+        if (current == LEAVE).all():
+            break
         avoids &= ~np.isin(current, avoided)
     return avoids
 
@@ -73,14 +75,21 @@ def _compute_reach_by_class(key: IdentityKey, touchpoints: frozenset[str]) -> Fl
     reach = np.zeros((segments * needs, len(plan.touchpoints) + 1))
     reach[:, targets] = 1.0
     kind = np.arange(segments * needs)[:, None]
+    routes = [
+        (
+            number,
+            np.diff(np.minimum(point.route.bounds[:, 0], 1.0), axis=1, prepend=0.0),
+            _decode_touchpoint(point.route.targets[:, 0]),
+        )
+        for number, point in enumerate(plan.touchpoint_plans)
+        if plan.touchpoints[number] not in touchpoints
+    ]
     for _ in plan.touchpoints:
-        for number, point in enumerate(plan.touchpoint_plans):
-            if number not in targets:
-                cumulative = np.minimum(point.route.bounds[:, 0], 1.0)
-                probability = np.diff(cumulative, axis=1, prepend=0.0)
-                reach[:, number] = (
-                    probability * reach[kind, _decode_touchpoint(point.route.targets[:, 0])]
-                ).sum(axis=1)
+        before = reach.copy()
+        for number, probability, onward in routes:
+            reach[:, number] = (probability * reach[kind, onward]).sum(axis=1)
+        if np.array_equal(reach, before):
+            break
     return np.asarray(reach.reshape(segments, needs, -1)[:, np.arange(needs), plan.start])
 
 
