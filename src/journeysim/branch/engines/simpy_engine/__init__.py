@@ -9,6 +9,7 @@
 - ``queue_rules``, ``user_rules``: extensions of the resource for optional queue rules and for custom rules.
 - ``simulate``: the loop over days, and the conversion of their steps to arrays.
 - ``user_processes``: users' own processes, and the handle through which they watch and manage the branch.
+- ``staff_moves``: the staff whom those processes add, remove, pause or lend.
 
 The engine uses only SimPy's public API and draws no random numbers of its own.
 """
