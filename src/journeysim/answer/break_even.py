@@ -13,10 +13,9 @@ from enum import StrEnum, auto
 from typing import Any
 
 import numpy as np
-import polars as pl
 
 from journeysim.answer.comparison import NPV, OptionComparer
-from journeysim.answer.results import MetricKey, OptionResult, group_values_by_metric
+from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.answer.uncertainty import GainDistribution
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (
@@ -160,12 +159,11 @@ def _find_break_even(
     before, after = comparer.get_definition_pair(option)
     if key not in option.estimates or not comparer.uses_npv or before.market is None or after.market is None:
         return None
-    rows = comparer.comparable_run.samples.filter(pl.col("scope") == key.scope)
-    baseline_npv = comparer.get_samples(comparer.baseline, metric)
+    baseline_npv = comparer.sample(comparer.baseline, metric)
     return BreakEven(
         option.name,
         find_added_programmes(after.market, before.market),
-        comparer.get_samples(option, metric) - baseline_npv,
-        group_values_by_metric(rows, option.name)[key] - baseline_npv,
+        (comparer.sample(option, metric) - baseline_npv).values,
+        (comparer.sample(option, metric, *WITHOUT_EFFECT) - baseline_npv).values,
         with_terminal_value,
     )

@@ -11,14 +11,11 @@ from dataclasses import dataclass, replace
 from enum import IntEnum
 from typing import Literal
 
-from journeysim.answer.comparison import format_signed
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.language import _, get_language, translate_name
+from journeysim.language import translate_name
 from journeysim.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
-UNCERTAIN_MARK = "?"
-"""Mark appended to a table cell whose difference from the baseline may be random variation."""
 _MIN_SIGNIFICANT_FRACTION, _MIN_UNCERTAIN_FRACTION = 0.2, 0.5
 """Fractions of a metric's threshold below which significant and non-significant differences are hidden."""
 _WAIT_THRESHOLD_MIN, _RELATIVE_WAIT_THRESHOLD = 0.5, 0.1
@@ -111,62 +108,6 @@ class MetricEffect:
         if self.display.is_shown_as_change:
             return round(self.after * self.display.factor - before, self.decimals)
         return self.rounded_after - round(before, self.decimals)
-
-    def format(self, value: float) -> str:
-        """Format a metric's value as a number without a unit, or as an empty string for NaN."""
-        return "" if math.isnan(value) else f"{value * self.display.factor:z,.{self.decimals}f}"
-
-    def format_with_unit(self, value: float) -> str:
-        """Format a metric's value for display, adding a percent sign if the metric is a proportion.
-
-        The value is rounded as in the results table. NaN gives an empty string.
-        """
-        return "" if math.isnan(value) else self.format(value) + "%" * self.display.is_share
-
-    @property
-    def change_text(self) -> str:
-        """The change from the baseline as text with a plus or minus sign.
-
-        It is computed from the rounded values, so that the table adds up.
-        """
-        after, before = (value * self.display.factor for value in (self.after, self.before))
-        if not self.display.is_shown_as_change:
-            after, before = round(after, self.decimals), round(before, self.decimals)
-        return format_signed(after - before, self.decimals)
-
-    @property
-    def cell_text(self) -> str:
-        """The text that shows an option's effect on a metric in the main results table."""
-        if math.isnan(self.after) or math.isnan(self.before):
-            return self.format_with_unit(self.after)
-        if self.size is EffectSize.SAME:
-            return _("same")
-        text = self.change_text if self.display.is_shown_as_change else self.format_with_unit(self.after)
-        return text + UNCERTAIN_MARK * (self.size is EffectSize.UNCERTAIN)
-
-    def format_clause(self, target: str, currency: str) -> str:
-        """Describe a change in a metric in words, such as "abandonment falls from 9.9% to 6.3%".
-
-        Raises
-        ------
-        ValueError
-            The table shows "same" for this effect.
-        """
-        if self.size is EffectSize.SAME:
-            raise ValueError(f"{self.key.metric}: cannot quote an effect that the table shows as 'same'")
-        clauses = self.display.clauses
-        clause = clauses[get_language()] if clauses else _("{metric} {changes} from {before} to {after}")
-        text = clause.format(
-            metric=self.display.phrase,
-            changes=_("rises") if self.after > self.before else _("falls"),
-            after=self.format_with_unit(self.after),
-            before=self.format_with_unit(self.before),
-            change=f"{self.change_text} {currency}".rstrip(),
-            target=target,
-        )
-        if self.key.scope != "need":
-            return text
-        return _("{clause} in the {need} journey").format(clause=text, need=format_need(self.key.name))
 
 
 def format_need(name: str) -> str:

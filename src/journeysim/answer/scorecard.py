@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from dataclasses import dataclass
 from enum import StrEnum, auto
 from functools import cached_property
 
@@ -27,17 +26,11 @@ from journeysim.answer.comparison import (
     SUCCESS_RATE,
     SUCCESSES,
     OptionComparer,
-    choose_column_scale,
-    choose_money_scale,
-    format_signed,
 )
 from journeysim.answer.effects import MEAN_WAIT, EffectSize, MetricEffect, compare_options
-from journeysim.answer.metric_columns import format_currency
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.answer.uncertainty import Spread
 from journeysim.branch import ShortLog, detect_short_log
 from journeysim.journey import find_changed_unnamed_exits, suggest_outcome_yaml
-from journeysim.language import _
 from journeysim.market import MONTHS_PER_YEAR
 from journeysim.running import find_changed_days
 from journeysim.scenario import find_option_effect
@@ -47,8 +40,6 @@ CHANGED_DAYS = "changed_days"
 _ACQUISITION_COST = "acquisition_cost_per_year"
 _ACQUISITION_THRESHOLD = 0.5
 """The acquisition cost is always reported if it reaches this fraction of an option's NPV."""
-_MIN_AMOUNT_IN_UNIT = 0.1
-"""A sentence switches to a smaller unit than the table's for amounts below this value."""
 _CONCENTRATION_FACTOR = 2.0
 """A day type or a need is reported if an option's effect on it is this multiple of the overall effect."""
 _MAX_NAMED_NEEDS = 2
@@ -85,34 +76,12 @@ class Exclusion(StrEnum):
     UNNAMED_EXIT = auto()  # it moves cases to or from an exit that may be a success or a loss
     LOSES_SUCCESSES = auto()  # fewer cases succeed, and outcome values do not show a net gain
 
-    @property
-    def label(self) -> str:
-        """A short table label that says why a what-if option is left out of the ranking."""
-        if self is Exclusion.LOSES_SUCCESSES:
-            return _("fewer successes")
-        return _("no effect") if self is Exclusion.INERT else _("not ranked")
-
-
-@dataclass(frozen=True)
-class FormattedRange:
-    """The mean and range of an option's effect across market simulations, formatted as text."""
-
-    mean: str
-    low: str
-    high: str
-    unit: str = ""
-
-    @property
-    def is_point(self) -> bool:
-        """Whether a range has collapsed to a single number after rounding."""
-        return self.low == self.high == self.mean
-
 
 class Scorecard(OptionComparer):
     """The figures reported for each what-if option, and whether the option can be recommended.
 
-    The terminal, the notebook, the report and the workbook all format these figures, and none computes its
-    own. A sentence can quote an effect only if the table shows it; see `MetricEffect.format_clause`.
+    The terminal, the notebook, the report and the workbook all format these figures (see
+    ``wording.figures``), and none computes its own.
     """
 
     def get_effect(
@@ -524,37 +493,6 @@ class Scorecard(OptionComparer):
         """Return whether an option has a running or one-off cost or saving."""
         return bool(self.compute_extra_cost(option) or self.compute_one_off_cost(option))
 
-    @cached_property
-    def cost_scale(self) -> tuple[float, int, str]:
-        """The scale factor, decimals and unit for displaying running costs in a table.
-
-        They are chosen to suit the cost changes.
-        """
-        changes = [abs(self.compute_extra_cost(option)) for option in self.others]
-        totals = [abs(self.compute_total_cost(option)) for option in self.options]
-        return choose_column_scale(max(changes, default=0.0) or max(totals), self.currency)
-
-    def format_extra_cost(self, option: OptionResult) -> str:
-        """Format a what-if option's extra running cost, with a plus or minus sign.
-
-        The unit is that of `cost_scale`. The text is empty if there is no such cost.
-        """
-        factor, decimals, _unit = self.cost_scale
-        cost = self.compute_extra_cost(option) * factor
-        return format_signed(cost, _choose_visible_decimals(cost, decimals)) if cost else ""
-
-    def format_one_off_cost(self, option: OptionResult) -> str:
-        """Format a what-if option's extra one-off cost, with a plus or minus sign.
-
-        The amount is shown in full, as it was entered. The text is empty if there is no such cost.
-        """
-        cost = self.compute_one_off_cost(option)
-        return format_signed(cost, _choose_visible_decimals(cost, 0)) if cost else ""
-
-    def format_one_off_amount(self, option: OptionResult) -> str:
-        """Return an option's one-off cost or saving with its currency and without a sign."""
-        return format_entered_money(self.compute_one_off_cost(option), self.currency)
-
     def compute_acquisition_cost(self, option: OptionResult) -> float:
         """Return the extra cost of customer acquisition in a what-if option over the simulated period.
 
@@ -577,50 +515,3 @@ class Scorecard(OptionComparer):
         """
         exclusion = self.exclusions.get(option.name)
         return exclusion is None or (exclusion is Exclusion.LOSES_SUCCESSES and self.has_outcome_values)
-
-    def format_npv(self, option: OptionResult) -> FormattedRange:
-        """Format a what-if option's 3-year net present value for the results table."""
-        return _format_scaled_npv(self.get_gain_distribution(option).spread, self.npv_scale)
-
-    def format_npv_for_sentence(self, option: OptionResult, metric: str | None = None) -> FormattedRange:
-        """Format an option's 3-year net present value in a unit that suits its size."""
-        return format_npv_for_sentence(
-            self.get_gain_distribution(option, metric).spread, self.largest_npv, self.currency
-        )
-
-    def format_customer_range(self, option: OptionResult, metric: str) -> FormattedRange:
-        """Format a what-if option's effect on a number of customers, as a mean and a range.
-
-        The numbers are rounded to whole customers.
-        """
-        return FormattedRange(*map(format_signed, self.get_gain_distribution(option, metric).spread))
-
-
-def format_entered_money(amount: float, currency: str) -> str:
-    """Format an amount in full, as it was entered, with its currency and without a sign."""
-    return f"{abs(amount):,.{_choose_visible_decimals(amount, 0)}f} {format_currency(currency)}".rstrip()
-
-
-def format_npv_for_sentence(npv: Spread, largest_npv: float, currency: str) -> FormattedRange:
-    """Format an NPV in the table's unit, which suits ``largest_npv``, or in a smaller one if it needs it."""
-    scale, size = choose_column_scale(largest_npv, currency), max(map(abs, npv))
-    fits = size * scale[0] >= _MIN_AMOUNT_IN_UNIT
-    return _format_scaled_npv(npv, scale if fits else choose_money_scale(size, currency))
-
-
-def _format_scaled_npv(npv: Spread, scale: tuple[float, int, str]) -> FormattedRange:
-    (factor, decimals, unit), size = scale, max(map(abs, npv))
-    # Less than one unit of the currency is a rounding error.
-    decimals = _choose_visible_decimals(size * factor, decimals) if size >= 1 else decimals
-    mean, low, high = (format_signed(value * factor, decimals) for value in npv)
-    return FormattedRange(mean, low, high, unit)
-
-
-def _choose_visible_decimals(value: float, decimals: int) -> int:
-    """Return enough decimal places to keep a small value from being displayed as 0.
-
-    The result is at least ``decimals``.
-    """
-    if not value or format_signed(value, decimals) != "0":
-        return decimals
-    return math.ceil(-math.log10(abs(value)))
