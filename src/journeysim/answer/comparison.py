@@ -40,7 +40,6 @@ CONTACTS = "contacts_per_case"
 DAYS_TO_RESOLUTION = "days_to_resolution_mean"
 SUCCESSES, SUCCESS_RATE, OUTCOME_VALUE = "successes_per_day", "success_fraction", "value_per_day"
 DAYS_TO_SUCCESS, _STEP_COST = "days_to_success_mean", "step_cost_per_day"
-_COMPLAINT_COST = "complaint_cost_per_year"
 CLOSED_IN_TIME, ENQUIRIES = "closed_in_time_fraction", "status_enquiries_per_day"
 BACKLOG, BACKLOG_GROWTH = "backlog_mean", "backlog_growth_per_day"
 _METRICS_WITH_OPTION_COSTS = (
@@ -139,12 +138,6 @@ class OptionComparer:
         """
         change = paired_difference(self._compute_step_costs(option), self._compute_step_costs(self.baseline))
         return 0.0 if change.low <= 0 <= change.high else change.difference
-
-    def compute_extra_complaint_cost(self, option: OptionResult) -> float:
-        """Return the change in the annual cost of complaints, or 0 if it may be random variation."""
-        change = self.get_comparison(option, _COMPLAINT_COST)
-        prices = {each.market.cost_per_complaint for each in self.get_definition_pair(option) if each.market}
-        return change.difference.difference if change.real or len(prices) > 1 else 0.0
 
     @cached_property
     def has_multi_contact_cases(self) -> bool:
@@ -281,7 +274,6 @@ class OptionComparer:
         option_cost = (after.cost_per_year - before.cost_per_year) / self.periods_per_year
         option_cost += (
             self._compute_extra_step_cost(option)
-            + self.compute_extra_complaint_cost(option)
             + get_programme_cost(option)
             - get_programme_cost(self.baseline)
         )
@@ -443,7 +435,6 @@ class OptionComparer:
         staff = 0.0 if staff_cost is None or math.isnan(staff_cost.mean) else staff_cost.mean
         option_cost = self.definitions[option.name].cost_per_year / self.periods_per_year
         option_cost += get_programme_cost(option)
-        option_cost += option.metrics[_COMPLAINT_COST].mean if _COMPLAINT_COST in option.metrics else 0.0
         return (
             staff * self.days_per_period + option_cost + float(self._compute_step_costs(option).values.mean())
         )

@@ -43,7 +43,7 @@ def explain_npv(card: Scorecard, option: OptionResult) -> str:
     complaints = _compute_extra_complaint_cost(option)
     if cost is None:
         # Without costs, the NPV is the income.
-        is_free = not (_compute_steady_cost(card, option) or card.compute_one_off_cost(option))
+        is_free = not (card.compute_extra_cost(option) or card.compute_one_off_cost(option))
         more = (
             _explain_conflict(card, option, npv + complaints)
             if is_free
@@ -89,11 +89,6 @@ def describe_discounting(card: Scorecard) -> str:
     ).format(rate=f"{100 * rate:g}%")
 
 
-def _compute_steady_cost(card: Scorecard, option: OptionResult) -> float:
-    """Return an option's extra annual cost without complaints, whose discounted cost the run stores."""
-    return round(card.compute_extra_cost(option) - card.compute_extra_complaint_cost(option))
-
-
 def _compute_present_cost(card: Scorecard, option: OptionResult) -> float | None:
     """Return the discounted sum of a what-if option's extra costs over 3 years.
 
@@ -102,7 +97,7 @@ def _compute_present_cost(card: Scorecard, option: OptionResult) -> float | None
     if any(each.passes for each in card.get_definition_pair(option)):
         return None
     discount = compute_discount_factors(card.run.scenario.behaviour.behaviour.money)
-    monthly = _compute_steady_cost(card, option) / MONTHS_PER_YEAR
+    monthly = card.compute_extra_cost(option) / MONTHS_PER_YEAR
     return float(monthly * discount.sum() + card.compute_one_off_cost(option) * discount[0])
 
 
