@@ -1,4 +1,4 @@
-"""Comparison of a run's options with the baseline: differences, costs and formatted amounts."""
+"""Comparison of a run's options with the baseline: differences and costs."""
 
 from __future__ import annotations
 
@@ -11,16 +11,14 @@ import polars as pl
 
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, WEEKS_PER_YEAR, count_open_days_per_year
 from journeysim.answer.compared_run import ComparedRun, get_samples
-from journeysim.answer.metric_columns import MONEY_DECIMALS, choose_money_unit, format_money
 from journeysim.answer.results import Comparison, MetricKey, OptionResult
 from journeysim.answer.uncertainty import GainDistribution, affects_only_money, summarise_gains
 from journeysim.branch import ExpectedVisits
-from journeysim.language import _, translate_name
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE, PROGRAMME_COST
 from journeysim.metric_table import METRICS
 from journeysim.scenario import Option, find_option_effect
 from journeysim.statistics import SIGNIFICANCE_LEVEL, Samples, paired_difference
-from journeysim.units import FloatArray, format_duration
+from journeysim.units import FloatArray
 
 SERVICE_LEVEL, SATISFIED_CUSTOMERS, CUSTOMERS = (
     "wait_within_target_fraction",
@@ -54,7 +52,6 @@ _STAFF_COST_TOLERANCE = 0.001
 """Relative changes in staff cost below this value are ignored, being a few minutes of overtime."""
 MIN_CUSTOMER_CHANGE = 0.5
 """The smallest change in customers a day, or a week, worth mentioning."""
-_MINUS = "\N{MINUS SIGN}"
 
 
 RULES_OF_THUMB_PRESET = "Rules of thumb"
@@ -73,7 +70,7 @@ def get_programme_cost(option: OptionResult) -> float:
 
 
 class OptionComparer:
-    """Helper for comparing what-if options with the baseline and formatting the differences.
+    """Helper for comparing what-if options with the baseline.
 
     Parameters
     ----------
@@ -90,13 +87,10 @@ class OptionComparer:
         self.definitions = {option.name: option for option in run.scenario.options}
         self.has_market = run.scenario.baseline_option.market is not None
         self.currency = journey.currency
-        self.target_label = format_duration(run.scenario.target_wait_min)
 
     def get_result(self, name: str | None) -> OptionResult | None:
         """Return the results of the option with this name, or None if there is no such option."""
         return next((option for option in self.options if option.name == name), None)
-
-    # Figures
 
     @cached_property
     def uses_npv(self) -> bool:
@@ -249,11 +243,6 @@ class OptionComparer:
     @cached_property
     def _open_days_per_year(self) -> float:
         return count_open_days_per_year(self.definitions[self.baseline.name])
-
-    @property
-    def period_label(self) -> str:
-        """The phrase "a week" or "a day", whichever period is used for reporting costs."""
-        return _("a week") if self.cost_period == "week" else _("a day")
 
     def compute_extra_cost(self, option: OptionResult) -> float:
         """Return how much more a what-if option costs to run than the baseline.
@@ -443,49 +432,7 @@ class OptionComparer:
         """Return the scenario settings of the baseline and of one what-if option."""
         return self.definitions[self.baseline.name], self.definitions[option.name]
 
-    # Formatting
-
-    def format_share(self, option: OptionResult, metric: str) -> str:
-        """Format a what-if option's mean for a metric as a whole percentage, such as ``86%``."""
-        return f"{option.metrics[metric].mean:.0%}"
-
     @cached_property
     def largest_npv(self) -> float:
         """The largest absolute value in the range of any option's NPV."""
         return max(abs(end) for option in self.others for end in self.get_gain_distribution(option).range)
-
-    @cached_property
-    def npv_scale(self) -> tuple[float, int, str]:
-        """The scale factor, decimals and unit for displaying net present values in a table."""
-        return choose_column_scale(self.largest_npv, self.currency)
-
-    def format_amount(self, value: float) -> str:
-        """Format an amount of money with its unit and without a sign."""
-        return format_money(value, self.currency)
-
-    def format_key(self, key: str) -> str:
-        """Format a name from the journey map for display.
-
-        The result is the name's label, or else the name with spaces for underscores.
-        """
-        return translate_name(key.replace("_", " "))
-
-
-def choose_money_scale(largest: float, currency: str) -> tuple[float, int, str]:
-    """Return the scale factor, the number of decimals and the unit for amounts up to ``largest``."""
-    factor, unit = choose_money_unit(largest, currency)
-    return factor, MONEY_DECIMALS.get(factor, 0), unit
-
-
-def choose_column_scale(largest: float, currency: str) -> tuple[float, int, str]:
-    """Return `choose_money_scale` for a column, where millions get 2 decimals for the smaller amounts."""
-    factor, decimals, unit = choose_money_scale(largest, currency)
-    return factor, decimals + (factor == 1e-6), unit
-
-
-def format_signed(value: float, decimals: int = 0) -> str:
-    """Format a number with its sign, or as a plain 0 if it rounds to zero."""
-    text = f"{abs(value):,.{decimals}f}"
-    if not any(digit in text for digit in "123456789"):
-        return "0"
-    return f"{_MINUS if value < 0 else '+'}{text}"

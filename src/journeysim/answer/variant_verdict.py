@@ -1,4 +1,4 @@
-"""Whether the best option differs between the variants of a run, as a verdict and in one sentence.
+"""Whether the best option differs between the variants of a run, as a verdict and a finding.
 
 Two variants can recommend different options merely because these are nearly tied. The best option is
 therefore only said to depend on the variant if each of two variants shows its own option to be significantly
@@ -12,17 +12,13 @@ from dataclasses import dataclass
 from itertools import combinations
 from typing import Literal
 
-import numpy as np
-
 from journeysim.answer.compared_run import ComparedRun
-from journeysim.answer.recommendation import recommend_option
-from journeysim.answer.results import MetricKey, group_values_by_option
-from journeysim.language import _, join_with_and, translate_lazy
-from journeysim.statistics import adjust_holm, is_significant, paired_difference
+from journeysim.answer.decision.decide import decide
+from journeysim.answer.decision.records import Finding, Verdict
+from journeysim.answer.scorecard import Scorecard
+from journeysim.statistics import MIN_IDENTICAL_REPLICATIONS
 
 VariantVerdict = Literal["same", "differs", "unclear", "no_choice"]
-_NPV = "worth_3_years"
-_MIN_REPLICATIONS = 4
 
 
 @dataclass(frozen=True)
@@ -40,37 +36,40 @@ def find_choice(run: ComparedRun) -> VariantChoice | None:
 
     The result is None if there are fewer than two candidates.
     """
-    scenario = run.scenario
+    card, decision = Scorecard(run), decide(run)
     candidates = [
-        each.name for each in scenario.options if not each.compare_only or each.name == scenario.baseline
+        card.baseline,
+        *(each for each in card.others if not card.definitions[each.name].compare_only),
     ]
     if len(candidates) == 1:
         return None
-    if scenario.replications < _MIN_REPLICATIONS and not run.recorded_days:
+    if run.scenario.replications < MIN_IDENTICAL_REPLICATIONS and not run.recorded_days:
         return VariantChoice(None, is_decided=False)
-    advice = recommend_option(run)
-    best, is_decided = (
-        advice.subject or scenario.baseline,
-        advice.option is not None or advice.undecided is None,
+    best = card.get_result(decision.subject) or card.baseline
+    is_decided = decision.verdict is Verdict.CHOOSE or decision.subject is None
+    if not card.has_market:
+        return VariantChoice(best.name, is_decided)
+    metric = card.market_metric
+    if not is_decided and card.get_gain_distribution(best).mean < 0:
+        best = card.baseline  # a short run also leaves a losing option undecided
+    leads = {each.name: (card.sample(best, metric) - card.sample(each, metric)).values for each in candidates}
+    others = [each for each in candidates if leads[each.name].any()]
+    beaten = frozenset(each.name for each in others if card.is_clearly_better(best, each, metric, 0.0))
+    tied = [
+        each.name
+        for each in others
+        if each.name not in beaten and not card.is_clearly_better(each, best, metric, 0.0)
+    ]
+    is_decided = is_decided or (best is card.baseline and len(beaten) == len(others))
+    return VariantChoice(
+        best.name, is_decided, beaten, tuple(sorted(tied, key=lambda name: leads[name].mean()))
     )
-    if scenario.baseline_option.market is None:
-        return VariantChoice(best, is_decided)
-    values = group_values_by_option(run.samples.filter(scope="all", metric=_NPV, month=0))
-    npv = {name: values[name][MetricKey("all", "", _NPV)] for name in candidates}
-    if not is_decided and npv[best].mean() < npv[scenario.baseline].mean():
-        best = scenario.baseline  # a short run also leaves a losing option undecided
-    others = [name for name in candidates if not np.array_equal(npv[name], npv[best])]
-    leads = [paired_difference(npv[best], npv[name]) for name in others]
-    significant = is_significant(adjust_holm(np.array([lead.p for lead in leads])))
-    tests = list(zip(others, leads, significant, strict=True))
-    beaten = frozenset(name for name, lead, is_clear in tests if is_clear and lead.difference > 0)
-    ties = sorted((lead.difference, name) for name, lead, is_clear in tests if not is_clear)
-    is_decided = is_decided or (best == scenario.baseline and beaten == {*others})
-    return VariantChoice(best, is_decided, beaten, tuple(name for _lead, name in ties))
 
 
-def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> tuple[VariantVerdict, str]:
-    """Decide whether the best option depends on the assumptions, and explain the verdict.
+def judge_choices(
+    choices: Mapping[str, VariantChoice], *, has_market: bool
+) -> tuple[VariantVerdict, Finding]:
+    """Decide whether the best option depends on the assumptions, and return the finding that says so.
 
     Parameters
     ----------
@@ -78,60 +77,33 @@ def judge_choices(choices: Mapping[str, VariantChoice], *, has_market: bool) -> 
     has_market : whether options are judged by their NPV.
     """
     if not choices:
-        return "no_choice", _(
-            "There are no options to choose between. The table shows the results of each variant."
-        )
+        return "no_choice", Finding.of("variants_without_options")
     if any(choice.option is None for choice in choices.values()):
-        sentence = _(
-            "At least {n} simulations are needed to tell whether the best option depends on the variant."
-        )
-        return "unclear", sentence.format(n=_MIN_REPLICATIONS)
-    decided = [choice for choice in choices.values() if choice.is_decided]
-    choices_text = _format_choices(choices)
+        return "unclear", Finding.of("variants_too_few", n=MIN_IDENTICAL_REPLICATIONS)
+    decided, listed = [choice for choice in choices.values() if choice.is_decided], _list_choices(choices)
     if any(a.option in b.beaten and b.option in a.beaten for a, b in combinations(decided, 2)):
-        return "differs", _("The best option depends on the variant: {choices}.").format(choices=choices_text)
+        return "differs", Finding.of("variants_differ", choices=listed)
     if len(decided) < len(choices):
-        sentence = _(
-            "These simulations cannot tell whether the best option depends on the variant: {choices}."
-        )
-        return "unclear", sentence.format(choices=choices_text)
+        return "unclear", Finding.of("variants_undecided", choices=listed)
     if len({choice.option for choice in decided}) > 1:
-        sentence = (
-            _(
-                "The best option may depend on the variant ({choices}), but the options are too close for "
-                "these simulations to be sure."
-            )
-            if has_market
-            else _("The recommendation differs between the variants: {choices}.")
-        )
-        return "unclear" if has_market else "differs", sentence.format(choices=choices_text)
+        if has_market:
+            return "unclear", Finding.of("variants_may_differ", choices=listed)
+        return "differs", Finding.of("variants_recommend_differently", choices=listed)
     best = decided[0].option
-    close = {name: choice.tied[0] for name, choice in choices.items() if choice.tied}
-    if close:
-        rival = next(iter(close.values()))
-        variants = translate_lazy(
-            join_with_and([name for name, choice in choices.items() if rival in choice.tied])
-        )
-        sentence = _(
-            "Every variant recommends {option}, but under {variants} it is not clearly better than {rival}."
-        )
-        return "unclear", sentence.format(option=best, variants=variants, rival=rival)
-    sentence = (
-        _("The best option is the same in every variant: {option}.")
-        if has_market
-        else _("Every variant recommends {option}.")
-    )
-    return "same", sentence.format(option=best)
+    if rival := next((choice.tied[0] for choice in decided if choice.tied), None):
+        variants = tuple(name for name, choice in choices.items() if rival in choice.tied)
+        return "unclear", Finding.of("variants_nearly_tied", option=best, variants=variants, rival=rival)
+    return "same", Finding.of("variants_same_best" if has_market else "variants_agree", option=best)
 
 
-def _format_choices(choices: Mapping[str, VariantChoice]) -> str:
-    """Return text that says which option is best under which assumptions."""
+def _list_choices(choices: Mapping[str, VariantChoice]) -> tuple[Finding, ...]:
+    """Return which option is best under which variants."""
     variants: dict[tuple[str | None, bool], list[str]] = {}
     for name, choice in choices.items():
         variants.setdefault((choice.option, choice.is_decided), []).append(name)
-    return _("; ").join(
-        (_("{option} under {variants}") if is_decided else _("possibly {option} under {variants}")).format(
-            option=option, variants=translate_lazy(join_with_and(names))
+    return tuple(
+        Finding.of(
+            "best_under" if is_decided else "possibly_best_under", option=option, variants=tuple(names)
         )
         for (option, is_decided), names in variants.items()
     )

@@ -90,10 +90,13 @@ def fill_variant_workbook(book: Workbook, comparison: VariantComparison) -> None
     sheet.set_column(3, len(head) - 1, 17)
     sheet.write_row(0, 0, head, bold)
     shares, numbers = (book.add_format({"num_format": text}) for text in ("0.0%", "#,##0.0"))
-    for number, (variant, option, metric, *values) in enumerate(comparison.table.iter_rows(), start=1):
+    for number, (variant, option, metric, mean, *others, is_rising) in enumerate(
+        comparison.table.iter_rows(), start=1
+    ):
         sheet.write_row(
             number, 0, (*map(translate_name, (variant, option)), METRICS[metric].phrases[get_language()])
         )
+        values = (_("rising") if is_rising else mean, *others)
         sheet.write_row(number, 3, values, shares if metric.endswith("_fraction") else numbers)
     sheet.autofilter(0, 0, comparison.table.height, len(head) - 1)
     sheet.freeze_panes(1, 0)

@@ -8,6 +8,7 @@ from polars.testing import assert_frame_equal
 from tests.support.market.maps import MAP, SCENARIO, write_market
 
 import journeysim
+from journeysim.answer import Terms, phrase_findings
 from journeysim.answer.variant_verdict import VariantChoice, judge_choices
 from journeysim.errors import InputError, InputWarning
 from journeysim.language import use_language
@@ -70,14 +71,12 @@ def choose(option, beaten="", tied="", *, is_decided=True):
     ],
 )
 def test_conclusion_is_no_more_certain_than_evidence(first, second, verdict, words):
-    judged, sentence = judge_choices({"x": first, "y": second}, has_market=True)
+    judged, finding = judge_choices({"x": first, "y": second}, has_market=True)
     assert judged == verdict
-    assert words in sentence
+    terms = Terms("Today", "", 10, "year", 4)
+    assert words in phrase_findings([finding], terms)[0]
     with use_language("zh"):
-        assert (
-            "方案" in (chinese := judge_choices({"x": first, "y": second}, has_market=True)[1])
-            or "推荐" in chinese
-        )
+        assert "方案" in (chinese := phrase_findings([finding], terms)[0]) or "推荐" in chinese
 
 
 def test_variant_overrides_scenario_and_option_overrides_variant(tmp_path):
