@@ -153,8 +153,8 @@ class NetworkForm(StrictModel):
     )
     strength: Text | None = Field(
         None,
-        description="Column with `strong`, `weak` or a number, or `none` to make all ties strong. Default: "
-        "`weight` or `strength`.",
+        description="Column with `strong` and `weak`, 1 and 0, or a weight; `none` makes all ties strong. "
+        "Default: found by heading, such as `weight`.",
         examples=["strength"],
     )
     strong_from: Annotated[float, Field(ge=0, strict=True)] | None = Field(
