@@ -1,7 +1,7 @@
-"""Measurement of the sheets in Excel's binary workbooks (.xls and .xlsb) without loading them.
+"""Inspection of Excel's binary workbooks (.xls and .xlsb) without loading them.
 
-Only the positions of filled cells are read. A damaged file is measured as far as possible and then passed to
-Calamine, which reports the error.
+Only the positions of filled cells and the date system are read. A damaged file is measured as far as possible
+and then passed to Calamine, which reports the error.
 
 References
 ----------
@@ -20,8 +20,8 @@ _XLS_FILLED = frozenset({0x006, 0x0BD, 0x0D6, 0x0FD, 0x203, 0x204, 0x205, 0x27E}
 
 They are Formula, MulRk, RString, LabelSst, Number, Label, BoolErr and RK.
 """
-_XLS_PASSWORD = 0x02F
-_XLSB_ROW, _XLSB_SHEET = 0, 156
+_XLS_PASSWORD, _XLS_DATE_SYSTEM = 0x02F, 0x022
+_XLSB_ROW, _XLSB_PROPERTIES, _XLSB_SHEET = 0, 153, 156
 _XLSB_FILLED = range(2, 12)
 """Record types of filled .xlsb cells (BrtCellRk to BrtFmlaError), which start with a column."""
 _DIRECTORY_ENTRY_BYTES = 128
@@ -32,24 +32,33 @@ _TWO_SHORTS, _LONG = struct.Struct("<HH"), struct.Struct("<I")
 
 def measure_xls(content: bytes) -> Iterator[tuple[int, int]]:
     """Yield the height and width of the used range of each sheet in an .xls file."""
-    rows, columns, at = set[int](), set[int](), 0
-    with suppress(struct.error, IndexError):
-        stream = _extract_workbook_stream(content)
-        while at < len(stream):
-            kind, size = _TWO_SHORTS.unpack_from(stream, at)
+    rows, columns = set[int](), set[int]()
+    with suppress(struct.error):
+        for kind, record in _iter_xls_records(content):
             if kind in _XLS_FILLED:
-                row, column = _TWO_SHORTS.unpack_from(stream, at + 4)
+                row, column = _TWO_SHORTS.unpack_from(record)
                 rows.add(row)
                 columns.add(column)
                 if kind == _XLS_RUN_OF_NUMBERS:
-                    columns.add(column + (size - 6) // 6 - 1)
+                    columns.add(column + (len(record) - 6) // 6 - 1)
             elif kind == _XLS_END:
                 yield _measure_extent(rows), _measure_extent(columns)
                 rows, columns = set(), set()
             elif kind == _XLS_PASSWORD:
                 return  # positions are encrypted too
-            at += 4 + size
     yield _measure_extent(rows), _measure_extent(columns)
+
+
+def xls_counts_from_1904(content: bytes) -> bool:
+    """Return whether an .xls file uses the 1904 date system."""
+    settings = (record for kind, record in _iter_xls_records(content) if kind == _XLS_DATE_SYSTEM)
+    return next(settings, b"") == b"\1\0"
+
+
+def xlsb_counts_from_1904(part: bytes) -> bool:
+    """Return whether the ``workbook.bin`` of an .xlsb file selects the 1904 date system."""
+    starts = (start for kind, start in _iter_xlsb_records(part) if kind == _XLSB_PROPERTIES)
+    return any(start < len(part) and part[start] & 1 for start in starts)
 
 
 def measure_xlsb_sheet(part: bytes) -> tuple[int, int]:
@@ -84,6 +93,16 @@ def list_xlsb_sheets(part: bytes) -> Iterator[tuple[str, str]]:
 
 def _measure_extent(positions: Collection[int]) -> int:
     return max(positions) - min(positions) + 1 if positions else 0
+
+
+def _iter_xls_records(content: bytes) -> Iterator[tuple[int, bytes]]:
+    """Yield the type and data of each record in an .xls file."""
+    with suppress(struct.error, IndexError):
+        stream, at = _extract_workbook_stream(content), 0
+        while at < len(stream):
+            kind, size = _TWO_SHORTS.unpack_from(stream, at)
+            yield kind, stream[at + 4 : at + 4 + size]
+            at += 4 + size
 
 
 def _iter_xlsb_records(part: bytes) -> Iterator[tuple[int, int]]:

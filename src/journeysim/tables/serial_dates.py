@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime, timedelta
 from itertools import pairwise
 
+from journeysim.tables.epochs import convert_serial_number
 from journeysim.tables.spreadsheets import Cell, Sheet, to_rows_and_columns
 from journeysim.units import MINUTES_PER_DAY
 
-_EPOCH = datetime(1899, 12, 30)  # noqa: DTZ001 (a sheet has no time zone)
 _FIRST_DAY, _LAST_DAY = 32_874, 73_050
 """The serial numbers of 1990-01-01 and 2099-12-31."""
 _MAX_TYPICAL_GAP_DAYS = 31
@@ -44,7 +43,9 @@ def _convert_line(line: Sequence[Cell]) -> list[Cell] | None:
         has_times = any(number % 1 for number in numbers)
         return [_to_date_cell(cell, has_times) if isinstance(cell, int | float) else cell for cell in line]
     if _are_times(numbers):
-        return [_to_datetime(cell).time() if isinstance(cell, int | float) else cell for cell in line]
+        return [
+            convert_serial_number(cell).time() if isinstance(cell, int | float) else cell for cell in line
+        ]
     return None
 
 
@@ -67,9 +68,6 @@ def _are_times(numbers: Sequence[float]) -> bool:
     return len(minutes) > 1 and is_regular and any(round(number, 2) != number for number in numbers)
 
 
-def _to_datetime(serial: float) -> datetime:
-    return _EPOCH + timedelta(minutes=round(serial * MINUTES_PER_DAY))
-
-
 def _to_date_cell(serial: float, has_time: bool) -> Cell:
-    return _to_datetime(serial) if has_time else _to_datetime(serial).date()
+    moment = convert_serial_number(serial)
+    return moment if has_time else moment.date()

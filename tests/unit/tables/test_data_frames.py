@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pandas as pd
 import polars as pl
+import pytest
 
 from journeysim.tables import read_sheets, to_polars
 
@@ -33,3 +34,9 @@ def test_identifiers_keep_their_digits(tmp_path):
     table.write_parquet(tmp_path / "a.parquet")
     for name in ("a.csv", "a.parquet"):
         assert read_sheets(tmp_path / name, keep_ids=True)[name][1] == ["007", "110101199003071234", 3.0]
+
+
+@pytest.mark.parametrize("other", ["unknown", 7, pd.Timedelta(hours=1), pd.Timestamp("2021-01-01", tz="UTC")])
+def test_a_timestamp_followed_by_something_else_becomes_text(other):
+    table = pd.DataFrame({"since": pd.Series([pd.Timestamp("2020-01-01"), other, None], dtype=object)})
+    assert to_polars(table)["since"].to_list() == ["2020-01-01 00:00:00", str(other), None]

@@ -7,7 +7,7 @@ import re
 import unicodedata
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from datetime import date, timedelta
+from datetime import date
 from functools import lru_cache
 from itertools import pairwise
 from statistics import median_low
@@ -18,6 +18,7 @@ from journeysim.tables import (
     Cell,
     DataFileError,
     DateOrder,
+    convert_serial_number,
     format_cell,
     infer_month_position,
     parse_loose_date,
@@ -65,7 +66,6 @@ _NO_DATE = re.compile(
     r"|(?i:active|open|current|present|ongoing)|至今|正常|在网|未销户|未流失"
 )
 """What systems write in place of a date that has not come."""
-_EXCEL_EPOCH = date(1899, 12, 30)
 _SERIAL_DATES = (10_000, 70_000)
 _YEARS = (1901, 2098)
 _LAST_SHORT_YEAR = 2060
@@ -177,7 +177,7 @@ def _parse_period(cell: Cell, order: DateOrder | None) -> Period | None:
     if isinstance(cell, date):
         return Period(date(cell.year, cell.month, cell.day), 0)
     if isinstance(cell, int | float) and _SERIAL_DATES[0] < cell < _SERIAL_DATES[1]:
-        return Period(_EXCEL_EPOCH + timedelta(days=int(cell)), 0)
+        return Period(convert_serial_number(cell).date(), 0)
     # A month such as 2024.10 or 10.2024 may have been parsed as a number.
     is_fraction = isinstance(cell, float) and cell % 1
     text = (
