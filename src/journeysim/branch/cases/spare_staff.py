@@ -2,18 +2,41 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import numpy as np
 
 from journeysim.branch.engines.steps import StepArrays
-from journeysim.branch.model.day_plan import ServerSchedule
+from journeysim.branch.model.day_plan import OpenDay, ServerSchedule
+from journeysim.branch.sampling.absence import draw_outside_rosters
 from journeysim.branch.sampling.draws import Draws
+from journeysim.journey import Journey
 
 
-def list_spare_staff(draws: Draws, steps: StepArrays) -> list[tuple[int, int, int]]:
+def list_spare_staff(*arguments: Any) -> list[tuple[int, int, int]]:
+    """Return the result of `_list_spare_staff`, or only the opening hours' for the draws and the steps."""
+    if len(arguments) == 2:
+        return sorted(_list_while_open(*arguments))
+    return _list_spare_staff(*arguments)
+
+
+def _list_spare_staff(
+    journey: Journey, day: OpenDay, until: int, draws: Draws, steps: StepArrays
+) -> list[tuple[int, int, int]]:
     """Return each change in the number of staff who are free for files, as (tick, group, count), in order.
 
-    Nobody works on files before opening, after closing or during an unpaid pause.
+    The changes run from opening to ``until``. Everybody stops at closing and during an unpaid pause, except
+    for the groups that follow their own shifts.
     """
+    plan, closes = draws.plan, draws.plan.day.closes
+    counts = {(tick, group): count for tick, group, count in _list_while_open(draws, steps)}
+    counts |= {(closes, group): 0 for _, group in counts}
+    for roster in draw_outside_rosters(journey, plan.day.outside_rosters, day, draws.streams):
+        counts |= {(tick, roster.group): count for tick, count in roster.changes if closes <= tick < until}
+    return sorted((tick, group, count) for (tick, group), count in counts.items())
+
+
+def _list_while_open(draws: Draws, steps: StepArrays) -> list[tuple[int, int, int]]:
     plan, changes = draws.plan, []
     file_queues = [
         queue for point in plan.touchpoint_plans if point.without_customer for queue in point.queues
@@ -35,4 +58,4 @@ def list_spare_staff(draws: Draws, steps: StepArrays) -> list[tuple[int, int, in
         changes += [
             (tick, group, n) for tick, n in zip(ticks[differs].tolist(), free[differs].tolist(), strict=True)
         ]
-    return sorted(changes)
+    return changes

@@ -59,5 +59,8 @@ def _find_staffed_in_plan(plans: IdentityKey) -> frozenset[str]:
     return frozenset(
         name
         for name, point in zip(plan.touchpoints, plan.touchpoint_plans, strict=True)
-        if not point.queues or point.is_courtesy or any(served[line] for line in point.queues)
+        if not point.queues
+        or point.is_courtesy
+        or point.without_customer  # files wait for the staff to return
+        or any(served[line] for line in point.queues)
     )

@@ -7,13 +7,20 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from functools import cached_property, lru_cache
-from itertools import pairwise
+from itertools import groupby, pairwise
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 import numpy as np
 
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey, Span, StaffMemberId, StepFunction, get_step_value, get_value_for_date
+from journeysim.journey.checks.own_shifts import (
+    count_days_to_reopening,
+    count_staff_outside_hours,
+    list_groups_with_own_shifts,
+    sum_over_date,
+)
 from journeysim.units import (
     MINUTES_PER_DAY,
     NEVER,
@@ -133,6 +140,24 @@ class TicketLimits(NamedTuple):
     tickets_per_day: int
 
 
+class OutsideRoster(NamedTuple):
+    """The shifts that a group works on files outside the opening hours, around one open day.
+
+    An open day pays for its own date and for the closed days that follow it. Its files are worked on from its
+    opening until the next, so the work of an early shift counts towards the day before.
+    """
+
+    group: int
+    # (tick, number on duty) from the day's midnight until the next opening; 0 while the branch is open
+    changes: tuple[tuple[int, int], ...]
+    days: int  # number of dates that the day pays for
+    paid_ticks: int  # including absence
+
+    def list_periods(self) -> list[tuple[int, int, int]]:
+        """Return the first tick, the end and the count of each period with staff on duty."""
+        return [(start, end, count) for (start, count), (end, _) in pairwise(self.changes) if count]
+
+
 @dataclass(frozen=True)
 class DayPlan:
     """Opening hours, arrival rates and rosters of one date.
@@ -155,10 +180,32 @@ class DayPlan:
     absent_ticks: tuple[int, ...]  # by staff group, ticks of paid absence
     # by queue, for each calendar day of a continuous period in turn; empty if no queue limits its tickets
     ticket_limits: tuple[TicketLimits, ...] = ()
+    outside_rosters: tuple[OutsideRoster, ...] = ()  # of the groups that follow their own shifts
+
+    def sum_rostered_ticks(self, index: int) -> int:
+        """Return the time in which a staff group can work from this day's opening until the next."""
+        outside = (each.list_periods() for each in self.outside_rosters if each.group == index)
+        return self.paid_rosters[index].sum_server_ticks(self.closes) + sum(
+            count * (end - start)
+            for periods in outside
+            for start, end, count in periods
+            if start > self.opens
+        )
+
+    def list_paid_periods(self, index: int) -> list[tuple[float, float, int]]:
+        """Return a group's roster as in `ServerSchedule.list_periods`, with any shifts outside the hours."""
+        outside = [
+            (start / TICKS_PER_MINUTE, min(end, each.days * TICKS_PER_DAY) / TICKS_PER_MINUTE, count)
+            for each in self.outside_rosters
+            for start, end, count in each.list_periods()
+            if each.group == index and start < each.days * TICKS_PER_DAY
+        ]
+        return sorted(self.paid_rosters[index].list_periods(self.closes) + outside)
 
     def sum_paid_ticks(self, index: int) -> int:
         """Return a staff group's paid time in ticks, with absence but without overtime."""
-        return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index]
+        outside = sum(each.paid_ticks for each in self.outside_rosters if each.group == index)
+        return self.paid_rosters[index].sum_server_ticks(self.closes) + self.absent_ticks[index] + outside
 
     def is_open(self, tick: IntArray) -> BoolArray:
         """Return whether the branch is open at each of the given times, which are in ticks."""
@@ -192,11 +239,55 @@ def plan_day(journey: Journey, day: date) -> DayPlan | None:
     """Return the opening hours, arrival rates and rosters of a date, or None if the branch is closed."""
     plans = _get_plan_cache(IdentityKey(journey))
     if day not in plans:
-        kind = journey.kind_of(day)
+        outside = _plan_outside_rosters(journey, day)
+        kind = journey.kind_of(day), outside
         if kind not in plans:
-            plans[kind] = _build_day_plan(journey, day)
+            plans[kind] = _build_day_plan(journey, day, outside)
         plans[day] = plans[kind]
     return plans[day]
+
+
+def _plan_outside_rosters(journey: Journey, day: date) -> tuple[OutsideRoster, ...]:
+    groups, cached = _get_outside_cache(IdentityKey(journey))
+    if groups and day not in cached and journey.hours_on(day):
+        cached[day] = tuple(build_outside_roster(journey, group, day) for group in groups)
+    return cached.get(day, ())
+
+
+@lru_cache(maxsize=256)
+def _get_outside_cache(key: IdentityKey) -> tuple[tuple[str, ...], dict[Hashable, tuple[OutsideRoster, ...]]]:
+    """Return the groups that follow their own shifts, and their rosters by date for all parameter samples."""
+    (journey,) = key.objects
+    groups = list_groups_with_own_shifts(journey)
+    shared = (
+        get_calendar_cache(IdentityKey(journey.calendar, journey.staff, journey.document)) if groups else {}
+    )
+    return groups, shared
+
+
+def build_outside_roster(
+    journey: Journey,
+    group: str,
+    day: date,
+    get_absentees: Callable[[date], Collection[StaffMemberId]] = lambda _: (),
+) -> OutsideRoster:
+    """Return the `OutsideRoster` of a group that follows its own shifts, on an open date."""
+    days = count_days_to_reopening(journey, day) or 1
+    dates = [day + timedelta(days=number) for number in range(days + 1)]
+    following = journey.hours_on(dates[-1])
+    end = to_ticks(days * MINUTES_PER_DAY + (following.open_min if following else 0))
+    changes = [
+        (tick, int(count))
+        for number, date_ in enumerate(dates)
+        for minute, count in count_staff_outside_hours(journey, group, date_, ill_on=get_absentees)
+        if (tick := to_ticks(number * MINUTES_PER_DAY + minute)) < end
+    ]
+    paid_min = sum(
+        sum_over_date(count_staff_outside_hours(journey, group, date_, with_absent=True))
+        for date_ in dates[:-1]
+    )
+    distinct = [next(run) for _, run in groupby([*changes, (end, 0)], itemgetter(1))]
+    return OutsideRoster(list(journey.staff).index(group), tuple(distinct), days, to_ticks(paid_min))
 
 
 def is_open_overnight(journey: Journey, day: date) -> bool:
@@ -239,7 +330,7 @@ def get_calendar_cache(calendars: IdentityKey) -> dict[Hashable, Any]:  # noqa: 
     return {}
 
 
-def _build_day_plan(journey: Journey, day: date) -> DayPlan | None:
+def _build_day_plan(journey: Journey, day: date, outside: tuple[OutsideRoster, ...]) -> DayPlan | None:
     hours = journey.hours_on(day)
     if hours is None:
         return None
@@ -250,16 +341,27 @@ def _build_day_plan(journey: Journey, day: date) -> DayPlan | None:
             group.roster_on(journey.calendar, day, hours, with_absent=True) for group in groups
         )
     if journey.has_other_hours:
-        # Staff are not assumed to keep working during hours that an option closes.
-        rosters, full_rosters = (tuple(map(hours.while_open, steps)) for steps in (rosters, full_rosters))
+        # Staff who meet customers are not assumed to keep working during hours that an option closes.
+        own = {each.group for each in outside}
+        rosters, full_rosters = (
+            tuple(steps if group in own else hours.while_open(steps) for group, steps in enumerate(each))
+            for each in (rosters, full_rosters)
+        )
     arrivals = journey.arrivals
     rates = tuple(arrivals.per_hour_on(journey.calendar, day, hours))
     tickets = _list_ticket_limits(journey, day)
-    plan = _intern_day_plan(hours.spans, hours.at_close == "serve", rates, rosters, full_rosters, tickets)
+    plan = _intern_day_plan(
+        hours.spans, hours.at_close == "serve", rates, rosters, full_rosters, tickets, outside
+    )
     if arrivals.scale == 0 and arrivals.appointments is None and arrivals.population is None:
         # A branch with no arrivals counts as closed, so its staff are not paid.
         empty_schedule = ServerSchedule((plan.opens,), (0,))
-        return replace(plan, paid_rosters=(empty_schedule,) * len(rosters), absent_ticks=(0,) * len(rosters))
+        return replace(
+            plan,
+            paid_rosters=(empty_schedule,) * len(rosters),
+            absent_ticks=(0,) * len(rosters),
+            outside_rosters=(),
+        )
     return plan
 
 
@@ -284,6 +386,7 @@ def _intern_day_plan(
     rosters: tuple[StepFunction, ...],
     full_rosters: tuple[StepFunction, ...],
     ticket_limits: tuple[TicketLimits, ...],
+    outside: tuple[OutsideRoster, ...],
 ) -> DayPlan:
     """Build and cache the opening hours, arrival rates and rosters of a day.
 
@@ -291,7 +394,11 @@ def _intern_day_plan(
     """
     opens, closes = to_ticks(spans[0][0]), to_ticks(spans[-1][1])
     pauses = [(span[1], next_span[0]) for span, next_span in pairwise(spans)]
-    continuous = [_bridge_roster_gaps(roster, pauses, spans[-1][1]) for roster in rosters]
+    own = {each.group for each in outside}
+    continuous = [
+        roster if group in own else _bridge_roster_gaps(roster, pauses, spans[-1][1])
+        for group, roster in enumerate(rosters)
+    ]
     paid = tuple(_clip_roster(roster, opens, closes) for roster in rosters)
     with_absent = (_clip_roster(roster, opens, closes) for roster in full_rosters)
     return DayPlan(
@@ -308,6 +415,7 @@ def _intern_day_plan(
             for full, present in zip(with_absent, paid, strict=True)
         ),
         ticket_limits=ticket_limits,
+        outside_rosters=outside,
     )
 
 
@@ -324,7 +432,9 @@ def build_roster_with_absences(
     roster = journey.staff[group].roster_on(journey.calendar, day, hours, ill_on=get_absentees)
     pauses = [(before[1], after[0]) for before, after in pairwise(hours.spans)]
     opens, closes = to_ticks(hours.open_min), to_ticks(hours.close_min)
-    return _clip_roster(_bridge_roster_gaps(roster, pauses, hours.close_min), opens, closes)
+    if group not in list_groups_with_own_shifts(journey):
+        roster = _bridge_roster_gaps(roster, pauses, hours.close_min)
+    return _clip_roster(roster, opens, closes)
 
 
 _CLOSING_GRACE_MIN = 5
@@ -448,7 +558,7 @@ def _accumulate_open_ticks(key: IdentityKey, first: date, years: int) -> IntArra
 def compute_daily_staff_cost(journey: Journey, day: date) -> dict[str, float]:
     """Return each staff group's cost on a date, including paid absence but excluding overtime.
 
-    The result is empty if the branch is closed.
+    The result is empty if the branch is closed: shifts on closed days count towards the preceding open day.
     """
     plan = plan_day(journey, day)
     if plan is None:

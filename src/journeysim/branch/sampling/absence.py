@@ -5,12 +5,19 @@ Draws are keyed by the employee's group, shift and number, so the same employees
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import date, timedelta
+from functools import cache
 
 import numpy as np
 
-from journeysim.branch.model.day_plan import OpenDay, ServerSchedule, build_roster_with_absences
+from journeysim.branch.model.day_plan import (
+    OpenDay,
+    OutsideRoster,
+    ServerSchedule,
+    build_outside_roster,
+    build_roster_with_absences,
+)
 from journeysim.branch.sampling.streams import DrawId, RandomStreams, hash_name
 from journeysim.journey import Journey, StaffMemberId
 
@@ -38,13 +45,7 @@ def rosters_after_absence(
     groups = [name for name, group in journey.staff.items() if group.kind == "person"]
     if not any(journey.staff[name].sick for name in groups):
         return {}
-    first = days[0].date - timedelta(days=days[0].number)
-    cached: dict[date, dict[str, set[StaffMemberId]]] = {}
-
-    def get_absentees(day: date) -> dict[str, set[StaffMemberId]]:
-        if day not in cached:
-            cached[day] = _draw_absentees(journey, groups, day, (day - first).days, streams)
-        return cached[day]
+    get_absentees = _make_absentee_lookup(journey, days[0], streams)
 
     def build_roster(group: str, day: date) -> ServerSchedule:
         # A shift that began last night can still be running.
@@ -55,14 +56,38 @@ def rosters_after_absence(
     return {name: [build_roster(name, day.date) for day in days] for name in groups}
 
 
+def draw_outside_rosters(
+    journey: Journey, planned: Sequence[OutsideRoster], day: OpenDay, streams: RandomStreams
+) -> Sequence[OutsideRoster]:
+    """Return a day's shifts outside the opening hours without the employees who are off sick."""
+    if not any(group.sick for group in journey.staff.values()):
+        return planned
+    names, get_absentees = list(journey.staff), _make_absentee_lookup(journey, day, streams)
+
+    def build_roster(group: str) -> OutsideRoster:
+        return build_outside_roster(
+            journey, group, day.date, lambda date_: get_absentees(date_).get(group, ())
+        )
+
+    return [build_roster(names[roster.group]) for roster in planned]
+
+
+def _make_absentee_lookup(
+    journey: Journey, known: OpenDay, streams: RandomStreams
+) -> Callable[[date], dict[str, set[StaffMemberId]]]:
+    """Return a function that draws each date's absentees once. Dates are numbered from the ``known`` day."""
+    return cache(lambda day: _draw_absentees(journey, day, known.number + (day - known.date).days, streams))
+
+
 def _draw_absentees(
-    journey: Journey, groups: Sequence[str], day: date, number: int, streams: RandomStreams
+    journey: Journey, day: date, number: int, streams: RandomStreams
 ) -> dict[str, set[StaffMemberId]]:
     """Draw which employees are missing from each staff group on a date.
 
     They are either off sick or covering for another group.
     """
     hours = journey.hours_on(day)
+    groups = [name for name, group in journey.staff.items() if group.kind == "person"]
     people = {name: journey.staff[name].people_on(journey.calendar, day, hours) for name in groups}
     all_staff = [(name, person) for name in groups for person in people[name]]
     # A named employee is the same person in every group and shift.

@@ -27,6 +27,8 @@ from journeysim.journey.calendar.days import (
 from journeysim.journey.calendar.public_holidays import is_supported_country, is_weekend
 from journeysim.journey.checks.day_texts import WEEKDAY_NAMES, describe_weekdays, format_weekdays_key
 from journeysim.journey.checks.duties import DailyWork, list_daily_work
+from journeysim.journey.checks.own_shifts import find_file_queues
+from journeysim.journey.checks.shifts import warn_of_cut_shifts, warn_of_untouched_files
 from journeysim.journey.schema.demand import Arrivals, ListedArrivals
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.schema.problems import MapChecker, make_problem
@@ -347,33 +349,11 @@ def _check_day_coverage(checker: MapChecker) -> None:
 
 
 def _check_shifts(checker: MapChecker) -> None:
-    """Check that each shift overlaps the opening hours and that its break fits within the shift."""
-    journey, calendar = checker.journey, checker.journey.calendar
-    for group_name, group in journey.staff.items():
+    """Check that each shift is worked in full and that its break fits within the shift."""
+    for group_name, group in checker.journey.staff.items():
         for name, shift in (group.shifts or {}).items():
-            loc: Loc = ("staff", group_name, "shifts", name)
-            _check_break(checker, loc, shift)
-            for day, hours in journey.hours_of(journey.open_dates).items():
-                if shift.hours is None or not shift.is_worked_on(calendar, day):
-                    continue
-                start, end = shift.times(hours)
-                # A shift that starts in the evening can cover opening hours that start after midnight.
-                nights = (0, _MIDNIGHT) if shift.is_worked_on(calendar, day - timedelta(days=1)) else (0,)
-                if all(
-                    end - night <= opens_min or start - night >= closes
-                    for opens_min, closes in hours.spans
-                    for night in nights
-                ):
-                    weekday = lazy_format(WEEKDAY_NAMES[day.weekday()])
-                    checker.warn(
-                        (*loc, "hours"),
-                        lazy_format("this shift is outside the opening hours on {weekday}", weekday=weekday),
-                        format_span(shift.hours),
-                        lazy_format(
-                            "the opening hours are {hours}", hours=", ".join(map(format_span, hours.spans))
-                        ),
-                    )
-                    break
+            _check_break(checker, ("staff", group_name, "shifts", name), shift)
+    warn_of_cut_shifts(checker)
 
 
 def _check_staff_names(checker: MapChecker) -> None:
@@ -452,6 +432,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
     journey = checker.journey
     if journey.arrivals.scale == 0:
         return  # permanently closed
+    warn_of_untouched_files(checker)
     recorded = journey.arrivals.recorded
     dates = journey.open_dates if recorded is None else recorded.dates
     skippable = find_skippable_touchpoints(journey.touchpoints)
@@ -459,7 +440,7 @@ def warn_of_unserved_queues(checker: MapChecker) -> None:
         queue
         for name in journey.touchpoints.keys() - skippable
         for queue in journey.lines_of(journey.touchpoints[name])
-    }
+    } - find_file_queues(journey)  # files simply wait
     gaps: dict[str, dict[Span, list[date]]] = {
         queue: {} for queue in journey.queues if queue in required_queues
     }
@@ -640,6 +621,7 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
     journey, arrivals = checker.journey, checker.journey.arrivals
     waiting = any(queue.start_with is not None for queue in journey.queues.values())
     others = waiting or arrivals.from_log is not None or arrivals.appointments is not None
+    out_of_hours = any(channel.out_of_hours_per_hour for channel in journey.channels.values())
     problem = gettext_noop("no customers ever arrive")
     if (
         arrivals.scale == 0
@@ -647,7 +629,12 @@ def _warn_if_no_arrivals(checker: MapChecker, dates: Sequence[date]) -> None:
         and (arrivals.per_hour is not None or arrivals.population is not None)
     ):
         checker.warn(("arrivals", "scale"), problem, "0", gettext_noop("write a number above 0"))
-    elif arrivals.per_hour is not None and not others and arrivals.population is None and dates:
+    elif (
+        arrivals.per_hour is not None
+        and not (others or out_of_hours)
+        and arrivals.population is None
+        and dates
+    ):
         has_arrivals = any(
             rate > 0 and start < hours.close_min and end > hours.open_min
             for day, hours in journey.hours_of(dates).items()

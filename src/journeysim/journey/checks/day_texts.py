@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Hashable, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from datetime import date, timedelta
+from itertools import groupby, pairwise
 from typing import TypeVar
 
 from journeysim.journey.calendar.days import (
@@ -21,10 +22,12 @@ from journeysim.journey.calendar.public_holidays import (
     has_bank_holiday_data,
     is_weekend_schedule_missing,
 )
+from journeysim.journey.checks.channel_hours import count_out_of_hours_arrivals
+from journeysim.journey.checks.own_shifts import count_staff_outside_hours, list_groups_with_own_shifts
 from journeysim.journey.checks.workload import list_arrival_sources
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, get_language, gettext_noop, join_with_commas, lazy_format
-from journeysim.units import WEEKDAYS, format_time
+from journeysim.units import MINUTES_PER_DAY, WEEKDAYS, format_time
 
 GroupKey = TypeVar("GroupKey", bound=Hashable)
 
@@ -184,13 +187,14 @@ def format_calendar(journey: Journey, first: date) -> str:
         if hours is None:
             day_text = _("closed")
         else:
-            customers = sum(
-                source.count_per_day(hours) for source in list_arrival_sources(journey, day, [day])
-            )
+            sources = list_arrival_sources(journey, day, [day])
+            customers = sum(source.count_per_day(hours) for source in sources if not source.is_out_of_hours)
             rosters = [_format_roster(name, journey.roster_on(name, day), hours) for name in journey.staff]
             spans = ", ".join(map(format_span, hours.spans))
             arrivals_text = _("{n} customers").format(n=f"{customers:4.0f}")
             day_text = f"{spans}  {arrivals_text}  {_('; ').join(rosters)}"
+        if outside := [*_describe_out_of_hours(journey, day)]:
+            day_text += "  " + _("out of hours: {}").format(_("; ").join(outside))
         weekday = WEEKDAYS[day.weekday()]
         weekday = weekday if get_language() == "en" else _(weekday.capitalize())
         lines.append(f"  {weekday} {day}  {day_text}{f'  ({names})' if names else ''}")
@@ -201,6 +205,19 @@ def format_calendar(journey: Journey, first: date) -> str:
             _("{country}: only public holidays are included; there is no data on additional bank holidays")
         )
     return "\n".join([*lines, *(f"  {note.format(country=journey.country)}" for note in notes)])
+
+
+def _describe_out_of_hours(journey: Journey, day: date) -> Iterator[str]:
+    """Yield the arrivals in channels and the shifts on files while the branch is closed on a date."""
+    if customers := count_out_of_hours_arrivals(journey, [day]).sum():
+        yield _("{n} customers").format(n=f"{customers:.0f}")
+    for name in list_groups_with_own_shifts(journey):
+        steps = [*count_staff_outside_hours(journey, name, day), (MINUTES_PER_DAY, 0)]
+        changes = [next(run) for _count, run in groupby(steps, lambda step: step[1])]
+        if periods := [
+            f"{n:g} × {format_span((start, end))}" for (start, n), (end, _n) in pairwise(changes) if n
+        ]:
+            yield f"{name} {_(', ').join(periods)}"
 
 
 def list_holiday_notes(journey: Journey, days: Sequence[date]) -> list[str]:

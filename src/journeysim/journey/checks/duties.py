@@ -20,6 +20,11 @@ from journeysim.journey.calendar.days import (
 )
 from journeysim.journey.calendar.public_holidays import is_weekend
 from journeysim.journey.checks.day_texts import format_weekdays_key, group_weekdays
+from journeysim.journey.checks.own_shifts import (
+    count_days_to_reopening,
+    find_workforce,
+    list_groups_with_own_shifts,
+)
 from journeysim.journey.schema.model import Journey
 from journeysim.language import _, gettext_noop
 from journeysim.tables import Span
@@ -45,9 +50,9 @@ def list_duties(journey: Journey, group: str, day: date, key: str = "") -> Dutie
     The earliest duty comes first. Absence and sickness are ignored. If ``key`` is given, include only the
     shifts that have this day key.
     """
-    hours, staff = journey.hours_on(day), journey.staff[group]
-    if hours is None:
+    if (workforce := find_workforce(journey, group, day)) is None:
         return ()
+    staff, hours = workforce
     duties = [
         Duty(start, end, shift.size, breaks)
         for shift, breaks in staff.breaks_on(journey.calendar, day, hours)
@@ -71,9 +76,9 @@ def list_daily_work(journey: Journey, group: str, day: date) -> tuple[DailyWork,
 
     Named employees come first.
     """
-    hours, staff = journey.hours_on(day), journey.staff[group]
-    if hours is None:
+    if (workforce := find_workforce(journey, group, day)) is None:
         return ()
+    staff, hours = workforce
     works: list[DailyWork] = []
     for shift, breaks in staff.breaks_on(journey.calendar, day, hours, with_absent=False):
         for place, person in enumerate(shift.everybody):
@@ -113,6 +118,17 @@ def _counts_to_duties(steps: StepFunction, hours: OpeningHours) -> Iterable[Duty
     return [Duty(start, end, people) for (start, end), people in spans.items()]
 
 
+def add_closed_workdays(journey: Journey, dates: Iterable[date]) -> list[date]:
+    """Return the given dates and the closed days after each on which some staff work on files, in order."""
+    groups, dates = list_groups_with_own_shifts(journey), set(dates)
+    closed = {
+        day + timedelta(days=number)
+        for day in (dates if groups else ())
+        for number in range(1, count_days_to_reopening(journey, day) or 1)
+    }
+    return sorted(dates | {day for day in closed if any(find_workforce(journey, g, day) for g in groups)})
+
+
 def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, dict[str, Duties]]:
     """Return the usual working hours of each group of employees, by type of day.
 
@@ -134,13 +150,13 @@ def find_typical_duties(journey: Journey, dates: Iterable[date]) -> dict[str, di
     others = {key: ", ".join(days) for key, days in terms.items() if not all(map(is_weekday_term, days))}
     by_weekday: dict[int, Counter[tuple[Duties, ...]]] = {}
     on_special_days: dict[str, tuple[Duties, ...]] = {}
-    for day in dates:
+    for day in add_closed_workdays(journey, dates):
         named = [key for key in others if journey.calendar.holds(key, day)]
         for key in named:
             on_special_days.setdefault(
                 others[key], tuple(list_duties(journey, name, day, key) for name in people)
             )
-        if not named and journey.hours_on(day) is not None:
+        if not named and any(find_workforce(journey, name, day) for name in people):
             duties = tuple(list_duties(journey, name, day) for name in people)
             by_weekday.setdefault(day.weekday(), Counter())[duties] += 1
     weekday_groups = group_weekdays(
@@ -269,11 +285,11 @@ def compute_unplanned_hours(journey: Journey, dates: Sequence[date]) -> float:
     """
     first = find_week_start(dates[:1])
     week = [day for day in dates if day < first + _WEEK]
-    work_by_date = collect_work_by_name(journey, week)
+    work_by_date = collect_work_by_name(journey, add_closed_workdays(journey, week))
     return sum(
         max(
             _compute_contract_week(journey, name, first, week)[1]
-            - _sum_planned_hours(work_by_date, name, week),
+            - _sum_planned_hours(work_by_date, name, work_by_date),
             0.0,
         )
         for name in journey.people
@@ -316,7 +332,7 @@ def find_roster_violations(
         due = compute_work_due(journey, name, first, dates, work_by_date)[1]
         # A shortfall from an earlier week was already reported for that week.
         due = min(due, _compute_contract_week(journey, name, first, dates)[1])
-        missing = round(due - _sum_planned_hours(work_by_date, name, dates))
+        missing = round(due - _sum_planned_hours(work_by_date, name, add_closed_workdays(journey, dates)))
         violations += [RosterViolation("hours", "", missing, name)] if missing > 0 else []
     return tuple(sorted(violations))
 

@@ -302,7 +302,8 @@ class StaffGroup(StrictModel):
     )
     shifts: Annotated[dict[Id, Shift], Field(min_length=1, max_length=200)] | None = Field(
         None,
-        description="Named shifts, instead of or in addition to `count`.",
+        description="Named shifts, instead of or in addition to `count`. They are cut to the opening hours, "
+        "unless the group works only on files.",
         examples=[{"full day": {"people": 4, "on": "mon-fri", "hours": "08:30-17:30"}}],
     )
     people: Annotated[dict[Id, Contract], Field(min_length=1, max_length=200)] | None = Field(
@@ -436,7 +437,7 @@ class StaffGroup(StrictModel):
             If the roster file has not been read. `load_journey` reads it; validation alone does not.
         """
         today, before = (
-            self._compute_shift_coverage(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
+            self.count_on_shift(calendar, date_, hours, ill_on(date_), with_absent=with_absent)
             for date_ in (day, day - timedelta(days=1))
         )
         in_shifts = _add_overnight_staff(today, before, hours)
@@ -578,7 +579,7 @@ class StaffGroup(StrictModel):
             max(present.values(), key=len).pop()
         return {name: shifts[name].worked_by(people) for name, people in present.items() if people}
 
-    def _compute_shift_coverage(
+    def count_on_shift(
         self,
         calendar: Calendar,
         day: date,

@@ -16,7 +16,10 @@ from journeysim.branch import (
     is_accepting_customers,
     shift_visits_to_open_days,
 )
+from journeysim.branch.demand.demand_shift import count_out_of_hours_visits
 from journeysim.identity_key import IdentityKey
+from journeysim.journey import Journey
+from journeysim.journey.checks.own_shifts import count_days_to_reopening
 from journeysim.market.settings import MarketBranch, TimelineMonth
 from journeysim.units import FloatArray
 
@@ -78,6 +81,25 @@ class BranchDemand:
     def total_visits(self) -> ExpectedVisits | None:
         """Expected visits summed over all months, or None if there are no months."""
         return ExpectedVisits.together([*self._monthly_visits[0].values()]) if self.months else None
+
+    @property
+    def has_channels(self) -> bool:
+        """Whether a channel has its own hours in the baseline or in the option."""
+        maps = self.baseline.journey, self.baseline.usual, self.branch.journey, self.branch.usual
+        return any(journey.channels for journey in maps if journey is not None)
+
+    def count_full_visits(self, month: TimelineMonth) -> FloatArray:
+        """Return the visits of a simulated month that earn the full margin, in the baseline and the option.
+
+        Visits beyond the baseline's earn no more. The shape is (2, segments).
+        """
+        visits = self.visits_by_month[month.number]
+        full = (visits.usual + visits.booked) * np.array([np.ones_like(visits.ratio), visits.ratio.clip(1.0)])
+        scale = self.branch.journey.arrivals.visit_frequency / self.baseline.journey.arrivals.visit_frequency
+        moved = [
+            _count_moved_visits(each, month, self.baseline.journey) for each in (self.baseline, self.branch)
+        ]
+        return np.asarray(full + np.array([scale * moved[0], moved[1]]))
 
     @cached_property
     def varies_by_month(self) -> bool:
@@ -155,6 +177,20 @@ class BranchDemand:
             )
             for month in self.months
         ]
+
+
+def _count_moved_visits(branch: MarketBranch, month: TimelineMonth, segment_map: Journey) -> FloatArray:
+    """Return the out-of-hours visits that a month gains, as closed days go with the preceding open day."""
+    moved = np.zeros(len(segment_map.segments))
+    dates = [day for _, day in month.days]
+    opened = [day for day in dates if branch.on(day).hours_on(day)]
+    for day in dates[: dates.index(opened[0])] if opened else dates:
+        moved -= count_out_of_hours_visits(branch.on(day), [day], segment_map)
+    for last in opened[-1:]:
+        journey = branch.on(last)
+        closed = (last + timedelta(days=n) for n in range(1, count_days_to_reopening(journey, last) or 1))
+        moved += count_out_of_hours_visits(journey, [day for day in closed if day > dates[-1]], segment_map)
+    return moved
 
 
 def compute_visit_frequency(

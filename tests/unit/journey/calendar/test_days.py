@@ -334,9 +334,8 @@ def test_shadowed_entry_warns() -> None:
 def test_shift_outside_opening_hours_only_warns() -> None:
     late = {"shifts": {"a": {**SHIFT, "hours": "18:00-20:00"}}}
     assert (
-        "staff.tellers.shifts.a.hours: this shift is outside the opening hours on fri, found 18:00-20:00, "
-        "hint: the opening hours are 09:00-17:00"
-    ) in warnings(tellers=late)
+        "staff.tellers.shifts.a.hours: this shift is cut to the opening hours (09:00-17:00), found 18:00-20:00"
+    ) in "".join(warnings(tellers=late))
 
 
 def test_unstaffed_queue_warns_except_during_sole_server_break() -> None:

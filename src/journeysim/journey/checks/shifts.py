@@ -1,0 +1,117 @@
+"""Warnings about shifts that are not worked as they are written, and about files that nobody works on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import date, timedelta
+
+from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, parse_day_terms
+from journeysim.journey.checks.day_texts import describe_dates, describe_weekdays, format_weekdays_key
+from journeysim.journey.checks.duties import list_duties
+from journeysim.journey.checks.own_shifts import (
+    find_file_queues,
+    is_meant_for_closed_day,
+    list_groups_with_own_shifts,
+)
+from journeysim.journey.schema.model import Journey
+from journeysim.journey.schema.problems import MapChecker
+from journeysim.journey.schema.servers import RosterFile
+from journeysim.journey.schema.shift_work import Shift
+from journeysim.journey.yaml.reader import Loc
+from journeysim.language import gettext_noop, lazy_format
+from journeysim.units import MINUTES_PER_DAY
+
+_OWN_SHIFTS_HINT = gettext_noop(
+    "time outside them is neither worked nor paid, except by a group that works only on files"
+)
+
+
+def warn_of_cut_shifts(checker: MapChecker) -> None:
+    """Warn about each shift of which a part is lost because the branch is closed."""
+    journey, calendar = checker.journey, checker.journey.calendar
+    own, dates = list_groups_with_own_shifts(journey), calendar.sample(journey.day_keys)
+    closed = [day for day in REFERENCE_WEEK if day not in calendar.open_weekdays]
+    for group_name, group in journey.staff.items():
+        for name, shift in (group.shifts or {}).items():
+            loc: Loc = ("staff", group_name, "shifts", name)
+            is_own = group_name in own and shift.hours is not None
+            if is_own and closed and any("every day" in parse_day_terms(key) for key in shift.keys):
+                weekdays = format_weekdays_key([day.weekday() for day in calendar.open_weekdays])
+                problem = gettext_noop("every day means every day on which the branch is open")
+                hint = lazy_format("write {} for these days, or mon-sun for the whole week", weekdays)
+                checker.warn((*loc, "on"), problem, hint=hint)
+            if not is_own:
+                _warn_if_cut(
+                    checker, loc, [(day, shift) for day in dates if shift.is_worked_on(calendar, day)]
+                )
+                lost = [day.weekday() for day in closed if is_meant_for_closed_day(shift, calendar, day)]
+                _warn_if_lost(checker, loc, lost, works_on_files=group_name in own)
+        table = group.count.table if isinstance(group.count, RosterFile) else None
+        # On recorded days, staff really did arrive early or stay late.
+        if table is not None and group_name not in own and journey.arrivals.recorded is None:
+            named = [
+                (day, shift) for day, shifts in (table.shifts or {}).items() for shift in shifts.values()
+            ]
+            _warn_if_cut(checker, ("staff", group_name, "count"), named)
+
+
+def _warn_if_lost(checker: MapChecker, loc: Loc, weekdays: Sequence[int], *, works_on_files: bool) -> None:
+    if weekdays:
+        checker.warn(
+            (*loc, "on"),
+            lazy_format(
+                "this shift is not worked on {}, when the branch is closed", describe_weekdays(weekdays)
+            ),
+            hint=gettext_noop("give the shift its own hours, such as hours: 09:00-13:00")
+            if works_on_files
+            else gettext_noop(
+                "add the day under hours; only a group that works only on files can work while the branch "
+                "is closed"
+            ),
+        )
+
+
+def _warn_if_cut(checker: MapChecker, loc: Loc, worked: Iterable[tuple[date, Shift]]) -> None:
+    """Warn once if any of the shifts on the given dates reaches beyond the opening hours."""
+    journey = checker.journey
+    if cut := [(day, shift) for day, shift in worked if _is_cut(journey, day, shift)]:
+        (day, shift), dates = cut[0], [day for day, _ in cut]
+        hours, is_in_file = journey.hours_on(day), loc[-1] == "count"
+        assert hours is not None
+        assert shift.hours is not None
+        found, days = format_span(shift.hours), str(day) if is_in_file else describe_dates(journey, dates)
+        checker.warn(
+            loc if is_in_file else (*loc, "hours"),
+            lazy_format(
+                "this shift is cut to the opening hours ({})", ", ".join(map(format_span, hours.spans))
+            ),
+            lazy_format("{load} on {days}", load=found, days=days) if days else found,
+            _OWN_SHIFTS_HINT,
+        )
+
+
+def _is_cut(journey: Journey, day: date, shift: Shift) -> bool:
+    """Return whether a shift on an open day has time before opening or after closing."""
+    if shift.hours is None or (hours := journey.hours_on(day)) is None:
+        return False
+    start, end = shift.times(hours)
+    for opens, closes in _iter_adjacent_hours(journey, day):
+        start = closes if opens <= start < closes else start
+    return start < end
+
+
+def _iter_adjacent_hours(journey: Journey, day: date) -> Iterator[tuple[int, int]]:
+    for number in (-1, 0, 1):
+        if hours := journey.hours_on(day + timedelta(days=number)):
+            yield hours.open_min + number * MINUTES_PER_DAY, hours.close_min + number * MINUTES_PER_DAY
+
+
+def warn_of_untouched_files(checker: MapChecker) -> None:
+    """Warn about each queue of files for which nobody is ever on duty."""
+    journey = checker.journey
+    for queue in filter(find_file_queues(journey).__contains__, journey.queues):
+        groups, dates = journey.groups_serving([queue]), journey.calendar.sample(journey.day_keys)
+        if not any(list_duties(journey, group, day) for day in dates for group in groups):
+            problem = gettext_noop("nobody is ever on duty for these files, so they are never finished")
+            hint = gettext_noop("give a group that serves this queue a count or a shift")
+            checker.warn(("queues", queue), problem, hint=hint)
