@@ -126,7 +126,7 @@ def journey_maps(
     ----------
     per_hour : maximum arrival rate.
     further : whether to include line groups, a queue at opening, head starts, wrap-up, breakdowns,
-        held servers, follow-up contacts, a finite population and day-to-day variation.
+        held servers, follow-up contacts, a finite population, channel hours and day-to-day variation.
     files : whether appointments and rosters can come from the files in `FILES`.
     queue_rules : whether to add the optional queue rules, such as callbacks and calling ratios.
     """
@@ -165,6 +165,8 @@ def journey_maps(
         _add_finite_population(draw, data, segments)
     if files:
         _add_data_files(draw, data)
+    if further:
+        _add_channel_hours(draw, data)
     if queue_rules:
         add_queue_rules(data, draw(st.randoms(use_true_random=True)))
     return data
@@ -519,6 +521,25 @@ def _add_finite_population(draw: st.DrawFn, data: Data, segments: list[str]) -> 
         }
         if _chance(draw):
             del data["arrivals"]["per_hour"]
+
+
+def _add_channel_hours(draw: st.DrawFn, data: Data) -> None:
+    """Keep the touchpoints without a queue open while the branch is closed."""
+    points = {name: point for name, point in data["touchpoints"].items() if "queue" not in point}
+    if not points or {"from_log", "population"} & data["arrivals"].keys() or draw(st.integers(0, 2)) < 2:
+        return
+    for point in points.values():
+        point["channel"] = "app"
+    if any(point.get("if_failed", "leave") not in (*points, "leave") for point in points.values()):
+        return
+    hours = st.sampled_from(["00:00-24:00", "06:00-12:00, 16:00-22:00", {"mon-sat": "07:00-20:00"}])
+    data["channels"] = {"app": {"hours": draw(hours)}}
+    if all(need["start"] in points for need in data["needs"].values()) or any(
+        need["start"] in points and isinstance(need["share"], float) and need["share"]
+        for need in data["needs"].values()
+    ):
+        rates = st.sampled_from([0, 0.5, {"00:00": 0.2, "18:00": 2}, {"sat, sun": 1}])
+        data["channels"]["app"]["out_of_hours_per_hour"] = draw(rates)
 
 
 def _add_data_files(draw: st.DrawFn, data: Data) -> None:
