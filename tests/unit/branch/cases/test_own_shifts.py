@@ -41,8 +41,8 @@ SHIFT = "staff.scribes.shifts.main"
 SATURDAY = {"staff.scribes.shifts.weekend": {"people": 2, "on": "sat", "hours": "09:00-14:00"}}
 
 
-def office(changes=None, remove=()):
-    return parse_journey(OFFICE).patched(changes or {}, remove)
+def office(changes=None):
+    return parse_journey(OFFICE).patched(changes or {})
 
 
 def simulate(journey, days=10, engine="compiled"):
@@ -161,7 +161,7 @@ def test_files_wait_without_a_warning(changes):
 
 
 def test_files_that_nobody_works_on_and_every_day_are_pointed_out():
-    (warning,) = list_warnings(office({"staff.scribes.count": 0}, ["staff.scribes.shifts"]))
+    (warning,) = list_warnings(office({"staff.scribes.count": 0}))
     assert "nobody is ever on duty for these files" in warning
     (warning,) = list_warnings(office({f"{SHIFT}.on": "every day"}))
     assert "write mon-fri for these days, or mon-sun" in warning
