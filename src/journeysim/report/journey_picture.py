@@ -12,6 +12,7 @@ from journeysim.answer import DataTable, Run, Scorecard, recommend_option
 from journeysim.errors import InputError
 from journeysim.language import _, join_sentences
 from journeysim.report.drawing import build_persona_map, can_draw_persona, render_persona_map
+from journeysim.report.drawing.steps import describe_replay
 
 
 @dataclass(frozen=True)
@@ -23,6 +24,7 @@ class JourneyPicture:
     alt: str
     steps: DataTable
     basis: tuple[str, ...]  # what the numbers are based on, for the appendix
+    warning: str  # that the picture may disagree with the run; can be empty
 
 
 def render_journey_picture(run: Run) -> JourneyPicture | None:
@@ -52,12 +54,14 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         sentence = _("The journey that would change, before the change ({persona}): {headline}.")
     elif run.scenario.baseline_option.branches > 1:
         sentence = _("The most common type of customer at the largest branch ({persona}): {headline}.")
+    warning = "".join(describe_replay(run))
     return JourneyPicture(
         sentence=sentence.format(persona=content.persona, headline=content.headline),
         source=_encode_figure(render_persona_map(content, with_heading=False)),
         alt=join_sentences([_(". ").join([content.context, *cells]) + _("."), *pains]),
         steps=DataTable(content.context, head, rows, pains),
-        basis=tuple(filter(None, content.notes)),
+        basis=tuple(note for note in content.notes if note and note != warning),
+        warning=warning,
     )
 
 

@@ -31,7 +31,7 @@ DEFAULT_TEXTS: Mapping[str, str] = {
     "order": gettext_noop("steps in written order"),
     "instant": gettext_noop("no time spent ({names})"),
     "spread": gettext_noop("durations vary by 50% of their mean"),
-    "exponential": gettext_noop("exponential {names}"),
+    "exponential": gettext_noop("{names} varying widely around the mean"),
     "lateness": gettext_noop("lateness varies by 5 min"),
     "queues": gettext_noop("first come, first served ({names})"),
     "stage": gettext_noop("stages named after steps"),

@@ -52,6 +52,7 @@ from journeysim.report.drawing.persona_flow import (
 from journeysim.report.drawing.steps import (
     IS_UNHAPPY,
     ReplicatedValue,
+    describe_replay,
     find_largest_branch,
     has_step_sample,
     sample_steps,
@@ -401,3 +402,4 @@ def _describe_basis(run: Run, cases: PersonaCases) -> Iterator[str]:
     case_days = len(list_warm_up_days(sample.option.journey, sample.option.days[0]))
     if cases.endings.height < _FEW_CASES or (not has_outcomes and sample.days < 2 * case_days):
         yield _("The run is too short for reliable counts.")
+    yield from describe_replay(run)

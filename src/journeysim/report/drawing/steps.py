@@ -9,8 +9,10 @@ import numpy as np
 import polars as pl
 
 from journeysim.answer import Run
+from journeysim.answer.replay import is_of_earlier_version
 from journeysim.branch import list_open_days, list_warm_up_days
 from journeysim.experience import SATISFIED_THRESHOLD
+from journeysim.language import _
 from journeysim.market import MarketOption, apply_parameter_sample
 from journeysim.running import replay_branch_steps
 from journeysim.scenario import Option, Scenario
@@ -72,6 +74,18 @@ def _has_steps_of_one_branch(run: Run) -> bool:
     return run.has_steps and run.scenario.baseline_option.branches == 1
 
 
+def can_use_saved_steps(run: Run) -> bool:
+    """Return whether a run saved the steps that the drawings need, so that it need not be simulated again."""
+    return _has_steps_of_one_branch(run) and (run.has_own_rules or set(_COLUMNS) <= set(run.steps.columns))
+
+
+def describe_replay(run: Run) -> list[str]:
+    """Return a warning if the drawings simulate a run of another version again."""
+    warning = _("This run was saved by another version and simulated again, so the figures may differ.")
+    is_replayed = has_step_sample(run) and not can_use_saved_steps(run)
+    return [warning] if is_replayed and is_of_earlier_version(run) else []
+
+
 def sample_steps(run: Run, option: Option) -> StepSample:
     """Return the steps of the customer visits simulated for a what-if option.
 
@@ -91,9 +105,7 @@ def sample_steps(run: Run, option: Option) -> StepSample:
 def _collect_steps(run: Run, option: Option) -> StepSample:
     options = tuple(select_largest_branch(run.scenario, each) for each in run.scenario.options)
     scenario, option = replace(run.scenario, options=options), select_largest_branch(run.scenario, option)
-    is_saved = _has_steps_of_one_branch(run) and (
-        run.has_own_rules or set(_COLUMNS) <= set(run.steps.columns)
-    )
+    is_saved = can_use_saved_steps(run)
     days = len(option.days) if is_saved or option.market is None else _count_market_days(scenario)
     visits = days * max(run.baseline.metrics["visits_per_day"].mean, 1.0)
     baseline = scenario.baseline_option
@@ -136,7 +148,7 @@ def _remove_market(
         return scenario, option
     options = list({each.name: each for each in (scenario.baseline_option, option)}.values())
     in_market = [MarketOption(each.name, each.market, each.behaviour) for each in options if each.market]
-    sampled, _ = apply_parameter_sample(in_market, 0, scenario.seed, replication, scenario.worlds)
+    sampled, _drawn = apply_parameter_sample(in_market, 0, scenario.seed, replication, scenario.worlds)
     last_day = scenario.baseline_option.days[days - 1].date
     alone = tuple(
         replace(

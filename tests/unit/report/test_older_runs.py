@@ -1,0 +1,56 @@
+"""Drawings and reports of a run of another version use its saved steps, or warn that figures may differ."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+import journeysim
+from journeysim.report import report_html
+from journeysim.report.drawing import build_persona_map, planned, steps as steps_module
+from journeysim.report.drawing.content import build_drawing_content
+
+SCENARIO = """\
+scenario: Repairs
+journey:
+  journey: Bicycle shop
+  arrivals: 30 per day
+  patience: 8 min
+  touchpoints:
+    drop off: {served_by: mechanics, service_time: 9 min, next: {to: collect, after: 1 day}}
+    collect: {served_by: mechanics, service_time: 4 min}
+days: 5
+replications: 2
+"""
+WARNING = "the figures may differ"
+
+
+def save_run(folder, *, steps, versions_ago):
+    (folder / "scenario.yaml").write_text(SCENARIO, encoding="utf-8")
+    run = journeysim.run(folder / "scenario.yaml", out=folder, steps=steps, jobs=1, progress=None)
+    path = run.folder / "run.json"
+    header = json.loads(path.read_text(encoding="utf-8"))
+    path.write_text(json.dumps(header | {"results": header["results"] - versions_ago}), encoding="utf-8")
+    return journeysim.open_run(run.folder)
+
+
+def list_notes(run):
+    blueprint = build_drawing_content(run.scenario.baseline_option.journey, run)
+    return [" ".join(blueprint.notes), " ".join(build_persona_map(run).notes)]
+
+
+def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
+    run = save_run(tmp_path, steps=False, versions_ago=1)
+    assert [text.count(WARNING) for text in (*list_notes(run), report_html(run))] == [1, 1, 1]
+
+
+def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
+    run = save_run(tmp_path, steps=True, versions_ago=1)
+    for module in (steps_module, planned):
+        monkeypatch.setattr(module, "replay_branch_steps", lambda *_: pytest.fail("simulated again"))
+    assert WARNING not in " ".join(list_notes(run))
+
+
+def test_run_of_this_version_has_no_warning(tmp_path):
+    assert WARNING not in " ".join(list_notes(save_run(tmp_path, steps=False, versions_ago=0)))
