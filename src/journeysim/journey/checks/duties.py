@@ -317,7 +317,8 @@ def find_roster_violations(
         return ()
     first = min(dates[0], week_from or dates[0])
     nearby_dates = find_rostered_dates(journey, first - _BALANCE_WEEKS * _WEEK, dates[-1] + 2 * _DAY)
-    work_by_date = collect_work_by_name(journey, sorted({*nearby_dates, *dates}))
+    workdays = add_closed_workdays(journey, dates)
+    work_by_date = collect_work_by_name(journey, sorted({*nearby_dates, *workdays}))
     violations = [
         violation
         for day in dates
@@ -332,7 +333,7 @@ def find_roster_violations(
         due = compute_work_due(journey, name, first, dates, work_by_date)[1]
         # A shortfall from an earlier week was already reported for that week.
         due = min(due, _compute_contract_week(journey, name, first, dates)[1])
-        missing = round(due - _sum_planned_hours(work_by_date, name, add_closed_workdays(journey, dates)))
+        missing = round(due - _sum_planned_hours(work_by_date, name, workdays))
         violations += [RosterViolation("hours", "", missing, name)] if missing > 0 else []
     return tuple(sorted(violations))
 

@@ -13,6 +13,7 @@ from journeysim.branch import (
     simulate_replication,
 )
 from journeysim.journey import find_typical_duties, format_calendar, parse_journey
+from journeysim.report.roster import build_roster_week, render_weekly_roster
 
 MONDAY = date(2027, 3, 1)
 WEEK = [MONDAY + timedelta(days=number) for number in range(7)]
@@ -139,6 +140,14 @@ def test_rosters_show_shifts_on_closed_days():
         "sat": (540, 840, 2),
     }
     assert "2027-03-06  closed  out of hours: scribes 2 × 09:00-14:00" in format_calendar(journey, MONDAY)
+
+
+def test_weekend_work_is_on_the_printed_roster_and_counts_towards_the_contract():
+    named = {"staff.scribes.people": {"Ada": 40}, f"{SHIFT}.people": "Ada", f"{SHIFT}.on": "thu-sun"}
+    page = render_weekly_roster(build_roster_week(office(named), MONDAY))
+    assert "Sun 7" in page
+    assert page.count("8–18") == 4
+    assert "short of contract" not in page
 
 
 def test_overload_is_measured_against_the_whole_shifts():
