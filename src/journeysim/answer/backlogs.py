@@ -1,4 +1,4 @@
-"""Teams that cannot keep up with their files, and the durations that are therefore not stable."""
+"""The teams that work on files, whether they keep up, and the durations that are not stable if not."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from journeysim.answer.comparison import BACKLOG, BACKLOG_GROWTH, DAYS_TO_RESOLUTION, DAYS_TO_SUCCESS
 from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.answer.workloads import STAFF_MINUTES
 from journeysim.branch import format_exit_name
 from journeysim.journey import Journey
 
@@ -19,17 +20,32 @@ _BUSY, _SATURATED = 0.85, 0.99
 
 
 @dataclass(frozen=True)
-class Overload:
-    """A team that has more files than it can finish."""
+class Team:
+    """The staff groups that work on the files of some steps, and their backlog."""
 
     groups: tuple[str, ...]
-    steps: tuple[str, ...]  # the touchpoints at which it works on files
+    steps: tuple[str, ...]  # the touchpoints at which it works on files, the largest backlog first
     backlog: float  # mean number of files
-    growth_per_day: float  # 0 if the backlog is level, as when cases expire as fast as they pile up
+    busy: float  # the highest utilisation of its groups; NaN if that is unknown
+    is_overloaded: bool  # whether it has more files than it can finish
+    growth_per_day: float  # 0 unless it is overloaded, or if cases expire as fast as they pile up
+    excess: float  # the work that it cannot do, as a fraction of what it does; NaN if it does none
+    files_per_day: float  # the files that it finishes
+
+    @property
+    def is_bottleneck(self) -> bool:
+        """Whether files wait for the team because it is very busy, or wait for more than a day."""
+        is_slow = self.busy >= _BUSY or self.backlog > self.files_per_day
+        return self.is_overloaded or (is_slow and self.backlog >= 1)
 
 
-def find_overloads(option: OptionResult, journey: Journey) -> Iterator[Overload]:
+def find_overloads(option: OptionResult, journey: Journey) -> Iterator[Team]:
     """Yield an option's overloaded teams. A team that is clearing its backlog is not one of them."""
+    return (team for team in find_teams(option, journey) if team.is_overloaded)
+
+
+def find_teams(option: OptionResult, journey: Journey) -> Iterator[Team]:
+    """Yield the teams that work on files."""
     work, staff = option.by("work"), option.by("staff")
     teams: dict[tuple[str, ...], list[str]] = {}
     for name, point in journey.touchpoints.items():
@@ -40,16 +56,33 @@ def find_overloads(option: OptionResult, journey: Journey) -> Iterator[Overload]
             sum(work[step][metric].mean for step in steps)
             for metric in (BACKLOG, BACKLOG_GROWTH, "files_per_day")
         )
-        shares = (staff[group]["utilisation"].mean for group in groups if group in staff)
+        # With several branches, a group's name follows that of its branch.
+        members = [
+            each for name, each in staff.items() if name in groups or name.partition(": ")[2] in groups
+        ]
+        shares = (each["utilisation"].mean for each in members)
         busy = max((share for share in shares if not math.isnan(share)), default=math.nan)
         is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not busy < _BUSY
-        if growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done):
-            yield Overload(groups, tuple(steps), backlog, growth)
-        elif busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done:
-            yield Overload(groups, tuple(steps), backlog, 0.0)
+        is_growing = growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done)
+        is_stuck = busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done
+        # A team that also serves customers spends only part of its time on files.
+        on_files, in_all = (
+            sum(each[STAFF_MINUTES].mean for each in parts if STAFF_MINUTES in each)
+            for parts in (map(work.__getitem__, steps), members)
+        )
+        yield Team(
+            groups,
+            tuple(sorted(steps, key=lambda step: -work[step][BACKLOG].mean)),
+            backlog,
+            busy,
+            is_overloaded=is_growing or is_stuck,
+            growth_per_day=growth if is_growing else 0.0,
+            excess=growth / done * (on_files / in_all if in_all else 1.0) if done else math.nan,
+            files_per_day=done,
+        )
 
 
-def is_rising(key: MetricKey, option: OptionResult, overloads: tuple[Overload, ...]) -> bool:
+def is_rising(key: MetricKey, option: OptionResult, overloads: tuple[Team, ...]) -> bool:
     """Return whether a metric is a duration that grows with the length of the run."""
     steps = [step for each in overloads if each.growth_per_day for step in each.steps]
     if key.scope == "need":

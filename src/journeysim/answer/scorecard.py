@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from enum import StrEnum, auto
 from functools import cached_property
 
-from journeysim.answer.backlogs import Overload, find_overloads, is_rising
+from journeysim.answer.backlogs import Team, find_overloads, is_rising
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
 from journeysim.answer.comparison import (
     BACKLOG,
@@ -29,6 +29,7 @@ from journeysim.answer.comparison import (
 )
 from journeysim.answer.effects import MEAN_WAIT, EffectSize, MetricEffect, compare_options
 from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.answer.workloads import Workload, list_workloads
 from journeysim.branch import ShortLog, detect_short_log
 from journeysim.journey import find_changed_unnamed_exits, suggest_outcome_yaml
 from journeysim.market import MONTHS_PER_YEAR
@@ -37,6 +38,7 @@ from journeysim.scenario import find_option_effect
 
 CHANGED_DAYS = "changed_days"
 """Scope of the metrics of the days that an option changes."""
+COMPLAINT_COST = "complaint_cost_per_year"
 _ACQUISITION_COST = "acquisition_cost_per_year"
 _ACQUISITION_THRESHOLD = 0.5
 """The acquisition cost is always reported if it reaches this fraction of an option's NPV."""
@@ -97,6 +99,16 @@ class Scorecard(OptionComparer):
     def _effects(self) -> dict[MetricKey, dict[str, MetricEffect]]:
         return {}
 
+    def get_workloads(self, option: OptionResult) -> list[Workload]:
+        """Return the work of all steps and staff groups with an option, the largest change first."""
+        if option.name not in self._workloads:
+            self._workloads[option.name] = list_workloads(self, option)
+        return self._workloads[option.name]
+
+    @cached_property
+    def _workloads(self) -> dict[str, list[Workload]]:
+        return {}
+
     @cached_property
     def needs(self) -> tuple[str, ...]:
         """The baseline's needs; empty for runs saved by earlier versions."""
@@ -146,7 +158,7 @@ class Scorecard(OptionComparer):
         return [*changed, *([overall] if any(each.key == overall for each in quoted) else [])]
 
     @cached_property
-    def overloads(self) -> dict[str, tuple[Overload, ...]]:
+    def overloads(self) -> dict[str, tuple[Team, ...]]:
         """The overloaded teams, by option name."""
         return {
             option.name: tuple(find_overloads(option, self.definitions[option.name].journey))
@@ -492,6 +504,11 @@ class Scorecard(OptionComparer):
     def has_cost(self, option: OptionResult) -> bool:
         """Return whether an option has a running or one-off cost or saving."""
         return bool(self.compute_extra_cost(option) or self.compute_one_off_cost(option))
+
+    def changes_cost_per_complaint(self, option: OptionResult) -> bool:
+        """Return whether an option makes each complaint dearer or cheaper, and there are complaints."""
+        costs = {each.market and each.market.cost_per_complaint for each in self.get_definition_pair(option)}
+        return len(costs) > 1 and bool(self.get_effect(option, COMPLAINT_COST).gain)
 
     def compute_acquisition_cost(self, option: OptionResult) -> float:
         """Return the extra cost of customer acquisition in a what-if option over the simulated period.

@@ -1,8 +1,10 @@
 """The decision that a run supports, as data without text.
 
 - ``records``: the `Decision` and its parts. ``decide``: the function that assembles it.
-- ``branch_choice`` and ``market_choice``: which option is chosen, without and with a market.
-- ``assessment``, ``side_effects``, ``closure_pay`` and ``process_pay``: the findings on one option.
+- ``branch_choice`` and ``market_choice``: which option is chosen, without and with a market. Both end
+  with ``freed_choice``.
+- ``assessment``, ``changes``, ``staff_time``, ``side_effects``, ``closure_pay`` and ``process_pay``: the
+  findings on one option.
 - ``adverse_effects`` and ``caveats``: who is worse off, bottlenecks, and what the decision is based on.
 
 This package must not import ``answer.wording`` or translate anything.

@@ -54,6 +54,12 @@ def find_adverse_effects(card: Scorecard, name: str | None) -> tuple[Finding, ..
     )
 
 
+def find_worse_for_some(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return the places and segments that are clearly worse off, which overall figures can hide."""
+    searches = _find_price_rises, _find_turned_away, _find_worse_places, _find_worse_segments
+    return [finding for search in searches for finding in search(card, option)]
+
+
 def _find_price_rises(card: Scorecard, option: OptionResult) -> list[Finding]:
     rises = {name: change for name, change in card.compute_price_changes(option).items() if change > 0}
     count = len(card.definitions[option.name].journey.segments)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator
 
+from journeysim.answer.backlogs import find_teams
 from journeysim.answer.comparison import SATISFIED_VISITS
-from journeysim.answer.decision.records import Count, Finding, Key
+from journeysim.answer.decision.records import Count, Finding, Key, Share
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Scorecard
 from journeysim.scenario import Scenario, list_journeys
@@ -18,11 +20,27 @@ def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> I
         for each in card.overloads[option.name]:
             facts = {"option": option.name, "team": tuple(map(Key, each.groups))}
             if each.growth_per_day:
-                kind = "also_overloaded" if each.groups in growing else "overloaded"
+                kind = "overloaded" if each.groups not in growing and each.excess > 0 else "also_overloaded"
                 growing.add(each.groups)
-                yield Finding.of(kind, **facts, growth_per_day=each.growth_per_day)
+                yield Finding.of(kind, **facts, growth_per_day=each.growth_per_day, excess=Share(each.excess))
             else:
                 yield Finding.of("no_spare_time", **facts, backlog=Count(each.backlog))
+
+
+def find_slow_teams(card: Scorecard) -> list[Finding]:
+    """Return the baseline's bottlenecks in the back office, the largest backlog first."""
+    teams = find_teams(card.baseline, card.run.scenario.baseline_option.journey)
+    return [
+        Finding.of(
+            "waiting_files",
+            place=Key(team.steps[0]),
+            backlog=team.backlog,
+            team=tuple(map(Key, team.groups)),
+            busy=Share(0.0 if math.isnan(team.busy) else team.busy),
+        )
+        for team in sorted(teams, key=lambda team: (not team.is_overloaded, -team.backlog))
+        if team.is_bottleneck
+    ]
 
 
 def find_shared_staff(scenario: Scenario) -> list[Finding]:

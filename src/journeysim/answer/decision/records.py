@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 from datetime import date
 from enum import StrEnum, auto
@@ -12,6 +12,7 @@ from journeysim.answer.break_even import BreakEven
 from journeysim.answer.effects import MetricEffect
 from journeysim.answer.scorecard import Exclusion
 from journeysim.answer.uncertainty import PayoffVerdict, Spread
+from journeysim.answer.workloads import Levels
 from journeysim.language import LazyMessage
 from journeysim.scenario import Scenario
 from journeysim.statistics import finite_or_none
@@ -56,6 +57,13 @@ class Finding:
     def of(cls, kind: str, /, **facts: Any) -> Finding:
         """Return a finding of the given kind with the given facts."""
         return cls(kind, facts)
+
+    def iter_facts(self) -> Iterator[Any]:
+        """Yield all facts in reading order, including those of the findings that this one contains."""
+        for value in self.facts.values():
+            for fact in value if isinstance(value, tuple) else (value,):
+                yield fact
+                yield from fact.iter_facts() if isinstance(fact, Finding) else ()
 
 
 class Verdict(StrEnum):
@@ -117,6 +125,8 @@ class Terms:
 class Decision(Choice):
     """Everything that the answer to a run says, without any text."""
 
+    discussed: str | None  # the option that the answer is mainly about, even if the baseline is kept
+    runner_up: str | None  # the best of the other ranked options
     terms: Terms
     options: Mapping[str, Assessment]  # by name, without the baseline
     worse_off: tuple[Finding, ...]  # with the chosen option or, without one, customers turned away by any
@@ -143,7 +153,7 @@ def _serialise(value: Any) -> Any:
             return value.to_document()
         case Mapping():
             return {key: _serialise(each) for key, each in value.items() if not isinstance(each, LazyMessage)}
-        case Spread():
+        case Spread() | Levels():
             return _serialise(value._asdict())
         case tuple() | list():
             return list(map(_serialise, value))

@@ -20,7 +20,8 @@ def find_side_effects(card: Scorecard, option: OptionResult) -> list[Finding]:
     """Return how an option changes prices, and makes customers add, postpone or cancel visits."""
     expected = card.get_expected_visits(option)
     find_lost_visits = _find_closure if expected.missed.sum() >= MIN_CUSTOMER_CHANGE else _find_fewer_arrivals
-    added = Count(expected.added.sum())  # at times when the baseline is closed
+    # Visits at times when the baseline is closed are new only as far as the total rises.
+    added = Count(min(expected.added.sum(), (expected.walk_ins + expected.moved - expected.usual).sum()))
     return [
         *_find_price_change(card, option),
         *find_lost_visits(card, option),

@@ -1,0 +1,107 @@
+"""The template for each kind of finding on staff time and on the back office."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Mapping
+
+from journeysim.answer.wording.phrases import Phrase, join_clauses
+from journeysim.answer.workloads import MIN_WORKLOAD_CHANGE, Levels
+from journeysim.language import _, gettext_noop
+
+
+def format_daily(number: float) -> str:
+    """Format a number of customers or files a day, with decimals if it is small."""
+    return f"{number:,.{0 if number >= 10 or not number else 1 if number >= 0.1 else 2}f}"
+
+
+def _format_levels(format_number: Callable[[float], str]) -> Callable[[Levels], str]:
+    """Return a function that gives an option's level, and the baseline's too if that is notably different."""
+
+    def format_levels(levels: Levels) -> str:
+        before, after = map(format_number, levels)
+        if before == after or math.isnan(levels.before) or levels.relative_change < MIN_WORKLOAD_CHANGE:
+            return after
+        return _("{after} instead of {before}").format(after=after, before=before)
+
+    return format_levels
+
+
+_VOLUME = {"n": _format_levels(format_daily)}
+_WORK = {"hours": _format_levels("{:,.0f}".format), "utilisation": _format_levels("{:.0%}".format)}
+_GROWTH = {"growth_per_day": format_daily}
+
+WORK_PHRASES: Mapping[str, str | Phrase] = {
+    # The largest change
+    "customers_a_day": Phrase(gettext_noop("{n} customers a day"), formats=_VOLUME),
+    "files_a_day": Phrase(gettext_noop("{n} files a day"), formats=_VOLUME),
+    "tasks_a_day": Phrase(gettext_noop("{n} customers and files a day"), formats=_VOLUME),
+    "step_changes_most": Phrase(
+        gettext_noop(
+            "With {option}, the largest change is at {name}, where {volume} take {hours} staff hours a year."
+        ),
+        formats=_WORK,
+    ),
+    "unstaffed_step_changes_most": gettext_noop(
+        "With {option}, the largest change is at {name}, where {volume} take no staff time."
+    ),
+    "group_changes_most": Phrase(
+        gettext_noop(
+            "With {option}, the largest change is for the {name}: {volume} keep them busy for {hours} hours "
+            "a year, or {utilisation} of their time."
+        ),
+        formats=_WORK,
+    ),
+    # Freed time
+    "freed_time": gettext_noop("{hours} hours a year for the {team} ({share} of their work)"),
+    "frees": gettext_noop("it frees {time}"),
+    "also_frees": gettext_noop("{option} frees {time}."),
+    "freed_value": gettext_noop(
+        "The freed time is worth {value} a year, but money is saved only if the roster shrinks, so the "
+        "results do not count it."
+    ),
+    "freed_without_wage": Phrase(
+        gettext_noop(
+            "Money is saved only if the roster shrinks. To see what the time is worth, enter {key}."
+        ),
+        summary=gettext_noop("Money is saved only if the roster shrinks."),
+    ),
+    "hour_must_be_worth": gettext_noop("The time covers the cost if an hour is worth more than {amount}."),
+    "keep_for_cost": gettext_noop(
+        "Keep {baseline}: {option} frees {time}, but costs {cost} a year, which is more than that time is "
+        "worth."
+    ),
+    "keep_for_successes": Phrase(
+        gettext_noop("Keep {baseline}: {option} frees {time}, but {effects}."), join=join_clauses
+    ),
+    "work_moves": gettext_noop(
+        "The {relieved} work {fewer} hours a year less and the {burdened} {more} more; work that only moves "
+        "does not count as freed."
+    ),
+    # The back office
+    "overloaded": Phrase(
+        gettext_noop(
+            "With {option}, the {team} receive {excess} more work than they can do, so their backlog grows "
+            "by {growth_per_day} files a day and cases take ever longer."
+        ),
+        formats=_GROWTH,
+    ),
+    "also_overloaded": Phrase(
+        gettext_noop("With {option}, the backlog of the {team} grows by {growth_per_day} files a day."),
+        formats=_GROWTH,
+    ),
+    "no_spare_time": gettext_noop(
+        "{option} overloads the {team}: they are never idle, and their backlog stays at about {backlog} "
+        "files."
+    ),
+    "waiting_files": Phrase(
+        gettext_noop(
+            "{place}: on average {backlog} files wait for the {team}, who are busy {busy} of the time"
+        ),
+        formats={"backlog": format_daily},
+    ),
+    "free_interruptions": gettext_noop(
+        "the {team} work on files between customers; these interruptions are assumed to be free, so sharing "
+        "staff may look too good"
+    ),
+}
