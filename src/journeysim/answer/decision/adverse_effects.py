@@ -13,6 +13,11 @@ from journeysim.answer.effects import MEAN_WAIT, SATISFACTION_THRESHOLD, compute
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Scorecard
 from journeysim.journey import Journey, get_required_break_min
+from journeysim.journey.checks.own_shifts import (
+    count_staff_outside_hours,
+    list_groups_with_own_shifts,
+    sum_over_date,
+)
 from journeysim.scenario import Option
 from journeysim.units import HALF_HOUR_MIN, format_end_time, format_time
 
@@ -180,12 +185,11 @@ def _find_pay_cuts(before: Journey, after: Journey) -> Iterator[Finding]:
 
 
 def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
-    """Return the hours per week that each staff group is rostered while the branch is open.
-
-    Absent staff are included.
-    """
+    """Return the hours per week that each staff group is rostered, including absent staff."""
     minutes = dict.fromkeys(_list_human_groups(journey), 0.0)
     for day in (first + timedelta(days=number) for number in range(7 * _ROSTER_WEEKS)):
+        for name in minutes.keys() & set(list_groups_with_own_shifts(journey)):
+            minutes[name] += sum_over_date(count_staff_outside_hours(journey, name, day, with_absent=True))
         hours = journey.hours_on(day)
         if hours is None:
             continue
