@@ -12,6 +12,7 @@ from typing import Annotated, Self
 import numpy as np
 from pydantic import Field, PrivateAttr
 
+from journeysim.identity_key import EqualByContent
 from journeysim.journey.calendar.days import Calendar, DayKey, OpeningHours, StepFunction, get_value_for_date
 from journeysim.journey.schema.distributions import Distribution, DistributionBase, Lateness
 from journeysim.journey.yaml.scalars import (
@@ -35,7 +36,7 @@ from journeysim.units import MINUTES_PER_DAY, FloatArray, IntArray
 
 
 @dataclass(frozen=True, eq=False)
-class ListedArrivals:
+class ListedArrivals(EqualByContent):
     """Customer arrivals listed in a file, one per row.
 
     The row index, starting at 0, identifies each customer's random draws.

@@ -18,6 +18,7 @@ import numpy as np
 
 from journeysim.branch import DrawId, RandomStreams
 from journeysim.compiled import PersonArray, market_loops
+from journeysim.identity_key import EqualByContent
 from journeysim.units import BoolArray, FloatArray, IntArray
 
 MAX_NETWORK_SIZE = 2**30
@@ -33,7 +34,7 @@ class DegreeStatistics:
 
 
 @dataclass(frozen=True, eq=False)
-class Nodes:
+class Nodes(EqualByContent):
     """The ids, banks and customer segments of the people in an imported social network."""
 
     person: IntArray  # shape (nodes,), each node's number in the market, ascending
@@ -44,7 +45,7 @@ class Nodes:
 
 
 @dataclass(frozen=True, eq=False)
-class Network:
+class Network(EqualByContent):
     """An undirected social network without self-loops or parallel ties."""
 
     first: IntArray  # shape (people + 1,), offset of each person's half-ties
