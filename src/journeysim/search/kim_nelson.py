@@ -38,6 +38,7 @@ class SelectionRule:
         ``options`` is the number of what-if options.
         """
         max_alpha = 1 - 1 / max(options, 1)
+        shown_alpha = np.floor(round(1000 * max_alpha, 6)) / 1000
         ceiling = gettext_noop(
             "the maximum number of replications must be at least the {} initial replications, found {}"
         )
@@ -45,7 +46,7 @@ class SelectionRule:
         faults = (
             (options < 2, lazy_format("at least 2 options to choose from are required, found {}", options)),
             (not 0 < self.lead < np.inf, lazy_format("a lead above 0 is required, found {:g}", self.lead)),
-            (options >= 2 and not 0 < self.alpha < max_alpha, lazy_format(alpha, max_alpha, self.alpha)),
+            (options >= 2 and not 0 < self.alpha < max_alpha, lazy_format(alpha, shown_alpha, self.alpha)),
             (
                 self.first < 20,
                 lazy_format("at least 20 initial replications are required, found {}", self.first),
