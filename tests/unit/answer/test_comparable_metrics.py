@@ -90,8 +90,8 @@ def test_closing_one_day_shows_the_same_saving_everywhere():
     closed = run_options("replications: 4\noptions: {Today: {}, No Saturdays: {set: {hours.sat: closed}}}\n")
     # The saving is 2 teller hours. Other staff are paid as before.
     assert recommend_option(closed).sentences[1].startswith("No Saturdays saves 40 a week;")
-    assert [row[-1] for row in build_headline_table(closed).rows] == ["8,840", "−40"]
-    assert build_headline_table(closed).head[-1] == "weekly cost\n"
+    assert [row[-1] for row in build_headline_table(closed).rows] == ["from 8,840", "−40"]
+    assert build_headline_table(closed).head[-1] == "weekly cost\n(change)"
     with use_language("zh"):
         assert "。每周" in describe_main_effects(closed)["No Saturdays"]
     columns = select_headline_columns(closed.options, "", has_market=False)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import dataclasses
+import inspect
 import json
 import re
 
@@ -22,8 +23,9 @@ from journeysim.answer import (
 from journeysim.answer.decision.records import Finding, Key, Verdict
 from journeysim.answer.wording.caveat_phrases import CAVEAT_PHRASES
 from journeysim.answer.wording.option_names import is_self_explanatory
-from journeysim.answer.wording.phrases import PHRASES
-from journeysim.answer.wording.sentences import COMPOSERS
+from journeysim.answer.wording.phrases import PHRASES, Phrase
+from journeysim.answer.wording.sentences import COMPOSERS, TEMPLATES
+from journeysim.answer.wording.work_phrases import WORK_PHRASES
 from journeysim.language import use_language
 
 TODAY, PLAN = "  Today: {}\n", "  Plan: {set: {staff.tellers.count: -1}}\n"
@@ -123,7 +125,7 @@ def test_recommendation_names_the_change_of_a_vague_option():
         ),
         ("{09:00: 3, 12:00: 4, 13:00: 5, 14:00: 3}", "more tellers at certain times", "部分时段增加"),
         ("{09:00: 3, 12:00: 2, 13:00: 1, 14:00: 3}", "fewer tellers at certain times", "部分时段减少"),
-        ("{09:00: 2, 10:00: 3, 12:00: 4, 13:00: 3}", "new settings for tellers count", "tellers"),
+        ("{09:00: 2, 10:00: 3, 12:00: 4, 13:00: 3}", "new settings for number of tellers", "tellers"),
     ],
 )
 def test_a_change_of_staff_for_part_of_the_day_says_when(count, english, chinese):
@@ -198,14 +200,36 @@ def test_decision_is_immutable_json_data_in_no_language():
         decide(run).verdict = Verdict.KEEP
 
 
-def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
-    trees = [
-        ast.parse(path.read_text("utf-8")) for path in (ROOT / "src/journeysim/answer/decision").glob("*.py")
-    ]
-    nodes = [node for tree in trees for node in ast.walk(tree)]
-    texts = {node.value for node in nodes if isinstance(node, ast.Constant)}
+def parse_decision_modules():
+    paths = (ROOT / "src/journeysim/answer/decision").glob("*.py")
+    return [node for path in paths for node in ast.walk(ast.parse(path.read_text("utf-8")))]
+
+
+def list_findings_in_source():
+    """Return each kind that a call of `Finding.of` spells out, with that call."""
+    nodes = parse_decision_modules()
     calls = [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "Finding.of"]
-    kinds = {kind for call in calls for kind in re.findall(r"(?<!f)'(\w+)'", ast.unparse(call.args[0]))}
-    phrased = [*PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
+    return [
+        (kind, call) for call in calls for kind in re.findall(r"(?<!f)'(\w+)'", ast.unparse(call.args[0]))
+    ]
+
+
+def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
+    texts = {node.value for node in parse_decision_modules() if isinstance(node, ast.Constant)}
+    built = {f"verdict_{each}" for each in Verdict} | {"customers_a_day", "files_a_day", "tasks_a_day"}
+    phrased = [*PHRASES, *WORK_PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
     assert len(phrased) == len({*phrased})
-    assert kinds <= {*phrased} <= texts | {f"verdict_{verdict}" for verdict in Verdict}
+    assert {kind for kind, _call in list_findings_in_source()} <= {*phrased} <= texts | built
+
+
+def test_every_finding_has_the_facts_that_its_phrase_needs():
+    for kind, call in list_findings_in_source():
+        facts = {keyword.arg for keyword in call.keywords}
+        if None in facts:  # some facts come from a mapping
+            continue
+        if kind in COMPOSERS:
+            inspect.signature(COMPOSERS[kind]).bind(None, **dict.fromkeys(facts))
+            continue
+        phrase = Phrase(entry) if isinstance(entry := TEMPLATES[kind], str) else entry
+        forms = " ".join(filter(None, (phrase.text, phrase.page, phrase.summary, phrase.plural)))
+        assert {*re.findall(r"{(\w+)}", forms)} <= facts | {"baseline", "target", "a_day"}, kind
