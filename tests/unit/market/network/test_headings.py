@@ -44,6 +44,10 @@ def test_from_and_to_win_over_any_other_pair(others):
     assert read_text(text, **dict(zip(("from", "to"), others.split(","), strict=True))) == {("N", "S"): True}
 
 
+def test_empty_columns_from_and_to_do_not_win():
+    assert read_text("source,target,from,to\na,b,,\nb,c,,\nc,d,,\n") == PATH
+
+
 def test_a_data_frame_uses_source_and_target_first():
     table = pd.DataFrame({"from": [*"NSN"], "to": [*"SNS"], "source": [*"abc"], "target": [*"bcd"]})
     assert read_object(table) == PATH
@@ -75,6 +79,10 @@ def test_flags_are_not_compared_with_their_mean():
 @pytest.mark.parametrize("heading", ["from,to,weight\n", "from,to,权重\n", ""])
 def test_a_weight_of_zero_is_no_tie(heading):
     assert read_text(heading + "a,b,1\nb,c,1\nc,d,1\nd,a,0\n") == PATH
+
+
+def test_weights_can_have_full_width_digits():
+    assert read_text("from,to,weight\na,b,４．５\nb,c,0.5\nc,d,1\n") == FLAGGED
 
 
 @pytest.mark.parametrize("tag", ["<graphml>", '<?xml version="1.0" encoding="UTF-8"?>\n<graphml id="town">'])
