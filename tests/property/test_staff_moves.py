@@ -153,11 +153,11 @@ def test_the_wages_of_removed_staff_are_known(instead, saved):
     assert get_costs(result) == pytest.approx([FULL_PAY] * 2 + [FULL_PAY - saved] * 2)
 
 
-@pytest.mark.parametrize(("title", "words"), [("Shop", "go unpaid"), ("网点", "不计工资")])
-def test_the_answer_names_unpaid_time_as_the_source_of_a_saving(title, words):
+@pytest.mark.parametrize(("language", "words"), [("en", "go unpaid"), ("zh", "不计工资")])
+def test_the_answer_names_unpaid_time_as_the_source_of_a_saving(language, words):
     processes = {"Cut": [remove], "Pause": during("pause_staff", "advisers")}
     answers = run(
-        SHOP | {"journey": title}, processes, options={name: {} for name in ("Today", *processes)}
+        SHOP | {"language": language}, processes, options={name: {} for name in ("Today", *processes)}
     ).answers
     assert words in answers["Cut"]
     assert "150" in answers["Cut"]
