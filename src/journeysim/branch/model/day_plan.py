@@ -479,6 +479,7 @@ class OpenDay(NamedTuple):
     log_day: int | None = None
     kind: str = ""  # day type for which separate results are reported; empty for none
     part: int = 0  # block of the run whose totals are accumulated separately
+    is_run_out: bool = False  # whether the day only finishes the cases of a log; see `add_run_out_days`
 
 
 _MAX_SEARCH_DAYS = 366

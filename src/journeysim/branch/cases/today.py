@@ -1,0 +1,118 @@
+"""One open day of the open cases: its map, the contacts that they cause, and what happened to them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import NamedTuple
+
+from journeysim.branch.cases.arrival_profile import ArrivalProfile
+from journeysim.branch.cases.file_steps import FileStep
+from journeysim.branch.cases.follow_ups import CasePath, Contact
+from journeysim.branch.cases.legs import Wait
+from journeysim.branch.cases.time_limits import TimeLimits
+from journeysim.branch.cases.timing import Timing
+from journeysim.branch.cases.waits import WaitingCase
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
+from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import ANONYMOUS
+from journeysim.journey import Journey
+from journeysim.units import TICKS_PER_MINUTE
+
+VisitKey = tuple[int, int]
+"""Identifies a visit by its case and its number within the case."""
+
+
+class ClosedCase(NamedTuple):
+    """A case that ended while the customer was away."""
+
+    case: int
+    person: int  # `ANONYMOUS` without a market, or if the customer has left the bank
+    segment: int
+    need: int
+    outcome: int  # as in `CaseEndings`
+    touchpoint: str  # where the funnel shows the ending
+    cause: str  # the funnel's cause; empty if it is the outcome
+    reached: frozenset[str]
+    contacts: int
+    days: int  # calendar days since the first contact
+    delay_ratio: float  # the last wait divided by the acceptable wait; 0 if there is none
+    is_late: bool  # whether it broke its promise
+    is_felt: bool  # false if the customer has left the bank
+    words: tuple[int, int]  # address of the random numbers for telling others about it
+    wait: Wait
+
+
+@dataclass
+class CaseDay:
+    """What happened to the open cases since the previous open day ended."""
+
+    number: int  # of the day
+    busy: list[int]  # by staff group, ticks of work on files
+    promises: tuple[str, ...]  # the needs that have a promised time
+    closed: list[ClosedCase] = field(default_factory=list)
+    costs: list[tuple[float, int]] = field(default_factory=list)  # each with the age of its case in days
+    steps: list[FileStep] = field(default_factory=list)
+    # By touchpoint: files ``joined``, ``done`` and ``cancelled``, the ``ticks`` that the finished ones took,
+    # the ticks ``worked`` by employees, and the ``backlog`` at the end of the day. By need: cases
+    # ``promised`` and closed ``in time``, and ``enquiries``, whose total has an empty name.
+    counts: Counter[tuple[str, str]] = field(default_factory=Counter)
+
+
+@dataclass
+class Today:
+    """The facts that both sides of a wait share on one day."""
+
+    journey: Journey
+    plan: BranchPlan
+    day: OpenDay
+    number: int  # the day on the clock of `Timers`
+    until: int  # the end of the day, in ticks after midnight; see `find_day_end`
+    timing: Timing
+    limits: TimeLimits
+    report: CaseDay
+    earlier: dict[VisitKey, CasePath] = field(default_factory=dict)  # the path before each later contact
+    enquiries: set[VisitKey] = field(default_factory=set)  # the visits that are status enquiries
+    # coming, cancelled: contacts that the engine has yet to see, and enquiries that it must forget
+    coming: list[Contact[int]] = field(default_factory=list)
+    cancelled: list[VisitKey] = field(default_factory=list)
+    must_stop: bool = False  # whether the clock must wait for the engine, because these affect open cases
+
+    @cached_property
+    def midnight(self) -> int:
+        """The start of the day on the clock."""
+        return self.number * TICKS_PER_DAY
+
+    @cached_property
+    def profile(self) -> ArrivalProfile:
+        """The pattern of the day's arrivals."""
+        return ArrivalProfile.of(self.plan, self.journey.arrivals.recorded)
+
+    def to_day_number(self, clock_day: int) -> int:
+        """Convert a day on the clock to the run's numbering of days."""
+        return self.day.number - (self.number - clock_day)
+
+    def to_minute(self, tick: int) -> float:
+        """Convert a time on the clock to minutes after today's midnight."""
+        return (tick - self.midnight) / TICKS_PER_MINUTE
+
+    def make_step(
+        self, case: WaitingCase, touchpoint: str, joined: int, ended: int, outcome: str
+    ) -> FileStep:
+        """Return a row of the steps table for something that happened while the customer was away."""
+        person = None if case.person == ANONYMOUS else case.person
+        who = case.number, person, self.plan.segments[case.segment], case.need
+        times = self.to_minute(joined), self.to_minute(ended)
+        return FileStep(self.day.number, self.day.date, *who, touchpoint, *times, outcome)
+
+    def count_ending(self, case: int, need: str, began: int, ended: int, is_decided: bool) -> bool:
+        """Count an ended case against its promise, and return whether it broke it.
+
+        A case that is abandoned before the promise falls due does not count.
+        """
+        is_late = self.limits.end_case(case, need, began, ended)
+        if is_late is not None:
+            self.report.counts["promised", need] += is_late or is_decided
+            self.report.counts["in time", need] += is_decided and not is_late
+        return bool(is_late)
