@@ -46,13 +46,12 @@ _ATTRIBUTES = {
         "run.customers or journeysim.report.retention_curve(run)": "survival retention churn",
         "run.steps or run.visits": "log events event_log records waits",
         "run.document": "to_dict",
-        'run.document["recommendation"]': "best recommendation winner",
+        "run.recommendation": "best winner",
         "journeysim.report.write_report(run, file)": "report to_html",
-        "journeysim.report.write_workbook(run, file)": "to_excel to_xlsx",
+        "run.to_excel(file)": "to_xlsx",
         "journeysim.report.export(run, format, file)": "export to_parquet to_xes",
-        "journeysim.run(..., out=folder)": "save",
     },
-    "VariantComparison": {"the run of one variant, comparison[name]": "plot to_csv to_pandas"},
+    "VariantComparison": {"the run of one variant, comparison[name]": "plot to_csv to_pandas npv table"},
 }
 """For the package and its main classes, what to use, and the names that people try instead."""
 

@@ -73,7 +73,7 @@ def test_option_behaviour_affects_scores_but_not_waits(cli):
 
 def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
     cli.write("two.yaml", BRANCH)
-    done = cli("run", "two.yaml", "--details", *FEW)
+    done = cli("run", "two.yaml", "--table", "all", *FEW)
     assert done.returncode == 0
     lines = done.stdout.splitlines()
     assert max(cell_len(line) for line in lines) <= 100
@@ -87,6 +87,6 @@ def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
 
 
 def test_single_touchpoint_has_no_emotion_curve(cli):
-    done = cli("run", "map.yaml", "--details", *FEW)
+    done = cli("run", "map.yaml", "--table", "all", *FEW)
     assert "By touchpoint" in done.stdout
     assert "emotion curve" not in done.stdout

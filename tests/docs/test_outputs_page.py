@@ -14,12 +14,13 @@ from tests.support.commands import journeysim
 from tests.support.small_branch import SMALL_MAP, small_scenario
 
 from journeysim.answer.finished_run import Run, run
+from journeysim.answer.named_tables import list_table_names
 from journeysim.cli import commands
 from journeysim.report import export
-from journeysim.report.exports import TABLES, TRACED_TABLES
+from journeysim.report.exports import TABLES
 from journeysim.scenario.scenario_loader import parse_scenario
 
-PAGE = (ROOT / "docs/reference/outputs.md").read_text(encoding="utf-8").split("\n## Exports\n")[1]
+BEFORE, PAGE = (ROOT / "docs/reference/outputs.md").read_text(encoding="utf-8").split("\n## Exports\n")
 
 
 @pytest.fixture(scope="module")
@@ -33,9 +34,11 @@ def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path)
     help_text = journeysim("export", "--help", folder=tmp_path).stdout.split("Formats:")[1].split("\n\n")[0]
     assert re.findall(r"  (\w+)  +\w", help_text) == formats
     assert re.findall(r"^\| `(\w+)` \| ", PAGE, re.MULTILINE) == formats
-    tables = re.findall(r"`(\w+)`", PAGE.split("### Tables")[1].split("Tables cover")[0])
-    assert tables == list(TABLES)
-    for table in set(tables) - set(TRACED_TABLES):
+    first_cells = re.findall(
+        r"^\| (`.*?) \|", BEFORE.split("## Tables by name")[1].split("\n## ")[0], re.MULTILINE
+    )
+    assert re.findall(r"`([\w-]+)`", "".join(first_cells)) == list(TABLES)
+    for table in list_table_names([found]):
         assert export(found, "csv", tmp_path / f"{table}.csv", table=table).is_file()
 
 

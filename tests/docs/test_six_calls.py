@@ -60,7 +60,7 @@ def test_readme_results_match_the_simulation() -> None:
 
 @pytest.mark.slow
 def test_table_shows_contacts_and_days_only_for_multi_day_cases(tmp_path) -> None:
-    few = ("--details", "--replications", "1", "--jobs", "1")
+    few = ("--table", "summary", "--replications", "1", "--jobs", "1")
     table = journeysim("run", str(ROOT / "journeys/six-calls.yaml"), *few, folder=tmp_path).stdout
     head = table.split("-----")[0]
     assert re.search(r"contacts +days to +mean wait", head)

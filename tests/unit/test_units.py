@@ -6,9 +6,10 @@ from dataclasses import replace
 
 import pytest
 from python_calamine import CalamineWorkbook
+from tests.support.printed import format_run_tables
 from tests.support.synthetic_runs import make_run
 
-from journeysim.cli.printed_answer import format_answer, format_run_tables
+from journeysim.cli.printed_answer import format_answer
 from journeysim.language import use_language
 from journeysim.report import write_workbook
 from journeysim.report.notebook import notebook_html

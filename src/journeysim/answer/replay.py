@@ -19,7 +19,6 @@ from journeysim.running.tasks import (
     METRICS_SCHEMA,
     OptionReplication,
     SerialisedTasks,
-    build_tasks,
     deserialise_task,
 )
 from journeysim.scenario import CUSTOM_RULES_FILE, RESULTS
@@ -35,19 +34,6 @@ def is_of_earlier_version(run: RunData) -> bool:
     return run.folder is not None and get_run_header(run).results != RESULTS
 
 
-def may_replay_differ(run: RunData) -> bool:
-    """Return whether figures from simulating a run again, without custom rules, may disagree with the run.
-
-    This is for callers that warn instead of refusing. A run of an earlier version is simulated once.
-    """
-    if run.has_own_rules or not is_of_earlier_version(run):
-        return run.has_own_rules
-    if "_replay_differs" not in vars(run):
-        results = _simulate(build_tasks(run.scenario, "auto", steps=False, rules=None), 0)
-        vars(run)["_replay_differs"] = not _reproduces(run, 0, _index_metrics(results))
-    return bool(vars(run)["_replay_differs"])
-
-
 def replay_tasks(
     run: RunData, rules: OwnRules | None, tasks: SerialisedTasks, replications: Iterable[int]
 ) -> Iterator[tuple[int, OptionReplication]]:
@@ -60,8 +46,8 @@ def replay_tasks(
     """
     require_custom_rules(run, rules)
     for replication in replications:
-        results = _simulate(tasks, replication)
-        check_replay(run, rules, replication, _index_metrics(results))
+        results = [each for task in tasks for each in deserialise_task(task).run_replication(replication)]
+        check_replay(run, rules, replication, {result.option: result.metrics for result in results})
         yield from ((replication, result) for result in results)
 
 
@@ -99,14 +85,6 @@ def check_replay(run: RunData, rules: OwnRules | None, replication: int, metrics
 def locate_run(run: RunData) -> str:
     """Return how an error names a run: by its folder or, if it is not saved, by its scenario."""
     return run.scenario.name if run.folder is None else str(run.folder)
-
-
-def _simulate(tasks: SerialisedTasks, replication: int) -> list[OptionReplication]:
-    return [result for task in tasks for result in deserialise_task(task).run_replication(replication)]
-
-
-def _index_metrics(results: Iterable[OptionReplication]) -> MetricsByOption:
-    return {result.option: result.metrics for result in results}
 
 
 def _reproduces(run: RunData, replication: int, metrics: MetricsByOption) -> bool:

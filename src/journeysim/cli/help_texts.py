@@ -97,6 +97,7 @@ Examples:
   journeysim run city-branch --set staff.tellers.count=5 --replications 100
   journeysim run lunch-hour --months 6 -o answer.xlsx
   journeysim run RUN --details                          # RUN is the folder of a run
+  journeysim run RUN --table staff
 """,
     ),
     "report": (

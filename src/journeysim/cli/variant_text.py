@@ -11,22 +11,20 @@ from journeysim.cli.printed_answer import (
     capitalise_lines,
     compute_label_indent,
     format_answer,
-    format_run_tables,
     format_title,
 )
+from journeysim.cli.printed_tables import TableRequest
 from journeysim.cli.text_tables import TextTable, format_labelled, wrap_text
 from journeysim.language import _
 
 
-def format_comparison(comparison: VariantComparison, width: int, *, details: bool) -> str:
+def format_comparison(comparison: VariantComparison, width: int, request: TableRequest) -> str:
     """Format a comparison of simulation results under alternative sets of assumptions.
 
-    The text consists of a conclusion and a table.
-
-    If ``details`` is true, each variant's tables come first.
+    The text consists of a conclusion and a table, followed by whatever is requested for each variant.
     """
     folders = [run.folder for run in comparison.runs.values() if run.folder is not None]
-    more = [] if details else [_("full results of each variant: add --details")]
+    more = [] if request.has_details else [_("full results of each variant: add --details")]
     if comparison.folder is not None:
         more.append(format_report_hint(comparison.folder))
         more.append(_("a single variant: {command}").format(command=format_command("run", Path(folders[0]))))
@@ -48,9 +46,7 @@ def format_comparison(comparison: VariantComparison, width: int, *, details: boo
             *format_labelled(commands, capitalise_lines(more), indent, sys.maxsize),
         ],
     ]
-    if details:
-        runs = comparison.runs.values()
-        blocks[:0] = [
-            [format_run_tables(run), "", format_answer(run, width, below_tables=True)] for run in runs
-        ]
-    return "\n\n".join("\n".join(block) for block in blocks)
+    text = "\n\n".join("\n".join(block) for block in blocks)
+    runs = list(comparison.runs.values())
+    answers = [format_answer(run, width, in_full=True) for run in runs] if request.has_details else []
+    return request.format_variants(runs, text, answers)

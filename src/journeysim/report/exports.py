@@ -17,6 +17,14 @@ from xml.sax.saxutils import quoteattr
 import polars as pl
 
 from journeysim.answer import MetricKey, OptionResult, Run, VariantComparison
+from journeysim.answer.named_tables import (
+    RECORD_TABLES,
+    REPLAYED_TABLES,
+    RESULT_TABLES,
+    VARIANTS_TABLE,
+    check_table_name,
+    refuse_table,
+)
 from journeysim.branch import visits_from_steps
 from journeysim.errors import InputError, JourneySimError, Problem, suggest_name
 from journeysim.files import make_folder, replace_atomically
@@ -42,22 +50,8 @@ EXPORTS_FOLDER = "exports"
 """Default folder for exports, inside the run's folder."""
 STEPS_TABLE = "steps"
 ROSTER_TABLE = "roster"
-_VARIANTS_TABLE = "variants"
-TRACED_TABLES = ("stories", "network", "customers")
-"""Tables that are built by replaying a market."""
-TABLES = (
-    STEPS_TABLE,
-    "visits",
-    "metrics",
-    "months",
-    "summary",
-    "differences",
-    "contrasts",
-    ROSTER_TABLE,
-    *TRACED_TABLES,
-)
+TABLES = (*RESULT_TABLES, *RECORD_TABLES)
 """Tables of a run that can be written as CSV or Parquet."""
-
 
 FORMATS = {
     "xes": ".xes",
@@ -101,8 +95,8 @@ def export(
         stories and the network cover one replication. The default is the steps or, for a run with variants,
         the table that compares the variants.
     option : the option whose event log, journey or roster is exported. The default is the baseline.
-    replication : the replication (starting at 1) whose event log, stories, network or customers are exported.
-        The default is the first replication, or all replications for customers.
+    replication : the replication (starting at 1) of an event log, or of a table that is built by simulating
+        the run again. The default is the first for logs, stories and the network, and otherwise all.
     excel : write CSV for Excel rather than for scripts, with a byte order mark and the locale's separators.
 
     Returns
@@ -122,14 +116,14 @@ def export(
     """
     check_export_options(to, table=table, option=option, replication=replication, excel=excel or None)
     if table is None:
-        table = _VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
+        table = VARIANTS_TABLE if isinstance(run, VariantComparison) else STEPS_TABLE
     file = _choose_export_path(run, to, path, table)
     if to in ("csv", "parquet"):
         # Stream the table, so that it can be larger than the available memory.
         if isinstance(run, VariantComparison):
             frame = _stack_variants(run, table, option, replication)
         else:
-            frame = _select_export_table(run, table, option, replication)
+            frame = select_export_table(run, table, option, replication)
         return _export_csv(file, frame, excel) if to == "csv" else _write_atomically(file, frame.sink_parquet)
     if isinstance(run, VariantComparison):
         first = next(iter(run.runs.values())).folder or "comparison[NAME]"
@@ -159,7 +153,7 @@ def check_export_options(to: str, **values: object) -> None:
     """
     if to not in FORMATS:
         raise InputError.at("--format", "no format has this name", to, suggest_name(to, list(FORMATS)))
-    if values.get("table") in TRACED_TABLES and to in _FORMATS_BY_PARAMETER["table"]:
+    if values.get("table") in REPLAYED_TABLES and to in _FORMATS_BY_PARAMETER["table"]:
         values.pop("replication", None)
     ignored = [
         name for name, value in values.items() if value is not None and to not in _FORMATS_BY_PARAMETER[name]
@@ -234,21 +228,21 @@ def _stack_variants(
 
     This is the variant comparison table, or one table of all variants with a ``variant`` column.
     """
-    if name == _VARIANTS_TABLE and option is None and replication is None:
+    if name == VARIANTS_TABLE and option is None and replication is None:
         return comparison.table.lazy()
     tables = [
-        _select_export_table(run, name, option, replication).select(
-            pl.lit(variant).alias("variant"), pl.all()
-        )
+        select_export_table(run, name, option, replication).select(pl.lit(variant).alias("variant"), pl.all())
         for variant, run in comparison.runs.items()
     ]
     # The categories of a column, such as the names of touchpoints, can differ between variants.
     return pl.concat([each.cast({pl.selectors.enum(): pl.String}) for each in tables], how="diagonal_relaxed")
 
 
-def _select_export_table(run: Run, name: str, option: str | None, replication: int | None) -> pl.LazyFrame:
-    if name not in TABLES:
-        raise InputError.at("--table", "no table has this name", name, suggest_name(name, list(TABLES)))
+def select_export_table(
+    run: Run, name: str, option: str | None = None, replication: int | None = None
+) -> pl.LazyFrame:
+    """Return one of a run's `TABLES`; see `export`."""
+    name = check_table_name(name)
     if name == ROSTER_TABLE:
         return build_roster_table(find_option(run, option)).lazy()
     if option is not None:
@@ -257,9 +251,18 @@ def _select_export_table(run: Run, name: str, option: str | None, replication: i
     if name in (STEPS_TABLE, "visits"):
         steps = scan_steps(run)
         return steps if name == STEPS_TABLE else run.visits.lazy()
-    source = run if replication is None else run.trace(check_replication(run, replication))
-    frame: pl.DataFrame = getattr(source, name)
-    return frame.lazy()
+    if name in RESULT_TABLES:
+        frame = RESULT_TABLES[name].select(run)
+        # Scripts may rely on getting these three for any run.
+        if frame.is_empty() and name not in ("differences", "contrasts", "months"):
+            raise refuse_table([run], name)
+        return frame.lazy()
+    number = None if replication is None else check_replication(run, replication)
+    if number is not None and name in ("cases", "timeline"):
+        records: pl.DataFrame = getattr(run, name).filter(replication=number)
+    else:
+        records = getattr(run if number is None else run.trace(number), name)
+    return records.lazy()
 
 
 _XES_TRANSITIONS = {

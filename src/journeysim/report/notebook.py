@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
 from functools import singledispatch
-from html import escape
+from html import escape, unescape
 from io import BytesIO
 from itertools import groupby
 from typing import Any
@@ -21,20 +21,18 @@ from journeysim.answer import (
     DataTable,
     Run,
     VariantComparison,
-    build_differences_table,
+    add_full_stop,
     build_headline_table,
-    build_options_table,
     choose_answer_heading,
-    collect_answer_notes,
     describe_main_effects,
     describe_sampling,
-    list_map_warnings,
     recommend_option,
-    select_headline_columns,
 )
-from journeysim.answer.recommendation import describe_links
+from journeysim.answer.details import build_changes_tables, build_comparison_table, list_remarks
+from journeysim.answer.named_tables import list_table_names
+from journeysim.answer.tables import drop_repeated_notes
 from journeysim.journey import Distribution, Journey, RosterFile, format_span, is_by_day
-from journeysim.language import _, join_sentences, use_language
+from journeysim.language import _, join_sentences, translate_name, use_language
 from journeysim.report.page_sections import tabulate_compared_options
 from journeysim.scenario import Scenario
 from journeysim.units import REFERENCE_MONDAY, WEEKDAYS, format_time
@@ -91,25 +89,22 @@ def notebook_html(shown: Any) -> str:
 def _render_run(run: Run) -> str:
     """Render the results of a simulation run as HTML for a notebook.
 
-    The HTML shows the recommendation, a sentence per option, and tables with confidence intervals.
+    The HTML shows what ``--details`` prints, and a sentence on each option.
     """
-    option = run.scenario.baseline_option
-    columns = select_headline_columns(
-        run.options, option.journey.currency, has_market=option.market is not None
-    )
-    tables = [build_options_table(run, run.options, columns)]
-    if run.answers:
-        tables.append(build_differences_table(run, run.options, columns))
-    return _render_block(
-        _render_title(run.scenario.name),
-        _render_paragraph(" ".join(run.scenario.description.split())),
-        *_render_answer(run),
-        *map(_render_data_table, tables),
-        _render_paragraph(f"{describe_sampling(run)}."),
-        *(_render_paragraph(f"{line}.") for line in list_map_warnings(run.scenario)),
-        *(map(_render_paragraph, run.stop.lines()) if run.stop is not None else ()),
-        *(_render_paragraph(f"note: {note}") for note in run.notes),
-    )
+    with use_language(run.scenario.spoken()):
+        answer = "".join(_render_answer(run))
+        tables = [build_comparison_table(run), *build_changes_tables(run)]
+        names = _("More with run.table(NAME): {names}").format(names=", ".join(list_table_names([run])))
+        return _render_block(
+            _render_title(translate_name(run.scenario.name)),
+            _render_paragraph(" ".join(translate_name(run.scenario.description).split())),
+            answer,
+            _render_paragraph(add_full_stop(describe_sampling(run))),
+            *(map(_render_paragraph, run.stop.lines()) if run.stop is not None else ()),
+            *map(_render_data_table, drop_repeated_notes(tables, unescape(answer))),
+            *(_render_paragraph(f"note: {note}") for note in run.notes),
+            _render_paragraph(names),
+        )
 
 
 @notebook_html.register
@@ -129,24 +124,21 @@ def _render_variant_comparison(comparison: VariantComparison) -> str:
 
 
 def _render_answer(run: Run) -> list[str]:
-    """Render the recommendation and its table as HTML, followed by the remarks on each what-if option."""
-    with use_language(run.scenario.spoken()):
-        advice, table = recommend_option(run, "page"), build_headline_table(run)
-        sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
-        return [
-            _render_paragraph(
-                _("{option}: {effect}").format(option=choose_answer_heading(run), effect=sentences)
-            ),
-            f"<pre>{escape(lines)}</pre>" if lines else "",
-            _render_table("", table.head, table.rows),
-            _render_paragraph(_("; ").join(table.legend)),
-            *map(_render_paragraph, (*collect_answer_notes(run), *describe_links(run))),
-            *(
-                _render_paragraph(answer)
-                for answer in describe_main_effects(run).values()
-                if answer not in sentences
-            ),
-        ]
+    """Render the recommendation and its table as HTML, followed by its caveats and the options' effects."""
+    advice, table = recommend_option(run, "page"), build_headline_table(run)
+    sentences, lines = join_sentences(advice.sentences), "\n".join(advice.lines)
+    labelled = _("{option}: {effect}")
+    return [
+        _render_paragraph(labelled.format(option=choose_answer_heading(run), effect=sentences)),
+        f"<pre>{escape(lines)}</pre>" if lines else "",
+        _render_table("", table.head, table.rows),
+        *(
+            _render_paragraph(labelled.format(option=label, effect=join_sentences(remarks)))
+            for label, remarks in list_remarks(run, advice.option)
+            if remarks
+        ),
+        *(_render_paragraph(text) for text in describe_main_effects(run).values() if text not in sentences),
+    ]
 
 
 def _render_data_table(table: DataTable) -> str:
@@ -289,6 +281,7 @@ def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:
         f'style="{cell_styles[style]}">{escape(" ".join(text.split()))}'
         for text, style in zip(row, styles, strict=True)
     ]
+    first = first.replace('">', '">&emsp;', 1) if row[0].startswith(" ") else first
     return f'<th scope="row" {first}</th>' + "".join(f"<td {cell}</td>" for cell in others)
 
 

@@ -1,7 +1,9 @@
-"""The figure that `Run.plot` draws."""
+"""The figures that `Run.plot` draws."""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
+from inspect import signature
 from math import ceil
 
 import polars as pl
@@ -10,8 +12,10 @@ from matplotlib.figure import Figure
 from journeysim.answer import Run
 from journeysim.language import Language, _, gettext_noop, use_language
 from journeysim.report.caller_axes import AxesLike
-from journeysim.report.day_figures import wait_by_time
-from journeysim.report.option_figures import build_metric_label, option_differences
+from journeysim.report.curve_figures import reputation_by_month, retention_curve
+from journeysim.report.day_figures import queue_lengths_by_time, utilisation_by_hour, wait_by_time
+from journeysim.report.market_figures import churn_by_reason, customers_by_rung, told_by_month
+from journeysim.report.option_figures import build_metric_label, gains_by_world, option_differences
 from journeysim.report.run_inputs import choose_language
 from journeysim.report.sheet import (
     COLOURS,
@@ -21,6 +25,7 @@ from journeysim.report.sheet import (
     open_figure,
     wrap_label,
 )
+from journeysim.report.visit_figures import emotion_curve, outcome_flows
 
 _WAITS = ("wait_mean_min", "wait_within_target_fraction", "reneged_fraction")
 _CHAIN = (
@@ -31,6 +36,17 @@ _CHAIN = (
     "retained_fraction",
     "customers_end",
 )
+
+
+def plot_run(run: Run, kind: str, ax: AxesLike | None, language: Language | None) -> Figure:
+    """Plot one of a run's main figures; see `Run.plot`."""
+    if kind not in _KINDS:
+        raise ValueError(f"kind: one of {', '.join(_KINDS)} is required, found {kind!r}")
+    plot = _KINDS[kind]
+    with use_language(language := choose_language(run, language)):
+        return plot(
+            run, ax=ax, **({"language": language} if "language" in signature(plot).parameters else {})
+        )
 
 
 def plot_overview(run: Run, ax: AxesLike | None = None, language: Language | None = None) -> Figure:
@@ -65,3 +81,20 @@ def _plot_levels(
             axes.locator_params(axis="x", nbins=3)
             label_rows(axes, [wrap_label(option, 26) for option in options])
     return figure
+
+
+_KINDS: Mapping[str, Callable[..., Figure]] = {
+    "overview": plot_overview,
+    "differences": option_differences,
+    "emotions": emotion_curve,
+    "waits": wait_by_time,
+    "queues": queue_lengths_by_time,
+    "utilisation": utilisation_by_hour,
+    "routes": outcome_flows,
+    "npv": gains_by_world,
+    "retention": retention_curve,
+    "churn": churn_by_reason,
+    "loyalty": customers_by_rung,
+    "word_of_mouth": told_by_month,
+    "reputation": reputation_by_month,
+}

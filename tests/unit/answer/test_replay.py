@@ -10,7 +10,6 @@ import pytest
 
 import journeysim
 from journeysim import InputError
-from journeysim.answer.replay import may_replay_differ
 from journeysim.scenario import RESULTS
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
@@ -49,11 +48,6 @@ def test_rounding_errors_and_metrics_of_one_version_do_not_count(earlier):
 def test_a_run_that_shares_no_metric_with_its_replay_is_refused(earlier):
     with pytest.raises(InputError, match="gave different results"):
         _ = replace(earlier, metrics=earlier.metrics.with_columns(pl.col("metric") + "_old")).stories
-
-
-def test_drawings_learn_whether_their_figures_may_differ(earlier):
-    assert not may_replay_differ(earlier)
-    assert may_replay_differ(scale(earlier, "utilisation", 1.0001))
 
 
 @pytest.mark.filterwarnings("ignore:market. no segment has a margin")

@@ -6,9 +6,9 @@ import re
 import polars as pl
 import pytest
 from tests.support.mortgage import DROPS, mortgage
+from tests.support.printed import format_run_tables
 
 import journeysim
-from journeysim.cli.printed_answer import format_run_tables
 from journeysim.report import export, report_html
 
 OPTIONS = {"Today": {}, "Fewer <drop> out": {DROPS: 0.1}}

@@ -64,13 +64,13 @@ def test_run_shows_the_answer_before_the_tables(run):
     html = notebook_html(run)
     shown = ParsedHtml(html)
     (sentence,) = run.answers.values()
-    assert html.index(escape(sentence)) < html.index(">option<")
-    assert shown.rows[0][0] == "served within 10 min"
-    head, today, other = shown.rows[3:6]
-    assert head[:2] == ["option", "mean wait min"]
-    assert today[0] == "Today (baseline)"
-    assert today[1].startswith(f"{run.options[0].metrics['wait_mean_min'].mean:.1f} ±")
-    assert other[0] == NASTY
+    assert html.index(escape(sentence)) < html.index("(difference)")
+    assert "served within 10 min" in shown.rows[0]
+    head, wait = shown.rows[3:5]
+    assert head[0] == "Today (level)"
+    assert "".join(NASTY.split()) in "".join(head[1].split())
+    assert wait[0] == "mean wait min"
+    assert wait[1].startswith(f"{run.options[0].metrics['wait_mean_min'].mean:.1f} ±")
     assert "b" not in shown.tags
     assert shown.attributes <= {"style", "scope"}
     assert "color" not in html
@@ -80,14 +80,15 @@ def test_run_shows_the_answer_before_the_tables(run):
 
 def test_significant_differences_are_marked(run):
     shown = ParsedHtml(notebook_html(run))
-    (row,) = [cells for cells in shown.rows if cells[0] == NASTY and cells[1].startswith(("+", "-"))]
-    assert row[1].endswith("*") == run.options[1].versus_baseline["wait_mean_min"].real
+    (row,) = [cells for cells in shown.rows if cells[0] == "mean wait min"]
+    assert row[2].endswith("*") == run.options[1].versus_baseline["wait_mean_min"].real
 
 
 def test_single_option_run_shows_no_differences():
     result = journeysim.run(parse_journey(SMALL_MAP), replications=2, jobs=1)
     shown = ParsedHtml(notebook_html(result))
-    assert [row[0] for row in shown.rows[2:]] == ["option", "Today"]
+    assert shown.rows[2] == ["Today"]
+    assert {len(row) for row in shown.rows[3:]} == {2}
 
 
 def test_scenario_shows_the_changes_of_each_option(run):

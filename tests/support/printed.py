@@ -1,0 +1,10 @@
+"""The text of a run's tables, without starting a command."""
+
+from __future__ import annotations
+
+from journeysim.cli.printed_tables import TableRequest
+
+
+def format_run_tables(run) -> str:
+    """Return what ``--table all`` prints between the answer and the names of the tables."""
+    return TableRequest.parse(False, ["all"], as_json=False).format(run, "").rpartition("\n")[0]
