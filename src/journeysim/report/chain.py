@@ -283,6 +283,22 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
     if math.isnan(get_mean(context.baseline, SATISFIED_VISITS)):
         return None
     selection, bars = context.select_by_metric(SATISFIED_VISITS), []
+    # In a market, the first page's "satisfied" is the customers' lasting attitude, so visits are good or bad.
+    share, finding, *labels = (
+        (
+            _("{share} good"),
+            _("{share} of visits are a bad experience"),
+            _("poor"),
+            _("fairly good"),
+            _("very good"),
+        )
+        if card.has_market
+        else (
+            _("{share} satisfied"),
+            _("{share} of visits leave the customer dissatisfied"),
+            *(_("dissatisfied"), _("fairly satisfied"), _("very satisfied")),
+        )
+    )
     for option in (context.baseline, *selection.options):
         effect = card.get_effect(option, SATISFIED_VISITS)
         satisfied = effect.after
@@ -292,17 +308,17 @@ def _build_feelings(context: ChainContext) -> ChainPart | None:
             Bar(
                 translate_name(option.name),
                 (("bad", 1 - satisfied), ("neutral", satisfied - very), ("good", very)),
-                _("{share} satisfied").format(share=format_level(effect, satisfied)),
+                share.format(share=format_level(effect, satisfied)),
                 _format_shortfall(card, option, SATISFIED_VISITS),
             )
         )
     chart = BarChart(
         _("Visits by how the customer felt afterwards"),
         tuple(bars),
-        (("bad", _("dissatisfied")), ("neutral", _("fairly satisfied")), ("good", _("very satisfied"))),
+        (("bad", labels[0]), ("neutral", labels[1]), ("good", labels[2])),
     )
     sentence = compose_sentence(
-        _("{share} of visits leave the customer dissatisfied").format(share=bars[0].left_text),
+        finding.format(share=bars[0].left_text),
         _describe_shortfall_change(card, selection.named, SATISFIED_VISITS),
     )
     return ChainPart("feelings", _("How visits felt"), sentence, bars=chart, note=selection.note)

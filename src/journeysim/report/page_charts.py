@@ -89,7 +89,7 @@ def lay_out_lines(
     """
     positions = [*ticks, *(x for line in series for x in line.values)]
     levels = _choose_levels([reference, *(value for line in series for value in line.values.values())])
-    x, y = _make_scale(min(positions), max(positions)), _make_scale(levels[-1], levels[0])
+    x, y = make_scale(min(positions), max(positions)), make_scale(levels[-1], levels[0])
 
     def trace(line: Series) -> str:
         # A segment of zero length makes an isolated point visible.
@@ -134,7 +134,7 @@ def _choose_levels(values: Sequence[float]) -> list[float]:
     return [round(float(level), 9) + 0.0 for level in locator.tick_values(low, high)]
 
 
-def _make_scale(start: float, end: float) -> Callable[[float], float]:
+def make_scale(start: float, end: float) -> Callable[[float], float]:
     """Return a linear scale that maps ``start`` to 0 and ``end`` to 100."""
     return lambda value: round(100 * (value - start) / ((end - start) or 1.0), 2) + 0.0
 
@@ -189,4 +189,4 @@ class BarChart:
     def _scale(self, value: float) -> float:
         low = min(sum(min(amount, 0) for _tone, amount in bar.parts) for bar in self.bars)
         high = max(sum(max(amount, 0) for _tone, amount in bar.parts) for bar in self.bars)
-        return _make_scale(low, high)(value)
+        return make_scale(low, high)(value)
