@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import numpy as np
 
 from journeysim.branch.engines.steps import StepArrays
@@ -13,14 +11,7 @@ from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import Journey
 
 
-def list_spare_staff(*arguments: Any) -> list[tuple[int, int, int]]:
-    """Return the result of `_list_spare_staff`, or only the opening hours' for the draws and the steps."""
-    if len(arguments) == 2:
-        return sorted(_list_while_open(*arguments))
-    return _list_spare_staff(*arguments)
-
-
-def _list_spare_staff(
+def list_spare_staff(
     journey: Journey, day: OpenDay, until: int, draws: Draws, steps: StepArrays
 ) -> list[tuple[int, int, int]]:
     """Return each change in the number of staff who are free for files, as (tick, group, count), in order.

@@ -189,13 +189,6 @@ class BranchCustomers:
         selected = compiled.find_customers(potential.sort_order, person, self.is_customer)
         return replace(all_arrivals[selected], person=person[selected])
 
-    def draw_walk_ins(
-        self, plan: BranchPlan, days: Sequence[OpenDay], streams: RandomStreams, cache: DrawCache
-    ) -> ArrivalArrays:
-        """Sample the walk-in visits of the branch's customers, in time order."""
-        all_arrivals = self.catchment.draw_candidates(plan, days, streams, cache).to_arrivals(plan, streams)
-        return all_arrivals[np.flatnonzero(self.has_customer(all_arrivals.person))]
-
     def count_walk_ins(self, batches: Sequence[CandidateArrivals]) -> FloatArray:
         """Return the sampled and the expected number of walk-in visits by the branch's customers.
 

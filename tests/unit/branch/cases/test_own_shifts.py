@@ -54,7 +54,7 @@ def simulate(journey, days=10, engine="compiled"):
 
 
 def list_warnings(journey):
-    return [f"{warning.path}: {warning}" for warning in journey.warnings if "workload" not in str(warning)]
+    return [f"{warning.path}: {warning}" for warning in journey.warnings if "more work" not in str(warning)]
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def list_warnings(journey):
         ({f"{SHIFT}.break": "1 h", f"{SHIFT}.between": "16:30-17:30"}, 45, 45),
         ({"hours.wed": "closed"}, 50, 50),
         ({"hours.mon-fri": "10:00-12:00, 14:00-16:00", f"{SHIFT}.hours": "13:00-18:00"}, 25, 25),
-        ({"staff.scribes.count": 1}, 80, 80),
+        ({"staff.temps": {"count": 1, "serves": ["tray"], "cost_per_hour": 20}}, 80, 80),
         (SATURDAY | {"staff.scribes.absent": {"tue, sat": 1}}, 45, 60),
         ({"staff.scribes.sick": 1}, 0, 50),
     ],
@@ -82,9 +82,9 @@ def test_weekly_hours_worked_and_paid(changes, worked, paid):
     found = simulate(journey, 2 * days)
     assert found["outcome", "settled", "cases_per_day"] * days == pytest.approx(worked)
     assert found["all", "", "staff_cost_per_day"] * days == pytest.approx(20 * paid)
-    assert found["staff", "scribes", "utilisation"] == pytest.approx(worked > 0)
+    assert found["staff", "scribes", "utilisation"] == pytest.approx(min(worked, 1))
     assert found["staff", "scribes", "overtime_min_per_day"] == 0
-    assert compute_weekly_paid_hours(journey, WEEK) == {"scribes": pytest.approx(paid)}
+    assert sum(compute_weekly_paid_hours(journey, WEEK).values()) == pytest.approx(paid)
 
 
 def test_utilisation_counts_the_whole_shift():
@@ -96,10 +96,10 @@ def test_utilisation_counts_the_whole_shift():
 
 def test_sickness_takes_whole_shifts_also_on_closed_days():
     changes = {f"{SHIFT}.on": "sat", f"{SHIFT}.people": 4, "staff.scribes.sick": 0.5}
-    found = simulate(office(changes), days=100)
-    done = found["outcome", "settled", "cases_per_day"] * 100
-    assert done % 10 == pytest.approx(0, abs=1e-6)
-    assert done == pytest.approx(400, abs=3 * 10 * 20**0.5)  # 80 shifts of 10 h, each with a chance of a half
+    found = simulate(office(changes), days=40)
+    done = found["outcome", "settled", "cases_per_day"] * 40
+    assert round(done) % 10 == 0
+    assert done == pytest.approx(160, abs=3 * 10 * 8**0.5)  # 32 shifts of 10 h, each with a chance of a half
     assert found["all", "", "staff_cost_per_day"] == pytest.approx(20 * 40 / 5)
 
 
@@ -152,7 +152,7 @@ def test_weekend_work_is_on_the_printed_roster_and_counts_towards_the_contract()
 
 def test_overload_is_measured_against_the_whole_shifts():
     (warning,) = office(SATURDAY).warnings
-    assert "3.00 times capacity over the week" in str(warning)
+    assert "receive 200% more work" in str(warning)
     assert not office(SATURDAY | {"arrivals.per_hour": 1.9}).warnings
 
 

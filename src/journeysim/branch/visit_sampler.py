@@ -1,0 +1,157 @@
+"""The visits of each batch of days: first contacts, follow-ups that are due, and arrivals out of hours."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from journeysim.branch.cases.follow_ups import PendingContacts, build_arrivals, stack_contacts
+from journeysim.branch.cases.out_of_hours import (
+    SOURCE_ID_SHIFT,
+    draw_out_of_hours_arrivals,
+    draw_out_of_hours_candidates,
+)
+from journeysim.branch.demand.finite_source import draw_population_arrivals
+from journeysim.branch.demand.paths import mask_visits_avoiding
+from journeysim.branch.demand.unstaffed import find_unstaffed_touchpoints
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.model.plan import BranchPlan
+from journeysim.branch.sampling.arrivals import (
+    ArrivalArrays,
+    CandidateArrivals,
+    draw_scheduled_arrivals,
+    generate_arrivals,
+    replay_candidates,
+)
+from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, DrawCache
+from journeysim.branch.sampling.draws import Draws, draw_capacities
+from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.journey import Journey
+from journeysim.units import FloatArray
+
+
+@dataclass(frozen=True)
+class BranchInMarket:
+    """A branch's customers and the other people who live nearby."""
+
+    customers: BranchCustomers  # the branch's customers among the people nearby
+    catchment: Catchment  # the people nearby, with their visit rates on the simulated days
+    cache: DrawCache  # draws shared among the options
+    guests: tuple[BranchCustomers, ...] = ()  # customers of other branches that are closed
+    # shape (people in the market,), the share of visits made by each person who has not yet learnt that a
+    # touchpoint is unstaffed, and so still comes for it; 0 for a person who knows. None if everybody knows.
+    unaware_share: FloatArray | None = None
+
+
+@dataclass(frozen=True)
+class VisitSampler:
+    """Draws the random inputs of one branch's days. The first fields are as in `simulate_batches`."""
+
+    journey: Journey
+    streams: RandomStreams
+    pending: PendingContacts
+    market: BranchInMarket | None
+    baseline: Journey | None
+    demand_factor: FloatArray | float
+    groups: Mapping[int, tuple[OpenDay, ...]]  # by day number, the equivalent days that are drawn together
+    _drawn_ahead: dict[int, ArrivalArrays] = field(default_factory=dict)  # by a group's first day number
+
+    def draw(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> Draws:
+        """Draw the visits in the opening hours of a batch of days, and the staff who are present."""
+        if batch[0].is_run_out:
+            parts = [build_arrivals(stack_contacts([]), batch)]
+        else:
+            parts = self._take_first_contacts(plan, batch)
+        arrivals = self._drop_unstaffed(plan, batch[0], self._add_later_contacts(plan, batch, parts))
+        return Draws(plan, arrivals, draw_capacities(plan, batch, self.streams, self.journey), self.streams)
+
+    def draw_out_of_hours(self, plan: BranchPlan, day: OpenDay, until: int) -> list[ArrivalArrays]:
+        """Draw the first contacts while the branch is closed, between a day's opening and ``until``."""
+        journey, streams, market = self.journey, self.streams, self.market
+        if not journey.channels:
+            return []
+        if market is None:
+            parts = [draw_out_of_hours_arrivals(journey, plan, day, until, streams, self.demand_factor)]
+        else:
+            parts = []
+            for number, people in enumerate(
+                [replace(market.customers, catchment=market.catchment), *market.guests]
+            ):
+                candidates = draw_out_of_hours_candidates(
+                    journey, plan, day, self.pending, people.catchment, streams, market.cache
+                )
+                parts.append(self._select_visits(plan, candidates, people, number))
+        return [part for part in parts if part.tick.size]
+
+    def _select_visits(
+        self, plan: BranchPlan, candidates: CandidateArrivals, people: BranchCustomers, number: int
+    ) -> ArrivalArrays:
+        """Keep the visits of customers. Each ``number`` of a catchment gives their cases different ids."""
+        if plan.recorded is None:  # a logged visit's id is its row
+            source = number * (len(self.journey.channels) + 1)
+            candidates = replace(candidates, order=candidates.order + (source << SOURCE_ID_SHIFT))
+        return candidates[people.has_customer(candidates.person)].to_arrivals(plan, self.streams)
+
+    def _take_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
+        """Draw a whole group of days at once, because first contacts do not depend on earlier days."""
+        group = self.groups[batch[0].number]
+        if len(batch) == len(group):
+            return self._draw_first_contacts(plan, group)
+        key, first = group[0].number, group.index(batch[0])
+        if first == 0:
+            self._drawn_ahead[key] = ArrivalArrays.merge(self._draw_first_contacts(plan, group))
+        visits = self._drawn_ahead.pop(key) if batch[-1] == group[-1] else self._drawn_ahead[key]
+        visits = visits[slice(*np.searchsorted(visits.day, [first, first + len(batch)]))]
+        return [replace(visits, day=visits.day - first)]
+
+    def _draw_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
+        """Sample the arrivals that begin a case on a batch of days, including appointments."""
+        journey, streams, market = self.journey, self.streams, self.market
+        log = journey.arrivals.recorded
+        if market is not None:
+            potential = market.catchment.draw_potential_visits(plan, batch, streams, market.cache)
+            parts = [market.customers.select_arrivals(potential, streams)]
+            for number, guests in enumerate(market.guests, 1):
+                candidates = guests.catchment.draw_candidates(plan, batch, streams, market.cache)
+                parts.append(self._select_visits(plan, candidates, guests, number))
+        elif log is not None:
+            scale = self.demand_factor * np.full(len(plan.segments), journey.arrivals.total_scale)
+            replayed = replay_candidates(plan, batch, streams, log, "", scale).to_arrivals(plan, streams)
+            parts = [*draw_scheduled_arrivals(plan, batch, streams), replayed]
+        else:
+            parts = [
+                *draw_scheduled_arrivals(plan, batch, streams),
+                generate_arrivals(plan, batch, streams, self.demand_factor),
+            ]
+        if plan.population is not None and plan.scale > 0:
+            parts.append(draw_population_arrivals(plan, batch, streams, journey, plan.population))
+        return parts
+
+    def _add_later_contacts(
+        self, plan: BranchPlan, batch: Sequence[OpenDay], parts: list[ArrivalArrays]
+    ) -> ArrivalArrays:
+        """Merge the first contacts of a batch of days with the follow-ups that are due."""
+        log, has_cases = self.journey.arrivals.recorded, plan.follow_ups or plan.outcomes
+        contacts = self.pending.pop_arrivals(plan, batch, self.streams, log) if has_cases else []
+        if self.market is not None:
+            contacts = [part[self.market.customers.has_customer(part.person)] for part in contacts]
+            if not contacts and len(parts) == 1:
+                return parts[0]
+        return ArrivalArrays.merge(parts + contacts)
+
+    def _drop_unstaffed(self, plan: BranchPlan, day: OpenDay, arrivals: ArrivalArrays) -> ArrivalArrays:
+        """Leave out the customers who know that only the baseline staffs a touchpoint that they need."""
+        unstaffed = frozenset[str]()
+        if self.baseline is not None:
+            unstaffed = find_unstaffed_touchpoints(self.baseline, self.journey, day.date)
+        unaware_share = None if self.market is None else self.market.unaware_share
+        if not unstaffed and unaware_share is None:
+            return arrivals
+        comes = mask_visits_avoiding(plan, arrivals, self.streams, unstaffed)
+        if unaware_share is not None:
+            share = unaware_share[arrivals.person]
+            u = self.streams.uniforms("arrivals/surprised", arrivals.draw_id)
+            comes = np.where(share > 0, u < share, comes)
+        return arrivals[comes]
