@@ -40,7 +40,7 @@ _NO_QUEUE_VALUES = {"wait_mean_min": 0.0, "wait_p90_min": 0.0, "wait_within_targ
 _SERVED_METRICS = ("served_fraction", "wait_within_target_fraction", "wait_all_within_target_fraction")
 _DAILY_METRICS = (
     "visits_per_day", "staff_cost_per_day", "overtime_min_per_day", "step_cost_per_day", "successes_per_day",
-    "value_per_day", DAILY_NET_VALUE,
+    "value_per_day", "staff_min_per_day", DAILY_NET_VALUE,
 )  # fmt: skip
 _SHARE_TOLERANCE = 1e-6
 

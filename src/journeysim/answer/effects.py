@@ -12,7 +12,6 @@ from enum import IntEnum
 from typing import Literal
 
 from journeysim.answer.results import MetricKey, OptionResult
-from journeysim.language import translate_name
 from journeysim.metric_table import METRICS, MetricEntry
 
 MEAN_WAIT, P90_WAIT, SENT_HOME = "wait_mean_min", "wait_p90_min", "closed_fraction"
@@ -108,11 +107,6 @@ class MetricEffect:
         if self.display.is_shown_as_change:
             return round(self.after * self.display.factor - before, self.decimals)
         return self.rounded_after - round(before, self.decimals)
-
-
-def format_need(name: str) -> str:
-    """Return a need's name as a reader sees it."""
-    return translate_name(name).replace("_", " ")
 
 
 def compare_options(

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from enum import StrEnum, auto
 from functools import cached_property
 
+from journeysim.answer.backlog_peaks import BacklogPeak, list_backlog_peaks
 from journeysim.answer.backlogs import Team, find_overloads, is_rising
 from journeysim.answer.comparable_metrics import DAILY_NET_VALUE, PAYBACK_YEARS
 from journeysim.answer.comparison import (
@@ -74,7 +75,7 @@ class Exclusion(StrEnum):
     """The reason why a what-if option is left out of the ranking."""
 
     INERT = auto()  # it has no effect on the simulation, so only its costs would show
-    SHORT_LOG = auto()  # the log ends before the first slow cases finish
+    SHORT_LOG = auto()  # the log ends before the later contacts of slow cases begin
     UNNAMED_EXIT = auto()  # it moves cases to or from an exit that may be a success or a loss
     LOSES_SUCCESSES = auto()  # fewer cases succeed, and outcome values do not show a net gain
 
@@ -164,6 +165,11 @@ class Scorecard(OptionComparer):
             option.name: tuple(find_overloads(option, self.definitions[option.name].journey))
             for option in self.options
         }
+
+    @cached_property
+    def backlog_peaks(self) -> list[BacklogPeak]:
+        """The peak of every backlog under every option; empty for a market."""
+        return list_backlog_peaks(self.run)
 
     def has_growing_backlog(self, option: OptionResult) -> bool:
         """Return whether the backlog of any team keeps growing under an option."""
@@ -424,8 +430,8 @@ class Scorecard(OptionComparer):
     def short_log(self) -> ShortLog | None:
         """Details of a queue ticket log that covers too few days, or None if there is no such log.
 
-        The details are the lengths of the log and of the warm-up period. A log is too short if outcomes
-        cannot be counted from it.
+        The details are the lengths of the log and of the warm-up period. A log is too short if the later
+        contacts of slow cases never meet new arrivals.
         """
         if self.has_market or not self.has_outcomes:
             return None

@@ -48,7 +48,7 @@ class Workload:
     kind: WorkloadKind
     name: str
     unit: Literal["customers", "files", "tasks"]  # "tasks" for a group that has both
-    volume: Levels  # per open day of the baseline; for a group, that of all the steps that it serves
+    volume: Levels  # per open day; for a group, that of all the steps that it serves
     hours: Levels  # hours worked a year, including overtime; 0 for self-service
     rostered_hours: Levels  # a year; 0 for a step
     busy_hours: Levels  # the part of ``rostered_hours`` that is worked
@@ -81,9 +81,10 @@ def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]
     """
     if STAFF_MINUTES not in card.baseline.metrics:
         return []
-    maps = [definition.journey for definition in card.get_definition_pair(option)]
+    usual, _chosen = definitions = card.get_definition_pair(option)
+    maps = [definition.journey for definition in definitions]
     (old, old_keys), (new, new_keys) = _sum_work(card, card.baseline), _sum_work(card, option)
-    hours_per_daily_min = count_open_days_per_year(card.definitions[card.baseline.name]) / 60
+    days_a_year = [count_open_days_per_year(usual) * len(each.days) / len(usual.days) for each in definitions]
     workloads = []
     for place in {**old, **new}:
         (kind, name), sums = place, (old[place], new[place])
@@ -93,7 +94,7 @@ def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]
         customers, files = (any(each[unit] for each in sums) for unit in ("customers", "files"))
         wages = (each.staff[name].cost_per_hour for each in maps if kind == "staff" and name in each.staff)
         hours = (
-            Levels(*(each[part] * hours_per_daily_min for each in sums))
+            Levels(*(each[part] / 60 * days for each, days in zip(sums, days_a_year, strict=True)))
             for part in ("worked", "rostered", "busy")
         )
         comparisons = filter(None, map(option.comparisons.get, new_keys[place]))
@@ -136,18 +137,16 @@ def _list_maps(option: Option) -> list[tuple[str, Journey]]:
 def _sum_work(
     card: OptionComparer, option: OptionResult
 ) -> tuple[defaultdict[_Place, Counter[str]], defaultdict[_Place, set[MetricKey]]]:
-    """Return each place's customers, files and minutes per open day of the baseline, and their metrics."""
-    usual, definition = card.get_definition_pair(option)
+    """Return each place's customers, files and minutes per open day, and their metrics."""
     sums, keys = defaultdict[_Place, Counter[str]](Counter), defaultdict[_Place, set[MetricKey]](set)
     unread = {scope: option.by(scope) for scope in ("touchpoint", "work", "staff")}
 
     def add(place: _Place, scope: str, name: str, **amounts: float) -> None:
         if any(amount > 0 for amount in amounts.values()):
-            days = len(definition.days) / len(usual.days)
-            sums[place].update({part: days * amount for part, amount in amounts.items() if amount > 0})
+            sums[place].update(amounts)
             keys[place] |= {MetricKey(scope, name, metric) for metric in _TESTED_METRICS}
 
-    for prefix, journey in _list_maps(definition):
+    for prefix, journey in _list_maps(card.definitions[option.name]):
         people = [name for name, group in journey.staff.items() if group.kind == "person"]
         for step, point in journey.touchpoints.items():
             # Work on files is pooled over the branches, so it is read only once.

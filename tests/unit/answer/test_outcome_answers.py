@@ -110,8 +110,8 @@ def test_net_result_is_value_minus_all_costs():
     overtime = run["Few drop out"]["staff_cost_per_day"] - run["Today"]["staff_cost_per_day"]
     assert net == pytest.approx(value - overtime - (26_000 + 39_000 / 3) / open_days)
     assert cost == pytest.approx(26_000 / open_days, abs=15)
-    assert build_first_page(run).changes.rows[0].effect == f"{net:+,.0f}"
-    assert build_first_page(run).outcomes.rows[1] == build_headline_table(run).rows[2][:5]
+    assert build_first_page(run).picture.panels[0].marks[1].text == f"{net:+,.0f}"
+    assert sorted(build_first_page(run).table.rows[1]) == sorted(build_headline_table(run).rows[2])
 
 
 @pytest.mark.slow

@@ -9,7 +9,7 @@ from journeysim.answer.decision.assessment import (
     find_drawbacks,
     find_freed_effects,
 )
-from journeysim.answer.decision.records import Choice, Finding, Money, Verdict
+from journeysim.answer.decision.records import Choice, Finding, Verdict
 from journeysim.answer.decision.staff_time import FreedTime, compute_annual_cost, find_freed_time
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Exclusion, Scorecard
@@ -52,7 +52,7 @@ def report_dear_freed_time(card: Scorecard, options: Options) -> Choice | None:
     reason = (
         Finding.of("keep_for_successes", **facts, effects=tuple(card.find_success_losses(option)[:2]))
         if option in losing
-        else Finding.of("keep_for_cost", **facts, cost=Money(compute_annual_cost(card, option)))
+        else Finding.of("keep_for_cost", **facts)
     )
     return Choice(Verdict.KEEP, None, (attach_changes(card, option, reason),), STAFF_MINUTES, (option.name,))
 

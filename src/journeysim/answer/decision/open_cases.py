@@ -1,4 +1,4 @@
-"""Findings on cases between visits: overloaded teams, shared staff, and outcomes that nobody feels."""
+"""Findings on cases between visits: backlogs, shared staff, and outcomes or lateness that nobody feels."""
 
 from __future__ import annotations
 
@@ -6,11 +6,15 @@ import math
 from collections.abc import Iterable, Iterator
 
 from journeysim.answer.backlogs import find_teams
-from journeysim.answer.comparison import SATISFIED_VISITS
+from journeysim.answer.comparison import CLOSED_IN_TIME, SATISFIED_CUSTOMERS, SATISFIED_VISITS, SUCCESS_RATE
 from journeysim.answer.decision.records import Count, Finding, Key, Share
 from journeysim.answer.results import OptionResult
 from journeysim.answer.scorecard import Scorecard
+from journeysim.journey import join_path
 from journeysim.scenario import Scenario, list_journeys
+
+_MIN_PEAK_DAYS, _MIN_PEAK_FILES = 2, 5
+"""Assumption: a backlog of under 2 days' work, or of under 5 files, is ordinary fluctuation."""
 
 
 def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> Iterator[Finding]:
@@ -28,9 +32,10 @@ def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> I
 
 
 def find_slow_teams(card: Scorecard) -> list[Finding]:
-    """Return the baseline's bottlenecks in the back office, the largest backlog first."""
+    """Return the baseline's bottlenecks in the back office: lasting backlogs, and then passing ones."""
     teams = find_teams(card.baseline, card.run.scenario.baseline_option.journey)
-    return [
+    passing = _find_peaks(card, card.baseline)
+    lasting = [
         Finding.of(
             "waiting_files",
             place=Key(team.steps[0]),
@@ -39,7 +44,36 @@ def find_slow_teams(card: Scorecard) -> list[Finding]:
             busy=Share(0.0 if math.isnan(team.busy) else team.busy),
         )
         for team in sorted(teams, key=lambda team: (not team.is_overloaded, -team.backlog))
-        if team.is_bottleneck
+        if team.is_bottleneck and all(each.facts["place"] not in team.steps for each in passing)
+    ]
+    return [*lasting, *passing]
+
+
+def find_passing_backlogs(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return an option's largest passing backlog, unless the baseline has the same."""
+    usual = _find_peaks(card, card.baseline)
+    peaks = [each for each in _find_peaks(card, option) if each not in usual]
+    return [Finding.of("also", effect=each) for each in peaks[:1]]
+
+
+def _find_peaks(card: Scorecard, option: OptionResult) -> list[Finding]:
+    """Return the backlogs that reach several days' work although their team can cope, the largest first."""
+    definition, work = card.definitions[option.name], option.by("work")
+    overloaded = {step for team in card.overloads[option.name] for step in team.steps}
+    return [
+        Finding.of(
+            "backlog_remains" if peak.cleared_date is None else "backlog_clears",
+            place=Key(peak.step),
+            files=Count(peak.files),
+            peak=peak.peak_date,
+            cleared=peak.cleared_date,
+            last=definition.days[-1].date,
+        )
+        for peak in sorted(card.backlog_peaks, key=lambda peak: -peak.files)
+        if peak.option == option.name
+        and peak.step not in overloaded
+        and definition.journey.touchpoints[peak.step].queue is not None
+        and peak.files >= max(_MIN_PEAK_FILES, _MIN_PEAK_DAYS * work[peak.step]["files_per_day"].mean)
     ]
 
 
@@ -59,6 +93,26 @@ def find_unfelt_outcomes(card: Scorecard, options: Iterable[OptionResult]) -> li
     unfelt = {option.name: names for option in options if (names := _list_unfelt_outcomes(card, option))}
     outcomes = tuple(dict.fromkeys(Key(name) for names in unfelt.values() for name in names))
     return [Finding.of("outcomes_not_felt", options=tuple(unfelt), outcomes=outcomes)] if unfelt else []
+
+
+def find_unfelt_promises(card: Scorecard, options: Iterable[OptionResult]) -> list[Finding]:
+    """Return the options that only change how many promises are kept, if breaking one has no score."""
+    unfelt = {option.name: need for option in options if (need := _find_unfelt_promise(card, option))}
+    keys = [join_path("needs", need, "score_if_late") for need in unfelt.values()]
+    return [Finding.of("lateness_not_felt", options=tuple(unfelt), key=key) for key in keys[:1]]
+
+
+def _find_unfelt_promise(card: Scorecard, option: OptionResult) -> str | None:
+    """Return a need whose share closed in time an option changes, unless customers feel any difference."""
+    maps = [definition.journey.needs for definition in card.get_definition_pair(option)]
+    changed = [
+        need for need in maps[1] if card.get_effect(option, CLOSED_IN_TIME, "need", need).is_significant
+    ]
+    is_felt = any(
+        card.get_effect(option, metric).is_significant
+        for metric in (SATISFIED_VISITS, SATISFIED_CUSTOMERS, SUCCESS_RATE)
+    ) or any(needs[need].score_if_late for need in changed for needs in maps if need in needs)
+    return None if is_felt else next(iter(changed), None)
 
 
 def _list_unfelt_outcomes(card: Scorecard, option: OptionResult) -> list[str]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from journeysim.answer.comparison import MAX_MEASURED_PRICE_RISE, MIN_CUSTOMER_CHANGE, MIN_SHARE_CHANGE
@@ -73,13 +74,16 @@ def _closes_a_branch(option: Option) -> bool:
 
 def _find_fewer_arrivals(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
     """Yield the fall in arrivals, which in a market means that customers lose their branch."""
+    expected = card.get_expected_visits(option)
     if card.has_market:
-        expected = card.get_expected_visits(option)
         usual = float(expected.usual.sum())
         share = 1 - float(expected.walk_ins.sum()) / usual if usual else 0.0
         if share >= MIN_SHARE_CHANGE:
             yield Finding.of("fewer_arrivals_in_market", share=Share(share), factor=float(f"{1 - share:.2g}"))
-    elif not card.turns_customers_away(option):
+    # Equal arrivals that are spread differently over the day can differ by chance.
+    elif not card.turns_customers_away(option) and (
+        expected.spared.any() or not math.isclose(expected.ratio_by_arrivals, 1)
+    ):
         fewer = card.count_customers(card.baseline) - card.count_customers(option)
         if fewer >= MIN_CUSTOMER_CHANGE:
             yield Finding.of("fewer_arrivals", n=Count(fewer))

@@ -37,17 +37,15 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "files_a_day": Phrase(gettext_noop("{n} files a day"), formats=_VOLUME),
     "tasks_a_day": Phrase(gettext_noop("{n} customers and files a day"), formats=_VOLUME),
     "step_changes_most": Phrase(
-        gettext_noop(
-            "With {option}, the largest change is at {name}, where {volume} take {hours} staff hours a year."
-        ),
+        gettext_noop("The largest change is at {name}, where {volume} take {hours} staff hours a year."),
         formats=_WORK,
     ),
     "unstaffed_step_changes_most": gettext_noop(
-        "With {option}, the largest change is at {name}, where {volume} take no staff time."
+        "The largest change is at {name}, where {volume} take no staff time."
     ),
     "group_changes_most": Phrase(
         gettext_noop(
-            "With {option}, the largest change is for the {name}: {volume} keep them busy for {hours} hours "
+            "The largest change is for the {name}: {volume} keep them busy for {hours} hours "
             "a year, or {utilisation} of their time."
         ),
         formats=_WORK,
@@ -55,10 +53,13 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     # Freed time
     "freed_time": gettext_noop("{hours} hours a year for the {team} ({share} of their work)"),
     "frees": gettext_noop("it frees {time}"),
-    "also_frees": gettext_noop("{option} frees {time}."),
     "freed_value": gettext_noop(
         "The freed time is worth {value} a year, but money is saved only if the roster shrinks, so the "
         "results do not count it."
+    ),
+    "freed_value_and_cost": gettext_noop(
+        "The freed time is worth {value} a year, against a cost of {cost}, but money is saved only if the "
+        "roster shrinks, so the results do not count it."
     ),
     "freed_without_wage": Phrase(
         gettext_noop(
@@ -68,8 +69,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "hour_must_be_worth": gettext_noop("The time covers the cost if an hour is worth more than {amount}."),
     "keep_for_cost": gettext_noop(
-        "Keep {baseline}: {option} frees {time}, but costs {cost} a year, which is more than that time is "
-        "worth."
+        "Keep {baseline}: {option} frees {time}, but costs more than that time is worth."
     ),
     "keep_for_successes": Phrase(
         gettext_noop("Keep {baseline}: {option} frees {time}, but {effects}."), join=join_clauses
@@ -81,8 +81,8 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     # The back office
     "overloaded": Phrase(
         gettext_noop(
-            "With {option}, the {team} receive {excess} more work than they can do, so their backlog grows "
-            "by {growth_per_day} files a day and cases take ever longer."
+            "{option} overloads the {team}: they receive {excess} more work than they can do, so their "
+            "backlog grows by {growth_per_day} files a day and cases take ever longer."
         ),
         formats=_GROWTH,
     ),
@@ -99,6 +99,13 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
             "{place}: on average {backlog} files wait for the {team}, who are busy {busy} of the time"
         ),
         formats={"backlog": format_daily},
+    ),
+    "backlog_clears": gettext_noop(
+        "the backlog at {place} peaks at about {files} files on {peak}, and clears on {cleared}"
+    ),
+    "backlog_remains": gettext_noop(
+        "the backlog at {place} peaks at about {files} files on {peak}, and has not cleared by {last}, the "
+        "last simulated day"
     ),
     "free_interruptions": gettext_noop(
         "the {team} work on files between customers; these interruptions are assumed to be free, so sharing "

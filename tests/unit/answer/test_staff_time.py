@@ -1,0 +1,174 @@
+"""The answer names the work that an option changes, and weighs the time that it frees."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+
+import polars as pl
+import pytest
+
+import journeysim
+from journeysim.answer import Scorecard, build_headline_table, decide, recommend_option
+from journeysim.answer.decision.records import Finding, Verdict
+from journeysim.answer.workloads import find_changed_workloads
+from journeysim.language import use_language
+from journeysim.scenario.scenario_loader import parse_scenario
+
+pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
+
+SCENARIO = """
+scenario: Checks
+journey:
+  journey: Loan
+  currency: EUR
+  arrivals: 8 per day
+  margin_per_year: 200
+  staff:
+    checkers: {count: 3, cost_per_hour: 40}
+    clerks: {count: 3, cost_per_hour: 20}
+    porters: 3
+  touchpoints:
+    form: {channel: app, service_time: {constant: 1 min}, next: check}
+    check: {served_by: checkers, service_time: {constant: 12 min}, next: file, STEP}
+    file: {served_by: clerks, service_time: {constant: 3 min}, next: post, STEP}
+    post: {served_by: porters, service_time: {constant: 6 min}, next: END, STEP}
+options:
+  Today: {}
+  Free: {set: {CHECK: 6 min}}
+  Cheap: {cost_per_year: 4000, set: {CHECK: 6 min}}
+  Dear: {cost_per_year: 12000, set: {CHECK: 6 min}}
+  Slight: {set: {CHECK: 11.7 min}}
+  Moved: {set: {CHECK: 6 min, touchpoints.file.service_time.constant: 9 min}}
+  Partly: {set: {CHECK: 6 min, touchpoints.file.service_time.constant: 5 min}}
+  No wage: {set: {touchpoints.post.service_time.constant: 3 min}}
+  No wage but cost: {cost_per_year: 900, set: {touchpoints.post.service_time.constant: 3 min}}
+  Faulty: {set: {CHECK: 6 min, touchpoints.form.failure_rate: 0.3, touchpoints.form.if_failed: form}}
+  More staff: {set: {staff.clerks.count: 4}}
+""".replace("CHECK", "touchpoints.check.service_time.constant")
+HOURS_PER_MIN = 8 * 5 * 365.25 / 7 / 60
+"""The hours a year that one minute of work on each case adds up to."""
+
+
+@cache
+def simulate(setting):
+    text = SCENARIO.replace("END", "leave").replace(", STEP", "")
+    if "outcomes" in setting:
+        text = SCENARIO.replace("END", "[{to: leave, outcome: paid}]")
+        text = text.replace("STEP", "lane: back, without_customer: true")
+        text = text.replace("  staff:", "  outcomes: {paid: {kind: success}}\n  staff:")
+    span = "market: {customers: 600, months: 2, warm_up_months: 1}" if "market" in setting else "days: 15"
+    scenario = parse_scenario(
+        f"{text}{span}\nparameter_sampling: none" if "market" in setting else text + span
+    )
+    return journeysim.run(scenario, replications=4, jobs=1, steps=False, progress=None)
+
+
+@pytest.fixture(
+    params=[
+        "visits",
+        "outcomes",
+        pytest.param("market", marks=pytest.mark.slow),
+        pytest.param("market and outcomes", marks=pytest.mark.slow),
+    ]
+)
+def compare(request):
+    """Return a function that gives the run of the baseline and some of the options."""
+
+    def select(*names):
+        run, names = simulate(request.param), ("Today", *names)
+        options = tuple(option for option in run.scenario.options if option.name in names)
+        metrics = run.metrics.filter(pl.col("option").is_in(names))
+        return replace(run, scenario=replace(run.scenario, options=options), metrics=metrics)
+
+    return select
+
+
+def index_facts(findings):
+    """Return the facts of some findings, and of those within them, by kind."""
+    nested = (fact for finding in findings for fact in (finding, *finding.iter_facts()))
+    return {each.kind: each.facts for each in nested if isinstance(each, Finding)}
+
+
+def approx(expected):
+    return pytest.approx(expected, rel=0.1)
+
+
+def test_answer_names_the_step_with_its_volume_and_hours(compare):
+    facts = index_facts(decide(compare("Free")).reasons)["step_changes_most"]
+    assert facts["name"] == "check"
+    assert facts["volume"].facts["n"] == approx((8, 8))
+    assert facts["hours"] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
+
+
+def test_answer_names_the_group_whose_roster_changes(compare):
+    decision = decide(compare("More staff"))
+    facts = index_facts(decision.reasons)["group_changes_most"]
+    assert (decision.option, decision.discussed, facts["name"]) == (None, "More staff", "clerks")
+    assert facts["hours"].after == approx(3 * HOURS_PER_MIN)
+    assert facts["utilisation"].after == approx(0.75 * facts["utilisation"].before)
+
+
+@pytest.mark.parametrize(
+    ("option", "verdict", "freed_min", "value_per_min"),
+    [
+        ("Free", Verdict.CHOOSE, 6, 6 * 40),
+        ("Cheap", Verdict.CHOOSE, 6, 6 * 40),
+        ("Dear", Verdict.KEEP, 6, 6 * 40),
+        ("Partly", Verdict.CHOOSE, 4, 6 * 40 - 2 * 20),
+        ("No wage", Verdict.CHOOSE, 3, None),
+        ("No wage but cost", Verdict.TRADE_OFF, 3, None),
+    ],
+)
+def test_freed_time_is_weighed_against_its_cost(compare, option, verdict, freed_min, value_per_min):
+    decision = decide(compare(option))
+    facts = index_facts(decision.reasons)
+    assert (decision.verdict, decision.discussed) == (verdict, option)
+    assert facts["freed_time"]["hours"] == approx(freed_min * HOURS_PER_MIN)
+    values = [each["value"] for kind, each in facts.items() if kind.startswith("freed_value")]
+    assert values == approx([value_per_min * HOURS_PER_MIN] if value_per_min else [])
+    assert ("freed_without_wage" in facts) == (value_per_min is None)
+
+
+@pytest.mark.parametrize("option", ["Slight", "Moved"])
+def test_small_or_moved_work_is_not_freed(compare, option):
+    decision = decide(compare(option))
+    facts = index_facts(decision.reasons)
+    assert decision.option is None
+    assert "freed_time" not in facts
+    assert ("work_moves" in facts) == (option == "Moved")
+
+
+def test_first_sentence_gives_the_trade_off(compare):
+    decision = decide(compare("Faulty"))
+    first = index_facts(decision.reasons[:1])
+    assert decision.verdict is Verdict.TRADE_OFF
+    assert "freed_time" in first
+    assert first["balance"]["opposite"]
+
+
+def test_value_of_freed_time_enters_no_cost(compare):
+    card = Scorecard(compare("Cheap"))
+    option = card.get_result("Cheap")
+    assert card.compute_extra_cost(option) * card.periods_per_year == pytest.approx(4000, rel=0.05)
+    assert not card.has_market or card.get_mean_gain(option) < -2 * 4000
+
+
+def test_most_valuable_freed_time_wins_and_leads_the_table(compare):
+    run = compare("Cheap", "Free", "Dear", "Slight")
+    table = build_headline_table(run)
+    assert table.required == ("Today", "Free", "Cheap")
+    assert "checkers" in table.columns[0].heading
+    assert table.columns[0].numbers[:2] == approx((12 * HOURS_PER_MIN, 6 * HOURS_PER_MIN))
+
+
+def test_changed_workloads_are_only_those_that_change(compare):
+    card = Scorecard(compare("Moved"))
+    changed = {(each.kind, each.name) for each in find_changed_workloads(card, card.get_result("Moved"))}
+    assert changed == {("step", "check"), ("step", "file"), ("staff", "checkers"), ("staff", "clerks")}
+
+
+def test_every_sentence_on_staff_time_is_translated(compare):
+    for option in ("Dear", "Partly", "No wage but cost", "Faulty", "More staff"):
+        with use_language("zh"):
+            assert all(not text.isascii() for text in recommend_option(compare(option)).sentences)
