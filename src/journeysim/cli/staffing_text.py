@@ -2,29 +2,27 @@
 
 from __future__ import annotations
 
-import math
 import sys
 from collections.abc import Iterable, Iterator
-from datetime import date
 
 from rich.cells import cell_len
 
-from journeysim.answer import format_currency, list_map_warnings
+from journeysim.answer import Terms, list_map_warnings, phrase_findings
+from journeysim.answer.wording.search_phrases import format_percent_floor, format_weekday
 from journeysim.cli.guard import format_report_hint
 from journeysim.cli.search_texts import format_horizon
 from journeysim.cli.text_tables import TextTable, format_labelled
 from journeysim.journey import (
-    describe_violations,
-    format_date_range,
     format_day_key,
     format_span,
     list_queue_rules,
 )
 from journeysim.language import _, join_sentences, join_with_commas, translate_lazy, translate_name
 from journeysim.scenario import Scenario
-from journeysim.search import DEFAULT_REPLICATIONS, TODAY, Staffing, for_a_year
-from journeysim.search.staffing import RosterPlan, find_file_groups, suggest_headcounts
-from journeysim.units import WEEKDAYS, format_duration
+from journeysim.search import DEFAULT_REPLICATIONS, Staffing, for_a_year
+from journeysim.search.staffing import find_file_groups, suggest_headcounts
+from journeysim.search.staffing.findings import find_roster_answer, find_solver_gap
+from journeysim.units import format_duration
 
 ROSTER_PAGE = "week.html"
 """The file name of the printable roster, which is saved in the run's folder when planning by date."""
@@ -32,9 +30,8 @@ ROSTER_PAGE = "week.html"
 
 def format_staffing_answer(staffing: Staffing, scenario: Scenario | None = None) -> str:
     """Return the staffing recommendation in a few sentences (see `format_staffing`)."""
-    if staffing.plan.works:
-        return join_sentences([*_describe_named_roster(staffing), *list_roster_warnings(staffing)])
-    answer = join_sentences([_describe_cost(staffing), *list_roster_warnings(staffing)])
+    findings = (*find_roster_answer(staffing), *find_solver_gap(staffing))
+    answer = join_sentences(phrase_findings(findings, Terms.of(staffing.run.scenario)))
     return answer if scenario is None or staffing.by_date else for_a_year(answer, scenario)
 
 
@@ -143,115 +140,9 @@ def _join_with_and(names: Iterable[str]) -> str:
     return f" {_('and')} ".join(map(translate_name, names))
 
 
-def _describe_cost(staffing: Staffing) -> str:
-    """Describe the cost of the proposed shifts and explain any increase over today's roster."""
-    unit = f" {format_currency(staffing.journey.currency)}".rstrip()
-    if not staffing.cost_per_week(TODAY):
-        unit = _(" hours")
-    today, cost = staffing.amounts_per_week
-    costs = _("{cost} a week, {gap} more than today")
-    if not round(cost - today):
-        costs = _("{cost} a week, the same as today")
-    elif cost < today:
-        costs = _("{cost} a week, {gap} less than today")
-    costs = costs.format(cost=f"{cost:,.0f}{unit}", gap=f"{abs(cost - today):,.0f}")
-    answer = _("The cheapest shifts found that meet every target cost {costs}.")
-    if staffing.keeps_today:
-        return _(
-            "Keep today's roster: it meets every target. The cheapest shifts found cost {costs}."
-        ).format(costs=costs)
-    if staffing.missed:
-        answer = _(
-            "No shifts were found that meet every target. The best shifts cost {costs}, and miss the target "
-            "at {where}."
-        )
-    answer = answer.format(costs=costs, where=_format_missed_targets(staffing))
-    if cost > today and staffing.missed_today:
-        more = _(
-            " They cost more because today's roster misses the target at {places}. If today's service level "
-            "is acceptable, keep today's roster."
-        )
-        if staffing.to_match_today is not None:
-            more = _(
-                " They cost more because today's roster misses the target at {places}. If today's service "
-                "level is acceptable, other shifts achieve it for {saved} less than today's cost."
-            )
-        places = _join_with_and(dict.fromkeys(name for _kind, name in staffing.missed_today))
-        answer += more.format(places=places, saved=f"{today - (staffing.to_match_today or 0):,.0f}")
-    return answer + _describe_near_misses(staffing)
-
-
-def _format_missed_targets(staffing: Staffing) -> str:
-    return _(", ").join(_format_place(staffing, *missed) for missed in staffing.missed)
-
-
-def _format_place(staffing: Staffing, kind: str, name: str) -> str:
-    """Format a touchpoint's name, adding the day if the staffing plan differs between days."""
-    if len(staffing.kinds) == 1 and not staffing.by_date:
-        return translate_name(name)
-    days = _format_weekday(date.fromisoformat(kind)) if staffing.by_date else format_day_key(kind)
-    return _("{place} on {days}").format(place=name, days=days)
-
-
-def _describe_near_misses(staffing: Staffing) -> str:
-    """Return a sentence that lists the service targets that a roster narrowly misses.
-
-    A narrow miss is one within the tolerance.
-    """
-    places = [
-        f"{_format_place(staffing, kind, name)} ({_format_percent_floor(share)})"
-        for kind, name, share in staffing.nearly_met
-    ]
-    short = _(" Just short of the target: {places}.")
-    return short.format(places=_(", ").join(places)) if places else ""
-
-
-def _describe_named_roster(staffing: Staffing) -> Iterator[str]:
-    """Yield sentences on a roster of named staff: changed shifts, missed targets and broken rules."""
-    days = format_date_range(staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
-    if staffing.before is not None:
-        yield from [*_describe_shift_changes(staffing, staffing.before)] or [_("No shifts need to change.")]
-    if staffing.missed:
-        yield _(
-            "No roster was found that meets every target for {days}. This roster misses the target at "
-            "{where}."
-        ).format(days=days, where=_format_missed_targets(staffing))
-    else:
-        yield _("Every target is met for {days}.").format(days=days) + _describe_near_misses(staffing)
-    yield from describe_violations(staffing.journey, staffing.plan.lacks, _format_weekday)
-
-
 def list_roster_warnings(staffing: Staffing) -> list[str]:
     """Return a warning if the solver stopped before proving that the roster is nearly optimal."""
-    text = _("The search stopped early, so a roster that is up to {share} better may exist.")
-    return [text.format(share=f"{staffing.plan.gap:.0%}")] if staffing.plan.gap else []
-
-
-def _describe_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[str]:
-    """Yield a sentence for each employee whose hours or staff group differ from the earlier roster."""
-    now = staffing.plan.works
-    for kind, name in sorted({*now, *before.works}):
-        was, shift = before.works.get((kind, name)), now.get((kind, name))
-        then, hours = (format_span((each.start, each.end)) if each else "" for each in (was, shift))
-        change = _("{name} moves from {then} to {group} {hours}.")
-        if shift is None:
-            change = _("{name} is off instead of working {then}.")
-        elif was is None:
-            change = _("{name} works an extra shift: {group}, {hours}.")
-        elif (was.group, then) == (shift.group, hours):
-            continue
-        change = change.format(
-            name=name,
-            group=shift and shift.group,
-            hours=hours,
-            then=was and f"{translate_name(was.group)} {then}",
-        )
-        day = _format_weekday(date.fromisoformat(kind))
-        yield change if staffing.ill else _("{day}: {change}").format(day=day, change=change)
-
-
-def _format_weekday(day: date) -> str:
-    return f"{format_day_key(WEEKDAYS[day.weekday()])} {day:%m-%d}"
+    return [*phrase_findings(find_solver_gap(staffing), Terms.of(staffing.run.scenario))]
 
 
 def _find_groups_without_break(staffing: Staffing) -> list[str]:
@@ -274,22 +165,17 @@ def _format_service_level_rows(staffing: Staffing) -> Iterator[tuple[str, str, s
     for kind, target, today, with_shifts in staffing.results():
         name = target.touchpoint
         if len(staffing.kinds) > 1:
-            day = _format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
+            day = format_weekday(kind.dates[0]) if staffing.by_date else format_day_key(kind.name)
             name = _("{name}, {detail}").format(name=name, detail=day)
         limit = format_duration(target.limit_min)
         target_text = _("{share} in {limit}").format(share=f"{100 * target.share:g}%", limit=limit)
-        yield name, target_text, _format_percent_floor(today.mean), _format_percent_floor(with_shifts.mean)
-
-
-def _format_percent_floor(share: float) -> str:
-    """Format a share as a percentage, rounding down so that 79.6% does not appear to meet 80%."""
-    return f"{math.floor(100 * share + 1e-9)}%"
+        yield name, target_text, format_percent_floor(today.mean), format_percent_floor(with_shifts.mean)
 
 
 def _format_week_tables(staffing: Staffing) -> Iterator[list[str]]:
     """Yield a table for each staff group with its named employees' hours and breaks by date."""
     assignments = staffing.plan.works
-    head = ["", *(_format_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
+    head = ["", *(format_weekday(kind.dates[0]).replace(" ", "\n") for kind in staffing.kinds)]
     for group in sorted({shift.group for shift in assignments.values()}):
         rows = []
         for name in dict.fromkeys(key[1] for key, shift in assignments.items() if shift.group == group):

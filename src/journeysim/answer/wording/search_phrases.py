@@ -2,11 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import math
+from collections.abc import Mapping, Sequence
+from datetime import date
 
 from journeysim.answer.metric_columns import format_name_preview
 from journeysim.answer.wording.phrases import Phrase
-from journeysim.language import _, gettext_noop
+from journeysim.journey import describe_violations, format_date_range, format_day_key
+from journeysim.language import _, gettext_noop, join_sentences, translate_name
+from journeysim.units import WEEKDAYS
+
+
+def format_weekday(day: date) -> str:
+    """Format a date of a weekly roster, such as "Mon 02-01"."""
+    return f"{format_day_key(WEEKDAYS[day.weekday()])} {day:%m-%d}"
+
+
+def format_percent_floor(share: float) -> str:
+    """Format a share as a percentage, rounding down so that 79.6% does not appear to meet 80%."""
+    return f"{math.floor(100 * share + 1e-9)}%"
+
+
+def _list_places(places: Sequence[str]) -> str:
+    return _(", ").join(places)
+
+
+def _describe_week(template: str) -> Phrase:
+    return Phrase(template, join=_list_places, formats={"days": lambda dates: format_date_range(*dates)})
 
 
 def _list_choices(template: str) -> Phrase:
@@ -65,6 +87,62 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
         "{spent}: the share of customers served within {target} goes from {before} to {share}. That is {n} "
         "more customers a year (95% confidence interval {low} to {high})"
     ),
+    # A roster
+    "paid_hours": gettext_noop("{n} hours"),
+    "same_weekly_cost": gettext_noop("{cost} a week, the same as today"),
+    "cheaper_week": gettext_noop("{cost} a week, {gap} less than today"),
+    "dearer_week": gettext_noop("{cost} a week, {gap} more than today"),
+    "keep_roster": Phrase(
+        gettext_noop("Keep today's roster: it meets every target. The cheapest shifts found cost {costs}."),
+        join=_list_places,
+    ),
+    "shifts_met": Phrase(
+        gettext_noop("The cheapest shifts found that meet every target cost {costs}."), join=_list_places
+    ),
+    "shifts_missed": Phrase(
+        gettext_noop(
+            "No shifts were found that meet every target. The best shifts cost {costs}, and miss the target "
+            "at {where}."
+        ),
+        join=_list_places,
+    ),
+    "dearer_for_target": gettext_noop(
+        "They cost more because today's roster misses the target at {places}. If today's service level is "
+        "acceptable, keep today's roster."
+    ),
+    "cheaper_at_todays_level": gettext_noop(
+        "They cost more because today's roster misses the target at {places}. If today's service level is "
+        "acceptable, other shifts achieve it for {saved} less than today's cost."
+    ),
+    "place": Phrase("{place}", formats={"place": translate_name}),
+    "place_on_days": Phrase(gettext_noop("{place} on {days}"), formats={"days": format_day_key}),
+    "place_on_date": Phrase(gettext_noop("{place} on {days}"), formats={"days": format_weekday}),
+    "near_miss": Phrase("{place} ({share})", formats={"share": format_percent_floor}),
+    "near_misses": Phrase(gettext_noop("Just short of the target: {places}."), join=_list_places),
+    "week_met": _describe_week(gettext_noop("Every target is met for {days}.")),
+    "week_missed": _describe_week(
+        gettext_noop(
+            "No roster was found that meets every target for {days}. This roster misses the target at "
+            "{where}."
+        )
+    ),
+    "broken_rules": Phrase(
+        "{violations}",
+        formats={
+            "violations": lambda found: join_sentences(
+                describe_violations(found[0], found[1], format_weekday)
+            )
+        },
+    ),
+    "solver_gap": gettext_noop(
+        "The search stopped early, so a roster that is up to {share} better may exist."
+    ),
+    "same_shifts": gettext_noop("No shifts need to change."),
+    "shift": Phrase("{group} {hours}", formats={"group": translate_name}),
+    "moved_shift": gettext_noop("{name} moves from {then} to {group} {hours}."),
+    "day_off": gettext_noop("{name} is off instead of working {then}."),
+    "extra_shift": gettext_noop("{name} works an extra shift: {group}, {hours}."),
+    "on_date": Phrase(gettext_noop("{day}: {change}"), formats={"day": format_weekday}),
     # Variants
     "best_under": gettext_noop("{option} under {variants}"),
     "possibly_best_under": gettext_noop("possibly {option} under {variants}"),

@@ -6,6 +6,7 @@
 - ``roster_problem``: the inputs and results of roster planning, including named employees.
 - ``program``: the integer program that finds the cheapest roster.
 - ``search``: `staff`, which alternates between solving the program and simulating its roster.
+- ``findings``: what the search recommends.
 """
 
 from journeysim.journey import RosterViolation

@@ -1,0 +1,77 @@
+"""What a roster search recommends, as findings: the cost, the targets that are missed and changed shifts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date
+
+from journeysim.answer import Finding
+from journeysim.answer.decision.records import Count, EnteredMoney, Share
+from journeysim.journey import format_span
+from journeysim.search.staffing.roster_problem import TODAY, RosterPlan, Staffing
+
+
+def find_roster_answer(staffing: Staffing) -> Iterator[Finding]:
+    """Yield the findings of a roster search, without those of `find_solver_gap`."""
+    is_named, dates = bool(staffing.plan.works), (staffing.kinds[0].dates[0], staffing.kinds[-1].dates[0])
+    missed = tuple(_find_place(staffing, *each) for each in staffing.missed)
+    if not is_named:
+        yield from _find_cost(staffing, missed)
+    else:
+        if staffing.before is not None:
+            yield from [*_find_shift_changes(staffing, staffing.before)] or [Finding.of("same_shifts")]
+        yield Finding.of("week_missed" if missed else "week_met", days=dates, where=missed)
+    near = tuple(
+        Finding.of("near_miss", place=_find_place(staffing, kind, name), share=share)
+        for kind, name, share in staffing.nearly_met
+    )
+    if near and not (missed if is_named else staffing.keeps_today):
+        yield Finding.of("near_misses", places=near)
+    if is_named and staffing.plan.lacks:
+        yield Finding.of("broken_rules", violations=(staffing.journey, staffing.plan.lacks))
+
+
+def find_solver_gap(staffing: Staffing) -> list[Finding]:
+    """Return a warning if the solver stopped before proving that the roster is nearly optimal."""
+    return [Finding.of("solver_gap", share=Share(staffing.plan.gap))] if staffing.plan.gap else []
+
+
+def _find_cost(staffing: Staffing, missed: tuple[Finding, ...]) -> Iterator[Finding]:
+    """Yield the cost of the proposed shifts, and the reason for any increase over today's roster."""
+    today, cost = staffing.amounts_per_week
+    costs = Finding.of(
+        "same_weekly_cost" if not round(cost - today) else "cheaper_week" if cost < today else "dearer_week",
+        cost=EnteredMoney(cost) if staffing.cost_per_week(TODAY) else Finding.of("paid_hours", n=Count(cost)),
+        gap=Count(abs(cost - today)),
+    )
+    kind = "keep_roster" if staffing.keeps_today else "shifts_missed" if missed else "shifts_met"
+    yield Finding.of(kind, costs=costs, where=missed)
+    if cost > today and staffing.missed_today and not staffing.keeps_today:
+        yield Finding.of(
+            "dearer_for_target" if staffing.to_match_today is None else "cheaper_at_todays_level",
+            places=tuple(dict.fromkeys(name for _kind, name in staffing.missed_today)),
+            saved=Count(today - (staffing.to_match_today or 0)),
+        )
+
+
+def _find_place(staffing: Staffing, kind: str, name: str) -> Finding:
+    """Return a touchpoint, with the day if the plan differs between days."""
+    if staffing.by_date:
+        return Finding.of("place_on_date", place=name, days=date.fromisoformat(kind))
+    return Finding.of("place_on_days" if len(staffing.kinds) > 1 else "place", place=name, days=kind)
+
+
+def _find_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[Finding]:
+    """Yield each employee's day whose hours or staff group differ from the earlier roster."""
+    now = staffing.plan.works
+    for day, name in sorted({*now, *before.works}):
+        was, shift = (
+            each and Finding.of("shift", group=each.group, hours=format_span((each.start, each.end)))
+            for each in (before.works.get((day, name)), now.get((day, name)))
+        )
+        if was != shift:
+            kind = "day_off" if shift is None else "extra_shift" if was is None else "moved_shift"
+            change = Finding.of(kind, name=name, then=was, **(shift.facts if shift else {}))
+            yield (
+                change if staffing.ill else Finding.of("on_date", day=date.fromisoformat(day), change=change)
+            )
