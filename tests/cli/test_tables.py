@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 
 import polars as pl
@@ -14,6 +15,7 @@ import journeysim
 
 SCENARIO = """\
 scenario: Permits
+start_date: 2027-01-04
 days: 10
 replications: 4
 journey:
@@ -77,6 +79,7 @@ def read_number(cell):
 def test_details_begin_with_the_answer_and_fit_the_terminal(folder, details):
     assert details.startswith(show(folder).partition("Based on")[0])
     assert details.index("Based on") < details.index("(difference)") < details.index("groups that change")
+    assert len(details.splitlines()) <= 80
     assert max(map(cell_len, details.splitlines()[:-1])) <= 100
 
 
@@ -93,7 +96,9 @@ def test_every_option_has_its_changed_steps_and_staff(details):
     changes = details.partition("groups that change")[2]
     short = changes[changes.index("Short check") : changes.index("One slow inspector")]
     for label in ("  check", "  inspectors (staff)"):
-        before, after = map(read_number, read_row(short, label)[1].split(" → "))
+        before, after = map(
+            read_number, next(cell for cell in read_row(short, label) if "," in cell).split(" → ")
+        )
         assert before == pytest.approx(12 * 0.5 * 261, rel=0.15)
         assert after == pytest.approx(before / 2, rel=0.05)
     assert "clerks" not in short
@@ -102,7 +107,7 @@ def test_every_option_has_its_changed_steps_and_staff(details):
 
 def test_all_prints_every_table_of_results_and_each_note_once(folder, details):
     everything = show(folder, "--table", "all")
-    assert everything.startswith(details.partition("Steps and staff groups")[0])
+    assert everything.startswith(details.partition("Results of Today")[0])
     names = list_names(details)
     for name in names[: names.index("metrics")]:
         first_table = show(folder, "--table", name).split("\n\n")[2]
@@ -125,6 +130,15 @@ def test_a_delay_follows_its_step_and_is_given_in_days(folder):
     rows = re.findall(r"^online: (.*)", steps, re.MULTILINE)
     assert rows == ["form", "check", "check → collect", "collect"]
     assert re.search(r"online: check → collect\n  Today +[\d.]+ ±[\d.]+ +[34]\.\d( ±0\.\d)? days", steps)
+
+
+def test_the_peak_of_a_backlog_has_its_dates_in_the_table_and_in_json(folder):
+    peaks = show(folder, "--table", "back-office").partition("Peak of each backlog")[2]
+    files, peak_date, cleared = read_row(peaks, "check: One slow inspector")
+    assert (peak_date, cleared) == ("2027-01-15", "not in this run")
+    backlogs = json.loads(show(folder, "--json"))["backlogs"]
+    (slow,) = [each for each in backlogs if each["option"] == "One slow inspector"]
+    assert (round(slow["files"]), slow["peak_date"], slow["cleared_date"]) == (int(files), peak_date, None)
 
 
 def test_the_refused_are_less_satisfied_than_the_others(folder):

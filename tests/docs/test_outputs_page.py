@@ -42,6 +42,12 @@ def test_page_lists_the_supported_formats_and_tables(found: Run, tmp_path: Path)
         assert export(found, "csv", tmp_path / f"{table}.csv", table=table).is_file()
 
 
+@pytest.mark.parametrize("table", ["cases", "timeline"])
+def test_page_lists_the_columns_of_cases_and_their_intervals(found: Run, table: str) -> None:
+    rows = re.findall(rf"^\| (?:table \| columns|{table} \|).*", BEFORE, re.MULTILINE)
+    assert re.findall(r"`(\w+)`", "".join(rows)) == found.table(table).columns
+
+
 def test_page_lists_the_exported_event_names(found: Run, tmp_path: Path) -> None:
     log = json.loads(export(found, "ocel", tmp_path / "log.json").read_text(encoding="utf-8"))
     names = {event["name"] for event in log["eventTypes"]}

@@ -24,14 +24,13 @@ from journeysim.answer.metric_columns import (
 )
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.scorecard import CHANGED_DAYS
-from journeysim.branch import format_exit_name
+from journeysim.branch import DELAY_ARROW, format_exit_name
 from journeysim.journey import format_day_key
 from journeysim.language import _, gettext_noop, translate_name
 from journeysim.market.customers.state import NO_CASE
 from journeysim.units import WEEKDAYS
 
 _LARGEST_FIRST = ("choice", "source_need", "source_touchpoint")
-_DELAY_ARROW = " -> "
 
 
 @dataclass(frozen=True)
@@ -109,7 +108,7 @@ class Breakdown:
                 parts,
                 key=lambda part: (
                     _find(needs, part.name.removesuffix(part.place)),
-                    _find(steps, part.name.partition(_DELAY_ARROW)[0]),
+                    _find(steps, part.name.partition(DELAY_ARROW)[0]),
                 ),
             )
         return parts
@@ -133,7 +132,7 @@ def _build_part(run: ComparedRun, scope: str, name: str, by_option: dict[str, Es
             (each for each in needs if name.startswith(format_exit_name(each, ""))), key=len, default=""
         )
         place = name.removeprefix(format_exit_name(need, ""))
-        label = " → ".join(map(translate_name, place.split(_DELAY_ARROW)))
+        label = " → ".join(map(translate_name, place.split(DELAY_ARROW)))
         if need and len(needs) > 1:
             label = _("{part}: {option}").format(part=need, option=label)
     elif scope in ("outcome", "last_outcome"):

@@ -59,8 +59,8 @@ from journeysim.statistics import finite_or_none
 
 _CASE_COLUMNS = build_columns(SUCCESS_RATE, SUCCESSES, DAYS_TO_SUCCESS, CLOSED_IN_TIME, BACKLOG, ENQUIRIES)
 _MARKET_CHAIN = (
-    "wait_mean_min", SERVICE_LEVEL, "score_mean", "satisfied_fraction", "told_bad", "lost",
-    "retained_fraction", "customers_end", "net_value_per_year", "worth_3_years",
+    "wait_mean_min", SERVICE_LEVEL, "satisfied_fraction", "told_bad", "retained_fraction", "customers_end",
+    "net_value_per_year", "worth_3_years",
 )  # fmt: skip
 _MINOR_BESIDE_CASES = (
     "days_to_resolution_mean", "wait_p90_min", "served_fraction", "score_mean", "visit_promoter_score",
@@ -154,15 +154,20 @@ def _list_changes(card: Scorecard, option: OptionResult) -> Iterator[_Change]:
     for work in list_workloads(card, option):
         name = work.name if work.kind == "step" else ""
         effects = [card.get_effect(option, metric, scope, name) for scope, metric in _WAITS.items()]
-        if work.is_changed or any(effect.is_significant for effect in effects):
-            waits = (
-                Levels(
-                    math.inf if card.is_rising(card.baseline, effect.key) else effect.before,
-                    math.inf if card.is_rising(option, effect.key) else effect.after,
-                )
-                for effect in effects
+        waits = [
+            Levels(
+                math.inf if card.is_rising(card.baseline, effect.key) else effect.before,
+                math.inf if card.is_rising(option, effect.key) else effect.after,
             )
-            yield _Change(work.kind, work.name, work.volume, work.hours, work.utilisation, *waits)
+            for effect in effects
+        ]
+        pairs = zip(effects, waits, strict=True)
+        if work.is_changed or any(
+            effect.is_significant and wait.before != wait.after for effect, wait in pairs
+        ):
+            # A group's volume would count all the customers of a queue at which it only helps out.
+            volume = work.volume if name else Levels(math.nan, math.nan)
+            yield _Change(work.kind, work.name, volume, work.hours, work.utilisation, *waits)
 
 
 def build_changes_tables(run: ComparedRun, max_rows: int | None = None) -> list[DataTable]:
@@ -178,10 +183,14 @@ def build_changes_tables(run: ComparedRun, max_rows: int | None = None) -> list[
     rows: list[tuple[str, ...]] = []
     for option in card.others:
         changes = list(_list_changes(card, option))
-        title = option.name if changes else _("{option}: no clear change").format(option=option.name)
-        rows += [(translate_name(title), *blank), *map(_format_change, changes[:max_rows])]
-        if more := len(changes) - len(changes[:max_rows]):
-            rows.append(("  " + _("and {n} more: add --table changes").format(n=more), *blank))
+        shown, title = changes[:max_rows], translate_name(option.name)
+        if not changes:
+            title = _("{option}: no clear change").format(option=option.name)
+        elif len(shown) < len(changes):
+            title = _("{option} ({n} more with --table changes)").format(
+                option=option.name, n=len(changes) - len(shown)
+            )
+        rows += [(title, *blank), *map(_format_change, shown)]
     used = [0, *(at for at in range(1, len(head)) if any(row[at] for row in rows))]
     caption = _("Steps and staff groups that change: {baseline} → option").format(baseline=card.baseline.name)
     cells = tuple(tuple(row[at] for at in used) for row in rows)

@@ -132,7 +132,9 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
     "promises": replace(
         _break_down(case_tables.PROMISES), select=_select_rows(overall=case_tables.PROMISES.columns)
     ),
-    "back-office": replace(_break_down(case_tables.BACK_OFFICE), select=_select_rows("work", "work_date")),
+    "back-office": ResultTable(
+        _for_all_options(case_tables.build_back_office_tables), _select_rows("work", "work_date")
+    ),
     "touchpoints": ResultTable(_for_all_options(tables.build_touchpoint_tables), _select_rows("touchpoint")),
     "staff": _break_down(breakdowns.STAFF),
     "days": _break_down(breakdowns.DAY_TYPES, breakdowns.CHANGED_DAY_SETS),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from itertools import groupby
 
@@ -27,8 +27,10 @@ from journeysim.errors import InputError
 from journeysim.language import _, translate_name
 
 _ALL = "all"
-_MAX_CHANGES = 4
-"""The most steps and staff groups that ``--details`` lists for one option."""
+_MAX_LINES = 76
+"""The length that ``--details`` aims at, which leaves room for a few warnings within 80 lines."""
+_CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2)
+"""How many steps and staff groups it lists for each option: the first number that fits."""
 _RECORD_ROWS = 10
 _MAX_NAME_WIDTH = 30
 
@@ -56,10 +58,12 @@ class TableRequest:
         if not (self.has_details or self.names):
             return answer
         self._check_names([run], ())
-        blocks = [answer, details] if self.has_details else [translate_name(run.scenario.name)]
-        blocks += self._format_tables(run, "\n".join(blocks), with_details=self.has_details and not details)
-        saved = [_("Saved in {folder}").format(folder=run.folder)] if run.folder and not details else []
-        return "\n\n".join(filter(None, [*blocks, "\n".join([*saved, _list_names(list_table_names([run]))])]))
+        above = [answer, details] if self.has_details else [translate_name(run.scenario.name)]
+        last = _list_names(list_table_names([run]))
+        if run.folder is not None and self.names:
+            last = _("Saved in {folder}").format(folder=run.folder) + f"\n{last}"
+        tables = self._format_tables(run, "\n".join(above), with_details=self.has_details and not details)
+        return "\n\n".join(filter(None, [*above, *tables, last]))
 
     def format_variants(self, runs: Sequence[Run], comparison: str, answers: Sequence[str]) -> str:
         """Return the text to print for a run with variants; ``answers`` has one for each with details."""
@@ -82,16 +86,31 @@ class TableRequest:
     def _format_tables(self, run: Run, earlier: str, *, with_details: bool) -> list[str]:
         """Return a block of text for each table, without the notes that ``earlier`` already has."""
         names = dict.fromkeys((*(RESULT_TABLES if _ALL in self.names else ()), *self.names))
-        tables = []
-        if with_details:
-            tables = [build_comparison_table(run)]
-            tables += [] if "changes" in names else build_changes_tables(run, _MAX_CHANGES)
-        tables += _build_tables(run, names)
-        blocks = ["\n".join(format_data_table(table)) for table in drop_repeated_notes(tables, earlier)]
-        sample = _describe_sample(run)
-        if not self.has_details:  # the answer has its own warning
-            sample += format_small_sample_warning(run.options[0].replications, run.recorded_days)
-        return ["\n".join(sample), *blocks] if blocks else []
+        named = list(_build_tables(run, names))
+        above = [line for reason in (run.stop.lines() if run.stop else ()) for line in wrap_text(reason)]
+        if named:
+            above[:0] = wrap_text(add_full_stop(describe_sampling(run)), indent="")
+            # An answer has its own warning.
+            if not self.has_details:
+                above += format_small_sample_warning(run.options[0].replications, run.recorded_days)
+        if not with_details:
+            return _format_blocks(above, named, earlier) if named else []
+        main = build_comparison_table(run)
+        if named:
+            changes = [] if "changes" in names else build_changes_tables(run)
+            return _format_blocks(above, [main, *changes, *named], earlier)
+        caption = _("{table} (± 95% confidence interval)").format(table=main.caption)
+        for count in _CHANGES_PER_OPTION:
+            tables = [replace(main, caption=caption), *build_changes_tables(run, count)]
+            blocks = _format_blocks(above, tables, earlier)
+            if len("\n\n".join([earlier.rstrip(), *blocks, "names"]).splitlines()) <= _MAX_LINES:
+                break
+        return blocks
+
+
+def _format_blocks(above: Sequence[str], tables: Sequence[DataTable], earlier: str) -> list[str]:
+    blocks = (above, *map(format_data_table, drop_repeated_notes(tables, earlier)))
+    return ["\n".join(lines) for lines in blocks if lines]
 
 
 def _build_tables(run: Run, names: Iterable[str]) -> Iterator[DataTable]:
@@ -117,14 +136,6 @@ def _format_value(value: object) -> str:
     if isinstance(value, datetime):
         return f"{value:%Y-%m-%d %H:%M}"
     return "-" if value is None else f"{value:z,.2f}" if isinstance(value, float) else str(value)
-
-
-def _describe_sample(run: Run) -> list[str]:
-    """Return the lines that say what the estimates are based on, and what ± means."""
-    lines = wrap_text(add_full_stop(describe_sampling(run)), indent="")
-    for reason in run.stop.lines() if run.stop is not None else ():
-        lines += wrap_text(reason)
-    return lines
 
 
 def _list_names(names: Sequence[str]) -> str:

@@ -91,12 +91,11 @@ def export(
     to : the format, one of `FORMATS`.
     path : the output file. By default, the file is named after its content and written to ``exports`` in the
         run's folder.
-    table : for CSV and Parquet, one of `TABLES`. Tables cover all options and replications, except that
-        stories and the network cover one replication. The default is the steps or, for a run with variants,
-        the table that compares the variants.
+    table : for CSV and Parquet, one of `TABLES`. The default is the steps or, for a run with variants, the
+        table that compares the variants.
     option : the option whose event log, journey or roster is exported. The default is the baseline.
     replication : the replication (starting at 1) of an event log, or of a table that is built by simulating
-        the run again. The default is the first for logs, stories and the network, and otherwise all.
+        the run again. Logs use the first by default, and tables those of the run's attribute.
     excel : write CSV for Excel rather than for scripts, with a byte order mark and the locale's separators.
 
     Returns
@@ -257,11 +256,8 @@ def select_export_table(
         if frame.is_empty() and name not in ("differences", "contrasts", "months"):
             raise refuse_table([run], name)
         return frame.lazy()
-    number = None if replication is None else check_replication(run, replication)
-    if number is not None and name in ("cases", "timeline"):
-        records: pl.DataFrame = getattr(run, name).filter(replication=number)
-    else:
-        records = getattr(run if number is None else run.trace(number), name)
+    source = run if replication is None else run.trace(check_replication(run, replication))
+    records: pl.DataFrame = getattr(source, name)
     return records.lazy()
 
 

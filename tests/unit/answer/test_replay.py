@@ -13,7 +13,7 @@ from journeysim import InputError
 from journeysim.scenario import RESULTS
 
 (EARLIER,) = Path("tests/kept/3/runs").resolve().glob("a-quarter-of-loans-*")
-TABLES = ("stories", "network", "customers")
+TABLES = ("cases", "timeline", "stories", "network", "customers")
 
 
 @pytest.fixture(scope="module")
@@ -48,6 +48,12 @@ def test_rounding_errors_and_metrics_of_one_version_do_not_count(earlier):
 def test_a_run_that_shares_no_metric_with_its_replay_is_refused(earlier):
     with pytest.raises(InputError, match="gave different results"):
         _ = replace(earlier, metrics=earlier.metrics.with_columns(pl.col("metric") + "_old")).stories
+
+
+def test_cases_of_a_market_can_be_chosen_by_replication(earlier):
+    both = earlier.trace([0, 1])
+    assert both.cases.filter(replication=0).equals(earlier.cases)
+    assert set(both.timeline["replication"]) == {0, 1}
 
 
 @pytest.mark.filterwarnings("ignore:market. no segment has a margin")

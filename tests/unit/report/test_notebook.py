@@ -119,7 +119,7 @@ def test_input_error_shows_each_problem_and_hint_on_a_line():
     assert journeysim.StoppedEarly("lost")._render_traceback_() == ["StoppedEarly: lost"]
 
 
-@pytest.mark.parametrize("table", ["summary", "differences", "months", "steps", "visits"])
+@pytest.mark.parametrize("table", ["summary", "differences", "months", "steps", "visits", "cases"])
 def test_table_docstrings_describe_every_column(run, table):
     docstring = getattr(journeysim.Run, table).__doc__
     assert [name for name in getattr(run, table).columns if f"``{name}``" not in docstring] == []

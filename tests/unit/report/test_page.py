@@ -18,6 +18,7 @@ from tests.support.pages.report_runs import CHINESE, HOSTILE, LONG
 from tests.support.small_branch import small_scenario
 
 from journeysim import Run, load_scenario, open_run, run
+from journeysim.answer import describe_basis, recommend_option
 from journeysim.files import to_yaml
 from journeysim.report import report_html, write_report
 from journeysim.tones import TONES
@@ -126,7 +127,7 @@ def test_chain_has_one_picture_and_one_sentence_per_part(
     first, *sections = tree.iter("section")
     assert first.get("class") == "first"
     assert [section.get("aria-labelledby") for section in sections[: len(parts) + 1]] == [*parts, "answer"]
-    assert len(list(tree.iter("figure"))) == len(parts)
+    assert len(list(tree.iter("figure"))) == len(parts) + (kind != "bare")
     for section in sections[: len(parts)]:
         (sentence,), (_figure,) = map(text_of, section.findall("p")), section.findall("figure")
         assert re.fullmatch(r"((?!\. ).)+\.", sentence)
@@ -242,11 +243,11 @@ def test_huge_grid_lists_the_100_most_different_options() -> None:
     assert min(size[name] for name in listed) >= max(size[name] for name in size.keys() - listed)
 
 
-def read_uncertainty_remarks(page: str) -> dict[str, str]:
-    """Return the page's remarks on uncertainty, keyed by subject."""
+def read_remarks(page: str) -> dict[str, str]:
+    """Return the page's remarks on the run, keyed by subject."""
     remarks: dict[str, str] = {}
     subject = ""
-    for element in section_of(page, "uncertain").iterfind("dl/*"):
+    for element in section_of(page, "analyst").iterfind("dl/*"):
         if element.tag == "dt":
             subject = text_of(element)
         else:
@@ -254,56 +255,24 @@ def read_uncertainty_remarks(page: str) -> dict[str, str]:
     return remarks
 
 
-def test_single_replication_warns_that_there_are_no_intervals(reports: Reports) -> None:
-    remarks = read_uncertainty_remarks(reports("bare")[1])
-    assert (
-        remarks["Random variation"]
-        == "One simulation gives no confidence intervals, so any difference may be random variation."
-    )
-    assert "Comparing several options" not in remarks
-    assert "no market" in remarks["The model"]
+@pytest.mark.parametrize("kind", ["bare", "options", "market", "observed"])
+def test_every_caveat_of_the_decision_appears_once(reports: Reports, kind: str) -> None:
+    result, page = reports(kind)
+    text = text_of(parsed(page)).lower()
+    caveats = describe_basis(result, recommend_option(result).option, "page")
+    assert len(caveats) > 1
+    assert [text.count(caveat.lower()) for caveat in caveats[1:]] == [1] * (len(caveats) - 1)
 
 
-def test_few_replications_give_a_warning(reports: Reports) -> None:
-    result, page = reports("options")
-    chance = read_uncertainty_remarks(page)["Random variation"]
-    assert "Only 3 simulations were run" in chance
-    wait = result.baseline.metrics["wait_mean_min"]
-    assert f"±{wait.half_width / wait.mean:.1%}" in chance
-
-
-def test_significant_differences_are_counted(reports: Reports) -> None:
-    counts = re.match(
-        r"Of the (\d+) differences .*? (\d+) are clear",
-        read_uncertainty_remarks(reports("options")[1])["Comparing several options"],
-    )
-    assert counts
-    total, real = map(int, counts.groups())
-    # The last option changes nothing at all.
-    assert 0 < real <= total * 2 / 3
-
-
-def test_market_report_describes_horizon_and_behaviour(reports: Reports) -> None:
-    remarks = read_uncertainty_remarks(reports("market")[1])
-    assert "multiplied by 12/5" in remarks["The horizon"]
-    assert "Behaviour: Rules of thumb, with changes. Treat customer numbers" in remarks["The model"]
-
-
-def test_log_is_compared_with_the_confidence_interval(reports: Reports) -> None:
-    result, page = reports("observed")
-    remarks = read_uncertainty_remarks(page)["Comparison with the records"]
-    assert "Mean wait, min: 1.17 in the log and" in remarks
-    assert result.observed is not None
-    wait, interval = result.observed.metrics["wait_mean_min"], result.baseline.metrics["wait_mean_min"]
-    is_near = interval.low <= wait <= interval.high
-    assert ("there is no clear difference" if is_near else "this is a clear difference") in remarks
+def test_market_report_says_how_amounts_are_annualised(reports: Reports) -> None:
+    assert "multiplied by 12/5" in text_of(find_answer_section(reports("market")[1]))
 
 
 def test_warnings_omit_local_file_paths(tmp_path: Path) -> None:
     crowded = small_scenario("days: 1\nreplications: 1\nset: {staff.tellers.count: 1}\n")
     (tmp_path / "crowded.yaml").write_text(crowded)
     page = report_html(run(load_scenario(tmp_path / "crowded.yaml"), jobs=1))
-    assert "touchpoints.counter" in read_uncertainty_remarks(page)["Warnings about the input"]
+    assert "touchpoints.counter" in read_remarks(page)["Warnings about the input"]
     assert str(tmp_path) not in page
 
 
@@ -323,14 +292,9 @@ def test_branch_report_lists_only_experience_parameters(reports: Reports) -> Non
     assert drawn not in of_visits
     source = "TARP, according to secondary sources: 2 to 20, depending on the industry"
     assert ["money.acquisition_cost_ratio", "2 to 20", source] in [list(row) for row in of_market[drawn]]
-    for kind, shown in (("options", of_visits), ("market", of_market)):
+    for shown in (of_visits, of_market):
         rows = shown[all_constants][1:]
         assert sum(int(row[1]) for row in shown["Behaviour parameters by type of source"][1:]) == len(rows)
-        guessed = sum(row[3].startswith("assumption") for row in rows) / len(rows)
-        assert (
-            f"{guessed:.0%} of the behaviour parameters used are assumed"
-            in read_uncertainty_remarks(reports(kind)[1])["The model"]
-        )
 
 
 @pytest.mark.slow
