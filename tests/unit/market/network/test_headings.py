@@ -9,6 +9,7 @@ import networkx as nx
 import pandas as pd
 import pytest
 
+from journeysim import InputError
 from journeysim.journey import Document
 from journeysim.market import NetworkForm
 from journeysim.market.network import columns, edge_list
@@ -52,6 +53,13 @@ def test_a_data_frame_uses_source_and_target_first():
     table = pd.DataFrame({"from": [*"NSN"], "to": [*"SNS"], "source": [*"abc"], "target": [*"bcd"]})
     assert read_object(table) == PATH
     assert read_object(table, **{"from": "from", "to": "to"}) == {("N", "S"): True}
+
+
+def test_a_data_frame_whose_ends_share_no_id_uses_its_first_two_columns():
+    table = pd.DataFrame({"customer": ["ann", "ann"], "shop": [7, 8], "amount": [1.5, 2.5]})
+    assert read_object(table) == {("7", "ann"): True, ("8", "ann"): True}
+    with pytest.raises(InputError, match="name the two columns"):
+        read_object(table.assign(customer=["first", "second"]))
 
 
 @pytest.mark.parametrize(
