@@ -1,4 +1,4 @@
-"""The cost of a delay between visits: a market of fraud claims, with and without the wait for a decision."""
+"""The cost of waits between visits: a market of fraud claims, with several kinds of wait for a decision."""
 
 from __future__ import annotations
 
@@ -15,7 +15,22 @@ MAX_DELAY_RATIO = 2.0
 _DELAY = {"after": "15 working days", "acceptable_wait": {"lognormal": {"median": "10 days", "sigma": 0.5}}}
 
 
-def _build_scenario(delay: dict[str, Any]) -> dict[str, Any]:
+_FILES = {"lane": "back", "without_customer": True, "queue": "files", "service_time": "20 min"}
+
+
+def list_markets_with_waits() -> list[tuple[str, dict[str, Any], float]]:
+    """Return the name and scenario of each market, and the most CPU time as a multiple of the last release's.
+
+    A queued contact on the same day makes the engine simulate that day again.
+    """
+    return [
+        ("a market with a delay", _build_scenario(_DELAY), 1.15),
+        ("a market with files, then a delay", _build_scenario({"after": "3 days"}, has_files=True), 1.15),
+        ("a market with files, then a queue at once", _build_scenario({}, has_files=True), 3.0),
+    ]
+
+
+def _build_scenario(delay: dict[str, Any], *, has_files: bool = False) -> dict[str, Any]:
     def call(minutes: int, rules: list[dict[str, Any]]) -> dict[str, Any]:
         service = {"gamma": {"mean": f"{minutes} min", "cv": 0.5}}
         return {
@@ -45,6 +60,12 @@ def _build_scenario(delay: dict[str, Any]) -> dict[str, Any]:
             "decision": call(5, decisions),
         },
     }
+    if has_files:
+        steps: Any = journey["touchpoints"]
+        steps["investigate"] = {"stage": "Claim", **_FILES, "next": steps["report"]["next"]}
+        steps["report"]["next"] = [{"to": "investigate"}]
+        journey["queues"] = {"calls": {}, "files": {}}
+        journey["staff"] = {"agents": {"count": 2, "serves": ["calls", "files"], "cost_per_hour": 26}}
     return {
         "scenario": "Fraud claims",
         "journey": journey,

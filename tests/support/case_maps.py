@@ -1,0 +1,118 @@
+"""Seeded random maps with every kind of wait, and the record of cases that they produce."""
+
+import json
+import random
+from typing import NamedTuple
+
+import polars as pl
+
+from journeysim.answer.case_ledger import build_cases_table, build_timeline, order_ledger
+from journeysim.branch import list_open_days, list_warm_up_days
+from journeysim.experience import score_replication
+from journeysim.market import load_behaviour
+from tests.support.claims import MONDAY
+
+BEHAVIOUR = load_behaviour().behaviour
+
+
+class Record(NamedTuple):
+    metrics: dict  # by (scope, name, metric), and the overall ones also by metric
+    cases: pl.DataFrame
+    timeline: pl.DataFrame
+
+
+def record_cases(journey, days, replication=0, *, warm_up=False, engine="auto", first=MONDAY):
+    """Simulate a map. Without a warm-up, the tables hold every case that the metrics count."""
+    days = list_open_days(journey, first, days)
+    days = (*list_warm_up_days(journey, days[0]), *days) if warm_up else days
+    scored = score_replication(
+        journey,
+        days,
+        BEHAVIOUR,
+        seed=1,
+        replication=replication,
+        target_wait_min=10,
+        engine=engine,
+        keep_steps="ledger",
+    )
+    metrics = {(m.scope, m.name, m.metric): m.value for m in scored.metrics}
+    metrics |= {metric: value for (scope, _, metric), value in metrics.items() if scope == "all"}
+    ledger = order_ledger(scored.steps)
+    return Record(metrics, build_cases_table(ledger), build_timeline(ledger))
+
+
+def draw_case_map(seed):
+    """Return a map of applications in which each feature of a wait is present or absent by chance."""
+    luck = random.Random(seed)
+
+    def maybe(chance=0.5, **keys):
+        return keys if luck.random() < chance else {}
+
+    def delay():
+        return {"after": luck.choice(["20 min", {"exponential": {"mean": "5 h"}}, "2 days", "1 working day"])}
+
+    def reactions():
+        enquiries = {"to": luck.choice(["phone", "tracker"]), "per_week": [luck.choice([1, 6]), 4]}
+        return maybe(patience="5 days") | maybe(acceptable_wait="1 day") | maybe(status_enquiries=enquiries)
+
+    def file(time, **keys):
+        return {"lane": "back", "without_customer": True, "service_time": time} | keys
+
+    def decision():
+        onward = {"to": luck.choice(["sign", "letter", "desk"])} | (delay() if luck.random() < 0.5 else {})
+        return [{"to": "leave", "outcome": "declined", "probability": 0.25}, onward]
+
+    paid, clerks = [{"to": "leave", "outcome": "paid"}], luck.choice(["advisers", "clerks"])
+    deadline = luck.choice([{"outcome": "expired"}, {"to": "review"}, {"to": "desk"}, {"to": "letter"}])
+    limits = maybe(deadline={"after": "2 days"} | deadline | maybe(0.3, **{"from": "check"}))
+    limits |= maybe(promised_within="1 day", **maybe(score_if_late=-0.3))
+    files = {"check": file("25 min", served_by=clerks, cost=4, next=decision())}
+    files["check"] |= maybe(in_parallel=["bureau"]) | maybe(0.3, fails=0.2, if_failed="letter")
+    again = {"to": "desk", "probability": 0.2} | delay() | reactions()
+    data = {
+        "journey": f"Applications {seed}",
+        "hours": {"mon-fri": luck.choice(["09:00-17:00", "09:00-12:00, 13:00-16:00"])},
+        "arrivals": {"per_hour": 2},
+        "patience": "30 min",
+        "segments": {"young": {"share": 0.5}, "old": {"share": 0.5}},
+        "needs": {
+            "by app": {"share": 0.4, "start": "form"} | limits,
+            "in person": {"share": 0.4, "start": "talk"},
+            "cash": {"share": 0.2, "start": "till"},
+        },
+        "staff": {
+            name: {"count": luck.choice([1, 2]), "cost_per_hour": 30} for name in ("advisers", "clerks")
+        },
+        "outcomes": {
+            "paid": {"kind": "success", "value": 100},
+            "declined": {"kind": "loss"} | maybe(score=-0.5),
+            "expired": {"kind": "loss", "score": -0.6},
+        },
+        "touchpoints": {
+            "form": {"channel": "app", "service_time": "8 min", "next": [{"to": "check"} | reactions()]},
+            "talk": {
+                "served_by": "advisers",
+                "service_time": "12 min",
+                "next": [again, {"to": "check"} | reactions()],
+            },
+            "till": {
+                "served_by": "advisers",
+                "service_time": "3 min",
+                "next": [{"to": "till", "probability": 0.2} | delay(), {"to": "leave"}],
+            },
+            **files,
+            "bureau": file({"exponential": {"mean": "6 h"}}, next="leave"),
+            "review": file("10 min", served_by="clerks", next=decision()),
+            "phone": {"channel": "phone", "served_by": "advisers", "service_time": "2 min", "next": "leave"},
+            "tracker": {"channel": "app", "service_time": "1 min", "next": "leave"},
+            "sign": {"channel": "app", "service_time": "2 min", "next": paid},
+            "letter": {"channel": "post", "next": paid},
+            "desk": {"served_by": "advisers", "service_time": "6 min", "cost": 2, "next": paid},
+        },
+    } | maybe(0.4, channels={"app": {"hours": {"mon-sat": "06:00-23:00"}, "out_of_hours_per_hour": 0.2}})
+    for name in ("review", "bureau", "phone", "tracker", "sign", "letter"):
+        step = data["touchpoints"].pop(name)
+        if f'"{name}"' in json.dumps(data):
+            data["touchpoints"][name] = step
+    used = {step.get("served_by") for step in data["touchpoints"].values()}
+    return data | {"staff": {name: group for name, group in data["staff"].items() if name in used}}
