@@ -86,10 +86,10 @@ def build_result_picture(
     """
 
     def is_deciding(column: HeadlineColumn) -> bool:
-        return (column.key.metric if column.key else column.metric) == metric
+        return (column.key or column).metric == metric
 
     results = [column for column in table.columns if column.key or column.metric]
-    changed = [each for each in results if is_deciding(each) or each.weight[0] >= EffectSize.SMALL]
+    changed = [each for each in results if is_deciding(each) or each.size >= EffectSize.SMALL]
     # The dots of a market need the room of two panels.
     columns = sorted(changed or results[:1], key=lambda column: not is_deciding(column))
     columns = columns[: _MAX_PANELS - card.has_market]
