@@ -9,6 +9,7 @@ import pytest
 from tests.support.branch.days import BUSY, changed, make_journey, one_queue, simulate_single_batch, with_log
 
 from journeysim.branch import ArrivalArrays, hash_name
+from journeysim.branch.sampling.arrivals import count_row_copies
 from journeysim.units import TICKS_PER_MINUTE, to_ticks
 
 HOUR = to_ticks(60)
@@ -113,3 +114,9 @@ def test_log_rows_are_assigned_to_their_days() -> None:
     batch = simulate_single_batch(journey, 3)
     assert batch.arrivals.day.tolist() == [0, 0, 1, 2, 2, 2]
     assert batch.arrivals.order.tolist() == [1, 4, 3, 0, 2, 5]
+
+
+def test_rounding_error_in_the_demand_adds_nobody_to_a_log() -> None:
+    rows = np.arange(100)
+    assert count_row_copies(rows, np.full(100, np.nextafter(1, 2))).tolist() == [1] * 100
+    assert count_row_copies(rows, np.full(100, 1.001)).sum() == 101
