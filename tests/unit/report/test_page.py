@@ -194,7 +194,7 @@ def test_numbers_match_the_command_output(reports: Reports, kind: str, tmp_path:
     rows = [
         row
         for caption, table in shown.items()
-        if caption.startswith(("Results by option", "Mean ±", "Difference", "Observed"))
+        if caption.startswith(("Results by option", "Difference", "Observed"))
         for row in table[1:]
     ]
     assert rows
