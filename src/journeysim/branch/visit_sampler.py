@@ -38,6 +38,7 @@ class BranchInMarket:
 
     customers: BranchCustomers  # the branch's customers among the people nearby
     catchment: Catchment  # the people nearby, with their visit rates on the simulated days
+    out_of_hours: Catchment  # the same people, with their visit rates while the branch is closed
     cache: DrawCache  # draws shared among the options
     guests: tuple[BranchCustomers, ...] = ()  # customers of other branches that are closed
     # shape (people in the market,), the share of visits made by each person who has not yet learnt that a
@@ -73,11 +74,15 @@ class VisitSampler:
         if not journey.channels:
             return []
         if market is None:
-            parts = [draw_out_of_hours_arrivals(journey, plan, day, until, streams, self.demand_factor)]
+            parts = [
+                draw_out_of_hours_arrivals(
+                    journey, plan, day, until, streams, np.atleast_2d(self.demand_factor)[-1]
+                )
+            ]
         else:
             parts = []
             for number, people in enumerate(
-                [replace(market.customers, catchment=market.catchment), *market.guests]
+                [replace(market.customers, catchment=market.out_of_hours), *market.guests]
             ):
                 candidates = draw_out_of_hours_candidates(
                     journey, plan, day, self.pending, people.catchment, streams, market.cache
@@ -109,7 +114,7 @@ class VisitSampler:
     def _draw_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
         """Sample the arrivals that begin a case on a batch of days, including appointments."""
         journey, streams, market = self.journey, self.streams, self.market
-        log = journey.arrivals.recorded
+        log, factor = journey.arrivals.recorded, np.atleast_2d(self.demand_factor)[0]
         if market is not None:
             potential = market.catchment.draw_potential_visits(plan, batch, streams, market.cache)
             parts = [market.customers.select_arrivals(potential, streams)]
@@ -117,13 +122,13 @@ class VisitSampler:
                 candidates = guests.catchment.draw_candidates(plan, batch, streams, market.cache)
                 parts.append(self._select_visits(plan, candidates, guests, number))
         elif log is not None:
-            scale = self.demand_factor * np.full(len(plan.segments), journey.arrivals.total_scale)
+            scale = factor * np.full(len(plan.segments), journey.arrivals.total_scale)
             replayed = replay_candidates(plan, batch, streams, log, "", scale).to_arrivals(plan, streams)
             parts = [*draw_scheduled_arrivals(plan, batch, streams), replayed]
         else:
             parts = [
                 *draw_scheduled_arrivals(plan, batch, streams),
-                generate_arrivals(plan, batch, streams, self.demand_factor),
+                generate_arrivals(plan, batch, streams, factor),
             ]
         if plan.population is not None and plan.scale > 0:
             parts.append(draw_population_arrivals(plan, batch, streams, journey, plan.population))

@@ -12,8 +12,10 @@ from journeysim.branch import (
     plan_day,
     simulate_replication,
 )
+from journeysim.files import to_yaml
 from journeysim.journey import find_typical_duties, format_calendar, parse_journey
-from journeysim.report.roster import build_roster_week, render_weekly_roster
+from journeysim.report.roster import build_roster_table, build_roster_week, render_weekly_roster
+from journeysim.scenario.scenario_loader import parse_scenario
 
 MONDAY = date(2027, 3, 1)
 WEEK = [MONDAY + timedelta(days=number) for number in range(7)]
@@ -148,6 +150,18 @@ def test_weekend_work_is_on_the_printed_roster_and_counts_towards_the_contract()
     assert "Sun 7" in page
     assert page.count("8–18") == 4
     assert "short of contract" not in page
+
+
+def test_the_roster_table_has_the_whole_shifts():
+    scenario = parse_scenario(
+        to_yaml(
+            {"scenario": "x", "days": 5, "journey": office(SATURDAY).to_dict(), "options": {"Today": {}}}
+        ),
+        "s.yaml",
+        None,
+    )
+    rows = build_roster_table(scenario.options[0]).tail(4).select("from", "scribes").rows()
+    assert rows == [("08:00", 1), ("18:00", 0), ("09:00", 2), ("14:00", 0)]
 
 
 def test_overload_is_measured_against_the_whole_shifts():
