@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from journeysim.answer.comparison import BACKLOG, BACKLOG_GROWTH, DAYS_TO_RESOLUTION, DAYS_TO_SUCCESS
-from journeysim.answer.results import MetricKey, OptionResult
+from journeysim.answer.results import Estimates, MetricKey, OptionResult
 from journeysim.answer.workloads import STAFF_MINUTES
-from journeysim.branch import format_exit_name
-from journeysim.journey import Journey
+from journeysim.branch import OpenDay, format_exit_name
+from journeysim.journey import Journey, find_overloads as find_planned_overloads
 
 DURATIONS = (DAYS_TO_SUCCESS, DAYS_TO_RESOLUTION, "turnaround_days_mean")
 _MIN_GROWTH = 0.02
 """A backlog is level if it changes by less than this fraction of the files done (assumption)."""
 _BUSY, _SATURATED = 0.85, 0.99
 """A team is overloaded if it is this busy and its backlog clearly grows, or if it is never idle."""
+_LATEST_PASSING_PEAK = 0.8
+"""A backlog that peaks before this fraction of the run is over has stopped growing (assumption)."""
 
 
 @dataclass(frozen=True)
@@ -39,13 +41,13 @@ class Team:
         return self.is_overloaded or (is_slow and self.backlog >= 1)
 
 
-def find_overloads(option: OptionResult, journey: Journey) -> Iterator[Team]:
+def find_overloads(option: OptionResult, journey: Journey, days: Sequence[OpenDay] = ()) -> Iterator[Team]:
     """Yield an option's overloaded teams. A team that is clearing its backlog is not one of them."""
-    return (team for team in find_teams(option, journey) if team.is_overloaded)
+    return (team for team in find_teams(option, journey, days) if team.is_overloaded)
 
 
-def find_teams(option: OptionResult, journey: Journey) -> Iterator[Team]:
-    """Yield the teams that work on files."""
+def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) -> Iterator[Team]:
+    """Yield the teams that work on files during the simulated ``days``."""
     work, staff = option.by("work"), option.by("staff")
     teams: dict[tuple[str, ...], list[str]] = {}
     for name, point in journey.touchpoints.items():
@@ -65,6 +67,8 @@ def find_teams(option: OptionResult, journey: Journey) -> Iterator[Team]:
         is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not busy < _BUSY
         is_growing = growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done)
         is_stuck = busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done
+        if (is_growing or is_stuck) and days and _is_recovering(work, steps, journey, days[-1].number):
+            is_growing = is_stuck = False
         # A team that also serves customers spends only part of its time on files.
         on_files, in_all = (
             sum(each[STAFF_MINUTES].mean for each in parts if STAFF_MINUTES in each)
@@ -80,6 +84,16 @@ def find_teams(option: OptionResult, journey: Journey) -> Iterator[Team]:
             excess=growth / done * (on_files / in_all if in_all else 1.0) if done else math.nan,
             files_per_day=done,
         )
+
+
+def _is_recovering(work: Mapping[str, Estimates], steps: list[str], journey: Journey, last_day: int) -> bool:
+    """Return whether a team copes in a typical week, and its backlog peaked well before the end of the run."""
+    peak = work[max(steps, key=lambda step: work[step][BACKLOG].mean)].get("backlog_peak_day")
+    if peak is None or not peak.mean < _LATEST_PASSING_PEAK * last_day:
+        return False
+    return not any(
+        each.weekly_growth_hours and steps[0] in each.touchpoints for each in find_planned_overloads(journey)
+    )
 
 
 def is_rising(key: MetricKey, option: OptionResult, overloads: tuple[Team, ...]) -> bool:

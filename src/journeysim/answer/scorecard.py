@@ -162,8 +162,9 @@ class Scorecard(OptionComparer):
     def overloads(self) -> dict[str, tuple[Team, ...]]:
         """The overloaded teams, by option name."""
         return {
-            option.name: tuple(find_overloads(option, self.definitions[option.name].journey))
+            option.name: tuple(find_overloads(option, definition.journey, definition.days))
             for option in self.options
+            for definition in [self.definitions[option.name]]
         }
 
     @cached_property

@@ -33,7 +33,8 @@ def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> I
 
 def find_slow_teams(card: Scorecard) -> list[Finding]:
     """Return the baseline's bottlenecks in the back office: lasting backlogs, and then passing ones."""
-    teams = find_teams(card.baseline, card.run.scenario.baseline_option.journey)
+    definition = card.run.scenario.baseline_option
+    teams = find_teams(card.baseline, definition.journey, definition.days)
     passing = _find_peaks(card, card.baseline)
     lasting = [
         Finding.of(
