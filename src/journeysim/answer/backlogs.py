@@ -87,7 +87,7 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
 
 
 def _is_recovering(work: Mapping[str, Estimates], steps: list[str], journey: Journey, last_day: int) -> bool:
-    """Return whether a team copes in a typical week, and its backlog peaked well before the end of the run."""
+    """Return whether a team copes in a typical week, and its backlog peaked well before the last day."""
     peak = work[max(steps, key=lambda step: work[step][BACKLOG].mean)].get("backlog_peak_day")
     if peak is None or not peak.mean < _LATEST_PASSING_PEAK * last_day:
         return False

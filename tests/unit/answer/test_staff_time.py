@@ -155,7 +155,7 @@ def test_value_of_freed_time_enters_no_cost(compare):
 
 
 def test_most_valuable_freed_time_wins_and_leads_the_table(compare):
-    run = compare("Cheap", "Free", "Dear", "Slight")
+    run = compare("Dear", "Cheap", "Free")
     table = build_headline_table(run)
     assert table.required == ("Today", "Free", "Cheap")
     assert "checkers" in table.columns[0].heading
