@@ -35,7 +35,7 @@ class Departure:
     visit: VisitKey
     joined: int  # when the visit began
     rule: int  # index of the follow-up
-    steps: list[tuple[int, int]]  # the touchpoint and the outcome of each
+    steps: list[list[int]]  # the touchpoint and the outcome of each
     origins: Origins
     row: int  # in ``origins``
 
@@ -61,7 +61,7 @@ class CustomerSide:
         if today.journey.channels:
             case.left = now // TICKS_PER_DAY
         for name in today.limits.starting_steps:
-            if (plan.touchpoint_numbers[name], StepOutcome.SERVED) in departure.steps:
+            if [plan.touchpoint_numbers[name], StepOutcome.SERVED] in departure.steps:
                 today.limits.note_step(case.number, name, case.left)
         _, patience, case.acceptable_days = case.origins.draw_rule(plan, departure.rule, 0, case.row)
         if rule.is_timed and today.timing.has_timed_contacts:
