@@ -81,9 +81,7 @@ def test_tables_show_scores_and_mark_the_lowest_point_of_the_curve(cli):
     tables = done.stdout.partition("By touchpoint")[0]
     assert all(heading in tables for heading in ("NPS of", "score", "satisfied"))
     assert "The lowest point of the emotion curve (the mean score at each touchpoint) is counter." in lines
-    form = next(
-        line for line in done.stdout.partition("By touchpoint")[2].splitlines() if line.startswith("form")
-    )
+    form = done.stdout.partition("By touchpoint")[2].partition("\nform")[2].lstrip().splitlines()[0]
     assert "-" in form.split()
 
 

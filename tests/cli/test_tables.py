@@ -200,6 +200,17 @@ def test_a_table_that_cannot_be_printed_is_refused_with_a_hint(folder, flags, sa
     assert said in done.stderr
 
 
+@pytest.mark.slow
+def test_variants_print_a_table_for_each_and_export_them_stacked(tmp_path):
+    variants = "variants: {Busy: {set: {arrivals.volume_factor: 1.2}}, Usual: {}}\n"
+    (tmp_path / "both.yaml").write_text(SCENARIO.replace("replications: 4", "replications: 2") + variants)
+    text = command("run", "both.yaml", "--jobs", "1", "--table", "outcomes", folder=tmp_path).stdout
+    assert (text.count("By outcome"), text.count("half-width"), list_names(text)[0]) == (2, 1, "variants")
+    done = command("export", "--format", "csv", "--table", "outcomes", "-o", "both.csv", folder=tmp_path)
+    assert done.returncode == 0, done.stderr
+    assert set(pl.read_csv(tmp_path / "both.csv")["variant"]) == {"Busy", "Usual"}
+
+
 def test_json_has_the_results_by_step_and_delay(folder):
     today = journeysim.open_run(folder).document["options"][0]
     assert today["by_need_step"]["online: form"]["duration_mean_min"]["mean"] == pytest.approx(10)

@@ -150,7 +150,7 @@ class _Change(NamedTuple):
 
 
 def _list_changes(card: Scorecard, option: OptionResult) -> Iterator[_Change]:
-    """Yield the steps and staff groups whose work or wait an option clearly changes, the largest first."""
+    """Yield the steps and staff groups that an option edits, or whose work or wait it clearly changes."""
     for work in list_workloads(card, option):
         name = work.name if work.kind == "step" else ""
         effects = [card.get_effect(option, metric, scope, name) for scope, metric in _WAITS.items()]
@@ -162,8 +162,10 @@ def _list_changes(card: Scorecard, option: OptionResult) -> Iterator[_Change]:
             for effect in effects
         ]
         pairs = zip(effects, waits, strict=True)
-        if work.is_changed or any(
-            effect.is_significant and wait.before != wait.after for effect, wait in pairs
+        if (
+            work.is_changed
+            or work.is_edited
+            or any(effect.is_significant and wait.before != wait.after for effect, wait in pairs)
         ):
             # A group's volume would count all the customers of a queue at which it only helps out.
             volume = work.volume if name else Levels(math.nan, math.nan)

@@ -109,7 +109,8 @@ class TableRequest:
 
 
 def _format_blocks(above: Sequence[str], tables: Sequence[DataTable], earlier: str) -> list[str]:
-    blocks = (above, *map(format_data_table, drop_repeated_notes(tables, earlier)))
+    is_new = "\n".join(above) not in earlier  # variants have the same sample
+    blocks = (above if is_new else (), *map(format_data_table, drop_repeated_notes(tables, earlier)))
     return ["\n".join(lines) for lines in blocks if lines]
 
 
