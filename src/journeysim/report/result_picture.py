@@ -115,11 +115,13 @@ def build_result_picture(
 
 
 def format_title(column: HeadlineColumn, currency: str) -> str:
-    """Return a column's heading on one line, with a comma before a unit of money."""
+    """Return a column's heading on one line, with a comma before a unit of money, a need or days."""
     title, *lines = (column.text_heading or column.heading).split("\n")
     unit, gap = format_currency(currency), "" if get_language() == "zh" else " "
+    label = lines[-1] if column.key and not column.key.of_all else None
     for line in filter(None, lines):
-        title += (_(", ") if unit and line.endswith(unit) else gap) + line
+        is_apart = line == label or (unit and line.endswith(unit))
+        title = _("{name}, {detail}").format(name=title, detail=line) if is_apart else title + gap + line
     return title
 
 
