@@ -11,7 +11,7 @@ from typing import Literal, NamedTuple
 from journeysim.answer.comparable_metrics import count_open_days_per_year
 from journeysim.answer.comparison import OptionComparer
 from journeysim.answer.results import Estimates, MetricKey, OptionResult
-from journeysim.journey import Journey
+from journeysim.journey import Journey, compute_arrival_mix
 from journeysim.market import OURS
 from journeysim.scenario import Option
 
@@ -53,7 +53,7 @@ class Workload:
     rostered_hours: Levels  # a year; 0 for a step
     busy_hours: Levels  # the part of ``rostered_hours`` that is worked
     hourly_cost: float  # 0 for a step, or if no wage is entered
-    is_significant: bool  # whether the volume, the hours or the utilisation differ significantly
+    significant_metrics: frozenset[str]  # the metrics of volume, time and utilisation that clearly differ
     is_edited: bool  # whether the option changes its settings, or those of a step's queue
 
     @property
@@ -66,7 +66,7 @@ class Workload:
     def is_changed(self) -> bool:
         """Whether the option changes the workload clearly, and by enough to mention."""
         changes = (each.relative_change for each in (self.volume, self.hours, self.rostered_hours))
-        return self.is_significant and max(changes) >= MIN_WORKLOAD_CHANGE
+        return bool(self.significant_metrics) and max(changes) >= MIN_WORKLOAD_CHANGE
 
 
 def find_changed_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]:
@@ -93,20 +93,27 @@ def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]
                 one["rostered"] = max(one["rostered"], other["rostered"])
         customers, files = (any(each[unit] for each in sums) for unit in ("customers", "files"))
         wages = (each.staff[name].cost_per_hour for each in maps if kind == "staff" and name in each.staff)
-        hours = (
+        worked, rostered, busy = (
             Levels(*(each[part] / 60 * days for each, days in zip(sums, days_a_year, strict=True)))
             for part in ("worked", "rostered", "busy")
         )
-        comparisons = filter(None, map(option.comparisons.get, new_keys[place]))
+        # Work that exists on one side only has no comparison, but is clearly different.
+        clear = {key.metric for key in old_keys[place] ^ new_keys[place]} | {
+            key.metric
+            for key in new_keys[place]
+            if key in option.comparisons and option.comparisons[key].real
+        }
         workloads.append(
             Workload(
                 kind,
                 name,
                 "tasks" if customers and files else "files" if files else "customers",
                 Levels(*(each["customers"] + each["files"] for each in sums)),
-                *hours,
+                worked,
+                rostered,
+                busy,
                 hourly_cost=next(wages, 0.0),
-                is_significant=old_keys[place] != new_keys[place] or any(each.real for each in comparisons),
+                significant_metrics=frozenset(clear),
                 is_edited=_get_settings(maps[0], place) != _get_settings(maps[1], place),
             )
         )
@@ -174,12 +181,10 @@ def _sum_work(
 
 def _compute_wrap_up_min(journey: Journey, step: str) -> float:
     """Return a step's mean wrap-up time according to the map, because no metric measures it."""
-    wrap_up, kinds = journey.touchpoints[step].wrap_up, product(journey.segments, journey.needs)
-    return sum(
-        journey.segments[segment].share * journey.needs[need].share * wrap_up.mean_min(segment, need)
-        for segment, need in kinds
-        if wrap_up is not None
-    )
+    if (wrap_up := journey.touchpoints[step].wrap_up) is None:
+        return 0.0
+    kinds = zip(product(journey.segments, journey.needs), compute_arrival_mix(journey).flat, strict=True)
+    return math.fsum(share * wrap_up.mean_min(*kind) for kind, share in kinds)
 
 
 def _get_mean(metrics: Estimates, metric: str) -> float:

@@ -10,7 +10,8 @@ from tests.support.back_office import CLAIMS
 from tests.support.synthetic_runs import make_run
 
 import journeysim
-from journeysim.answer import MetricEffect, build_headline_table, decide
+from journeysim.answer import MetricEffect, Scorecard, build_headline_table, decide
+from journeysim.answer.workloads import find_changed_workloads
 from journeysim.scenario.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
@@ -105,6 +106,23 @@ def test_new_visits_are_claimed_only_if_arrivals_rise(arrivals, added):
     run = simulate(journey, f"{{set: {{hours: {{mon-fri: 09:00-20:00}}, arrivals: {arrivals}}}}}", "days: 5")
     facts = index_facts(decide(run).options["Plan"].side_effects)
     assert facts.get("added_visits", {}).get("n") == pytest.approx(added)
+
+
+def test_hours_of_a_step_include_the_wrap_up_of_each_need():
+    journey = """
+  arrivals: 80 per day
+  needs: {short: {share: 0.75, start: call}, long: {share: 0.25, start: call}}
+  staff: {agents: 5}
+  touchpoints:
+    call:
+      served_by: agents
+      service_time: {constant: 4 min}
+      wrap_up: {by_need: {short: {constant: 1 min}, long: {constant: 9 min}}}
+"""
+    card = Scorecard(simulate(journey, "{set: {touchpoints.call.service_time.constant: 2 min}}", "days: 5"))
+    step, group = find_changed_workloads(card, card.others[0])
+    assert (step.name, group.name) == ("call", "agents")
+    assert step.hours == pytest.approx(group.hours, rel=0.05)
 
 
 # The back office
