@@ -284,5 +284,7 @@ def test_cases_of_a_replayed_log_are_followed_to_their_end(tmp_path, monkeypatch
         assert set(values("cases_per_day")) == {60}
         assert_mean(values("days_to_success_mean"), 10.5, 0.03)
         assert values("case_duration_mean_min", "need") == pytest.approx(
-            run.cases.group_by("replication", maintain_order=True).mean()["duration_min"].to_list()
+            run.cases.group_by("replication", maintain_order=True)
+            .agg(col("duration_min").mean())["duration_min"]
+            .to_list()
         )
