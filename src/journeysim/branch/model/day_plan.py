@@ -182,15 +182,15 @@ class DayPlan:
     ticket_limits: tuple[TicketLimits, ...] = ()
     outside_rosters: tuple[OutsideRoster, ...] = ()  # of the groups that follow their own shifts
 
-    def sum_rostered_ticks(self, index: int) -> int:
-        """Return the time in which a staff group can work from this day's opening until the next."""
-        outside = (each.list_periods() for each in self.outside_rosters if each.group == index)
-        return self.paid_rosters[index].sum_server_ticks(self.closes) + sum(
-            count * (end - start)
-            for periods in outside
-            for start, end, count in periods
-            if start > self.opens
-        )
+    @cached_property
+    def rostered_ticks(self) -> tuple[int, ...]:
+        """The time in which each staff group can work from this day's opening until the next."""
+        ticks = [roster.sum_server_ticks(self.closes) for roster in self.paid_rosters]
+        for each in self.outside_rosters:
+            ticks[each.group] += sum(
+                n * (end - start) for start, end, n in each.list_periods() if start > self.opens
+            )
+        return tuple(ticks)
 
     def list_paid_periods(self, index: int) -> list[tuple[float, float, int]]:
         """Return a group's roster as in `ServerSchedule.list_periods`, with any shifts outside the hours."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 
 from journeysim.journey.calendar.days import REFERENCE_WEEK, format_span, parse_day_terms
@@ -55,7 +55,7 @@ def warn_of_cut_shifts(checker: MapChecker) -> None:
             _warn_if_cut(checker, ("staff", group_name, "count"), named)
 
 
-def _warn_if_lost(checker: MapChecker, loc: Loc, weekdays: Sequence[int], *, works_on_files: bool) -> None:
+def _warn_if_lost(checker: MapChecker, loc: Loc, weekdays: list[int], *, works_on_files: bool) -> None:
     if weekdays:
         checker.warn(
             (*loc, "on"),
