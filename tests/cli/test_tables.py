@@ -216,3 +216,11 @@ def test_json_has_the_results_by_step_and_delay(folder):
     assert today["by_need_step"]["online: form"]["duration_mean_min"]["mean"] == pytest.approx(10)
     assert "online: check -> collect" in today["by_need_delay"]
     assert "satisfied_cases_fraction" in today["by_outcome"]["refused"]
+
+
+@pytest.mark.claims
+@pytest.mark.parametrize("example", ["clear-the-backlog", "lunch-hour"])
+def test_details_of_the_examples_have_at_most_80_lines(example, tmp_path):
+    lines = command("run", example, "--details", folder=tmp_path).stdout.splitlines()
+    assert lines[3].startswith("Recommendation")
+    assert len(lines) <= 80

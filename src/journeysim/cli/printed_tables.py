@@ -53,9 +53,9 @@ class TableRequest:
         ]
         return cls(details or _ALL in given, tuple(dict.fromkeys(given)))
 
-    def format(self, run: Run, answer: str, details: str = "") -> str:
+    def format(self, run: Run | None, answer: str, details: str = "") -> str:
         """Return the text to print for a run. A search passes ``details`` in place of the run's own."""
-        if not (self.has_details or self.names):
+        if run is None or not (self.has_details or self.names):
             return answer
         self._check_names([run], ())
         above = [answer, details] if self.has_details else [translate_name(run.scenario.name)]

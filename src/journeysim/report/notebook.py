@@ -6,6 +6,7 @@ it works with both light and dark notebook themes.
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
@@ -89,7 +90,7 @@ def notebook_html(shown: Any) -> str:
 def _render_run(run: Run) -> str:
     """Render the results of a simulation run as HTML for a notebook.
 
-    The HTML shows what ``--details`` prints, and a sentence on each option.
+    The HTML shows what ``--details`` prints, and a sentence on each option that the answer omits.
     """
     with use_language(run.scenario.spoken()):
         answer = "".join(_render_answer(run))
@@ -137,7 +138,11 @@ def _render_answer(run: Run) -> list[str]:
             for label, remarks in list_remarks(run, advice.option)
             if remarks
         ),
-        *(_render_paragraph(text) for text in describe_main_effects(run).values() if text not in sentences),
+        *(
+            _render_paragraph(text)
+            for option, text in describe_main_effects(run).items()
+            if option not in (advice.subject, *advice.described) and text not in sentences
+        ),
     ]
 
 
@@ -265,13 +270,18 @@ def _render_table(
         return ""
     styles = [_LEFT_STYLE if column < text_columns else _RIGHT_STYLE for column in range(len(head))]
     headings = "".join(
-        f'<th scope="col" style="{style}">{escape(" ".join(text.split()))}</th>'
+        f'<th scope="col" style="{style}">{escape(_join_lines(text))}</th>'
         for text, style in zip(head, styles, strict=True)
     )
     body = "".join(f"<tr>{_render_cells(row, styles)}</tr>" for row in rows[:_MAX_ROWS])
     title = f'<caption style="{_LEFT_STYLE};caption-side:top">{escape(caption)}</caption>' if caption else ""
     more = _render_paragraph(f"and {len(rows) - _MAX_ROWS} more") if len(rows) > _MAX_ROWS else ""
     return f"<table>{title}<thead><tr>{headings}</tr></thead><tbody>{body}</tbody></table>{more}"
+
+
+def _join_lines(heading: str) -> str:
+    """Return a heading on one line, without a space where it was broken between Chinese characters."""
+    return " ".join(re.sub(r"(?<=[\u3000-\uffef])\n(?=[\u3000-\uffef])", "", heading).split())
 
 
 def _render_cells(row: Sequence[str], styles: Sequence[str]) -> str:

@@ -63,7 +63,8 @@ def run():
 def test_run_shows_the_answer_before_the_tables(run):
     html = notebook_html(run)
     shown = ParsedHtml(html)
-    (sentence,) = run.answers.values()
+    sentence = run.recommendation["sentences"][0]
+    assert html.count(escape(sentence)) == 1
     assert html.index(escape(sentence)) < html.index("(difference)")
     assert "served within 10 min" in shown.rows[0]
     head, wait = shown.rows[3:5]
