@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from journeysim.answer.comparison import BACKLOG, BACKLOG_GROWTH, DAYS_TO_RESOLUTION, DAYS_TO_SUCCESS
-from journeysim.answer.results import Estimates, MetricKey, OptionResult
-from journeysim.answer.workloads import STAFF_MINUTES
+from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.branch import OpenDay, format_exit_name
 from journeysim.journey import Journey, find_overloads as find_planned_overloads
 
@@ -54,6 +53,7 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
         if name in work and point.queue is not None:
             teams.setdefault(journey.groups_serving(journey.lines_of(point)), []).append(name)
     for groups, steps in teams.items():
+        steps.sort(key=lambda step: -work[step][BACKLOG].mean)
         backlog, growth, done = (
             sum(work[step][metric].mean for step in steps)
             for metric in (BACKLOG, BACKLOG_GROWTH, "files_per_day")
@@ -67,33 +67,29 @@ def find_teams(option: OptionResult, journey: Journey, days: Sequence[OpenDay]) 
         is_certain = any(work[step][BACKLOG_GROWTH].low > 0 for step in steps) and not busy < _BUSY
         is_growing = growth > _MIN_GROWTH * done and (is_certain or busy >= _SATURATED or not done)
         is_stuck = busy >= _SATURATED and growth > -_MIN_GROWTH * done and backlog > done
-        if (is_growing or is_stuck) and days and _is_recovering(work, steps, journey, days[-1].number):
+        load = _find_planned_load(journey, steps) if is_growing or is_stuck else None
+        peak = work[steps[0]].get("backlog_peak_day")
+        # A team that copes in a typical week, and whose backlog peaked well before the end, is recovering.
+        if load is None and days and peak is not None and peak.mean < _LATEST_PASSING_PEAK * days[-1].number:
             is_growing = is_stuck = False
-        # A team that also serves customers spends only part of its time on files.
-        on_files, in_all = (
-            sum(each[STAFF_MINUTES].mean for each in parts if STAFF_MINUTES in each)
-            for parts in (map(work.__getitem__, steps), members)
-        )
+        # The growth alone understates the excess where cases expire or are withdrawn.
+        excess = load - 1 if load is not None else growth / done if done else math.nan
         yield Team(
             groups,
-            tuple(sorted(steps, key=lambda step: -work[step][BACKLOG].mean)),
+            tuple(steps),
             backlog,
             busy,
             is_overloaded=is_growing or is_stuck,
             growth_per_day=growth if is_growing else 0.0,
-            excess=growth / done * (on_files / in_all if in_all else 1.0) if done else math.nan,
+            excess=excess,
             files_per_day=done,
         )
 
 
-def _is_recovering(work: Mapping[str, Estimates], steps: list[str], journey: Journey, last_day: int) -> bool:
-    """Return whether a team copes in a typical week, and its backlog peaked well before the last day."""
-    peak = work[max(steps, key=lambda step: work[step][BACKLOG].mean)].get("backlog_peak_day")
-    if peak is None or not peak.mean < _LATEST_PASSING_PEAK * last_day:
-        return False
-    return not any(
-        each.weekly_growth_hours and steps[0] in each.touchpoints for each in find_planned_overloads(journey)
-    )
+def _find_planned_load(journey: Journey, steps: Sequence[str]) -> float | None:
+    """Return a typical week's work divided by the capacity according to the map, if that is above 1."""
+    overloads = (each for each in find_planned_overloads(journey) if each.weekly_growth_hours)
+    return next((each.load for each in overloads if steps[0] in each.touchpoints), None)
 
 
 def is_rising(key: MetricKey, option: OptionResult, overloads: tuple[Team, ...]) -> bool:

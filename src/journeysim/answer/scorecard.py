@@ -196,7 +196,13 @@ class Scorecard(OptionComparer):
 
     def harms_open_cases(self, option: OptionResult) -> bool:
         """Return whether an option clearly breaks more promises, or overloads a team further."""
-        return any(each.key.metric in (CLOSED_IN_TIME, BACKLOG_GROWTH) for each in self.list_losses(option))
+        losses = (each.key.metric for each in self.list_losses(option))
+        return CLOSED_IN_TIME in losses or self.adds_overload(option)
+
+    def adds_overload(self, option: OptionResult) -> bool:
+        """Return whether an option makes a backlog start to grow, or grow clearly faster."""
+        is_new = self.has_growing_backlog(option) and not self.has_growing_backlog(self.baseline)
+        return is_new or any(each.key.metric == BACKLOG_GROWTH for each in self.list_losses(option))
 
     def is_judged_by_contacts(self, option: OptionResult) -> bool:
         """Return whether to rate an option by how many visits or calls each request takes.

@@ -48,7 +48,7 @@ class Workload:
     kind: WorkloadKind
     name: str
     unit: Literal["customers", "files", "tasks"]  # "tasks" for a group that has both
-    volume: Levels  # per open day; for a group, that of all the steps that it serves
+    volume: Levels  # per open day; estimated for a group that shares a queue
     hours: Levels  # hours worked a year, including overtime; 0 for self-service
     rostered_hours: Levels  # a year; 0 for a step
     busy_hours: Levels  # the part of ``rostered_hours`` that is worked
@@ -155,28 +155,49 @@ def _sum_work(
 
     for prefix, journey in _list_maps(card.definitions[option.name]):
         people = [name for name, group in journey.staff.items() if group.kind == "person"]
+        offered, sharing = defaultdict[str, Counter[str]](Counter), set[str]()
         for step, point in journey.touchpoints.items():
             # Work on files is pooled over the branches, so it is read only once.
             scope, name = ("work", step) if point.without_customer else ("touchpoint", prefix + step)
-            metrics = unread[scope].pop(name, {})
-            files, customers = _get_mean(metrics, "files_per_day"), _get_mean(metrics, "visits_per_day")
-            served = customers * sum(_get_mean(metrics, f"{end}_fraction") for end in ("served", "failed"))
-            minutes = _get_mean(metrics, "service_mean_min") + _compute_wrap_up_min(journey, step)
-            groups = [each for each in journey.groups_serving(journey.lines_of(point)) if each in people]
-            worked = _get_mean(metrics, STAFF_MINUTES) + served * minutes if groups else 0.0
-            add(("step", step), scope, name, customers=customers, files=files, worked=worked)
+            groups = journey.groups_serving(journey.lines_of(point))
+            work = _measure_step(unread[scope].pop(name, {}), journey, step)
+            add(("step", step), scope, name, **work | ({} if {*groups} & {*people} else {"worked": 0.0}))
             for group in groups:
-                add(("staff", group), "staff", prefix + group, customers=customers, files=files)
+                offered[group].update(work)
+            sharing.update(groups if groups[1:] else ())
         for group in people:
             metrics = unread["staff"].pop(prefix + group, {})
             worked, share = _get_mean(metrics, STAFF_MINUTES), _get_mean(metrics, "utilisation")
             busy = worked - _get_mean(metrics, "overtime_min_per_day")
-            add(("staff", group), "staff", prefix + group, worked=worked, busy=busy)
-            if share:
-                add(("staff", group), "staff", prefix + group, rostered=busy / share)
-            elif "utilisation" in metrics and metrics["utilisation"].n:
+            # No metric counts the customers of a group that shares a queue, so they follow from its time.
+            own = (
+                worked / max(offered[group]["worked"], worked)
+                if group in sharing and worked
+                else group not in sharing
+            )
+            volumes = {unit: own * offered[group][unit] for unit in ("customers", "files")}
+            rostered = busy / share if share else 0.0
+            add(
+                ("staff", group),
+                "staff",
+                prefix + group,
+                worked=worked,
+                busy=busy,
+                rostered=rostered,
+                **volumes,
+            )
+            if not share and "utilisation" in metrics and metrics["utilisation"].n:
                 sums["staff", group]["idle"] = 1
     return sums, keys
+
+
+def _measure_step(metrics: Estimates, journey: Journey, step: str) -> dict[str, float]:
+    """Return the customers and files at a step, and the minutes worked on them, per open day."""
+    customers = _get_mean(metrics, "visits_per_day")
+    served = customers * sum(_get_mean(metrics, f"{end}_fraction") for end in ("served", "failed"))
+    minutes = _get_mean(metrics, "service_mean_min") + _compute_wrap_up_min(journey, step)
+    worked = _get_mean(metrics, STAFF_MINUTES) + served * minutes
+    return {"customers": customers, "files": _get_mean(metrics, "files_per_day"), "worked": worked}
 
 
 def _compute_wrap_up_min(journey: Journey, step: str) -> float:

@@ -38,9 +38,9 @@ PHONE_AND_CARDS = """
 """
 
 
-def simulate(journey, option, settings="days: 10"):
+def simulate(journey, option, settings="days: 10", replications=4):
     text = f"scenario: S\njourney:\n  journey: J{journey}{settings}\noptions: {{Today: {{}}, Plan: {option}}}"
-    return journeysim.run(parse_scenario(text), replications=4, jobs=1, steps=False, progress=None)
+    return journeysim.run(parse_scenario(text), replications=replications, jobs=1, steps=False, progress=None)
 
 
 def index_facts(findings):
@@ -125,7 +125,30 @@ def test_hours_of_a_step_include_the_wrap_up_of_each_need():
     assert step.hours == pytest.approx(group.hours, rel=0.05)
 
 
+def test_group_that_helps_at_a_queue_is_credited_only_with_its_own_customers():
+    journey = """
+  arrivals: 80 per day
+  queues: {line: {}}
+  staff: {tellers: {count: 1, serves: [line]}, helpers: {count: 0, serves: [line]}}
+  touchpoints: {counter: {queue: line, service_time: {constant: 5 min}}}
+"""
+    card = Scorecard(simulate(journey, "{set: {staff.helpers.count: 1}}", "days: 5"))
+    groups = [each for each in find_changed_workloads(card, card.others[0]) if each.kind == "staff"]
+    assert sum(each.volume.after for each in groups) == pytest.approx(80, rel=0.1)
+    assert all(each.volume.after < 70 for each in groups)
+
+
 # The back office
+
+
+def test_saving_that_overloads_a_team_is_refused_even_with_two_replications():
+    journey = PHONE_AND_CARDS.replace("clerks: 1", "clerks: {count: 2, cost_per_hour: 30}").replace(
+        "15 min", "36 min"
+    )
+    run = simulate(
+        journey.replace(", promised_within: 2 days", ""), "{set: {staff.clerks.count: 1}}", replications=2
+    )
+    assert decide(run).subject is None
 
 
 def test_overloaded_team_is_the_first_bottleneck_and_is_stated_once(tmp_path):
@@ -136,7 +159,7 @@ def test_overloaded_team_is_the_first_bottleneck_and_is_stated_once(tmp_path):
         "investigate",
         ("investigators",),
     )
-    assert index_facts(decision.reasons)["overloaded"]["excess"] == pytest.approx(0.5, abs=0.15)
+    assert index_facts(decision.reasons)["overloaded"]["excess"] == pytest.approx(0.5)
     printed = commands.journeysim(
         "run", path.name, "--jobs=1", "--replications=4", "--details", folder=tmp_path
     )

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 import journeysim
-from journeysim.answer import build_headline_table, recommend_option
+from journeysim.answer import build_headline_table, decide, recommend_option
 from journeysim.cli.printed_answer import format_answer
 from journeysim.cli.search_texts import format_selection
 from journeysim.errors import InputError
@@ -92,10 +92,10 @@ def test_an_option_that_loses_successes_is_not_recommended_for_its_shorter_waits
     assert run["Most drop out"]["wait_mean_min"] < run["Today"]["wait_mean_min"]
     assert advice.subject is None
     assert advice.sentences[0].startswith("Keep Today")
-    assert advice.sentences[1].startswith("Most drop out is not recommended, because fewer cases succeed")
+    assert decide(run).options["Most drop out"].effects[0].kind == "loses_successes"
     assert get_column_numbers(run, "success\nrate") == pytest.approx((70, 10), abs=4)
     assert get_column_numbers(run, "successes") == pytest.approx((8.4, 1.2), abs=0.8)
-    assert get_column_numbers(run, "days to") == pytest.approx((7, 7), abs=0.2)
+    assert run["Most drop out"]["days_to_success_mean"] == pytest.approx(7, abs=0.2)
     assert any(heading.startswith("daily value") for heading in build_headline_table(run).head) == bool(value)
 
 
