@@ -120,12 +120,10 @@ class BankSide:
 
     def record(self, task: Task, outcome: str) -> None:
         """Add a piece of work to the day's steps."""
-        today, case = self.today, task.owner.case
-        if (point := today.journey.touchpoints.get(task.touchpoint)) is not None:
-            step = today.make_step(case, task.touchpoint, task.position[1], self.state.timers.now, outcome)
-            started = None if task.started is None else today.to_minute(task.started)
+        today, name = self.today, task.touchpoint
+        if name in today.plan.touchpoint_numbers:
             today.report.steps.append(
-                step._replace(started_min=started, queue=point.queue, staff_group=task.group)
+                today.make_step(task.owner.case, name, self.state.timers.now, outcome, task)
             )
 
     def follow_map_change(self) -> None:

@@ -13,7 +13,7 @@ from journeysim.branch.cases.delays import DELAY_RATIO_SCALE
 from journeysim.branch.cases.follow_ups import CasePath, Contact, draw_time_share
 from journeysim.branch.cases.legs import DELAY, Leg, Wait
 from journeysim.branch.cases.open_cases import OTHER_NAME, WITHDRAWN_NAME, Call, Ending, Enquiry, OpenCases
-from journeysim.branch.cases.out_of_hours import find_channel_opening, get_channel_hours
+from journeysim.branch.cases.out_of_hours import find_channel_opening
 from journeysim.branch.cases.timers import ARRIVE, CALL, END, ENQUIRE
 from journeysim.branch.cases.today import ClosedCase, Today, VisitKey
 from journeysim.branch.cases.waits import Origins, Strand, WaitingCase
@@ -24,6 +24,7 @@ from journeysim.branch.model.plan import StepOutcome
 from journeysim.branch.sampling.arrivals import ANONYMOUS
 from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import Deadline
+from journeysim.journey.checks.channel_hours import get_channel_hours
 from journeysim.units import to_ticks
 
 
@@ -287,7 +288,7 @@ class CustomerSide:
         places = ending.touchpoint, case.origin, today.journey.needs[case.need].start
         touchpoint = next(name for name in places if name in plan.touchpoint_numbers)
         wait, day = self._release(case), now // TICKS_PER_DAY
-        steps, last = today.report.steps, today.make_step(case, touchpoint, now, now, "reneged")
+        steps, last = today.report.steps, today.make_step(case, touchpoint, now, "reneged")
         is_at_work = steps and (steps[-1].case_id, steps[-1].ended_min) == (case.number, last.ended_min)
         steps.append((steps.pop() if is_at_work else last)._replace(case_outcome=outcome))
         today.report.closed.append(

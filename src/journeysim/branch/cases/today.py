@@ -13,7 +13,7 @@ from journeysim.branch.cases.follow_ups import CasePath, Contact
 from journeysim.branch.cases.legs import Wait
 from journeysim.branch.cases.time_limits import TimeLimits
 from journeysim.branch.cases.timing import Timing
-from journeysim.branch.cases.waits import WaitingCase
+from journeysim.branch.cases.waits import Task, WaitingCase
 from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.sampling.arrivals import ANONYMOUS
@@ -93,18 +93,29 @@ class Today:
         """Convert a day on the clock to the run's numbering of days."""
         return self.day.number - (self.number - clock_day)
 
-    def to_minute(self, tick: int) -> float:
-        """Convert a time on the clock to minutes after today's midnight."""
-        return (tick - self.midnight) / TICKS_PER_MINUTE
-
     def make_step(
-        self, case: WaitingCase, touchpoint: str, joined: int, ended: int, outcome: str
+        self, case: WaitingCase, touchpoint: str, now: int, outcome: str, task: Task | None = None
     ) -> FileStep:
-        """Return a row of the steps table for something that happened while the customer was away."""
-        person = None if case.person == ANONYMOUS else case.person
-        who = case.number, person, self.plan.segments[case.segment], case.need
-        times = self.to_minute(joined), self.to_minute(ended)
-        return FileStep(self.day.number, self.day.date, *who, touchpoint, *times, outcome)
+        """Return a row of the steps table for a piece of work that ends now, or for the ending of a case."""
+        joined, started, queue, group = now, None, None, None
+        if task is not None:
+            joined, queue, group = task.position[1], self.journey.touchpoints[touchpoint].queue, task.group
+            started = None if task.started is None else (task.started - self.midnight) / TICKS_PER_MINUTE
+        return FileStep(
+            self.day.number,
+            self.day.date,
+            case.number,
+            None if case.person == ANONYMOUS else case.person,
+            self.plan.segments[case.segment],
+            case.need,
+            touchpoint,
+            (joined - self.midnight) / TICKS_PER_MINUTE,
+            (now - self.midnight) / TICKS_PER_MINUTE,
+            outcome,
+            started,
+            queue,
+            group,
+        )
 
     def count_ending(self, case: int, need: str, began: int, ended: int, is_decided: bool) -> bool:
         """Count an ended case against its promise, and return whether it broke it.
