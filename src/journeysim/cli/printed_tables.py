@@ -27,9 +27,9 @@ from journeysim.errors import InputError
 from journeysim.language import _, translate_name
 
 _ALL = "all"
-_MAX_LINES = 76
-"""The length that ``--details`` aims at, which leaves room for a few warnings within 80 lines."""
-_CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2)
+_MAX_LINES = 79
+"""The length that ``--details`` aims at, which leaves room for a note within 80 lines."""
+_CHANGES_PER_OPTION = (None, 6, 5, 4, 3, 2, 1)
 """How many steps and staff groups it lists for each option: the first number that fits."""
 _RECORD_ROWS = 10
 _MAX_NAME_WIDTH = 30
