@@ -39,6 +39,7 @@ options:
 
   Bad month, silent:
     compare_only: true
+    description: The same bad month, in a town without word of mouth.
     period:
       from: 2027-03-04
       until: 2027-04-03
@@ -65,3 +66,4 @@ labels:                           # shown with --lang zh; commands and data file
     descriptions:
       Bad month: 第三个月整月少两位柜员。
       Silent: 与现状相同，但没有人传播口碑，也没有人跟着亲友离开。
+      Bad month, silent: 同样糟糕的一个月，但没有人传播口碑。

@@ -52,6 +52,7 @@ options:
 
   No video:
     compare_only: true
+    description: The video is never posted.
     remove: [market.events.Video]
 
 variants:
@@ -73,3 +74,4 @@ labels:                           # shown with --lang zh; commands and data file
       Sceptical town: 居民不轻信
     descriptions:
       Apologise and reply: 行长通过本地媒体公开致歉，员工在一年内逐条回复差评。
+      No video: 这段视频从未发布。

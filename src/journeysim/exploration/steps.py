@@ -45,7 +45,7 @@ def measure_steps(replications: Sequence[Sequence[Metric]], option: Option) -> d
     estimates = dict(zip(values, estimate_means(np.array([*values.values()])), strict=True))
     means = {format_key(*key[:3]): estimate.mean for key, estimate in estimates.items()}
     result = OptionResult(option.name, "", len(replications), estimates, {})
-    for overload in find_overloads(result, option.journey):
+    for overload in find_overloads(result, option.journey, option.days):
         for step in overload.steps:
             growth = means[format_key("work", step, "backlog_growth_per_day")]
             means[format_key("work", step, OVERLOAD)] = max(growth, 0.0) if overload.growth_per_day else 0.0
