@@ -166,6 +166,14 @@ def test_overloaded_team_is_the_first_bottleneck_and_is_stated_once(tmp_path):
     assert " ".join((printed.stdout + printed.stderr).split()).count("more work than they can do") == 1
 
 
+def test_catching_up_with_a_backlog_is_not_moved_work():
+    journey = PHONE_AND_CARDS.replace("15 min", "45 min").replace("agents: 2", "agents: 4")
+    option = "{set: {staff.clerks.count: 2, touchpoints.call.service_time: 4 min}}"
+    decision = decide(simulate(journey, option))
+    kinds = {getattr(fact, "kind", "") for each in decision.reasons for fact in (each, *each.iter_facts())}
+    assert kinds & {"freed_time", "work_moves"} == {"freed_time"}
+
+
 HOLIDAY = "{compare_only: true, set: {staff.clerks.absent: {2027-01-11..2027-01-15: 1}}}"
 
 
