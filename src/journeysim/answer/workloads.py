@@ -91,7 +91,8 @@ def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]
         for one, other in (sums, sums[::-1]):
             if one["idle"]:  # a utilisation of 0 does not reveal the roster
                 one["rostered"] = max(one["rostered"], other["rostered"])
-        customers, files = (any(each[unit] for each in sums) for unit in ("customers", "files"))
+        latest = sums[1] if sums[1]["customers"] + sums[1]["files"] else sums[0]
+        customers, files = latest["customers"], latest["files"]
         wages = (each.staff[name].cost_per_hour for each in maps if kind == "staff" and name in each.staff)
         worked, rostered, busy = (
             Levels(*(each[part] / 60 * days for each, days in zip(sums, days_a_year, strict=True)))

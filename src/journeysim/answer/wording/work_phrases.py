@@ -41,7 +41,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         formats=_WORK,
     ),
     "unstaffed_step_changes_most": gettext_noop(
-        "The largest change is at {name}, where {volume} take no staff time."
+        "The step that changes most is {name}, which handles {volume} without staff."
     ),
     "group_changes_most": Phrase(
         gettext_noop(
@@ -54,8 +54,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "freed_time": gettext_noop("{hours} hours a year for the {team} ({share} of their work)"),
     "frees": gettext_noop("it frees {time}"),
     "freed_value": gettext_noop(
-        "The freed time is worth {value} a year, but money is saved only if the roster shrinks, so the "
-        "results do not count it."
+        "The freed time is worth {value} a year, but money is saved only if the roster shrinks."
     ),
     "freed_value_and_cost": gettext_noop(
         "The freed time is worth {value} a year, against a cost of {cost}, but money is saved only if the "
@@ -82,7 +81,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
     "overloaded": Phrase(
         gettext_noop(
             "{option} overloads the {team}: they receive {excess} more work than they can do, so their "
-            "backlog grows by {growth_per_day} files a day and cases take ever longer."
+            "backlog grows by {growth_per_day} files a day."
         ),
         formats=_GROWTH,
     ),
@@ -95,9 +94,7 @@ WORK_PHRASES: Mapping[str, str | Phrase] = {
         "files."
     ),
     "waiting_files": Phrase(
-        gettext_noop(
-            "{place}: on average {backlog} files wait for the {team}, who are busy {busy} of the time"
-        ),
+        gettext_noop("{place}: on average {backlog} files wait; the {team} are {busy} busy"),
         formats={"backlog": format_daily},
     ),
     "backlog_clears": gettext_noop(

@@ -141,7 +141,7 @@ REFUSED = {
     "back at once": ("scale: 1.0", "population: {count: 10, back_after: {mixture: [{share: 1, of: {constant: 0 s}}]}}", "arrivals.population.back_after.mixture[1].of: a mean of 1 min or more is required"),
     "back by need": ("scale: 1.0", "population: {count: 10, back_after: {by_need: {other: {constant: 5 h}}}}", ("arrivals.population.back_after.by_need: the time between visits cannot depend on the need, which "
         "is not known until the customer arrives, hint: use by_segment")),
-    "back on another day": ("- {to: leave}", "- {to: adviser, after: 2 days}", ("touchpoints.counter.next[2].after: returns on a later day cannot be combined with a population, "
+    "back on another day": ("- {to: leave}", "- {to: adviser, after: 2 days}", ("touchpoints.counter.next[2].after: a rule with after cannot be combined with a population, "
         "hint: remove either after or arrivals.population")),
     "back at noon": ("{open: 09:00, close: 17:00, at_close: serve}", "{every day: '09:00-12:00, 13:00-17:00'}", ("arrivals.population: a branch with a population cannot close during the day, hint: model the "
         "closure as a staff break")),
