@@ -21,6 +21,7 @@ from journeysim.journey.yaml.reader import Loc
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.units import MINUTES_PER_DAY
 
+_DAY = timedelta(days=1)
 _OWN_SHIFTS_HINT = gettext_noop(
     "time outside them is neither worked nor paid, except by a group that works only on files"
 )
@@ -44,15 +45,16 @@ def warn_of_cut_shifts(checker: MapChecker) -> None:
                 _warn_if_cut(
                     checker, loc, [(day, shift) for day in dates if shift.is_worked_on(calendar, day)]
                 )
-                lost = [day.weekday() for day in closed if is_meant_for_closed_day(shift, calendar, day)]
+                named = (day for day in closed if is_meant_for_closed_day(shift, calendar, day))
+                lost = [day.weekday() for day in named if not _is_cut(journey, day, shift)]
                 _warn_if_lost(checker, loc, lost, works_on_files=group_name in own)
         table = group.count.table if isinstance(group.count, RosterFile) else None
         # On recorded days, staff really did arrive early or stay late.
         if table is not None and group_name not in own and journey.arrivals.recorded is None:
-            named = [
+            listed = [
                 (day, shift) for day, shifts in (table.shifts or {}).items() for shift in shifts.values()
             ]
-            _warn_if_cut(checker, ("staff", group_name, "count"), named)
+            _warn_if_cut(checker, ("staff", group_name, "count"), listed)
 
 
 def _warn_if_lost(checker: MapChecker, loc: Loc, weekdays: list[int], *, works_on_files: bool) -> None:
@@ -76,7 +78,7 @@ def _warn_if_cut(checker: MapChecker, loc: Loc, worked: Iterable[tuple[date, Shi
     journey = checker.journey
     if cut := [(day, shift) for day, shift in worked if _is_cut(journey, day, shift)]:
         (day, shift), dates = cut[0], [day for day, _ in cut]
-        hours, is_in_file = journey.hours_on(day), loc[-1] == "count"
+        hours, is_in_file = journey.hours_on(day) or journey.hours_on(day + _DAY), loc[-1] == "count"
         assert hours is not None
         assert shift.hours is not None
         found, days = format_span(shift.hours), str(day) if is_in_file else describe_dates(journey, dates)
@@ -91,9 +93,12 @@ def _warn_if_cut(checker: MapChecker, loc: Loc, worked: Iterable[tuple[date, Shi
 
 
 def _is_cut(journey: Journey, day: date, shift: Shift) -> bool:
-    """Return whether a shift on an open day has time before opening or after closing."""
-    if shift.hours is None or (hours := journey.hours_on(day)) is None:
+    """Return whether a shift has time before opening or after closing, unless it is on a closed day."""
+    if shift.hours is None:
         return False
+    if (hours := journey.hours_on(day)) is None:  # a night shift can reach into the next day's hours
+        following = journey.hours_on(day + _DAY)
+        return following is not None and shift.hours[1] > following.open_min + MINUTES_PER_DAY
     start, end = shift.times(hours)
     for opens, closes in _iter_adjacent_hours(journey, day):
         start = closes if opens <= start < closes else start
@@ -102,7 +107,7 @@ def _is_cut(journey: Journey, day: date, shift: Shift) -> bool:
 
 def _iter_adjacent_hours(journey: Journey, day: date) -> Iterator[tuple[int, int]]:
     for number in (-1, 0, 1):
-        if hours := journey.hours_on(day + timedelta(days=number)):
+        if hours := journey.hours_on(day + number * _DAY):
             yield hours.open_min + number * MINUTES_PER_DAY, hours.close_min + number * MINUTES_PER_DAY
 
 

@@ -209,7 +209,8 @@ def test_night_shift_covers_opening_after_midnight() -> None:
     night = {"shifts": {"night": {"people": 2, "on": "mon-thu", "hours": "22:00-06:00"}}}
     journey = parse_journey(to_text(branch(night, hours={"tue-fri": "00:00-06:00"})), "map.yaml")
     assert journey.roster_on("tellers", FRIDAY)[:2] == ((0, 2), (360, 0))
-    assert journey.warnings == ()
+    (warning,) = journey.warnings  # the hours before midnight are not paid
+    assert warning.problem == "this shift is cut to the opening hours (00:00-06:00)"
 
 
 def test_appointment_after_overnight_closing_stays_in_same_night(tmp_path: Path) -> None:
