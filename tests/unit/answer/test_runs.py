@@ -242,7 +242,7 @@ def test_result_document_keys(folder):
         "name", "replications", "metrics", "by_touchpoint", "by_segment", "by_staff", "by_half_hour",
         "by_day", "by_outcome", "by_funnel_step", "by_work_step", "by_need", "by_need_and_funnel_step",
         "by_need_and_exit", "by_exit", "by_need_step", "by_need_delay", "by_work_date", "versus_baseline",
-       , "answer",
+        "answer",
     ]  # fmt: skip
     assert list(today["metrics"]["wait_mean_min"]) == ["mean", "low", "high", "n"]
     assert today["metrics"]["wait_mean_min"]["n"] == 5
