@@ -148,6 +148,8 @@ def format_data_table(table: DataTable) -> list[str]:
     """Return the lines of a table and its notes."""
     notes = [line for note in table.notes for line in wrap_text(note)]
     caption = [translate_name(table.caption)] if table.caption else []
+    if not any(table.head):  # only labels, such as options that change nothing
+        return [*caption, *(row[0] for row in table.rows), *notes]
     return [*caption, *format_split_table(table.head, _group_rows(table), DEFAULT_WIDTH), *notes]
 
 
