@@ -86,7 +86,7 @@ step costs and rework:
   journey: {touchpoints: {counter: {cost: 5, wrap_up: 1 min, failure_rate: 0.2, if_failed: counter}}}
 new step:
   options:
-    Change: {set: {touchpoints.desk: {served_by: greeters, service_time: 2 min, next: door}, needs.loan.start: desk}}
+    Change: {set: {touchpoints.desk: {queue: line, service_time: 2 min, next: door}, needs.loan.start: desk}}
 
 # Cases
 outcomes:
@@ -117,12 +117,15 @@ files:
 starting backlog:
   with: [files]
   journey: {touchpoints: {check: {starting_backlog: 12}}}
+counter staff on files:
+  with: [files]
+  journey: {staff: {clerks: {serves: [files]}}}
 parallel work and enquiries:
-  with: [outcomes]
+  with: [files]
   journey:
     touchpoints:
-      counter: {next: [{to: value, probability: 0.3, status_enquiries: {to: status, per_week: [2]}}]}
-      value: {lane: back, without_customer: true, served_by: clerks, service_time: 5 min, in_parallel: [reply], next: [{to: leave, outcome: sold}]}
+      counter: {next: [{to: check, probability: 0.3, status_enquiries: {to: status, per_week: [2]}}]}
+      check: {in_parallel: [reply]}
       reply: {lane: back, without_customer: true, service_time: 2 days}
       status: {queue: line, service_time: 2 min}
 deadlines:

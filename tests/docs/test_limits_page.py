@@ -58,6 +58,7 @@ CONSTANTS = {
     "Mean ties per person": "market.network.schema.MAX_MEAN_TIES",
     "Ties of a generated network": "scenario.markets.MAX_TIES",
     "Programmes or events per option": "scenario.markets.MAX_PROGRAMMES_OR_EVENTS",
+    "Closed days on which channels and back offices work": "journey.checks.own_shifts.MAX_CLOSED_DAYS",
     "People told at a time": "market.word_of_mouth.stories._MAX_AUDIENCE",
     "Retellings in a custom propagation model": "market.word_of_mouth.custom_rules._MAX_HOPS",
     "Custom service time, days (longer patience is infinite)": (

@@ -51,7 +51,11 @@ PYTHON_VALUES = {
 def format_log() -> str:
     """Return 12 arrivals between 09:00 and 11:00 on the Mondays and Wednesdays of 3 weeks."""
     draw = random.Random(1)
-    days = (datetime(2027, 1, 4, 9) + timedelta(days=day) for day in range(21) if day % 7 in (0, 2))
+    days = (
+        datetime.fromisoformat("2027-01-04 09:00") + timedelta(days=day)
+        for day in range(21)
+        if day % 7 in (0, 2)
+    )
     times = sorted(day + timedelta(seconds=draw.randrange(7200)) for day in days for _ in range(12))
     return "at\n" + "".join(f"{time}\n" for time in times)
 
