@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from hypothesis import settings
@@ -44,6 +45,13 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def root() -> Path:
     """Return the project root, which contains the built-in maps and scenarios."""
     return ROOT
+
+
+@pytest.fixture(scope="module")
+def without_long_horizon() -> Iterator[None]:
+    """Skip the 36 months that events and programmes simulate for their NPV alone, in tests that ignore it."""
+    with mock.patch("journeysim.market.projection.long_horizon.needs_long_horizon", return_value=False):
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -10,6 +10,7 @@ from tests.support.market.small_town import simulate, town
 
 from journeysim import MarketRules
 
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
 SPREAD = {"behaviour.leaving.spread": 1.2}
 
 

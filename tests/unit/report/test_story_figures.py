@@ -14,6 +14,8 @@ import journeysim
 from journeysim import report
 from journeysim.report.town_layout import order_by_ties, place_on_disc
 
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
+
 
 @pytest.fixture(scope="module")
 def run():

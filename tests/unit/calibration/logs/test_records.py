@@ -67,9 +67,9 @@ def error_message(*args: Any, **more: Any) -> str:
     return str(caught.value)
 
 
-@pytest.fixture
-def clean(tmp_path: Path) -> pl.DataFrame:
-    log = read_log([write(tmp_path / "clean.csv", make_tickets())])
+@pytest.fixture(scope="module")
+def clean(tmp_path_factory: pytest.TempPathFactory) -> pl.DataFrame:
+    log = read_log([write(tmp_path_factory.mktemp("clean") / "clean.csv", make_tickets())])
     assert log.quality == ()
     return log.tickets
 

@@ -13,6 +13,7 @@ from journeysim.branch import RandomStreams
 from journeysim.market.customers.satisfaction import Visits
 from journeysim.market.word_of_mouth import sample_stories
 
+pytestmark = pytest.mark.usefixtures("without_long_horizon")
 STREAMS = RandomStreams(7, 3)
 RULES = behaviour_with(telling__probability=0.25, telling__intensity=0, telling__told_bad=9).telling
 SIZE = 40_000
