@@ -14,6 +14,7 @@ from tools.interface import (
 )
 
 
+@pytest.mark.slow
 def test_public_interface_is_intact_and_listed() -> None:
     listed, now = read_interface(), collect_interface()
     lost = find_breaking_changes(listed, now)

@@ -59,6 +59,7 @@ def test_draws_a_valid_map_and_rejects_an_invalid_one(shared_cli):
     assert not (shared_cli.folder / "wrong.svg").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "begins"), [("a.svg", b"<?xml"), ("a.PNG", b"\x89PNG"), ("a.pdf", b"%PDF")])
 def test_extension_selects_the_format_and_output_is_reproducible(folder, name, begins):
     first = draw(folder, output=name, journey="run")

@@ -47,6 +47,7 @@ touchpoints:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES)
 def test_generated_reference_is_up_to_date(page: str) -> None:
     assert PAGES[page].read_text(encoding="utf-8") == render_pages()[page], "run: make reference"

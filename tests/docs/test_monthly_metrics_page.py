@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from tests.support.market.small_town import simulate, town
 from tools.reference import render_metric_reference
 
 
+@pytest.mark.slow
 def test_every_monthly_metric_is_documented_with_its_scopes():
     page = render_metric_reference().split("## Monthly metrics")[1]
     rows = re.findall(r"^- (`.+?`) \((.+?)\): ", page, re.MULTILINE)

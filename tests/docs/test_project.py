@@ -80,6 +80,7 @@ def defined(text: str) -> set[str]:
     return names
 
 
+@pytest.mark.slow
 def test_names_in_contributing_exist() -> None:
     """Check every file, function and make target, and report the new location of moved names."""
     page = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")

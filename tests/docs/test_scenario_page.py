@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import date
 
+import pytest
 from tests.conftest import ROOT
 
 from journeysim.metric_table import list_metric_names, to_current_metric
@@ -39,6 +40,7 @@ def test_market_example() -> None:
     assert "30,000 people" in PAGE
 
 
+@pytest.mark.slow
 def test_branches_are_changed_together_or_singly() -> None:
     counts = [
         [

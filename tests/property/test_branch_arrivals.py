@@ -67,6 +67,7 @@ def test_slot_counts_match_the_integrated_rate(
     assert abs(z).max() < 4
 
 
+@pytest.mark.slow
 def test_daily_counts_are_poisson(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, rates = profile
     mean = expected_by_slot(rates)[1].sum()
@@ -76,6 +77,7 @@ def test_daily_counts_are_poisson(profile: tuple[ArrivalArrays, dict[int, float]
     assert 0.001 < stats.chi2.sf(dispersion, DAYS - 1) < 0.999
 
 
+@pytest.mark.slow
 def test_slot_counts_are_independent(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     """Check independence between hours and days, and within an hour, where slots share a layer's count."""
     arrivals, rates = profile
@@ -88,6 +90,7 @@ def test_slot_counts_are_independent(profile: tuple[ArrivalArrays, dict[int, flo
     assert abs(np.corrcoef(counts[:-1].sum(axis=1), counts[1:].sum(axis=1))[0, 1]) < 4 / np.sqrt(DAYS)
 
 
+@pytest.mark.slow
 def test_interarrival_times_are_exponential_in_operational_time(
     profile: tuple[ArrivalArrays, dict[int, float]],
 ) -> None:
@@ -99,6 +102,7 @@ def test_interarrival_times_are_exponential_in_operational_time(
     assert stats.kstest(np.diff(passed), "expon").pvalue > 0.001
 
 
+@pytest.mark.slow
 def test_segment_and_need_shares_match_the_map(profile: tuple[ArrivalArrays, dict[int, float]]) -> None:
     arrivals, _ = profile
     table = np.bincount(arrivals.segment * 2 + arrivals.need, minlength=4)

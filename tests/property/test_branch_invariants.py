@@ -172,12 +172,14 @@ def test_invariants_hold_with_all_features(at_close: str, at_once: bool) -> None
     assert_rules_hold(make_journey(changed(EVERYTHING, {"hours.at_close": at_close})), 3, at_once=at_once)
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(branch_maps())
 def test_invariants_hold(data: dict[str, Any]) -> None:
     assert_rules_hold(make_journey(data))
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(branch_maps(tied=True))
 def test_invariants_hold_with_simultaneous_events(data: dict[str, Any]) -> None:

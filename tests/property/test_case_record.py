@@ -58,6 +58,7 @@ def select(metrics, scopes, metric):
     return {key[1]: value for key, value in metrics.items() if key[0] in scopes and key[2] == metric}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_tables_and_metrics_are_one_record(seed):
     metrics, cases, timeline = record_cases(make_journey(draw_case_map(seed)), DAYS)
@@ -100,6 +101,7 @@ def test_tables_and_metrics_are_one_record(seed):
     assert cases["enquiries"].sum() == pytest.approx(DAYS * metrics["status_enquiries_per_day"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_enquiries_fall_within_a_wait_and_contacts_within_their_hours(seed):
     data = draw_case_map(seed)
@@ -134,6 +136,7 @@ def test_record_is_the_same_with_both_engines_and_changes_no_metric(seed):
     )
 
 
+@pytest.mark.slow
 def test_every_replication_reports_the_same_steps_and_delays():
     """A name that is missing where nothing happened would count as unobserved instead of as 0."""
     for seed in range(6):

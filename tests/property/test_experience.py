@@ -60,6 +60,7 @@ def scored(batch: SimulatedDays, plan: ExperiencePlan, **parts: Any) -> VisitSco
 any_map = st.one_of(branch_maps(), st.sampled_from([BUSY, EVERYTHING, SENT_HOME]))
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(any_map)
 def test_every_visit_is_scored_within_bounds(data: dict[str, Any]) -> None:
@@ -72,6 +73,7 @@ def test_every_visit_is_scored_within_bounds(data: dict[str, Any]) -> None:
             assert (np.abs(known) <= 1).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(any_map)
 def test_unserved_steps_get_the_abandonment_score(data: dict[str, Any]) -> None:
@@ -119,6 +121,7 @@ def test_longer_wait_never_improves_a_score(data: dict[str, Any], minutes: float
         assert (after.harm >= before.harm).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=25)
 @given(any_map)
 def test_longer_acceptable_wait_never_lowers_a_score(data: dict[str, Any]) -> None:

@@ -63,6 +63,7 @@ def test_expected_steps_match_mass_propagation(data: Data) -> None:
         assert np.allclose(visits[:, column], [by_hand[name] for name in data["touchpoints"]], atol=1e-9)
 
 
+@pytest.mark.slow
 @given(journey_maps(), st.integers(0, 4))
 def test_expected_case_steps_include_follow_ups(data: Data, place: int) -> None:
     for rule in (rule for point in data["touchpoints"].values() for rule in point.get("next", [])):

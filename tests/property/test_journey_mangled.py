@@ -166,6 +166,7 @@ def test_random_text_is_rejected(text: str) -> None:
     assert parse_or_reject(text) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [

@@ -58,6 +58,7 @@ def path_of(data: Data, loc: Loc) -> str:
     return ".".join(parts)
 
 
+@pytest.mark.slow
 @given(journey_maps(), st.data(), VALUES)
 def test_set_is_reversible(data: Data, draw: st.DataObject, value: Any) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
@@ -73,6 +74,7 @@ def test_set_is_reversible(data: Data, draw: st.DataObject, value: Any) -> None:
     assert after == data
 
 
+@pytest.mark.slow
 @given(journey_maps(), st.data())
 def test_remove_deletes_one_entry_and_preserves_locations(data: Data, draw: st.DataObject) -> None:
     loc = draw.draw(st.sampled_from(addressable(data)))
@@ -108,6 +110,7 @@ WORDS += " leave again when to x 柜台 place_0,line.0,group_0"
 PARTS = st.sampled_from([word.replace("_0", " 0") for word in re.split("[ ,]", WORDS)])
 
 
+@pytest.mark.slow
 @given(journey_maps(), st.lists(PARTS, max_size=6), st.text(max_size=12), VALUES, st.booleans())
 def test_any_patch_gives_a_map_or_an_input_error(
     data: Data, parts: list[str], text: str, value: Any, whole: bool

@@ -195,6 +195,7 @@ def test_satisfaction_and_memory_stay_within_bounds(
     assert (state.idle[person] == 0).all()
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(states(), st.integers(0, 100), st.lists(UNIT, min_size=PEOPLE, max_size=PEOPLE))
 def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, score: list[float]) -> None:
@@ -236,6 +237,7 @@ def test_updates_are_invariant_to_renumbering_people(state: State, seed: int, sc
     )
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(
     states(),

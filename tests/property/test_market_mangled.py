@@ -110,6 +110,7 @@ PATHS = st.one_of(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=40)
 @given(PATHS, ODD, st.booleans())
 def test_any_market_path_is_set_or_rejected(path: str, value: Any, of_option: bool) -> None:

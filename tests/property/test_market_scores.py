@@ -33,6 +33,7 @@ ALONE = behaviour_with(
 TALKING = behaviour_with(leaving__per_year=0.6)
 
 
+@pytest.mark.slow
 @settings(max_examples=15)
 @given(MEANS, SDS, st.floats(0, 1), st.integers(0, 5))
 def test_better_scores_lose_no_customer(mean: float, sd: float, more: float, replication: int) -> None:
@@ -57,6 +58,7 @@ def test_better_scores_increase_retention() -> None:
     assert better.option_state.is_retained.sum() > worse.option_state.is_retained.sum() + 5
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("replication", range(4))
 def test_retention_is_monotonic_in_scores_with_word_of_mouth(replication: int) -> None:
     market = scored_market(ScoreDistribution(0.0, 0.5), ScoreDistribution(0.1, 0.5), months=6)

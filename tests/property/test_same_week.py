@@ -108,6 +108,7 @@ def meaning(journey: Journey) -> Any:
     return days, compute_weekly_paid_hours(journey, dates), kinds
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 def test_equivalent_weeks_compile_identically(seed: int, tmp_path: Path) -> None:
     random = Random(seed)

@@ -112,6 +112,7 @@ def with_enquiries(rule, per_week, **steps):
     return {"order": app("1 s", [rule]), "ask": ask, "letter": {"channel": "post", "next": DONE}} | steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [1, 2, 5])
 def test_enquiries_cover_the_whole_of_a_delay(days):
     steps = with_enquiries({"to": "letter", "after": f"{days} working days"}, 2.1)
@@ -119,6 +120,7 @@ def test_enquiries_cover_the_whole_of_a_delay(days):
     assert_metric(records, "status_enquiries_per_case", 0.3 * days * 7 / 5, precision=0.05)
 
 
+@pytest.mark.slow
 def test_enquiries_cover_a_wait_that_ends_during_the_day():
     """Work of 12 hours ends on the same day or the next, and takes half a day's enquiries on average."""
     steps = with_enquiries({"to": "work"}, 14, work=file(fixed("12 h"), "letter"))
@@ -132,6 +134,7 @@ def test_enquiries_cover_a_wait_that_ends_during_the_day():
 # -- deadlines and promises --------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("target", ["review", "call"])
 def test_deadline_sends_the_slow_cases_to_another_step(target):
     """A case that begins at noon has 2.5 days until the end of its second day."""
@@ -203,6 +206,7 @@ def test_late_case_that_ends_without_a_contact_is_rated():
 # -- results by case ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_cost_per_success_and_results_by_segment_and_outcome():
     rules = [{"to": "leave", "outcome": "refused", "when": {"segment": "new"}, "probability": 0.5}, *DONE]
     steps = {
@@ -222,6 +226,7 @@ def test_cost_per_success_and_results_by_segment_and_outcome():
         assert record.metrics["outcome", "refused", "satisfied_cases_fraction"] == 0
 
 
+@pytest.mark.slow
 def test_withdrawals_belong_to_the_delay_in_which_they_happen():
     steps = {
         "upload": app(then=[{"to": "check", "patience": "30 days"}]),
@@ -233,6 +238,7 @@ def test_withdrawals_belong_to_the_delay_in_which_they_happen():
     assert all(each.metrics["need_step", "claim: upload", "lost_per_day"] == 0 for each in records)
 
 
+@pytest.mark.slow
 def test_backlog_peaks_at_the_end_of_a_holiday_and_clears_at_the_spare_rate():
     """One clerk does 16 files a day, of which 8 arrive. After 5 days off, 40 files fall to 8 in 4 days."""
     steps = {"form": app("1 s", "check"), "check": file(fixed("30 min"), served_by="clerks")}
@@ -256,6 +262,7 @@ def test_backlog_peaks_at_the_end_of_a_holiday_and_clears_at_the_spare_rate():
     assert_mean(curve["value"].to_list(), 40.7 - 2 * 8, 0.12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_outcomes", [False, True])
 def test_cases_of_a_replayed_log_are_followed_to_their_end(tmp_path, monkeypatch, has_outcomes):
     """Half of the cases return after 21 days, which is longer than the log."""

@@ -116,6 +116,7 @@ def build_visit_pool(town: Town, segment: int) -> Pool:
     return Pool(score, harm, score.size / customers)
 
 
+@pytest.mark.slow
 def test_independent_market_implementation_agrees(city: Town) -> None:
     """A NumPy model given the same visits has the same retention, satisfaction and word of mouth."""
     of = city.today.projected[0].option_state.layout.segment

@@ -40,6 +40,7 @@ def test_supercritical_cascades_have_infinite_mean_size():
     assert mean_cascade_size(10, 0) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("reproduction", "share"), [(1.2, 0.3137), (1.5, 0.5828), (2.0, 0.7968), (3.0, 0.9405)]
 )

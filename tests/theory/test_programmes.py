@@ -93,6 +93,7 @@ def survive(result, months):
     ]
 
 
+@pytest.mark.slow
 def test_onboarding_halves_the_hazard_of_the_first_six_months_only():
     ((today, option),) = simulate(
         {"churn": 0.5, "first_months": 6}, trace="customers", months=18, customers=6000

@@ -100,6 +100,7 @@ def test_known_cause_is_diagnosed(cause, tmp_path):
     assert cause in reason(cause, 1, tmp_path)
 
 
+@pytest.mark.slow
 def test_three_days_are_inconclusive():
     log = tickets(MAP, 2)
     few = log.filter(pl.col("date") < pl.date(2027, 3, 4))
@@ -110,6 +111,7 @@ def test_three_days_are_inconclusive():
     )
 
 
+@pytest.mark.slow
 def test_log_that_matches_the_map_has_no_diagnosis():
     verdict = Verdict(back_test(parse_journey(MAP), tickets(MAP, 1), None, Replay(replications=20)))
     assert verdict.verdict is MapFitness.FIT

@@ -126,12 +126,14 @@ def gain(
     return values(found, option, metric, scope, name) - values(found, other, metric, scope, name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lever", ["Process", "Staff training", "Roster", "Signs", "Rest area"])
 def test_each_lever_improves_visit_scores(branch: Run, lever: str) -> None:
     """Process, staff training, rosters, signs and a rest area are each tested separately."""
     assert_rises(gain(branch, lever, "score_mean"))
 
 
+@pytest.mark.slow
 def test_self_service_cuts_waits_and_helps_when_crowded(branch: Run) -> None:
     """A machine scores lower than an attentive teller, so self-service helps most where waits are long."""
     assert_falls(gain(branch, "Self-service", "wait_mean_min"), by=0.5)
@@ -140,6 +142,7 @@ def test_self_service_cuts_waits_and_helps_when_crowded(branch: Run) -> None:
     assert_rises(crowded - gain(branch, "Self-service", "score_mean"))
 
 
+@pytest.mark.slow
 def test_comfort_shortens_the_perceived_wait(branch: Run) -> None:
     """The same actual wait feels shorter with a rest area and longer in a bare hall."""
     for option in ("Rest area", "Bare hall"):
@@ -148,6 +151,7 @@ def test_comfort_shortens_the_perceived_wait(branch: Run) -> None:
     assert_falls(gain(branch, "Bare hall", "wait_score_mean"), by=0.01)
 
 
+@pytest.mark.slow
 def test_vips_want_shorter_waits(branch: Run) -> None:
     """VIPs wait less because they have priority, and they dislike waits that other customers accept."""
     assert_rises(gain(branch, "VIPs last", "wait_mean_min", "segment", "vip"), by=0.5)
@@ -158,6 +162,7 @@ def test_vips_want_shorter_waits(branch: Run) -> None:
     assert (gain(branch, "VIPs wait like all", "score_mean", "segment", "regular") == 0).all()
 
 
+@pytest.mark.slow
 def test_vips_want_personal_service(branch: Run) -> None:
     """Attentive staff raise VIPs' scores more than they would with an ordinary encounter weight."""
     vip = ("score_mean", "segment", "vip")
@@ -167,11 +172,13 @@ def test_vips_want_personal_service(branch: Run) -> None:
     assert (gain(branch, "VIPs alike", "score_mean", "segment", "regular") == 0).all()
 
 
+@pytest.mark.slow
 def test_regular_customers_value_a_friendly_greeting(branch: Run) -> None:
     assert_rises(gain(branch, "Smiles", "score_mean", "segment", "regular"), by=0.001)
     assert (gain(branch, "Smiles", "wait_mean_min") == 0).all()
 
 
+@pytest.mark.slow
 def test_back_office_affects_the_customer_experience(branch: Run) -> None:
     """A slow supervisor holds up the teller and lowers visit scores, and form errors lower them too."""
     assert_rises(gain(branch, "Slow back office", "wait_mean_min", "touchpoint", "counter"), by=0.5)
@@ -181,6 +188,7 @@ def test_back_office_affects_the_customer_experience(branch: Run) -> None:
     assert_falls(gain(branch, "Careless back office", "score_mean"), by=0.02)
 
 
+@pytest.mark.slow
 def test_variable_service_times_satisfy_fewer_customers(branch: Run) -> None:
     """Service times have the same mean as in the baseline and twice the standard deviation."""
     today, uneven = (values(branch, one, "service_mean_min") for one in ("Today", "Uneven service"))
@@ -188,6 +196,7 @@ def test_variable_service_times_satisfy_fewer_customers(branch: Run) -> None:
     assert_falls(gain(branch, "Uneven service", "good_visits_fraction"))
 
 
+@pytest.mark.slow
 def test_better_complaint_room_raises_complainants_scores(branch: Run) -> None:
     assert_rises(gain(branch, "Complaint desk", "score_mean", "touchpoint", "complaint_room"))
 
@@ -204,6 +213,7 @@ def test_needs_and_touchpoints_are_many_to_many() -> None:
     assert not set(used) & set(pairs["touchpoint"])
 
 
+@pytest.mark.slow
 def test_customers_unaware_of_the_kiosk_wait_longer(branch: Run) -> None:
     """Unaware customers queue at the counter. A sign redirects some, which shortens everyone's wait."""
     unaware = values(branch, "Half knowing", "wait_mean_min", "segment", "unaware")
@@ -270,6 +280,7 @@ def _run_without_market(scenario: Any, days: int, replications: int) -> Run:
     return run(replace(scenario, options=options, replications=replications), jobs=1, steps=False)
 
 
+@pytest.mark.slow
 def test_moving_business_online_shortens_waits(online: Run) -> None:
     """App users skip the queue and shorten it for others, but app failures send them to the branch."""
     app, shaky = gain(online, "App", "wait_mean_min"), gain(online, "Shaky app", "wait_mean_min")

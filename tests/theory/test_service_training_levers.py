@@ -58,6 +58,7 @@ def complaints(request: pytest.FixtureRequest) -> Town:
     )
 
 
+@pytest.mark.slow
 def test_rival_with_variable_service_has_lower_satisfaction(complaints: Town) -> None:
     """Of two banks with the same mean visit score, the more consistent has more satisfied customers."""
     for one in complaints.today.projected:
@@ -69,6 +70,7 @@ def test_rival_with_variable_service_has_lower_satisfaction(complaints: Town) ->
         assert (uneven < -0.3).mean() > 2 * (even < -0.3).mean()
 
 
+@pytest.mark.slow
 def test_resolved_complaints_improve_later_visits(complaints: Town) -> None:
     """Resolved complaints raise later scores slightly each month, but unresolved complaints do not."""
     for option in ("None", "Unresolved", "Fast, nothing learnt"):
@@ -89,6 +91,7 @@ def test_resolved_complaints_improve_later_visits(complaints: Town) -> None:
     assert (better < 0.01).all()
 
 
+@pytest.mark.slow
 def test_faster_complaint_resolution_raises_satisfaction(complaints: Town) -> None:
     satisfied = [
         complaints.options[recovery].values("satisfaction_mean")

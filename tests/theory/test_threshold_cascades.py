@@ -9,6 +9,7 @@ from tests.support.market import thresholds
 from tests.support.market.thresholds import RING_PEOPLE, RING_TIES, SHARE, spread_on_ring
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mean_ties", [0.7, 1.5, 3, 5, 7])
 def test_a_cascade_reaches_the_same_people_in_the_same_months_as_by_definition(mean_ties):
     network = thresholds.random_network(500, mean_ties, seed=1)

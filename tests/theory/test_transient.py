@@ -76,6 +76,7 @@ def test_evolve_is_the_matrix_exponential(seed, minutes):
     assert result.integral == pytest.approx(linalg.expm(augmented * minutes)[:6, 6], rel=1e-9, abs=1e-12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("servers", [4])
 def test_long_erlang_a_day_approaches_steady_state(servers):
     """The total effect of the empty start is fixed, so its effect on the mean falls as 1/hours."""
@@ -226,6 +227,7 @@ def test_changing_roster_matches_a_simple_simulation():
     assert np.all(np.abs(seen.mean(axis=0) - truth) <= 3.5 * error)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("arrivals", "service"), [(8, 6), (12, 6), (9, 2)])
 def test_mg1_day_with_exponential_service_is_the_mm1_day(arrivals, service):
     """Takacs's formula and Kolmogorov's equations are independent methods."""
@@ -249,6 +251,7 @@ def test_mg1_day_converges_to_md1_as_cv_vanishes():
     assert gaps[1] > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cv", [0.5])
 def test_long_mg1_day_approaches_steady_state(cv):
     steady = formulas.single_server(4, 6, cv)
@@ -257,6 +260,7 @@ def test_long_mg1_day_approaches_steady_state(cv):
     assert single_server_day(32, 4, 6, cv).waited_fraction == pytest.approx(steady.waited_fraction, rel=0.01)
 
 
+@pytest.mark.slow
 def test_priorities_preserve_the_overall_mean_wait():
     classes = priority_day(8, [PriorityClass(8, 6), PriorityClass(32, 6)], 5)
     whole = queue_day([Period(8, 40, 5)], 6).day
@@ -298,6 +302,7 @@ def test_first_tandem_node_is_independent_of_the_second():
     assert network.nodes[1].steps_mean == pytest.approx(128)
 
 
+@pytest.mark.slow
 def test_long_network_day_approaches_jackson_network():
     outside, service, servers, routing = case = ([10, 0], [3, 6], [1, 2], [[0, 0.6], [0.25, 0.1]])
     steady = list(map(formulas.erlang_c, traffic_equations(outside, routing), service, servers))

@@ -51,6 +51,7 @@ def test_plot_shows_the_waits_without_a_market(branch, run):
     assert list(without_steps.plot().axes[0].lines[0].get_xdata()) == pytest.approx(waits)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [OPTIONS, {"Today": {}}])
 def test_months_sets_the_horizon_and_plot_shows_the_chain(branch, options):
     scenario = journeysim.what_if(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from tests.conftest import ROOT
 from tests.unit.test_language import SOURCE, marked_in, said_in
 
@@ -14,6 +15,7 @@ KEY = re.compile(r"\s*(?:pile: )?unhappy:?")
 """The key by which lesson files and scripts refer to dissatisfied visits."""
 
 
+@pytest.mark.slow
 def test_no_text_has_another_name_for_a_level_of_satisfaction():
     sources = (path.read_text(encoding="utf-8") for path in SOURCE.rglob("*.py"))
     messages = [

@@ -24,6 +24,7 @@ def describe_side_effects(card, option):
     return phrase_findings(decision.options[option].side_effects, decision.terms)
 
 
+@pytest.mark.slow
 def test_one_off_closure_reports_dates_and_total_customers(card):
     (sentence,) = describe_side_effects(card, "August")
     # Three Mondays and three Tuesdays with 20 and 12 customers in their two hours.
@@ -31,6 +32,7 @@ def test_one_off_closure_reports_dates_and_total_customers(card):
     assert "154 come at another time and 38 stay away" in sentence
 
 
+@pytest.mark.slow
 def test_weekly_closure_reports_customers_per_week(card):
     (sentence,) = describe_side_effects(card, "Mondays")
     assert sentence.startswith("32 customers a week would find the branch closed.")

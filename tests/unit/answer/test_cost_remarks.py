@@ -20,6 +20,7 @@ def suggest_cost_line(option: dict[str, Any], market: dict[str, Any] | None = No
     return suggest_closure_pay_line(scenario.options[1], scenario.options[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tellers", [{}, {"staff.tellers": SHIFT | {"cost_per_hour": 60}}])
 @pytest.mark.parametrize(
     ("changes", "hours"),
@@ -46,6 +47,7 @@ def test_suggested_cost_includes_existing_option_cost():
     assert suggest_cost_line({"set": moved}) == ""
 
 
+@pytest.mark.slow
 def test_staff_moved_to_another_branch_are_paid_there():
     branches = {"branches": {"Centre": {"customers": 200}, "Station": {"customers": 100}}}
     closed = {"branches.Station.arrivals.scale": 0}
@@ -65,6 +67,7 @@ def test_staff_moved_to_another_day_are_paid():
     assert shorter.startswith("cost_per_year: ")
 
 
+@pytest.mark.slow
 def test_several_closing_options_share_one_remark():
     closed, earlier = (
         {"set": {"hours": {"every day": "09:00-11:00", "tue": tuesday}}}
@@ -85,6 +88,7 @@ def test_one_off_closure_suggests_a_one_off_cost():
     assert suggest_cost_line(option) == "cost_once: 480"
 
 
+@pytest.mark.slow
 def test_suggested_line_restores_the_baseline_cost():
     closed = {"set": {"hours": {"every day": "09:00-11:00", "tue": "closed"}}}
     options = {"Today": {}, "Closed": closed, "Paid": closed | {"cost_per_year": 12480}}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from tests.support.records.churning_bank import MAP
 
 import journeysim
@@ -37,6 +38,7 @@ def test_own_and_assumed_links_are_listed():
     assert "still assumed" in report.notebook_html(result)
 
 
+@pytest.mark.slow
 def test_weak_evidence_and_a_doubled_wait_are_warned_of():
     changes = {RATIO: "0.5 to 0.9", "behaviour.churn.hazard_ratio_source": "table"}
     options = {"Busy": {"arrivals.volume_factor": 0.22}, "Two": {"staff.tellers.count": 2}}

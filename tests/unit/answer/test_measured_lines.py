@@ -35,6 +35,7 @@ def test_wait_gap_is_explained_by_the_wrong_parameter():
     )
 
 
+@pytest.mark.slow
 def test_short_durations_are_shown_in_seconds():
     served = {"share": 0.8, "within": "20 s"}
     measured = {"counter": {"wait": "20 s", "served": served}}

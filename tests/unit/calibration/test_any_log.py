@@ -26,6 +26,7 @@ FAST_SEEDS = (10, 13, 36, 80)
 SLOW_SEEDS = [pytest.param(seed, marks=pytest.mark.slow) for seed in range(1000, 1040)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [*FAST_SEEDS, *SLOW_SEEDS])
 def test_fit_writes_a_valid_map_or_reports_missing_data(seed, tmp_path):
     log, path = generate_log(seed), tmp_path / "map.yaml"

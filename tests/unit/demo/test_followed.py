@@ -54,6 +54,7 @@ def compute_ranking_criteria(
     return ignored, at_machine, stops, not to_ticks(1) <= waits[0] <= to_ticks(5)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LESSONS)
 def test_followed_customer_is_the_best_ranked_candidate(name: str) -> None:
     """Recompute the ranking independently, including lessons with more arrivals or a worse left side."""

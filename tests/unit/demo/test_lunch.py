@@ -81,6 +81,7 @@ def find_two_days(lesson: Lesson) -> tuple[LunchGame, tuple[LunchPlanResults, Lu
 THREE = {"staff__tellers__count": 3, "arrivals__scale": 0.5}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("changes", [{}, THREE], ids=["shipped", "three tellers"])
 def test_best_plan_differs_between_the_two_days(changes: dict[str, Any], tmp_path: Path) -> None:
     lesson = game(tmp_path, **changes)
@@ -227,6 +228,7 @@ def test_dragging_a_bowl_sets_the_lunch_hour(shipped: Path, opened: Open) -> Non
     assert step(page) == "plan"
 
 
+@pytest.mark.slow
 def test_new_day_keeps_plans_and_changes_customers(shipped: Path, opened: Open) -> None:
     page = opened(shipped.as_uri())
     begin(page, 1)
@@ -281,6 +283,7 @@ def test_slow_computer_drops_frames_without_slowing_playback(shipped: Path, open
     assert now[1] - began[1] > (seconds - 1.5) * 240 / 20
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
@@ -319,6 +322,7 @@ def test_year_is_simulated_in_the_background_and_cached(tmp_path: Path) -> None:
     assert LunchGame(lesson).lost == {"0400": lost, "0022": 0}
 
 
+@pytest.mark.slow
 def test_branch_without_a_market_has_no_year(tmp_path: Path) -> None:
     played = LunchGame(game(tmp_path))
     played.simulate_years(played.plans[:2])

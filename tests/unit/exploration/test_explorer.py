@@ -87,6 +87,7 @@ def assert_agrees_with_run(snapshot, run):
             assert found == pytest.approx(what_if[metric] - today[metric], rel=1e-7, abs=1e-7), metric
 
 
+@pytest.mark.slow
 def test_run_prints_the_final_numbers_for_the_copied_scenario(snapshots, tmp_path):
     final = snapshots[-1]
     (tmp_path / "copied.yaml").write_text(final.scenario_yaml, encoding="utf-8")
@@ -105,6 +106,7 @@ def test_run_prints_the_final_numbers_for_the_copied_scenario(snapshots, tmp_pat
     assert_agrees_with_run(final, journeysim.open_run(saved))
 
 
+@pytest.mark.slow
 def test_results_improve_until_they_are_final(snapshots):
     first, *_, estimate, final = snapshots
     assert first.what_if.market is None
@@ -119,6 +121,7 @@ def test_results_improve_until_they_are_final(snapshots):
     assert json.loads(json.dumps(final.to_dict()))["effect"]["lost"]["mean"] == final.effect.lost.mean > 0
 
 
+@pytest.mark.slow
 def test_unchanged_sliders_give_today_twice(explorer):
     result = explorer.evaluate({"staff.tellers": 2, "visits": 0})
     assert result.values == {}
@@ -127,6 +130,7 @@ def test_unchanged_sliders_give_today_twice(explorer):
     assert result.effect.word_of_mouth_share is None
 
 
+@pytest.mark.slow
 def test_queue_length_obeys_littles_law(snapshots):
     today = snapshots[0].today.branch
     assert (today.queue_start_min, len(today.queue_length)) == (9 * 60, 8)
@@ -135,6 +139,7 @@ def test_queue_length_obeys_littles_law(snapshots):
     assert 0.9 < waited_min / (today.visits_per_day * today.wait_mean_min) < 1.01
 
 
+@pytest.mark.slow
 def test_a_new_what_if_cancels_the_previous_one(explorer, snapshots):
     stale = explorer.stream({"visits": 50})
     assert not next(stale).final
@@ -142,6 +147,7 @@ def test_a_new_what_if_cancels_the_previous_one(explorer, snapshots):
     assert list(stale) == []
 
 
+@pytest.mark.slow
 def test_cancelling_stops_within_a_replication(explorer, snapshots, monkeypatch):
     months = []
     advance = WarmMarket.advance
@@ -158,6 +164,7 @@ def test_cancelling_stops_within_a_replication(explorer, snapshots, monkeypatch)
     assert len(months) == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
@@ -172,12 +179,14 @@ def test_invalid_arguments_are_refused(branch, arguments, message):
         Explorer(branch, **arguments)
 
 
+@pytest.mark.slow
 def test_changes_that_need_another_warm_up_are_refused(explorer):
     rival = {"market.rivals.Newcomer": {"opens": "2027-03-01", "score": {"mean": 0.5, "sd": 0.3}}}
     with pytest.raises(InputError, match="compare them with"):
         explorer.evaluate(changes=rival)
 
 
+@pytest.mark.slow
 def test_customers_are_estimated_from_visits_unless_given(branch, explorer):
     assumed = Explorer(branch).describe()
     assert assumed["customers_assumed"]
@@ -197,6 +206,7 @@ def test_a_map_without_a_market_has_only_branch_figures(tmp_path):
         explorer.set_model("threshold")
 
 
+@pytest.mark.slow
 def test_a_scenario_supplies_today(branch):
     scenario = branch.with_name("question.yaml")
     scenario.write_text(
@@ -362,12 +372,14 @@ def test_final_churn_is_monotone_along_the_sliders_of_the_city_branch(city_branc
         assert worse.customers_end < better.customers_end
 
 
+@pytest.mark.slow
 def test_cancelled_what_if_yields_nothing_even_if_its_result_is_cached(explorer, snapshots):
     stale, current = explorer.stream(WORSE), explorer.stream(WORSE)
     assert list(stale) == []
     assert list(current) == snapshots[-1:]
 
 
+@pytest.mark.slow
 def test_switching_the_model_and_back_restores_the_threshold_of_the_scenario(branch):
     settings = {"model": "threshold", "threshold": {"contacts": 3}}
     scenario = {

@@ -97,6 +97,7 @@ def test_xes_is_read_by_pm4py(kept, pm4py, tmp_path):
     assert ordered.all()
 
 
+@pytest.mark.slow
 def test_xes_writes_local_clock_time_as_utc(kept, pm4py, tmp_path):
     frame = pm4py.read_xes(str(export(kept, "xes", tmp_path / "log.xes")))
     first = own_steps(kept).sort("day", "joined_min").row(0, named=True)
@@ -107,6 +108,7 @@ def test_xes_writes_local_clock_time_as_utc(kept, pm4py, tmp_path):
     assert seconds == pytest.approx(first["joined_min"] * 60, abs=0.001)
 
 
+@pytest.mark.slow
 def test_xes_replaces_characters_invalid_in_xml(kept, tmp_path):
     path = export(kept, "xes", tmp_path / "log.xes")
     root = ET.parse(path).getroot()
@@ -120,6 +122,7 @@ def test_xes_replaces_characters_invalid_in_xml(kept, tmp_path):
     assert len(cases) == len(set(cases)) < own_steps(kept)["visit_id"].n_unique()
 
 
+@pytest.mark.slow
 def test_xes_follows_its_schema(kept, tmp_path):
     root = ET.parse(export(kept, "xes", tmp_path / "log.xes")).getroot()
     parts = [element.tag.partition("}")[2] for element in root]
@@ -134,6 +137,7 @@ def test_xes_follows_its_schema(kept, tmp_path):
         values[element.tag.partition("}")[2]](element.get("value"))
 
 
+@pytest.mark.slow
 def test_ocel_is_read_by_pm4py(kept, pm4py, tmp_path):
     ocel = pm4py.read_ocel2_json(str(export(kept, "ocel", tmp_path / "log.json")))
     steps = own_steps(kept)
@@ -153,6 +157,7 @@ def test_ocel_is_read_by_pm4py(kept, pm4py, tmp_path):
     assert len(ocel.o2o) == kinds["visit"]
 
 
+@pytest.mark.slow
 def test_ocel_uses_only_declared_types_and_objects(kept, tmp_path):
     document = json.loads(export(kept, "ocel", tmp_path / "log.json").read_text(encoding="utf-8"))
     known = {entry["id"]: entry["type"] for entry in document["objects"]}
@@ -167,6 +172,7 @@ def test_ocel_uses_only_declared_types_and_objects(kept, tmp_path):
     assert {entry["type"] for entry in document["events"]} == declared
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("table", ["steps", "visits", "metrics", "summary"])
 def test_csv_is_read_by_the_standard_library(kept, table, tmp_path):
     path = export(kept, "csv", tmp_path / "t.csv", table=table)
@@ -183,6 +189,7 @@ def test_csv_is_read_by_the_standard_library(kept, table, tmp_path):
             assert [text or None for text in read] == [text or None for text in frame[name]]
 
 
+@pytest.mark.slow
 def test_parquet_is_read_by_pandas(kept, tmp_path):
     pandas = pytest.importorskip("pandas", reason="pandas reads Parquet back")
     pytest.importorskip("pyarrow", reason="pandas reads Parquet with pyarrow")
@@ -194,6 +201,7 @@ def test_parquet_is_read_by_pandas(kept, tmp_path):
     assert set(frame["date"]) <= {date(2027, 1, 4), date(2027, 1, 5), date(2027, 1, 6)}
 
 
+@pytest.mark.slow
 def test_vidigi_log_has_one_arrival_and_departure_per_entity(kept, tmp_path):
     with export(kept, "vidigi", tmp_path / "v.csv").open(encoding="utf-8", newline="") as opened:
         rows = list(csv.DictReader(opened))
@@ -221,6 +229,7 @@ def test_vidigi_log_has_one_arrival_and_departure_per_entity(kept, tmp_path):
     assert events["journey"] == steps.filter(pl.col("touchpoint") == "journey").height
 
 
+@pytest.mark.slow
 def test_vidigi_resource_ids_match_servers_without_overlap(kept, tmp_path):
     with export(kept, "vidigi", tmp_path / "v.csv").open(encoding="utf-8", newline="") as opened:
         rows = [row for row in csv.DictReader(opened) if row["resource_id"]]
@@ -276,6 +285,7 @@ def mermaid_tokens(text: str) -> list[tuple[str, str]]:
     return [(kind, part.strip()) for kind, part in tokens if kind not in ("newline", "space", "comment")]
 
 
+@pytest.mark.slow
 def test_mermaid_export_follows_the_mermaid_grammar(kept, tmp_path):
     tokens = mermaid_tokens(export(kept, "mermaid", tmp_path / "m.mmd").read_text(encoding="utf-8"))
     assert [kind for kind, _ in tokens][:3] == ["journey", "title", "section"]
@@ -300,6 +310,7 @@ def test_only_step_exports_require_saved_steps(tmp_path):
         assert path.stat().st_size > 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "told"),
     [
@@ -329,6 +340,7 @@ def test_invalid_arguments_are_reported(kept, tmp_path, arguments, told):
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.slow
 def test_unsaved_run_needs_an_export_path(kept, tmp_path):
     unkept = run(kept.scenario, jobs=1)
     with pytest.raises(JourneySimError, match="path: required for a run that is not saved"):

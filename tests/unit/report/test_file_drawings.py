@@ -27,6 +27,7 @@ def test_side_routes_are_drawn_and_finish_no_case():
     assert [name for name, point in points.items() if point.finish_share] == ["investigate"]
 
 
+@pytest.mark.slow
 def test_overloaded_step_shows_its_growth_instead_of_a_duration(claims):
     today, hired = (
         next(
@@ -43,6 +44,7 @@ def test_overloaded_step_shows_its_growth_instead_of_a_duration(claims):
     assert hired.backlog < today.backlog
 
 
+@pytest.mark.slow
 def test_slide_ends_cases_at_the_file_and_never_at_an_enquiry(claims):
     steps = {step.touchpoints[0]: step for step in build_persona_map(claims, option="Hire").steps}
     assert steps["investigate"].finished.value == 100
@@ -50,6 +52,7 @@ def test_slide_ends_cases_at_the_file_and_never_at_an_enquiry(claims):
     assert not any(step.lost.value for step in steps.values())
 
 
+@pytest.mark.slow
 def test_slide_shows_a_growing_backlog_as_a_pain_point_and_not_as_a_duration(claims):
     today, compared = build_persona_map(claims), build_persona_map(claims, compare="Hire")
     assert [step.touchpoints[0] for step in today.steps] == ["report", "status", "merchant", "investigate"]

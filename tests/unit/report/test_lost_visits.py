@@ -142,6 +142,7 @@ def test_custom_rules_need_saved_steps_to_follow_a_visit():
     assert "leave unserved" in without.notes[0]
 
 
+@pytest.mark.slow
 def test_market_run_has_a_followed_visit(tmp_path):
     found = report_runs.market_run(tmp_path)
     journey = found.scenario.baseline_option.journey

@@ -117,6 +117,7 @@ def test_rows_share_their_scales():
     assert len({round(box.width, 6) for lane in services for box in lane}) == 1
 
 
+@pytest.mark.slow
 def test_rows_print_unsplit_at_a_legible_size(tmp_path):
     save_drawing(build_drawing_content(long_journey(60, 6), None), tmp_path / "map.pdf")
     pages = pypdf.PdfReader(tmp_path / "map.pdf").pages

@@ -25,6 +25,7 @@ def scenario():
     return parse_scenario(small_scenario("\ndays: 1\nseed: 3\n"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("address", ["nonsense", "", "http://host:8787", "tcp://host", "tcp://host:port"])
 def test_invalid_address_is_rejected_immediately(scenario, address, tmp_path) -> None:
     with pytest.raises(

@@ -126,6 +126,7 @@ def workers(request):
     workers.shutdown()
 
 
+@pytest.mark.slow
 def test_workers_return_results_and_exceptions(workers):
     assert workers.submit(abs, -3).result(60) == 3
     with pytest.raises(ZeroDivisionError) as raised:
@@ -134,6 +135,7 @@ def test_workers_return_results_and_exceptions(workers):
     assert workers.submit(os.getpid).result(60) != os.getpid()
 
 
+@pytest.mark.slow
 def test_lost_worker_breaks_the_executor(workers):
     with pytest.raises(BrokenExecutor):
         workers.submit(os._exit, 1).result(60)
@@ -163,6 +165,7 @@ def test_interim_results_are_reported_during_the_run(monkeypatch, tmp_path, kept
         assert run.metrics.equals(first)
 
 
+@pytest.mark.slow
 def test_forked_workers_never_call_polars(monkeypatch):
     parent = os.getpid()
 
@@ -196,6 +199,7 @@ def test_all_stages_of_a_search_share_their_processes(monkeypatch):
     assert started == [2]
 
 
+@pytest.mark.slow
 def test_new_workers_ignore_modules_in_the_working_folder(tmp_path, monkeypatch):
     for name in ("types", "pickle"):
         (tmp_path / f"{name}.py").write_text("ANSWER = 42\n")

@@ -210,6 +210,7 @@ def test_killed_run_resumes_with_identical_results(tmp_path, stopped, after):
     assert load_scenario(folder / "scenario.yaml").replications == count
 
 
+@pytest.mark.slow
 def test_finished_run_is_reused_for_tighter_and_looser_targets(tmp_path, stopped):
     first = run(make_scenario(), jobs=1, steps=False, out=tmp_path)
     chunks = set((first.folder / "chunks").iterdir())
@@ -248,6 +249,7 @@ def test_run_stops_at_the_replication_limit(tmp_path):
     assert (finished.stop.replications, finished.stop.reason) == (25, "ceiling")
 
 
+@pytest.mark.slow
 def test_stop_rule_applies_to_market_runs(tmp_path):
     text = write_market(tmp_path).read_text()
     rule = "replications: {until: {satisfied_fraction: 0.5, customers_end: 50}, at_most: 60}"

@@ -253,6 +253,7 @@ def test_damaged_chunk_is_reported_and_simulated_again(kept, kind):
     assert open_run(folder).metrics.equals(undamaged.metrics)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("share", [0, 0.5])
 @pytest.mark.parametrize(
     ("name", "is_shown"),
@@ -365,6 +366,7 @@ def assert_same(continued, expected):
     assert continued.document["options"] == expected.document["options"]
 
 
+@pytest.mark.slow
 def test_run_killed_at_any_write_resumes_with_identical_results(two_options, tmp_path, monkeypatch):
     expected = run(two_options, jobs=1)
     number = 0

@@ -150,6 +150,7 @@ def assert_inert(changes, **settings):
     assert both.filter(~both["value"].eq_missing(both["value_right"]))["metric"].unique().to_list() == []
 
 
+@pytest.mark.slow
 def test_inert_keys_change_no_metric_without_market():
     assert_inert(ALWAYS_INERT | change_every_market_key(), days=3)
 
@@ -158,6 +159,7 @@ def test_inert_keys_change_no_metric_with_market():
     assert_inert(ALWAYS_INERT, market=MARKET)
 
 
+@pytest.mark.slow
 def test_keys_with_unmet_requirements_change_no_metric():
     assert_inert(INERT_WITH_MARKET, market=MARKET | {"word_of_mouth": {"model": "none"}})
 
@@ -216,6 +218,7 @@ def test_inert_key_among_effective_keys_is_reported():
     assert not find_option_effect(scenario.options[1], scenario.baseline_option).is_inert
 
 
+@pytest.mark.slow
 def test_inert_key_does_not_extend_temporary_change_in_npv(tmp_path):
     brief = "period: {from: 2027-01-04, until: 2027-02-20}, set: {staff.tellers.count: 1"
     text = f"{SCENARIO}  Plain: {{{brief}}}}}\n  Inert: {{{brief}, behaviour.leaving.per_year: 0.5}}}}\n"

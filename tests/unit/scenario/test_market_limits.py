@@ -17,6 +17,7 @@ def load(changes=None, **market):
     return journeysim.what_if(journey, options, first_day="2027-01-04", market={"customers": 400} | market)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", ENTRIES)
 def test_entries_are_limited_in_every_option_but_not_in_saved_runs(key, monkeypatch, tmp_path):
     three = {f"No {number}": ENTRIES[key] for number in range(3)}

@@ -83,6 +83,7 @@ def test_recorded_rosters_apply_if_usual_key_is_missing(path):
     assert on_duty(today.journey) == [[1, 2], [4]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("count", "people"),
     [
@@ -104,6 +105,7 @@ def test_relative_staff_changes_start_from_recorded_roster(path, count, people):
 BY_SHIFTS = "shifts: {full: {people: 3, on: every day, break: 30 min, between: 10:00-11:30}}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "monday"),
     [
@@ -128,6 +130,7 @@ def test_shift_changes_carry_over_to_recorded_roster(path, change, monday):
     assert [step for step in same.journey.roster_on("tellers", MONDAY) if step[0] < 720] == roster
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "held"),
     [
@@ -176,6 +179,7 @@ def compute_need_shares(journey):
     return dict(zip(journey.needs, np.bincount(recorded.need) / recorded.need.size, strict=True))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cash", "coins"), [(0.4, 0.2), (0.38, 0.19), (0.42, 0.21)])
 def test_option_reassigns_needs_of_recorded_customers(of_two_needs, cash, coins):
     """This also works if the option was written for a month with a slightly different share of cash."""
@@ -304,6 +308,7 @@ def test_sensitivity_varies_recorded_roster_by_one(path):
     assert [on_duty(end.journey) for end in ends] == [[[0, 1], [3]], [[2, 3], [5]]]
 
 
+@pytest.mark.slow
 def test_recorded_weeks_repeat_in_market(path):
     """Friday is busy in the first recorded week and Monday in the second. Both options get the same weeks."""
     rows = ["at,need"]

@@ -90,6 +90,7 @@ def add_duties(path: Path, duties: dict[str, str]) -> Journey:
     return load_journey(path).patched({"staff.clerks.shifts": shifts, "hours.sat": "09:00-13:00"})
 
 
+@pytest.mark.slow
 def test_earlier_weeks_determine_turns_and_hours_owed(path: Path) -> None:
     duties = {f"{name} 2027-01-{day}": "09:00-17:00" for name in ("Anna", "Ben") for day in range(25, 30)}
     duties |= {
@@ -105,6 +106,7 @@ def test_earlier_weeks_determine_turns_and_hours_owed(path: Path) -> None:
     assert workers["Eva"].hours == 24
 
 
+@pytest.mark.slow
 def test_existing_shifts_are_used_unless_planning_from_scratch(path: Path) -> None:
     journey = add_duties(path, {"Anna 2027-02-01": "09:00-17:00"})
     days = build_single_date_kinds(journey, [MONDAY, MONDAY + timedelta(days=1)])
@@ -118,6 +120,7 @@ def test_existing_shifts_are_used_unless_planning_from_scratch(path: Path) -> No
     assert {*anew.values()} == {None}
 
 
+@pytest.mark.slow
 def test_roster_comparison_reports_paid_but_unrostered_hours(path: Path) -> None:
     """Over 4 days: Chiara 30 h, David 30 h, Eva 20 h, and Ben, who has a day of leave, 22.5 h."""
     anna = {"people": "Anna", "on": "mon-thu", "break": "30 min", "between": "12:00-12:30"}
@@ -129,6 +132,7 @@ def test_roster_comparison_reports_paid_but_unrostered_hours(path: Path) -> None
     assert line.endswith(": 0 with Today and 102 with Anna alone)")
 
 
+@pytest.mark.slow
 def test_late_sunday_shift_delays_monday_start(path: Path) -> None:
     journey = add_duties(path, {"Anna 2027-01-31": "14:00-23:00", "Ben 2027-02-02": "02:00-10:00"})
     journey = journey.patched({"hours.sun": "09:00-23:00"})
@@ -163,6 +167,7 @@ def test_batched_weeks_match_separately_simulated_weeks(path: Path, monkeypatch:
     assert together["in_time"].to_list() == pytest.approx(apart["in_time"].to_list(), abs=0.05)
 
 
+@pytest.mark.slow
 def test_week_is_planned_by_date_for_named_employees(staffing: Staffing) -> None:
     assert [option.days[0].date for option in staffing.run.scenario.options] == [MONDAY, MONDAY]
     assert [kind.name for kind in staffing.kinds] == [f"2027-02-0{day}" for day in (1, 2, 3, 4)]
@@ -180,6 +185,7 @@ def test_week_is_planned_by_date_for_named_employees(staffing: Staffing) -> None
     assert "Anna" in text
 
 
+@pytest.mark.slow
 def test_roster_violations_are_reported_by_day_and_time(staffing: Staffing) -> None:
     lacks = [RosterViolation("on duty", "2027-02-02", 1, "desk", at) for at in (540, 570, 900)]
     lacks += [RosterViolation("hours", "", 4, name) for name in ("Anna", "Ben")]
@@ -204,6 +210,7 @@ def test_existing_week_changes_as_little_as_possible(staffing: Staffing, tmp_pat
     assert "use --from-scratch to plan it from scratch" in " ".join(format_staffing(again).split())
 
 
+@pytest.mark.slow
 def test_named_shifts_are_written_to_the_map(staffing: Staffing, path: Path, tmp_path: Path) -> None:
     written = tmp_path / "map.yaml"
     written.write_text(MAP, encoding="utf-8")
@@ -218,6 +225,7 @@ def test_named_shifts_are_written_to_the_map(staffing: Staffing, path: Path, tmp
     assert read_current_roster(journey, [later]) == read_current_roster(load_journey(path), [later])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "roster",
     [
@@ -284,6 +292,7 @@ def test_round_the_clock_week_is_always_staffed(tmp_path: Path) -> None:
         assert after.roster_on(group, sunday) == before.roster_on(group, sunday)
 
 
+@pytest.mark.slow
 def test_sickness_is_added_to_existing_absences(path: Path) -> None:
     journey, wednesday = load_journey(path), date(2027, 2, 3)
     for name in ("Anna", "Anna", "Farah"):
@@ -297,6 +306,7 @@ def test_sickness_is_added_to_existing_absences(path: Path) -> None:
     }
 
 
+@pytest.mark.slow
 def test_sickness_changes_few_other_shifts(path: Path) -> None:
     tuesday = date(2027, 2, 2)
     staffing = staff(path, ill=Illness("Farah", tuesday), fresh=2, execution=QUICK)

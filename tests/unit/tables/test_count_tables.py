@@ -138,6 +138,7 @@ def test_count_column_is_found_among_other_columns(tmp_path: Path, row: str) -> 
     assert grid.counts == {day: {60 * hour: n for hour, n in own.items()} for day, own in counts.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "columns", [("date", "time", "count"), ("time", "date", "count"), ("date", "count", "time")]
 )

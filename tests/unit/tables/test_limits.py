@@ -34,6 +34,7 @@ def write_workbook(path, cells):
     return path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "ending", ["csv", *(pytest.param(ending, marks=pytest.mark.slow) for ending in ("parquet", "xlsx"))]
 )
@@ -80,6 +81,7 @@ def test_a_workbook_that_is_huge_when_unpacked_is_refused(tmp_path, monkeypatch,
         read(tmp_path / "t.xlsx")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("read", READERS)
 def test_a_stray_value_far_from_the_table_is_refused_but_stray_formatting_is_not(tmp_path, read):
     table = {(0, 0): "a", (1, 0): 1}

@@ -28,6 +28,7 @@ def came(visit: Visit) -> bool:
     return visit.came
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", ["BLINDTRANSFER", "ATTENDEDTRANSFER", "TRANSFER", "COMPLETECALLER"])
 def test_transferred_asterisk_calls_count_as_answered(tmp_path: Path, word: str) -> None:
     rows = []
@@ -48,6 +49,7 @@ def test_unclosed_quote_is_read_as_text(tmp_path: Path) -> None:
     assert read(write(tmp_path / "log.csv", f"{HEAD},Note", rows)) == truth(came)
 
 
+@pytest.mark.slow
 def test_call_type_is_a_direction_only_if_its_values_are_directions(tmp_path: Path) -> None:
     def log(kinds: dict[str, str]) -> Path:
         rows = [[*plain(visit)[2:], kinds[visit.need]] for visit in visits() if visit.came]
@@ -79,6 +81,7 @@ def test_korean_dates_and_am_pm_markers_are_read(tmp_path: Path) -> None:
     assert read(write(tmp_path / "log.csv", HEAD, rows)) == truth(came)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("agent", [True, False])
 def test_service_of_unknown_duration_counts_as_served(tmp_path: Path, agent: bool) -> None:
     """The status and agent show that the customer was served; missing waits stay missing."""
@@ -141,6 +144,7 @@ def test_millisecond_timestamps_are_not_durations(tmp_path: Path) -> None:
     assert read(path) == truth(came)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "cells",
     [
@@ -183,6 +187,7 @@ def test_hint_for_unnamed_columns_works(tmp_path: Path) -> None:
     assert read(path, columns=dict(pair.split("=") for pair in answer[1::2]))[0] == len(rows)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("zone", "hours"), [(None, 0), ("Asia/Dubai", -1.5)])
 def test_parquet_timestamps_can_have_a_utc_offset(tmp_path: Path, zone: str | None, hours: float) -> None:
     path = tmp_path / "log.parquet"
@@ -247,6 +252,7 @@ def exports(folder: Path, **columns: str) -> dict[str, tuple[float, ...]]:
 SPANISH = "Oficina,Turno,Servicio,Hora emisión,Hora llamada,Hora fin,Puesto"
 
 
+@pytest.mark.slow
 def test_quiet_branch_uses_the_column_roles_of_its_file(tmp_path: Path) -> None:
     """Lugo has no waits, so its times alone are ambiguous; the total row is not a branch."""
     (tmp_path / "records").mkdir()

@@ -18,6 +18,7 @@ def read_tickets(folder, rows):
     return read_log([path]).tickets.sort("arrived")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("others", [SERVED, SERVED + NEVER_QUEUED])
 def test_late_call_that_never_queued_arrives_when_it_is_answered(tmp_path, others):
     tickets = read_tickets(tmp_path, [*others, "00:00:00,23:50:00,23:54:00,00:00:00"])

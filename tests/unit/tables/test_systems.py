@@ -341,6 +341,7 @@ def test_all_export_formats_give_the_same_statistics(tmp_path: Path, form: str) 
         assert found == truth()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("need", "segment", "server"),
     [
@@ -364,6 +365,7 @@ def test_needs_segments_and_servers_have_many_names(
     }
 
 
+@pytest.mark.slow
 def test_event_rows_are_merged_into_tickets(tmp_path: Path) -> None:
     """Covers known event names, unknown event names and a log without a header."""
     for words in (("Issued", "Called", "Finished", "No show"), ("Emesso", "Chiamato", "Concluso", "Assente")):
@@ -400,6 +402,7 @@ def test_call_legs_are_merged_into_calls(tmp_path: Path) -> None:
     assert read(path) == truth()
 
 
+@pytest.mark.slow
 def test_waits_are_derived_from_legs_with_or_without_a_queue(tmp_path: Path) -> None:
     """A queue leg is answered immediately; without a queue, the agents' phones ring in turn."""
     of_queue, of_agents = [], []
@@ -548,6 +551,7 @@ def test_log_of_only_abandoned_calls_is_rejected(tmp_path: Path) -> None:
         read(write(tmp_path / "log.csv", "Queue,Call Time,Agent,Waiting Time", rows))
 
 
+@pytest.mark.slow
 def test_custom_column_names_take_precedence(tmp_path: Path) -> None:
     head = "Ticket,Sache,Schalter,Xa,Xb,Xc"
     path = write(
@@ -598,6 +602,7 @@ def test_statuses_and_unused_columns_are_listed(tmp_path: Path) -> None:
     assert "not used: mood" in reading
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "sheet", "title"),
     [

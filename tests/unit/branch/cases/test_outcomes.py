@@ -55,6 +55,7 @@ def test_70_percent_sign_without_withdrawals():
     assert found["net_value_per_day"] == pytest.approx(found["value_per_day"] - costs)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [7, 14, 56])
 def test_withdrawals_grow_with_the_delay(days):
     share = 0.7 * exp(-days / 60)
@@ -64,6 +65,7 @@ def test_withdrawals_grow_with_the_delay(days):
     assert found["talk: withdrawn"] == pytest.approx(12 * (0.7 - share), abs=0.12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("after", "share"),
     [

@@ -51,6 +51,7 @@ GIVEN: dict[str, tuple[dict[str, Any], Any]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("given", "theirs"), GIVEN.values(), ids=GIVEN)
 def test_service_times_match_scipy_quantiles(given: dict[str, Any], theirs: Any) -> None:
     numbers, minutes = drawn(given)

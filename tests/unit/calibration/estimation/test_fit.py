@@ -32,6 +32,7 @@ def made(log, tmp_path_factory):
     return maps_from_log([folder / "tickets.csv"], folder / "branch.yaml")
 
 
+@pytest.mark.slow
 def test_confidence_intervals_cover_the_true_parameters(made):
     fit = made.fit
     service = fit.places["counter"].service[""][""].fitted
@@ -65,6 +66,7 @@ def test_trust_level_reflects_the_most_serious_problem(is_fit, free_ratio, wait_
     assert classify_trust(is_fit, free_ratio, wait_s) == trust
 
 
+@pytest.mark.slow
 def test_fit_reports_trust_level_and_holdout_accuracy(made):
     text = " ".join(format_fit(made).split())
     waits = made.again.wait
@@ -73,6 +75,7 @@ def test_fit_reports_trust_level_and_holdout_accuracy(made):
     assert f"gives a mean wait of {simulated} (recorded: {recorded}) and " in text
 
 
+@pytest.mark.slow
 def test_waits_with_idle_servers_are_classified_as_no_queue(tmp_path):
     # A server is always free, but every customer is still called after a delay.
     log = tickets(20, 25, ((9, 12),))
@@ -83,6 +86,7 @@ def test_waits_with_idle_servers_are_classified_as_no_queue(tmp_path):
     assert load_journey(tmp_path / "branch.yaml").trust == "no-queue"
 
 
+@pytest.mark.slow
 def test_log_without_waits_is_classified_as_nobody_waited(tmp_path):
     log = tickets(20, 10, ((9, 12),)).select("arrived", "started", "ended", "server")
     log.write_csv(tmp_path / "tickets.csv")
@@ -93,6 +97,7 @@ def test_log_without_waits_is_classified_as_nobody_waited(tmp_path):
     assert verdict.sentence == "Almost no customers wait, either in the records or in the simulation."
 
 
+@pytest.mark.slow
 def test_customers_who_were_never_called_count_as_abandoned(log, tmp_path):
     log.select("arrived", "started", "ended", "server").write_csv(tmp_path / "tickets.csv")
     made = maps_from_log([tmp_path / "tickets.csv"], tmp_path / "branch.yaml")
@@ -101,6 +106,7 @@ def test_customers_who_were_never_called_count_as_abandoned(log, tmp_path):
     assert abs(made.again.wait.off_by.mean) < 0.15
 
 
+@pytest.mark.slow
 def test_holdout_days_are_predicted_from_earlier_days_only(tmp_path):
     # Service times increase in week 3, which cannot be predicted from weeks 1 and 2.
     weeks = (tickets(20, 25, ROSTER), tickets(20, 25, ROSTER, service_min=7.5))
@@ -112,6 +118,7 @@ def test_holdout_days_are_predicted_from_earlier_days_only(tmp_path):
     assert load_journey(made.path).trust == "today"
 
 
+@pytest.mark.slow
 def test_recorded_days_replay_every_arrival(made, log):
     journey = load_journey(made.recorded_days)
     days = list_open_days(journey, log["date"][0])
@@ -148,6 +155,7 @@ def test_weekday_gets_its_own_hours_only_if_significantly_different():
     assert fit_arrivals(table).hours == {**dict.fromkeys(range(4), (540, 1020)), 4: (540, 780)}
 
 
+@pytest.mark.slow
 def test_staff_are_not_paid_during_a_midday_closure(tmp_path):
     log = tickets(10, 25, ((9, 2),)).filter(~pl.col("arrived").dt.hour().is_between(13, 14))
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")
@@ -174,6 +182,7 @@ def test_very_short_services_are_fitted_separately_only_if_present():
     assert found.fitted.mean_s.holds(360)
 
 
+@pytest.mark.slow
 def test_invalid_need_names_are_replaced_by_similar_valid_ones(tmp_path):
     log = tickets(6, 25, ROSTER)
     given = [
@@ -209,6 +218,7 @@ def test_needs_with_the_same_servers_share_a_queue():
     assert fit_branch(together.with_columns(need=turns[: together.height])).lines == ("line",)
 
 
+@pytest.mark.slow
 def test_server_is_on_duty_even_if_end_times_are_missing(log):
     noted = np.random.default_rng(1).random(log.height) < 0.7
     some = log.with_columns(pl.when(pl.Series(noted)).then(pl.col("ended", "service_s")).name.keep())
@@ -234,6 +244,7 @@ def test_queue_without_abandonment_gets_infinite_patience(tmp_path):
     }
 
 
+@pytest.mark.slow
 def test_needs_beyond_the_limit_are_pooled(tmp_path):
     rng = np.random.default_rng(1)
     log = tickets(10, 25, ((9, 2),))
@@ -275,6 +286,7 @@ def test_missing_segments_are_imputed_within_each_need():
     assert found["b"].value == pytest.approx(0.75, abs=0.002)
 
 
+@pytest.mark.slow
 def test_data_frame_is_fitted_without_an_output_file(log):
     """The map takes its name from the branch column."""
     days = log.filter(pl.col("arrived").dt.date() < pl.col("arrived").dt.date().min() + timedelta(days=8))

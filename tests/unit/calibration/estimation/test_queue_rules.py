@@ -34,6 +34,7 @@ def detect(tickets):
     return QueueRules.detect(to_steps(tickets), {"people": ["line"]})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 6), marks=pytest.mark.slow)])
 @pytest.mark.parametrize("name", WITHOUT_RULES)
 def test_no_rule_is_found_in_a_branch_without_rules(name, seeds, tmp_path):
@@ -42,6 +43,7 @@ def test_no_rule_is_found_in_a_branch_without_rules(name, seeds, tmp_path):
         assert not detect(read_tickets(WITHOUT_RULES[name], tmp_path, no_shows, seed=seed)).keys, seed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("shares", "calls"),
     [
@@ -94,6 +96,7 @@ def test_patience_is_recovered_from_who_had_left_when_called(shape):
     assert np.median(fit.curve_s) == pytest.approx(np.median(patience_s), rel=0.08)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("speed_up", [(3, 0.5), (2, 0.75)])
 def test_speed_up_is_recovered_with_the_unhurried_service_time(speed_up, tmp_path):
     fit = fit_branch(read_tickets(RuledBranch(per_hour=26, speed_up=speed_up), tmp_path))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 
 import numpy as np
+import pytest
 
 from journeysim.calibration.estimation.arrival_rates import find_recurring_days
 
@@ -35,6 +36,7 @@ def test_pay_days_are_detected_even_when_moved_to_a_working_day():
     assert found >= 8
 
 
+@pytest.mark.slow
 def test_branch_without_recurring_days_rarely_raises_a_false_alarm():
     false_alarms = [
         kind.terms

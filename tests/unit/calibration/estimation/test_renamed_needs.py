@@ -79,6 +79,7 @@ def test_manual_edits_follow_renamed_needs(branch, tmp_path):
     assert made.since is None
 
 
+@pytest.mark.slow
 def test_renames_are_detected_without_the_earlier_records(branch, tmp_path):
     columns = ("arrived", "started", "ended", "left", "server", "need")
     for name, rows in (("before", ~is_new), ("now", is_new)):

@@ -38,6 +38,7 @@ def log(tickets, tmp_path_factory):
     return path
 
 
+@pytest.mark.slow
 def test_slower_servers_get_their_own_group_only_on_request(log, tmp_path):
     read = read_log(log).tickets
     assert set(fit_branch(read).groups) == {"people"}

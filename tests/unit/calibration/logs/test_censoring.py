@@ -42,6 +42,7 @@ def assert_signing(fit):
     assert signing.delay.mean_s.value / 86_400 == pytest.approx(24.5, abs=1)  # maps round delays up
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("status", "days"), [("open", 120), ("处理中", 120), ("with the notary", 120), ("In progress", 50)]
 )
@@ -57,6 +58,7 @@ def test_result_called_open_is_an_outcome_if_old_cases_have_it(tmp_path):
     assert set(fit.outcomes) == {"open", "declined"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [120, 50])
 def test_cases_from_before_the_log_are_not_arrivals(tmp_path, days):
     fit, rules = fit_log(make_log(days=days, days_before=40), tmp_path)
@@ -74,6 +76,7 @@ def test_cases_that_really_begin_at_a_later_step_remain(tmp_path, days_before):
     assert direct.low < 0.2 < direct.high
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("heading", "kind"),
     [("timestamp", pl.Datetime), ("start", pl.Datetime), ("timestamp", pl.Date), ("date", pl.Date)],

@@ -32,6 +32,7 @@ def calls(tmp_path: Path) -> Path:
     return write(tmp_path / "calls.csv", "Ticket,Issued,Called,Xq,Finished,Counter", rows)
 
 
+@pytest.mark.slow
 def test_ambiguous_columns_are_reported_and_the_answer_is_saved(calls: Path) -> None:
     log = read_log(calls)
     assert log.doubt is not None

@@ -170,6 +170,7 @@ def test_excel_and_parquet_give_the_same_tickets(tmp_path: Path, clean: pl.DataF
     assert read_log([tmp_path / "log.parquet"]).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_log_can_be_a_data_frame(tmp_path: Path, clean: pl.DataFrame) -> None:
     """Polars and pandas frames are accepted, with datetime or text columns or a named index."""
     frame = pl.DataFrame(make_tickets(), schema=HEAD, orient="row")
@@ -232,6 +233,7 @@ XML = """\
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("form", "between", "row"),
     [
@@ -249,6 +251,7 @@ def test_text_html_and_xml_files_can_have_an_xls_extension(
     assert read_log([tmp_path / "log.xls"]).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_column_names_are_recognised_in_other_languages_or_assigned(
     tmp_path: Path, clean: pl.DataFrame
 ) -> None:
@@ -270,6 +273,7 @@ def test_column_names_are_recognised_in_other_languages_or_assigned(
     assert read_log([odd], columns=named).tickets.equals(clean)
 
 
+@pytest.mark.slow
 def test_ambiguous_date_order_is_never_guessed(tmp_path: Path, clean: pl.DataFrame) -> None:
     log = write(tmp_path / "log.csv", make_tickets(), "%d/%m/%Y %H:%M:%S")
     message = error_message([log])
@@ -308,6 +312,7 @@ def test_times_of_day_are_combined_with_a_date_column(tmp_path: Path, clean: pl.
     assert rules(read) == {"times recorded in whole minutes": 40}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("form", "is_whole"), [("%H.%M.%S", False), ("%H.%M", True), ("%Hh%M", True)])
 def test_times_of_day_without_colons(
     tmp_path: Path, clean: pl.DataFrame, form: str, *, is_whole: bool
@@ -344,6 +349,7 @@ def _fault(number: int, **cells: Any) -> Callable[[Rows], None]:
     return change
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "rule", "rows", "left"),
     [
@@ -405,6 +411,7 @@ def test_identical_rows_without_a_ticket_number_are_not_duplicates(tmp_path: Pat
     assert read(tmp_path, [*rows, rows[5]], head=HEAD[1:]).tickets.height == 41
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("head", ["Filiale", "branch_id", "网点", "Hospital_Name", "门店", "Zone"])
 def test_branches_in_one_file_are_never_merged(tmp_path: Path, clean: pl.DataFrame, head: str) -> None:
     """The branch column is detected by its name, or because desk 1 would serve two customers at once."""
@@ -576,6 +583,7 @@ def test_a_service_may_end_at_midnight(tmp_path: Path) -> None:
     assert log.tickets["service_s"].to_list() == [1200] * 3
 
 
+@pytest.mark.slow
 def test_durations_replace_times(tmp_path: Path, clean: pl.DataFrame) -> None:
     rows = [
         [row[0], row[1], row[2], (row[3] - row[2]).total_seconds(), (row[4] - row[3]).total_seconds(), row[5]]
@@ -622,6 +630,7 @@ def test_unreadable_duration_is_reported(tmp_path: Path, clean: pl.DataFrame) ->
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "form", ["{0} s", "{1} min {2} sec", "PT{1}M{2}S", "{1}分{2}秒", "0 days 00:{1:02}:{2:02}", "{3},0 s"]
 )
@@ -719,6 +728,7 @@ def test_rows_after_the_until_date_are_ignored(tmp_path: Path) -> None:
     assert "up to 2027-03-01: 20 later rows were not used" in log.reading
 
 
+@pytest.mark.slow
 def test_fitted_map_has_no_warnings(tmp_path: Path) -> None:
     """Understaffing at noon gives no warning, because it reflects the records."""
     log = tickets(15, 40, [(9, 4), (12, 2), (14, 5)]).select("arrived", "started", "ended", "left", "server")

@@ -50,6 +50,7 @@ def export_steps(text, days, path):
     return path
 
 
+@pytest.mark.slow
 def test_exported_steps_reproduce_the_map(tmp_path):
     made = maps_from_log([export_steps(MAP, 40, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     fit = made.fit
@@ -74,6 +75,7 @@ def test_exported_steps_respect_the_until_date(tmp_path):
     assert tickets["date"].unique().sort().to_list() == [date(2027, 1, day) for day in range(4, 9)]
 
 
+@pytest.mark.slow
 def test_customers_with_an_appointment_are_counted(tmp_path):
     text = MAP.replace("{per_hour: 30}", "{per_hour: 30, appointments: {every: 1 h}}")
     made = maps_from_log([export_steps(text, 5, tmp_path / "steps.csv")], tmp_path / "back.yaml")
@@ -102,6 +104,7 @@ def test_steps_of_a_case_on_one_day_form_a_visit(tmp_path):
     assert again.delay.mean_s.value == pytest.approx(43_200)
 
 
+@pytest.mark.slow
 def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
     text = MAP.replace("line: {}", "line: {capacity: 6, balk: {at_length: 3, probability: 0.4}}")
     text = text.replace("tellers: {count: 4", "tellers: {count: 1").replace(
@@ -122,6 +125,7 @@ def test_capacity_balking_and_keep_server_are_recovered(tmp_path):
     assert back.count_of("tellers") == {"09:00": 1}
 
 
+@pytest.mark.slow
 def test_records_too_short_for_return_visits_are_flagged(tmp_path):
     made = maps_from_log([export_steps(MAP, 4, tmp_path / "steps.csv")], tmp_path / "back.yaml")
     assert "ASSUMED: no customers return after the records end" in made.usual_day.read_text()

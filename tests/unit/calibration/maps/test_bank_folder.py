@@ -43,6 +43,7 @@ def test_ordinary_names_and_existing_maps_keep_their_files(tmp_path):
     assert load_bank_settings(tmp_path).wages == {}
 
 
+@pytest.mark.slow
 def test_first_week_across_two_months_of_a_branch_called_bank(tmp_path):
     (tmp_path / "records").mkdir()
     (tmp_path / "bank.yaml").write_text("wages: {people: 20}\n", encoding="utf-8")

@@ -15,6 +15,7 @@ TICKETS = (ROOT / "journeys/data/quhao.csv").read_text(encoding="utf-8-sig")
 CALLS = TICKETS.replace("取号时间,叫号时间,办结时间,窗口", "进线时间,接通时间,挂断时间,坐席")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("log", "gave_up"), [(TICKETS, "弃号"), (CALLS, "排队中放弃")], ids=["tickets", "calls"]
 )

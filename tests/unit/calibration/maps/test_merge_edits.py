@@ -318,6 +318,7 @@ def test_first_fit_uses_the_bank_wages(tmp_path):
     assert made.journey.staff["people"].cost_per_hour == 22
 
 
+@pytest.mark.slow
 def test_concurrently_saved_map_is_not_overwritten(tmp_path, monkeypatch):
     log, path = tickets(10, 25, ((9, 2), (12, 4), (14, 3))), tmp_path / "branch.yaml"
     log.select("arrived", "started", "ended", "left", "server").write_csv(tmp_path / "log.csv")

@@ -82,6 +82,7 @@ def test_temporary_absence_is_reported_but_not_ongoing():
     assert not result.ongoing_cause_dates
 
 
+@pytest.mark.slow
 def test_uneventful_month_has_no_cause():
     for seed in range(2, 8):
         result = diagnosis(generate_tickets(seed=seed))
@@ -97,6 +98,7 @@ def test_improvement_is_detected_with_the_same_thresholds():
     assert gain.cause.size == 1
 
 
+@pytest.mark.slow
 def test_reported_change_becomes_the_new_baseline():
     may, middle = ReviewMonth(date(2027, 5, 1), date(2027, 5, 31)), pl.col("date") < date(2027, 4, 15)
     log = pl.concat(
@@ -125,6 +127,7 @@ def test_new_employee_is_compared_with_the_predecessor():
     assert 0.4 < cause.size < 0.8
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("factor", [1.18, 1.4])
 def test_slowdown_of_the_whole_team_is_one_cause(factor):
     """At 18%, chance would let only some of the three servers pass a test of their own."""

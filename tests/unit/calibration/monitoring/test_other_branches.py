@@ -46,6 +46,7 @@ def test_bank_wide_busy_day_is_reported():
     assert bank.unusual_days[PAY_DAY] == pytest.approx(0.5, abs=0.1)
 
 
+@pytest.mark.slow
 def test_stable_branches_raise_no_alarm():
     for seed in range(20):
         bank = compare_with_peers(customers(seed, branches=3), {})

@@ -55,6 +55,7 @@ def test_estimated_effect_of_an_extra_server_matches_the_long_run(maps, count):
     )
 
 
+@pytest.mark.slow
 def test_null_change_has_no_effect(maps):
     before, _ = maps
     dates = before.arrivals.recorded.dates if before.arrivals.recorded else ()

@@ -32,6 +32,7 @@ def written(folder: Path, text: str, name: str = "customers.csv") -> Path:
     return path
 
 
+@pytest.mark.slow
 def test_baseline_reproduces_the_observed_churn(tmp_path: Path) -> None:
     fit = fit_customers([written(tmp_path, MONTHS)])
     values = {one.path: one.value for one in fit.found}

@@ -266,6 +266,7 @@ def save(rows, path):
     return path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("suffix", [".csv", ".xlsx"])
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_layout_gives_the_true_churn(tmp_path, layout, suffix):

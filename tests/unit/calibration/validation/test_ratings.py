@@ -50,6 +50,7 @@ def test_upper_half_of_the_scale_counts_as_satisfied(ratings, satisfied, others)
     assert {text for text, one in is_satisfied.items() if not one} == others
 
 
+@pytest.mark.slow
 def test_ratings_generated_by_the_model_agree_with_it(tmp_path: Path):
     journey = build_journey(parse_document(COUNTER, "counter.yaml"))
     days = list_open_days(journey, journey.open_dates[0], 20)

@@ -123,6 +123,7 @@ FILES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FILES)
 def test_files_from_other_programs(tmp_path, name):
     content, expected = FILES[name]
@@ -238,6 +239,7 @@ def test_people_who_match_no_tie_are_explained(tmp_path, ties, listed, cause):
     assert re.search(cause, warning)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [2, 3, 30, 31, 83, 100])
 @pytest.mark.parametrize(("bank", "share"), [("ours", 0), ("ours", 0.8), ("Rival B", 0.6)])
 def test_the_market_is_exactly_the_network(size, bank, share):

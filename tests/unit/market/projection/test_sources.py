@@ -69,6 +69,7 @@ def test_parts_add_up_with_retellings_events_weights_and_changed_maps():
     assert set(app) - set(today) == {"app"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("rule", "decision", "culprit"),
     [
@@ -153,6 +154,7 @@ def test_the_complaint_factor_changes_our_bank_alone(factor, share):
     assert np.array_equal(after == VisitReaction.GOES_PUBLIC, before == VisitReaction.GOES_PUBLIC)
 
 
+@pytest.mark.slow
 def test_the_cost_of_complaints_is_discounted_into_the_npv(costly):
     today, dearer, nobody = costly.options
     monthly = [each.mean for each in today.by_month()["complaint/complain/complaints"]]
@@ -168,6 +170,7 @@ def test_the_cost_of_complaints_is_discounted_into_the_npv(costly):
     assert "Savings on complaints" in explain_npv(Scorecard(costly), nobody)
 
 
+@pytest.mark.slow
 def test_the_extrapolated_cost_of_complaints_is_close_to_the_simulated_one(costly):
     short = simulate(market={"months": 12, "cost_per_complaint": 100})
     costs = [run.baseline.metrics["complaint_cost_3_years"].mean for run in (short, costly)]
@@ -180,6 +183,7 @@ def test_a_new_complaint_rate_stays_in_force_after_the_simulated_months():
     assert OptionOutlook.from_option(*specs).changed_share.min() == 1
 
 
+@pytest.mark.slow
 def test_tables_json_and_workbook_show_the_sources(costly, tmp_path):
     tables = {table.caption: table for table in build_detail_tables(costly)}
     assert "went public\n(assumed)" in tables["Complaints and word of mouth over 36 months"].head

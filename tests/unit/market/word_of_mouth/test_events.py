@@ -44,6 +44,7 @@ class Gossip(journeysim.MarketRules):
         return month.first_hand()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed", "none", "custom"])
 def test_a_grave_event_loses_customers_under_its_own_reason(model):
     options = {"Today": {}, "Mild": leak(reach=400), "Grave": leak(reach=400, severity=1)}
@@ -98,6 +99,7 @@ def test_leavers_are_labelled_and_only_mild_events_are_noted():
     assert note.startswith("Apology: ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [lambda n: n, lambda n: 1000 - 7 * n, lambda n: f"p{n}"])
 def test_news_starts_at_the_listed_or_best_connected_nodes(name):
     ties = [(n, n + 1) for n in range(59)] + [(hub, n) for hub in (9, 30) for n in range(40, 60)]
