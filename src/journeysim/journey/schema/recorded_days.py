@@ -156,7 +156,7 @@ def _is_replayable(patch: Patch) -> bool:
             return key not in ("count", "absent", "sick") or (
                 key == "count" and (is_whole or parse_staff_delta(patch.value) is not None)
             )
-    return section not in (_RECORDED_KEY, "days")
+    return section not in (_RECORDED_KEY, "days", "channels")
 
 
 def _read_need_shares(document: Document) -> dict[str, dict[str, float] | None]:
