@@ -24,6 +24,7 @@ from journeysim.answer.decision.records import Finding, Key, Verdict
 from journeysim.answer.wording.caveat_phrases import CAVEAT_PHRASES
 from journeysim.answer.wording.option_names import is_self_explanatory
 from journeysim.answer.wording.phrases import PHRASES, Phrase
+from journeysim.answer.wording.search_phrases import SEARCH_PHRASES
 from journeysim.answer.wording.sentences import COMPOSERS, TEMPLATES
 from journeysim.answer.wording.work_phrases import WORK_PHRASES
 from journeysim.language import use_language
@@ -205,28 +206,28 @@ def parse_decision_modules():
     return [node for path in paths for node in ast.walk(ast.parse(path.read_text("utf-8")))]
 
 
-def list_findings_in_source():
-    """Return each kind that a call of `Finding.of` spells out, with that call."""
-    nodes = parse_decision_modules()
-    calls = [node for node in nodes if isinstance(node, ast.Call) and ast.unparse(node.func) == "Finding.of"]
-    return [
-        (kind, call) for call in calls for kind in re.findall(r"(?<!f)'(\w+)'", ast.unparse(call.args[0]))
+def read_declared_kinds():
+    """Return the names of the facts of each kind of finding."""
+    tree = ast.parse((ROOT / "src/journeysim/answer/decision/kinds.pyi").read_text("utf-8"))
+    entries = [node.args for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)]
+    declared = [
+        (kind, {fact.arg for fact in entry.kwonlyargs})
+        for entry in entries
+        for kind in re.findall(r"'(\w+)'", ast.unparse(entry.posonlyargs[1].annotation))
     ]
+    assert len(declared) == len(dict(declared))
+    return dict(declared)
 
 
 def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
     texts = {node.value for node in parse_decision_modules() if isinstance(node, ast.Constant)}
-    built = {f"verdict_{each}" for each in Verdict} | {"customers_a_day", "files_a_day", "tasks_a_day"}
     phrased = [*PHRASES, *WORK_PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
-    assert len(phrased) == len({*phrased})
-    assert {kind for kind, _call in list_findings_in_source()} <= {*phrased} <= texts | built
+    assert sorted([*phrased, *SEARCH_PHRASES]) == sorted(read_declared_kinds())
+    assert {*phrased} <= texts | {f"verdict_{each}" for each in Verdict}
 
 
 def test_every_finding_has_the_facts_that_its_phrase_needs():
-    for kind, call in list_findings_in_source():
-        facts = {keyword.arg for keyword in call.keywords}
-        if None in facts:  # some facts come from a mapping
-            continue
+    for kind, facts in read_declared_kinds().items():
         if kind in COMPOSERS:
             inspect.signature(COMPOSERS[kind]).bind(None, **dict.fromkeys(facts))
             continue

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date, timedelta
+from typing import Final, Literal
 
 import numpy as np
 
@@ -42,7 +43,7 @@ def find_adverse_effects(card: Scorecard, name: str | None) -> tuple[Finding, ..
     if option is card.baseline:
         return ()
     expected, unserved = card.get_expected_visits(option), card.count_extra_unserved(option)
-    displaced = {
+    displaced: dict[Literal["closed_at_usual_time", "without_appointment"], float] = {
         "closed_at_usual_time": expected.missed.sum(),
         "without_appointment": expected.unbooked.sum(),
     }
@@ -86,7 +87,7 @@ def _find_turned_away(card: Scorecard, option: OptionResult) -> list[Finding]:
 def _find_worse_segments(card: Scorecard, option: OptionResult) -> list[Finding]:
     """Return the segments that wait longer, followed by those that are less often satisfied."""
     segments, less_satisfied = card.baseline.by("segment"), []
-    kind = "longer_wait_for_all" if len(segments) == 1 else "longer_wait_for_segment"
+    kind: Final = "longer_wait_for_all" if len(segments) == 1 else "longer_wait_for_segment"
     waits = [
         Finding.of(kind, segment=Key(name), before=before, after=after)
         for name, before, after in _find_longer_waits(card, option, "segment")
@@ -149,9 +150,12 @@ def _find_worse_hours(card: Scorecard, option: OptionResult) -> list[Finding]:
     for span in spans:
         starts, visits, *levels = zip(*span, strict=True)
         before, after = (Share(np.average(level, weights=visits)) for level in levels)
-        times = {"start": format_time(starts[0]), "end": format_end_time(starts[-1] + HALF_HOUR_MIN)}
+        first, last = format_time(starts[0]), format_end_time(starts[-1] + HALF_HOUR_MIN)
         found.append(
-            ((after - before) * sum(visits), Finding.of("worse_hours", **times, before=before, after=after))
+            (
+                (after - before) * sum(visits),
+                Finding.of("worse_hours", start=first, end=last, before=before, after=after),
+            )
         )
     return [finding for _loss, finding in sorted(found, key=lambda pair: pair[0])[:_MAX_LISTED]]
 

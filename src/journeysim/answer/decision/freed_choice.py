@@ -48,11 +48,13 @@ def report_dear_freed_time(card: Scorecard, options: Options) -> Choice | None:
     if (found := _find_best(card, options) or _find_best(card, losing)) is None:
         return None
     option, freed = found
-    facts = {"option": option.name, "time": freed.finding}
+    name, time = option.name, freed.finding
     reason = (
-        Finding.of("keep_for_successes", **facts, effects=tuple(card.find_success_losses(option)[:2]))
+        Finding.of(
+            "keep_for_successes", option=name, time=time, effects=tuple(card.find_success_losses(option)[:2])
+        )
         if option in losing
-        else Finding.of("keep_for_cost", **facts)
+        else Finding.of("keep_for_cost", option=name, time=time)
     )
     return Choice(Verdict.KEEP, None, (attach_changes(card, option, reason),), STAFF_MINUTES, (option.name,))
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator
+from typing import Literal
 
 from journeysim.answer.backlogs import find_teams
 from journeysim.answer.comparison import CLOSED_IN_TIME, SATISFIED_CUSTOMERS, SATISFIED_VISITS, SUCCESS_RATE
@@ -22,13 +23,21 @@ def find_overloaded_teams(card: Scorecard, options: Iterable[OptionResult]) -> I
     growing = set[tuple[str, ...]]()
     for option in options:
         for each in card.overloads[option.name]:
-            facts = {"option": option.name, "team": tuple(map(Key, each.groups))}
+            name, team = option.name, tuple(map(Key, each.groups))
             if each.growth_per_day:
-                kind = "overloaded" if each.groups not in growing and each.excess > 0 else "also_overloaded"
+                kind: Literal["overloaded", "also_overloaded"] = (
+                    "overloaded" if each.groups not in growing and each.excess > 0 else "also_overloaded"
+                )
                 growing.add(each.groups)
-                yield Finding.of(kind, **facts, growth_per_day=each.growth_per_day, excess=Share(each.excess))
+                yield Finding.of(
+                    kind,
+                    option=name,
+                    team=team,
+                    growth_per_day=each.growth_per_day,
+                    excess=Share(each.excess),
+                )
             else:
-                yield Finding.of("no_spare_time", **facts, backlog=Count(each.backlog))
+                yield Finding.of("no_spare_time", option=name, team=team, backlog=Count(each.backlog))
 
 
 def find_slow_teams(card: Scorecard) -> list[Finding]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, is_dataclass
 from datetime import date
 from enum import StrEnum, auto
-from typing import Any
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from journeysim.answer.break_even import BreakEven
 from journeysim.answer.effects import MetricEffect
@@ -16,6 +16,9 @@ from journeysim.answer.workloads import Levels
 from journeysim.language import LazyMessage
 from journeysim.scenario import Scenario
 from journeysim.statistics import finite_or_none
+
+if TYPE_CHECKING:
+    from journeysim.answer.decision.kinds import FindingKinds
 
 
 class Count(float):
@@ -53,10 +56,18 @@ class Finding:
     kind: str
     facts: Mapping[str, Any]  # names, numbers, dates, effects, further findings, or tuples of these
 
-    @classmethod
-    def of(cls, kind: str, /, **facts: Any) -> Finding:
-        """Return a finding of the given kind with the given facts."""
-        return cls(kind, facts)
+    if TYPE_CHECKING:
+        of: ClassVar[FindingKinds]
+    else:
+
+        @classmethod
+        def of(cls, kind: str, /, **facts: Any) -> Finding:
+            """Return a finding of the given kind. ``kinds.pyi`` declares each kind's facts."""
+            return cls(kind, facts)
+
+    def add(self, **facts: tuple[Finding, ...] | MetricEffect) -> Finding:
+        """Return an option's first finding together with its ``changes``, or the ``journey`` that changes."""
+        return Finding(self.kind, {**self.facts, **facts})
 
     def iter_facts(self) -> Iterator[Any]:
         """Yield all facts in reading order, including those of the findings that this one contains."""

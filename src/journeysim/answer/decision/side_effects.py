@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from typing import Literal
 
 from journeysim.answer.comparison import MAX_MEASURED_PRICE_RISE, MIN_CUSTOMER_CHANGE, MIN_SHARE_CHANGE
 from journeysim.answer.decision.records import Count, Finding, Share
@@ -50,6 +51,7 @@ def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
     (before, after), expected = card.get_definition_pair(option), card.get_expected_visits(option)
     missed, share = float(expected.missed.sum()), after.behaviour.choosing.another_time
     moved, closed, weeks, days = missed - float(expected.lost.sum()), after.other_hours(before), 1.0, {}
+    kind: Literal["brief_closure", "branch_closure", "weekly_closure", "no_staff_left"]
     if closed is not None and (closed.last - closed.first).days < _MAX_BRIEF_CLOSURE_DAYS:
         kind, weeks = "brief_closure", len(after.weeks_beside(before)) / 7
         days = {"first": closed.first, "last": closed.last}
@@ -62,8 +64,15 @@ def _find_closure(card: Scorecard, option: OptionResult) -> Iterator[Finding]:
     )
     # Round so that the two parts add up to the total.
     n, later = round(missed * weeks), round(moved * weeks)
-    counts = {"n": Count(n), "moved": Count(later), "lost": Count(n - later)}
-    yield Finding.of(kind, **counts, share=Share(share), assumption=assumed, **days)
+    yield Finding.of(
+        kind,
+        n=Count(n),
+        moved=Count(later),
+        lost=Count(n - later),
+        share=Share(share),
+        assumption=assumed,
+        **days,
+    )
 
 
 def _closes_a_branch(option: Option) -> bool:

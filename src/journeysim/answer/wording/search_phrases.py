@@ -7,9 +7,10 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 
 from journeysim.answer.metric_columns import format_name_preview
-from journeysim.answer.wording.phrases import Phrase
+from journeysim.answer.wording.phrases import Phrase, join_any
 from journeysim.journey import describe_violations, format_date_range, format_day_key
-from journeysim.language import _, gettext_noop, join_sentences, translate_name
+from journeysim.language import _, get_language, gettext_noop, join_sentences, translate_lazy, translate_name
+from journeysim.metric_table import METRICS
 from journeysim.units import WEEKDAYS
 
 
@@ -25,6 +26,10 @@ def format_percent_floor(share: float) -> str:
 
 def _list_places(places: Sequence[str]) -> str:
     return _(", ").join(places)
+
+
+def _list_options(names: Sequence[str]) -> str:
+    return _list_places([*map(translate_name, names)])
 
 
 def _describe_week(template: str) -> Phrase:
@@ -67,6 +72,44 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "ruled_out": Phrase(
         gettext_noop("Ruled out, because outcomes get worse or are not named in the map: {names}."),
+        join=format_name_preview,
+    ),
+    # Sensitivity
+    "metric": Phrase("{metric}", formats={"metric": lambda name: METRICS[name].phrases[get_language()]}),
+    "this_effect": gettext_noop("this effect"),
+    "assumption_does_not_matter": gettext_noop("The assumption tested does not clearly change {what}."),
+    "no_assumption_matters": gettext_noop("None of the {count} assumptions tested clearly changes {what}."),
+    "depends_on": Phrase(gettext_noop("{what} depends most on {names}."), is_capitalised=True),
+    "depends_most_on": Phrase(
+        gettext_noop(
+            "{what} depends most on {names}; {n} of the {count} assumptions tested have a clear effect."
+        ),
+        is_capitalised=True,
+    ),
+    "may_matter_more": Phrase(
+        gettext_noop("{names} may matter more, but it takes more simulations to tell."), is_capitalised=True
+    ),
+    "no_clear_effect_on": gettext_noop("{option} does not clearly change {what}."),
+    "raises": gettext_noop("{option} raises {what}"),
+    "lowers": gettext_noop("{option} lowers {what}"),
+    "parameter_at": Phrase(gettext_noop("{number} at {value}"), formats={"value": translate_lazy}),
+    "n_more": gettext_noop("{n} more"),
+    "but_lowers_with": Phrase(gettext_noop("{does}, but lowers it with {ends}."), join=join_any),
+    "but_raises_with": Phrase(gettext_noop("{does}, but raises it with {ends}."), join=join_any),
+    "but_unclear_with": Phrase(gettext_noop("{does}, but the effect is unclear with {ends}."), join=join_any),
+    "holds_throughout": gettext_noop(
+        "{does}, even if any one assumption is at either end of its tested range."
+    ),
+    # Selection
+    "same_mean": Phrase(gettext_noop("{options} had exactly the same mean."), join=_list_options),
+    "may_be_as_good": Phrase(
+        gettext_noop("These options may be as good or better: {options}."), join=_list_options
+    ),
+    "fewer_successes": Phrase(
+        gettext_noop("Ruled out, because fewer cases succeed: {names}."), join=format_name_preview
+    ),
+    "outcomes_unnamed": Phrase(
+        gettext_noop("Not ranked: {names}; journeysim run shows which outcomes the map must name."),
         join=format_name_preview,
     ),
     # A budget

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date
+from typing import Final, Literal
 
 from journeysim.answer import Finding
 from journeysim.answer.decision.records import Count, EnteredMoney, Share
@@ -44,7 +45,7 @@ def _find_cost(staffing: Staffing, missed: tuple[Finding, ...]) -> Iterator[Find
         cost=EnteredMoney(cost) if staffing.cost_per_week(TODAY) else Finding.of("paid_hours", n=Count(cost)),
         gap=Count(abs(cost - today)),
     )
-    kind = "keep_roster" if staffing.keeps_today else "shifts_missed" if missed else "shifts_met"
+    kind: Final = "keep_roster" if staffing.keeps_today else "shifts_missed" if missed else "shifts_met"
     yield Finding.of(kind, costs=costs, where=missed)
     if cost > today and staffing.missed_today and not staffing.keeps_today:
         yield Finding.of(
@@ -66,11 +67,15 @@ def _find_shift_changes(staffing: Staffing, before: RosterPlan) -> Iterator[Find
     now = staffing.plan.works
     for day, name in sorted({*now, *before.works}):
         was, shift = (
-            each and Finding.of("shift", group=each.group, hours=format_span((each.start, each.end)))
+            None
+            if each is None
+            else Finding.of("shift", group=each.group, hours=format_span((each.start, each.end)))
             for each in (before.works.get((day, name)), now.get((day, name)))
         )
         if was != shift:
-            kind = "day_off" if shift is None else "extra_shift" if was is None else "moved_shift"
+            kind: Literal["day_off", "extra_shift", "moved_shift"] = (
+                "day_off" if shift is None else "extra_shift" if was is None else "moved_shift"
+            )
             change = Finding.of(kind, name=name, then=was, **(shift.facts if shift else {}))
             yield (
                 change if staffing.ill else Finding.of("on_date", day=date.fromisoformat(day), change=change)

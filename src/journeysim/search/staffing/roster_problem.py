@@ -480,6 +480,11 @@ class Staffing:
         ]
 
     @property
+    def recommended_option(self) -> str | None:
+        """The option of ``run`` that has the proposed roster, unless it misses a target or is not needed."""
+        return None if self.missed or self.keeps_today else self.run.scenario.options[1].name
+
+    @property
     def keeps_today(self) -> bool:
         """Whether the current staff roster should be kept instead of the proposed roster.
 
