@@ -32,10 +32,16 @@ options:
 # Arrivals
 replayed log:
   journey: {arrivals: {per_hour: ~, from_log: {file: log.csv, time: at}}}
+  days: 15
 recorded days:
   journey: {recorded: {arrivals: {from_log: {file: log.csv, time: at}}}}
+  days: 15
 appointments:
-  journey: {arrivals: {appointments: {every: 1 h, taken: 0.7, need: loan, no_show: 0.1, lateness: 2 min}}}
+  journey:
+    arrivals: {appointments: {every: 1 h, taken: 0.7, need: pension, no_show: 0.1, lateness: 2 min}}
+    needs: {pension: {share: 0, start: talk}}
+    staff: {advisers: {count: 1, cost_per_hour: 50}}
+    touchpoints: {talk: {served_by: advisers, service_time: 30 min}}
 fixed population:
   journey: {arrivals: {population: {count: 3, back_after: 2 h}}}
 steady arrivals:
@@ -56,8 +62,8 @@ midday closure:
   journey: {hours: {mon: "09:00-10:00, 10:30-11:30", at_close: leave}}
 overnight hours:
   journey: {hours: {fri: 22:00-01:00}}
-never closing:
-  journey: {hours: {mon: ~, wed: ~, every day: 00:00-24:00}}
+open round the clock:
+  journey: {hours: {mon: ~, wed: ~, mon-fri: 00:00-24:00}}
 closed day:
   options: {Change: {set: {hours.wed: closed}}}
 longer hours:
@@ -151,7 +157,6 @@ channel hours:
 
 # Markets
 market:
-  days: ~
   market: {customers: 300, months: 2, warm_up_months: 1}
 several branches:
   with: [market]

@@ -49,11 +49,11 @@ PYTHON_VALUES = {
 
 
 def format_log() -> str:
-    """Return 12 arrivals between 09:00 and 11:00 on the Mondays and Wednesdays of 3 weeks."""
+    """Return 12 arrivals on each Monday and Wednesday morning of 8 weeks, which outlast a warm-up."""
     draw = random.Random(1)
     days = (
         datetime.fromisoformat("2027-01-04 09:00") + timedelta(days=day)
-        for day in range(21)
+        for day in range(56)
         if day % 7 in (0, 2)
     )
     times = sorted(day + timedelta(seconds=draw.randrange(7200)) for day in days for _ in range(12))
