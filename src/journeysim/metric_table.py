@@ -154,9 +154,13 @@ _METRICS_BY_SYNONYM = {
 """The metrics that each standard term can mean, those of a market first."""
 
 
+_MARKET_SUBJECTS = ("customers", "money")
+
+
 def list_metric_names(*, in_market: bool) -> tuple[str, ...]:
     """Return the names of all replication-level metrics, including market metrics if ``in_market``."""
-    return tuple(name for name, entry in METRICS.items() if in_market or entry.about == "visits")
+    subjects = ("visits", *_MARKET_SUBJECTS) if in_market else ("visits",)
+    return tuple(name for name, entry in METRICS.items() if entry.about in subjects)
 
 
 def check_metric_name(metric: str, file: str, path: str, *, in_market: bool) -> list[Problem]:
@@ -195,8 +199,8 @@ def suggest_metric(name: str, available: Iterable[str]) -> str:
         return suggest_name(name, map(to_current_metric, known))
     metric = next((each for each in candidates if each in known), candidates[0])
     hint = "" if name in METRICS else lazy_format("did you mean {}?", to_current_metric(metric))
-    has_market = any(METRICS[each].about != "visits" for each in known if each in METRICS)
-    if metric in known or METRICS[metric].about == "visits" or has_market:
+    has_market = any(METRICS[each].about in _MARKET_SUBJECTS for each in known if each in METRICS)
+    if metric in known or METRICS[metric].about not in _MARKET_SUBJECTS or has_market:
         return hint
     add_market = lazy_format("add a market to the scenario, for example {customers: 12000}")
     return lazy_format("{} That metric needs a market: {}", hint, add_market) if hint else add_market

@@ -76,6 +76,7 @@ def read_number(cell):
     return float(cell.split()[0].replace(",", ""))
 
 
+@pytest.mark.slow
 def test_details_begin_with_the_answer_and_fit_the_terminal(folder, details):
     assert details.startswith(show(folder).partition("Based on")[0])
     assert details.index("Based on") < details.index("(difference)") < details.index("groups that change")
@@ -83,6 +84,7 @@ def test_details_begin_with_the_answer_and_fit_the_terminal(folder, details):
     assert max(map(cell_len, details.splitlines()[:-1])) <= 100
 
 
+@pytest.mark.slow
 def test_details_tell_levels_from_differences(details):
     assert re.search(r"\(level\) +\(difference\) +\(difference\) +\(difference\)", details)
     level, shorter, *_ = read_row(details, "cost per success EUR: online")
@@ -92,6 +94,7 @@ def test_details_tell_levels_from_differences(details):
     assert shorter.endswith("*")
 
 
+@pytest.mark.slow
 def test_every_option_has_its_changed_steps_and_staff(details):
     changes = details.partition("groups that change")[2]
     short = changes[changes.index("Short check") : changes.index("One slow inspector")]
@@ -105,6 +108,7 @@ def test_every_option_has_its_changed_steps_and_staff(details):
     assert "Leaflet: no clear change" in changes
 
 
+@pytest.mark.slow
 def test_all_prints_every_table_of_results_and_each_note_once(folder, details):
     everything = show(folder, "--table", "all")
     assert everything.startswith(details.partition("Results of Today")[0])
@@ -118,6 +122,7 @@ def test_all_prints_every_table_of_results_and_each_note_once(folder, details):
     assert not re.search(r"[+-]0(\.0+)? ±[\d.]+\*", everything)
 
 
+@pytest.mark.slow
 def test_a_duration_that_keeps_growing_has_no_number_in_any_table(folder, details):
     assert read_row(details, "days to success")[2] == "rising"
     assert "rising" in read_row(show(folder, "--table", "summary"), "One slow inspector")
@@ -125,6 +130,7 @@ def test_a_duration_that_keeps_growing_has_no_number_in_any_table(folder, detail
     assert re.search(r"online: check\n.*\n.*\n  One slow inspector\s+[\d.]+ ±[\d.]+ +rising", steps)
 
 
+@pytest.mark.slow
 def test_a_delay_follows_its_step_and_is_given_in_days(folder):
     steps = show(folder, "--table", "steps_and_delays").split("\n\n")[2]
     rows = re.findall(r"^online: (.*)", steps, re.MULTILINE)
@@ -132,6 +138,7 @@ def test_a_delay_follows_its_step_and_is_given_in_days(folder):
     assert re.search(r"online: check → collect\n  Today +[\d.]+ ±[\d.]+ +[34]\.\d( ±0\.\d)? days", steps)
 
 
+@pytest.mark.slow
 def test_the_peak_of_a_backlog_has_its_dates_in_the_table_and_in_json(folder):
     peaks = show(folder, "--table", "back-office").partition("Peak of each backlog")[2]
     files, peak_date, cleared = read_row(peaks, "check: One slow inspector")
@@ -141,12 +148,14 @@ def test_the_peak_of_a_backlog_has_its_dates_in_the_table_and_in_json(folder):
     assert (round(slow["files"]), slow["peak_date"], slow["cleared_date"]) == (int(files), peak_date, None)
 
 
+@pytest.mark.slow
 def test_the_refused_are_less_satisfied_than_the_others(folder):
     table = show(folder, "--table", "outcomes")
     granted, refused = (read_number(read_row(table, f"{name}: Today")[1]) for name in ("granted", "refused"))
     assert granted > refused + 30
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", ["csv", "parquet"])
 def test_every_listed_name_can_be_exported(folder, details, form, tmp_path):
     names = list_names(details)
@@ -160,6 +169,7 @@ def test_every_listed_name_can_be_exported(folder, details, form, tmp_path):
         assert written.height
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["cases", "timeline"])
 def test_records_of_cases_are_previewed_and_exported_without_formulas(folder, name, tmp_path):
     assert "case_id" in show(folder, "--table", name)
@@ -170,6 +180,7 @@ def test_records_of_cases_are_previewed_and_exported_without_formulas(folder, na
     assert set(rows["replication"]) == {"1"}
 
 
+@pytest.mark.slow
 def test_the_workbook_has_sheets_by_step_outcome_and_segment(folder, tmp_path):
     run = journeysim.open_run(folder)
     book = CalamineWorkbook.from_path(str(run.to_excel(tmp_path / "answer.xlsx")))
@@ -185,6 +196,7 @@ def test_the_workbook_has_sheets_by_step_outcome_and_segment(folder, tmp_path):
         assert cells[head.index(heading)] == pytest.approx(expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("flags", "said"),
     [
@@ -211,6 +223,7 @@ def test_variants_print_a_table_for_each_and_export_them_stacked(tmp_path):
     assert set(pl.read_csv(tmp_path / "both.csv")["variant"]) == {"Busy", "Usual"}
 
 
+@pytest.mark.slow
 def test_json_has_the_results_by_step_and_delay(folder):
     today = journeysim.open_run(folder).document["options"][0]
     assert today["by_need_step"]["online: form"]["duration_mean_min"]["mean"] == pytest.approx(10)

@@ -25,7 +25,7 @@ from journeysim.journey import (
 
 PAGE = (ROOT / "docs" / "reference" / "journey-map.md").read_text(encoding="utf-8")
 KEYS = PAGES["journey"].read_text(encoding="utf-8")
-SHORT_MAP, CALENDAR, PEOPLE, *_ = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
+SHORT_MAP, CALENDAR, _OUT_OF_HOURS, PEOPLE, *_ = re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)
 FULL_MAP = """\
 journey: One counter
 hours: {open: 09:00, close: 17:00}

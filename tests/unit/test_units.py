@@ -32,6 +32,7 @@ def test_duration_is_formatted_in_a_suitable_unit(minutes, english, chinese):
         assert format_duration(minutes) == chinese
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("language", "target"), [("en", "20 s"), ("zh", "20 秒")])
 def test_target_in_seconds_is_shown_in_seconds_everywhere(tmp_path, language, target):
     better = {"More": {"wait_within_target_fraction": (0.05, 0.01)}}

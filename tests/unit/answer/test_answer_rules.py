@@ -50,6 +50,7 @@ def index_facts(findings):
 # The table
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "settings",
     [
@@ -151,6 +152,7 @@ def test_saving_that_overloads_a_team_is_refused_even_with_two_replications():
     assert decide(run).subject is None
 
 
+@pytest.mark.slow
 def test_overloaded_team_is_the_first_bottleneck_and_is_stated_once(tmp_path):
     path = tmp_path / "claims.yaml"
     path.write_text(CLAIMS.replace(", deadline: {after: 9 days, outcome: expired}", ""), encoding="utf-8")
@@ -177,6 +179,7 @@ def test_catching_up_with_a_backlog_is_not_moved_work():
 HOLIDAY = "{compare_only: true, set: {staff.clerks.absent: {2027-01-11..2027-01-15: 1}}}"
 
 
+@pytest.mark.slow
 def test_passing_backlog_is_given_by_its_peak_and_clearing_day():
     """For 5 days, 16 files a day pile up. Then 32 a day are done, so 4 or 5 days clear all but 16."""
     facts = index_facts(decide(simulate(PHONE_AND_CARDS, HOLIDAY, "days: 28")).reasons)
@@ -186,6 +189,7 @@ def test_passing_backlog_is_given_by_its_peak_and_clearing_day():
     assert date(2027, 1, 20) <= course["cleared"] <= date(2027, 1, 25)
 
 
+@pytest.mark.slow
 def test_backlog_that_is_still_falling_at_the_end_is_no_overload():
     journey = PHONE_AND_CARDS.replace("15 min", "26 min")
     facts = index_facts(decide(simulate(journey, HOLIDAY, "days: 33")).reasons)
@@ -193,6 +197,7 @@ def test_backlog_that_is_still_falling_at_the_end_is_no_overload():
     assert "overloaded" not in facts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("score", [0, -0.5])
 def test_kept_promises_without_a_score_are_not_felt(score):
     journey = PHONE_AND_CARDS.replace("2 days}", f"2 days, score_if_late: {score}}}")

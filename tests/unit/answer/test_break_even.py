@@ -103,6 +103,7 @@ def retention_call_run():
     return run_option(CALL, months=6)
 
 
+@pytest.mark.slow
 def test_terminal_report_and_json_give_the_same_break_even():
     run = retention_call_run()
     today, option = json.loads(run.to_json())["options"]

@@ -35,7 +35,7 @@ def test_own_and_assumed_links_are_listed():
         "from the bank's own data: arrivals and service times, how waits affect churn, customers' tenures",
         "still assumed: how waits affect satisfaction, the churn rate, the effect of word of mouth",
     )
-    assert "still assumed" in report.notebook_html(result)
+    assert "Still assumed" in report.notebook_html(result)
 
 
 @pytest.mark.slow

@@ -76,6 +76,7 @@ def get_column_numbers(run, heading):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("market", "value"),
     [

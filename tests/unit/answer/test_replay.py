@@ -28,11 +28,13 @@ def scale(run, metric, factor):
     return replace(run, metrics=run.metrics.with_columns(value=value))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("table", TABLES)
 def test_an_earlier_run_that_is_reproduced_has_every_table(earlier, table):
     assert getattr(earlier, table).height
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("table", TABLES)
 def test_one_different_metric_refuses_every_table(earlier, table):
     with pytest.raises(InputError, match=r"gave different results.*RESULTS 20, now.*scenario\.yaml"):
@@ -50,12 +52,14 @@ def test_a_run_that_shares_no_metric_with_its_replay_is_refused(earlier):
         _ = replace(earlier, metrics=earlier.metrics.with_columns(pl.col("metric") + "_old")).stories
 
 
+@pytest.mark.slow
 def test_cases_of_a_market_can_be_chosen_by_replication(earlier):
     both = earlier.trace([0, 1])
     assert both.cases.filter(replication=0).equals(earlier.cases)
     assert set(both.timeline["replication"]) == {0, 1}
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore:market. no segment has a margin")
 def test_the_adjusted_copy_of_a_run_is_reproduced_too():
     options = {"Today": {}, "Closed early": {"hours.close": "11:00"}}

@@ -94,6 +94,7 @@ def approx(expected):
     return pytest.approx(expected, rel=0.1)
 
 
+@pytest.mark.slow
 def test_answer_names_the_step_with_its_volume_and_hours(compare):
     facts = index_facts(decide(compare("Free")).reasons)["step_changes_most"]
     assert facts["name"] == "check"

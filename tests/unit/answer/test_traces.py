@@ -35,6 +35,7 @@ def saved_run(tmp_path_factory):
     return simulate(scenario, steps=True, out=tmp_path_factory.mktemp("runs"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", ["cascade", "threshold", "well_mixed"])
 def test_every_sender_had_the_experience_or_heard_the_story_one_hop_earlier(model):
     video = {"market.events.Video": VIDEO["market.events.Video"] | {"reach": 60}}
@@ -67,6 +68,7 @@ def test_without_a_model_only_direct_event_exposures_occur():
     assert simulate(town(word_of_mouth={"model": "none"})).stories.schema == stories.schema
 
 
+@pytest.mark.slow
 def test_rows_add_up_to_the_stored_metrics(saved_run):
     stories = saved_run.trace(1).stories.filter(bank="ours", sign=1).drop_nulls("sender")
     counted = stories.group_by("option", "month").len()
@@ -75,11 +77,13 @@ def test_rows_add_up_to_the_stored_metrics(saved_run):
     assert (stored["value"] == stored["len"]).all()
 
 
+@pytest.mark.slow
 def test_story_ids_match_across_options(saved_run):
     ordinary = saved_run.stories.filter(pl.col("event").is_null(), month=1)
     assert_frame_equal(*ordinary.partition_by("option", include_key=False))
 
 
+@pytest.mark.slow
 def test_the_users_ids_are_in_every_table(saved_run, tmp_path):
     assert {frozenset(tie) for tie in saved_run.network.select("source", "target").rows()} == set(
         map(frozenset, GRAPH.edges)
@@ -124,6 +128,7 @@ def test_runs_and_reports_do_not_replay_the_market(monkeypatch):
     assert report.reputation_by_month(run).axes
 
 
+@pytest.mark.slow
 def test_a_reopened_run_gives_the_same_tables_and_exports_them(saved_run, tmp_path):
     reopened = journeysim.open_run(saved_run.folder)
     for name in ("stories", "network", "customers"):
@@ -163,6 +168,7 @@ def test_a_reopened_run_needs_its_custom_rules(tmp_path):
         _ = journeysim.open_run(run.folder, rules=journeysim.MarketRules()).stories
 
 
+@pytest.mark.slow
 def test_a_market_and_an_existing_replication_are_required(saved_run):
     with pytest.raises(InputError, match="only in a scenario with a market"):
         _ = simulate(journeysim.load_journey(BRANCH), replications=1).stories

@@ -71,6 +71,7 @@ def launch():
     return project(options, {"arrivals.per_hour": 200, "staff.tellers.count": 40, "staff.machines.count": 9})
 
 
+@pytest.mark.slow
 def test_an_option_adds_the_expected_visits_by_our_customers(launch):
     assert list_night_visits(launch["Today"]).is_empty()
     visits = list_night_visits(launch["Busier"])
@@ -81,18 +82,21 @@ def test_an_option_adds_the_expected_visits_by_our_customers(launch):
     assert list_night_visits(launch["From May"])["date"].min().isoformat() == "2027-05-03"
 
 
+@pytest.mark.slow
 def test_options_share_their_customers_at_night(launch):
     few, many = (list_night_visits(launch[name]).filter(pl.col("day") < 28) for name in ("App", "Busier"))
     assert few.height > 200
     assert few.join(many, on=["moment", "customer_id"], how="anti").is_empty()
 
 
+@pytest.mark.slow
 def test_hours_that_nobody_uses_change_nothing(launch):
     assert launch["Hours only"].months[-1].values == pytest.approx(
         launch["Today"].months[-1].values, nan_ok=True
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["Busier", "From May"])
 def test_more_visits_earn_no_more_margin_in_any_month(launch, name):
     usual, now = (count_cases_per_full_margin(launch[each]) for each in ("Today", name))

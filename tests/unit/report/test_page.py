@@ -78,6 +78,7 @@ def tables(tree: Element) -> dict[str, list[list[str]]]:
     return rows_by_caption
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_report_is_valid_self_contained_and_accessible(reports: Reports, kind: str) -> None:
     _, page = reports(kind)

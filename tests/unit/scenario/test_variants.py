@@ -21,6 +21,7 @@ QUIET = {"replications": 2, "jobs": 1, "progress": None}
 THRESHOLD = "market.word_of_mouth={model: threshold}"
 
 
+@pytest.mark.slow
 def test_variant_equals_separate_run_with_same_seed(tmp_path):
     file = write_market(tmp_path)
     variants = {"cascade": [], "threshold": [THRESHOLD], "small": {"market.customers": 80}}

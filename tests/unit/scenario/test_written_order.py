@@ -111,6 +111,7 @@ def test_the_order_of_needs_and_routes_selects_random_numbers(plain, path):
     assert is_same != (path in SELECTING)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["counter", "young", "cash", "granted", "tellers", "rope", "Shop"])
 def test_the_names_of_touchpoints_and_segments_select_random_numbers(plain, name):
     renamed = json.loads(json.dumps(SHOP).replace(f'"{name}"', '"renamed"'))

@@ -56,7 +56,7 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
         "No improvement is recommended: of the {tried}, the top {best} did not clearly help in {n} new "
         "simulations. The screening's leader was {name}."
     ),
-    "confirm_more": gettext_noop("More --confirm-replications may settle it."),
+    "confirm_more": gettext_noop("More --confirm-replications may help."),
     "only_runner_up_confirmed": gettext_noop(
         "Of the {tried}, {name} ranked first, but does not clearly help in {n} new simulations. The "
         "runner-up, {second}, does."

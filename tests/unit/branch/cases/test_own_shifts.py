@@ -59,6 +59,7 @@ def list_warnings(journey):
     return [f"{warning.path}: {warning}" for warning in journey.warnings if "more work" not in str(warning)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "worked", "paid"),
     [

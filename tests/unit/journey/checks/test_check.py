@@ -183,6 +183,7 @@ MORE = {
 }  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", REFUSED)
 def test_invalid_map_gives_one_error_with_position(name: str) -> None:
     old, new, words = REFUSED[name]
@@ -331,6 +332,7 @@ def test_rates_outside_opening_hours_add_no_warning() -> None:
     assert [str(warning) for warning in journey.warnings] == [str(warning) for warning in usual.warnings]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", WARNED)
 def test_questionable_map_is_accepted_with_warning(name: str) -> None:
     old, new, words, more = WARNED[name]
