@@ -11,6 +11,7 @@ import pytest
 import journeysim
 from journeysim.answer import Scorecard, build_headline_table, decide, recommend_option
 from journeysim.answer.decision.records import Finding, Verdict
+from journeysim.answer.decision.staff_time import find_freed_time
 from journeysim.answer.workloads import find_changed_workloads
 from journeysim.language import use_language
 from journeysim.scenario.scenario_loader import parse_scenario
@@ -173,3 +174,21 @@ def test_every_sentence_on_staff_time_is_translated(compare):
     for option in ("Dear", "Partly", "No wage but cost", "Faulty", "More staff"):
         with use_language("zh"):
             assert all(not text.isascii() for text in recommend_option(compare(option)).sentences)
+
+
+def test_work_that_added_staff_take_over_at_a_shared_queue_is_not_freed():
+    journey = {
+        "journey": "Counter",
+        "arrivals": "24 per hour",
+        "patience": "10 min",
+        "staff": {"tellers": {"count": 1, "serves": ["line"]}, "advisers": {"count": 1, "serves": ["line"]}},
+        "queues": {"line": {}},
+        "touchpoints": {"counter": {"queue": "line", "service_time": "4 min"}},
+    }
+    options = {"Today": {}, "More": {"set": {"staff.tellers.count": 3}}}
+    scenario = {"scenario": "Shared", "journey": journey, "days": 5, "options": options}
+    card = Scorecard(journeysim.run(scenario, replications=6, jobs=1, progress=None))
+    (option,) = card.others
+    hours = {each.name: each.hours.change for each in find_changed_workloads(card, option)}
+    assert hours["advisers"] < 0 < hours["tellers"]
+    assert find_freed_time(card, option) is None
