@@ -136,7 +136,9 @@ def test_page_shows_the_final_figures_and_copies_a_scenario_that_gives_them(
     page.get_by_role("button", name="Copied").wait_for()
     (tmp_path / "copied.yaml").write_text(page.evaluate("navigator.clipboard.readText()"), encoding="utf-8")
     done = journeysim("run", "copied.yaml", "--jobs", "1", folder=tmp_path, columns=200)
-    assert re.search(rf"cut from .*{result.what_if.branch.service_level:.0%}.* [-−]{fewer}\b", done.stdout)
+    # A long name has a line of its own, above its figures.
+    row = rf"cut from 2 to 1\s.*{result.what_if.branch.service_level:.0%}.* [-−]{fewer}\b"
+    assert re.search(row, done.stdout)
 
 
 def test_scenario_is_shown_if_the_clipboard_is_unavailable(open_page, server, explorer):
