@@ -515,6 +515,8 @@ def _add_finite_population(draw: st.DrawFn, data: Data, segments: list[str]) -> 
     rules = [rule for point in data["touchpoints"].values() for rule in point.get("next", [])]
     if _chance(draw, 3) and not any("after" in rule for rule in rules):
         away = st.one_of(st.just({"constant": "10 min"}), families(2, 200))
+        # A map refuses a mean absence of under a minute.
+        away = away.filter(lambda each: each.get("empirical", {}).get("unit") != "s")
         data["arrivals"]["population"] = {
             "count": draw(st.integers(1, 20)),
             "back_after": {"by_segment": {segments[0]: draw(away), "other": draw(away)}},

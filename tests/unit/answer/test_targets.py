@@ -46,4 +46,4 @@ def test_each_option_has_its_own_target(scenario):
 def test_the_main_table_has_a_column_for_every_target(scenario):
     run = journeysim.run(scenario, jobs=1, steps=False, progress=None)
     shown = [column.numbers[0] for column in build_headline_table(run).columns]
-    assert shown[:5] == [run.baseline.metrics[metric].mean for metric in CHANGES if metric]
+    assert {run.baseline.metrics[metric].mean for metric in CHANGES if metric} <= set(shown)

@@ -19,6 +19,7 @@ from pydantic import (
     BeforeValidator,
     ConfigDict,
     Field,
+    SerializeAsAny,
     Strict,
     WithJsonSchema,
 )
@@ -636,6 +637,7 @@ class DayHours(StrictModel):
 HoursOfDay = Annotated[
     Annotated[Spans, union_tag("text")] | Annotated[DayHours, union_tag("mapping")],
     discriminate_by_shape("opening hours or the word closed are required", "for example 08:30-17:30"),
+    SerializeAsAny(),  # parsed spans are no longer text, so the discriminator cannot place them
 ]
 
 
