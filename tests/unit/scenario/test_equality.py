@@ -24,7 +24,7 @@ def load_replayed(folder, last="10:00"):
 
 
 def list_copies(original):
-    return [copy.copy(original), copy.deepcopy(original), pickle.loads(pickle.dumps(original))]  # noqa: S301
+    return [copy.copy(original), copy.deepcopy(original), pickle.loads(pickle.dumps(original))]
 
 
 def test_maps_are_equal_if_their_settings_are():
