@@ -52,7 +52,7 @@ from journeysim.answer.tables import (
     format_difference_cell,
     mark_rising,
 )
-from journeysim.answer.workloads import Levels, list_workloads
+from journeysim.answer.workloads import Levels
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.language import _, capitalise, translate_name
 from journeysim.statistics import finite_or_none
@@ -151,7 +151,7 @@ class _Change(NamedTuple):
 
 def _list_changes(card: Scorecard, option: OptionResult) -> Iterator[_Change]:
     """Yield the steps and staff groups that an option edits, or whose work or wait it clearly changes."""
-    for work in list_workloads(card, option):
+    for work in card.get_workloads(option):
         name = work.name if work.kind == "step" else ""
         effects = [card.get_effect(option, metric, scope, name) for scope, metric in _WAITS.items()]
         waits = [
@@ -175,7 +175,7 @@ def _list_changes(card: Scorecard, option: OptionResult) -> Iterator[_Change]:
 def build_changes_tables(run: ComparedRun, max_rows: int | None = None) -> list[DataTable]:
     """Build the table of the steps and staff groups that change, up to ``max_rows`` for each option."""
     card = Scorecard(run)
-    if not card.others or not list_workloads(card, card.baseline):
+    if not card.others or not card.get_workloads(card.baseline):
         return []
     head = (
         "", _("customers or\nfiles per day"), _("staff hours\na year"),

@@ -69,11 +69,6 @@ class Workload:
         return bool(self.significant_metrics) and max(changes) >= MIN_WORKLOAD_CHANGE
 
 
-def find_changed_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]:
-    """Return the steps and staff groups whose work an option clearly changes, the largest change first."""
-    return [each for each in list_workloads(card, option) if each.is_changed]
-
-
 def list_workloads(card: OptionComparer, option: OptionResult) -> list[Workload]:
     """Return the work of all steps and groups of employees, the largest change first.
 

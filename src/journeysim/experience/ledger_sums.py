@@ -12,6 +12,7 @@ import numpy as np
 
 from journeysim.branch import (
     DELAY,
+    MICRO,
     NONE,
     Metric,
     OpenDay,
@@ -20,9 +21,10 @@ from journeysim.branch import (
     format_exit_name,
     merge_names,
 )
-from journeysim.experience.ledger import MICRO, build_ledger
+from journeysim.experience.ledger import build_ledger
 from journeysim.experience.perception import ExperiencePlan
 from journeysim.experience.visits import SCORE_SCALE, VisitScores
+from journeysim.statistics import divide_or_nan
 from journeysim.units import TICKS_PER_MINUTE, IntArray
 
 _BUILT_IN_KINDS = ("loss", "loss", None)
@@ -85,8 +87,8 @@ class LedgerTotals:
                 "reached_per_day": sums[_Sum.REACHED] / days,
                 "ended_per_day": sums[_Sum.ENDED] / days,
                 "lost_per_day": sums[_Sum.LOST] / days,
-                "duration_mean_min": _divide(sums[_Sum.TICKS] / TICKS_PER_MINUTE, sums[_Sum.REACHED]),
-                "dissatisfied_fraction": _divide(sums[_Sum.BAD_RATINGS], sums[_Sum.REACHED]),
+                "duration_mean_min": divide_or_nan(sums[_Sum.TICKS] / TICKS_PER_MINUTE, sums[_Sum.REACHED]),
+                "dissatisfied_fraction": divide_or_nan(sums[_Sum.BAD_RATINGS], sums[_Sum.REACHED]),
             }
             if not place.is_delay:
                 values["staff_min_per_day"] = sums[_Sum.STAFF_TICKS] / TICKS_PER_MINUTE / days
@@ -95,20 +97,24 @@ class LedgerTotals:
             yield from Metric.from_pairs(scope, format_exit_name(place.need, place.name), values.items())
         for need, sums in self._pool((each.need for each in self.places), lambda cell: cell.place.need):
             values = {
-                "case_duration_mean_min": _divide(sums[_Sum.CASE_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]),
-                "staff_min_per_case": _divide(sums[_Sum.STAFF_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]),
-                "cost_per_success": _divide(sums[_Sum.COST_MICROS] / MICRO, sums[_Sum.SUCCESSES]),
+                "case_duration_mean_min": divide_or_nan(
+                    sums[_Sum.CASE_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]
+                ),
+                "staff_min_per_case": divide_or_nan(
+                    sums[_Sum.STAFF_TICKS] / TICKS_PER_MINUTE, sums[_Sum.ENDED]
+                ),
+                "cost_per_success": divide_or_nan(sums[_Sum.COST_MICROS] / MICRO, sums[_Sum.SUCCESSES]),
             }
             yield from Metric.from_pairs("need", need, values.items())
         for outcome, sums in self._pool(self.outcomes, lambda cell: cell.outcome):
             values = {
-                "satisfied_cases_fraction": _divide(sums[_Sum.SATISFIED_CASES], sums[_Sum.RATED_CASES]),
-                "last_score_mean": _divide(sums[_Sum.LAST_SCORE] / SCORE_SCALE, sums[_Sum.RATED_CASES]),
+                "satisfied_cases_fraction": divide_or_nan(sums[_Sum.SATISFIED_CASES], sums[_Sum.RATED_CASES]),
+                "last_score_mean": divide_or_nan(sums[_Sum.LAST_SCORE] / SCORE_SCALE, sums[_Sum.RATED_CASES]),
             }
             yield from Metric.from_pairs("outcome", outcome, values.items() if outcome else ())
         for segment, sums in self._pool(self.segments, lambda cell: cell.segment):
             yield Metric(
-                "segment", segment, "success_fraction", _divide(sums[_Sum.SUCCESSES], sums[_Sum.ENDED])
+                "segment", segment, "success_fraction", divide_or_nan(sums[_Sum.SUCCESSES], sums[_Sum.ENDED])
             )
         for step, course in self.backlogs.items():
             yield from _iter_backlog_metrics(step, sorted(course))
@@ -123,10 +129,6 @@ def _iter_backlog_metrics(step: str, course: list[_BacklogDay]) -> Iterator[Metr
     yield Metric("work", step, "backlog_cleared_day", next(cleared, nan))
     for day, files, _ in course:
         yield Metric("work_date", format_exit_name(step, day.date.isoformat()), "backlog_files", files)
-
-
-def _divide(amount: float, count: float) -> float:
-    return amount / count if count else nan
 
 
 def sum_ledger(

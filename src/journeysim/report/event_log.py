@@ -11,6 +11,7 @@ from functools import cached_property
 import polars as pl
 
 from journeysim.answer import Run
+from journeysim.answer.replay import locate_run
 from journeysim.branch import UNSERVED_OUTCOME_NAMES
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.journey import Journey
@@ -191,16 +192,14 @@ def find_option(run: Run, name: str | None) -> Option:
         if option.name == name:
             return option
     hint = suggest_name(name, [option.name for option in run.scenario.options])
-    raise InputError(
-        [Problem(_get_run_location(run), 0, 0, "--option", "no option has this name", name, hint)]
-    )
+    raise InputError([Problem(locate_run(run), 0, 0, "--option", "no option has this name", name, hint)])
 
 
 def check_replication(run: Run, replication: int) -> int:
     """Convert a 1-based replication number to a 0-based index; raise `InputError` if out of range."""
     if not 1 <= replication <= run.scenario.replications:
         problem = lazy_format("a replication from 1 to {} is required", run.scenario.replications)
-        raise InputError([Problem(_get_run_location(run), 0, 0, "--replication", problem, str(replication))])
+        raise InputError([Problem(locate_run(run), 0, 0, "--replication", problem, str(replication))])
     return replication - 1
 
 
@@ -244,15 +243,11 @@ def scan_steps(run: Run) -> pl.LazyFrame:
             "save them with journeysim run SCENARIO --save-steps, using a different --runs-dir folder "
             "from this run's"
         )
-        raise InputError.at(_get_run_location(run), problem, "", hint)
+        raise InputError.at(locate_run(run), problem, "", hint)
     if run.folder is None:
         return run.steps.lazy()
     steps = add_missing_step_columns(pl.scan_parquet(RunFolder(run.folder).steps_files(), glob=False))
     return run._add_node_ids(steps.filter(pl.col("replication") < run.scenario.replications))
-
-
-def _get_run_location(run: Run) -> str:
-    return run.scenario.name if run.folder is None else str(run.folder)
 
 
 def format_utc_timestamp(at: datetime) -> str:

@@ -11,7 +11,6 @@ from tests.support.synthetic_runs import make_run
 
 import journeysim
 from journeysim.answer import MetricEffect, Scorecard, build_headline_table, decide
-from journeysim.answer.workloads import find_changed_workloads
 from journeysim.scenario.scenario_loader import parse_scenario
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.InputWarning")
@@ -121,7 +120,7 @@ def test_hours_of_a_step_include_the_wrap_up_of_each_need():
       wrap_up: {by_need: {short: {constant: 1 min}, long: {constant: 9 min}}}
 """
     card = Scorecard(simulate(journey, "{set: {touchpoints.call.service_time.constant: 2 min}}", "days: 5"))
-    step, group = find_changed_workloads(card, card.others[0])
+    step, group = (each for each in card.get_workloads(card.others[0]) if each.is_changed)
     assert (step.name, group.name) == ("call", "agents")
     assert step.hours == pytest.approx(group.hours, rel=0.05)
 
@@ -134,7 +133,7 @@ def test_group_that_helps_at_a_queue_is_credited_only_with_its_own_customers():
   touchpoints: {counter: {queue: line, service_time: {constant: 5 min}}}
 """
     card = Scorecard(simulate(journey, "{set: {staff.helpers.count: 1}}", "days: 5"))
-    groups = [each for each in find_changed_workloads(card, card.others[0]) if each.kind == "staff"]
+    groups = [each for each in card.get_workloads(card.others[0]) if each.is_changed and each.kind == "staff"]
     assert sum(each.volume.after for each in groups) == pytest.approx(80, rel=0.1)
     assert all(each.volume.after < 70 for each in groups)
 

@@ -12,7 +12,6 @@ import journeysim
 from journeysim.answer import Scorecard, build_headline_table, decide, recommend_option
 from journeysim.answer.decision.records import Finding, Verdict
 from journeysim.answer.decision.staff_time import find_freed_time
-from journeysim.answer.workloads import find_changed_workloads
 from journeysim.language import use_language
 from journeysim.scenario.scenario_loader import parse_scenario
 
@@ -166,7 +165,8 @@ def test_most_valuable_freed_time_wins_and_leads_the_table(compare):
 
 def test_changed_workloads_are_only_those_that_change(compare):
     card = Scorecard(compare("Moved"))
-    changed = {(each.kind, each.name) for each in find_changed_workloads(card, card.get_result("Moved"))}
+    workloads = card.get_workloads(card.get_result("Moved"))
+    changed = {(each.kind, each.name) for each in workloads if each.is_changed}
     assert changed == {("step", "check"), ("step", "file"), ("staff", "checkers"), ("staff", "clerks")}
 
 
@@ -189,6 +189,6 @@ def test_work_that_added_staff_take_over_at_a_shared_queue_is_not_freed():
     scenario = {"scenario": "Shared", "journey": journey, "days": 5, "options": options}
     card = Scorecard(journeysim.run(scenario, replications=6, jobs=1, progress=None))
     (option,) = card.others
-    hours = {each.name: each.hours.change for each in find_changed_workloads(card, option)}
+    hours = {each.name: each.hours.change for each in card.get_workloads(option) if each.is_changed}
     assert hours["advisers"] < 0 < hours["tellers"]
     assert find_freed_time(card, option) is None

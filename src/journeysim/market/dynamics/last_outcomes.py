@@ -8,7 +8,6 @@ from typing import NamedTuple
 import numpy as np
 
 from journeysim.branch import SimulatedDays, merge_names
-from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.market.customers.state import OURS, State
 from journeysim.market.dynamics.flows import CustomerFlows, merge_our_cohorts
 from journeysim.units import FloatArray, IntArray
@@ -31,8 +30,7 @@ class EndedCases(NamedTuple):
         at_visits = np.array([arrivals.draw_id.day_number, arrivals.person, endings.outcome, arrivals.need])
         rows = np.hstack([at_visits, np.array(closed, dtype=np.int64).reshape(-1, 4).T])
         _day, person, outcome, need = rows
-        names = (*BUILT_IN_OUTCOMES, *(each.name for each in plan.outcomes))
-        return cls(names, rows[:3, (person >= 0) & (outcome >= 0) & plan.is_tracked[need]])
+        return cls(plan.outcome_names, rows[:3, (person >= 0) & (outcome >= 0) & plan.is_tracked[need]])
 
 
 def record_last_outcomes(state: State, ended: Sequence[EndedCases]) -> None:
