@@ -192,6 +192,13 @@ CHANGED_DAY_SETS = Breakdown(
 CUSTOMER_SEGMENTS = Breakdown(
     gettext_noop("Customers by segment"), _SEGMENT, ("segment",), CUSTOMER_COLUMNS, required="customers_end"
 )
+STATES = Breakdown(
+    gettext_noop("Customers by state"),
+    gettext_noop("state"),
+    ("state",),
+    build_columns("customers_end", "entered", "lost", "churn_per_year"),
+    gettext_noop("States"),
+)
 SOURCES = (
     Breakdown(
         gettext_noop("Complaints and stories over {months}, by need"),

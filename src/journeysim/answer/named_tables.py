@@ -144,6 +144,7 @@ RESULT_TABLES: Mapping[str, ResultTable] = {
         lambda run: [*tables.build_churn_tables(run), *_break_down(case_tables.LAST_OUTCOMES).build(run)],
         _select_rows("reason", "last_outcome"),
     ),
+    "states": _break_down(breakdowns.STATES),
     "newcomers": _of_market(_for_all_options(tables.build_newcomer_tables), _select_rows("choice")),
     "word-of-mouth": _of_market(
         tables.build_word_of_mouth_tables, _select_rows("complaint", overall=tables.WORD_OF_MOUTH_COLUMNS)
@@ -179,7 +180,7 @@ VARIANTS_TABLE = "variants"
 SHEETS = (
     breakdowns.TOUCHPOINTS, breakdowns.VISIT_SEGMENTS, breakdowns.STAFF, case_tables.NEEDS,
     case_tables.BACK_OFFICE, case_tables.CASE_COSTS, case_tables.STEPS_AND_DELAYS, case_tables.OUTCOMES,
-    case_tables.CASE_SEGMENTS, *breakdowns.SOURCES, breakdowns.NEWCOMERS,
+    case_tables.CASE_SEGMENTS, *breakdowns.SOURCES, breakdowns.NEWCOMERS, breakdowns.STATES,
 )  # fmt: skip
 """The breakdowns that are sheets of the workbook, in its order."""
 

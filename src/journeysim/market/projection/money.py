@@ -41,6 +41,8 @@ class CustomerLedger:
     # purchases per customer relative to the baseline, which depend on the share of satisfied customers
     purchase_factor: FloatArray
     people: IntArray  # shape (segments,), customers of all banks
+    # factor of the customers' states on the margin, relative to today's; covers as many months as ``margin``
+    state_factor: FloatArray | None = None
 
     @classmethod
     def from_records(
@@ -138,6 +140,11 @@ class CustomerLedger:
     def _margins(self) -> FloatArray:
         return self.margin[: len(self.customers)]
 
+    @property
+    def _margins_in_states(self) -> FloatArray:
+        factor = self.state_factor
+        return self._margins if factor is None else self._margins * factor[: len(self.customers)]
+
     def compute_margins(self, rules: MoneyRules) -> FloatArray:
         """Return the profit margin earned from customers in each month, shape (months, segments).
 
@@ -145,11 +152,12 @@ class CustomerLedger:
         customers.
         """
         by_cases = 1 - rules.served_share + rules.served_share * self.cases
-        return np.asarray(self.customers * by_cases * self.purchase_factor * self._margins / MONTHS_PER_YEAR)
+        margins = self._margins_in_states
+        return np.asarray(self.customers * by_cases * self.purchase_factor * margins / MONTHS_PER_YEAR)
 
     def compute_retention_cost(self, rules: MoneyRules) -> FloatArray:
         """Return the routine monthly spending on existing customers, shape (months, segments)."""
-        return np.asarray(self.customers * rules.retention_share * self._margins / MONTHS_PER_YEAR)
+        return np.asarray(self.customers * rules.retention_share * self._margins_in_states / MONTHS_PER_YEAR)
 
     def compute_acquisition_cost(self, rules: MoneyRules) -> FloatArray:
         """Return the cost of acquiring customers in each month, shape (months, segments)."""

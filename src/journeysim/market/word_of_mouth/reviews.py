@@ -27,9 +27,9 @@ from dataclasses import dataclass
 import numpy as np
 
 from journeysim.market.customers.state import OURS
-from journeysim.market.parameters.word_of_mouth_schema import ReviewsForm
+from journeysim.market.parameters.word_of_mouth_schema import UNCHANGED, GoodAndBad, ReviewsForm
 from journeysim.market.word_of_mouth.interface import Exposures, MarketMonth
-from journeysim.units import FloatArray, IntArray
+from journeysim.units import BoolArray, FloatArray, IntArray
 
 ReviewEditor = Callable[[IntArray, IntArray, FloatArray], FloatArray]
 """A function that takes (person, bank, stars) of new reviews and returns their adjusted stars."""
@@ -62,6 +62,7 @@ class ReviewModel:
 
     form: ReviewsForm
     edit: ReviewEditor | None = None  # the effect of our programmes
+    ours: GoodAndBad = UNCHANGED  # multiplies ``posted`` for visits to our bank
 
     def spread(self, month: MarketMonth) -> Exposures:
         """Simulate this month's online reviews, and return the change in each bank's star rating.
@@ -75,10 +76,12 @@ class ReviewModel:
             score_bin = np.rint(np.interp(visits.score[notable], (-1, 1), (0, _SCORE_BINS.size - 1)))
             cell = visits.bank[notable] * _SCORE_BINS.size + score_bin.astype(np.int64)
             histogram = np.bincount(cell, minlength=banks * _SCORE_BINS.size).reshape(banks, -1)
-            memory["review_scores"] = memory.get("review_scores", 0) + histogram
+            weight = np.ones(histogram.shape)
+            weight[OURS] = self._find_factor((telling.good_above + telling.bad_below) / 2 > _SCORE_BINS)
+            memory["review_scores"] = memory.get("review_scores", 0) + histogram * weight
             if self.edit is not None:
                 added = _sum_edits(self.edit, visits.person[notable], visits.bank[notable], score_bin)
-                memory["review_edits"] = memory.get("review_edits", 0) + added
+                memory["review_edits"] = memory.get("review_edits", 0) + added * weight[OURS]
             return Exposures.none()
         if "reviews" not in memory:
             scores, edits = memory.pop("review_scores"), memory.pop("review_edits", None)
@@ -86,7 +89,8 @@ class ReviewModel:
         ratings: _StarRatings = memory["reviews"]
 
         posts, rounding = month.luck.pairs("reviews", visits.luck_address[notable])
-        is_posted = posts < self.form.posted
+        factor = self._find_factor(visits.score[notable] < telling.bad_below)
+        is_posted = posts < self.form.posted * np.where(visits.bank[notable] == OURS, factor, 1.0)
         posted = notable[is_posted]
         bank = visits.bank[posted]
         stars = np.floor(_expected_stars(visits.score[posted], ratings.offset[bank]) + rounding[is_posted])
@@ -100,6 +104,10 @@ class ReviewModel:
         return Exposures.none(
             self.form.per_star * change / utility_of_reputation if utility_of_reputation else None
         )
+
+    def _find_factor(self, is_bad: BoolArray) -> FloatArray:
+        """Return the multiplier on the reviews of visits to our bank, at most one for every visit."""
+        return np.minimum(np.where(is_bad, self.ours.bad, self.ours.good), 1 / (self.form.posted or 1.0))
 
     @property
     def _decay(self) -> float:
