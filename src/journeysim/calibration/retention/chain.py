@@ -113,6 +113,14 @@ def _match_tickets(tickets: CustomerTickets, customers: pl.DataFrame | None, new
     sentence = gettext_noop("{:,} of {:,} tickets belong to a customer in the table.")
     is_enough = row.count() >= _MIN_MATCHED_SHARE * ids.len()
     (new.notes if is_enough else new.warnings).append(lazy_format(sentence, row.count(), row.len()))
+    abandoned = row.filter(~tickets.rows["served"].fill_null(value=True))
+    if abandoned.len() and not abandoned.count():
+        sentence = gettext_noop(
+            "None of the {:,} abandoned tickets has a customer id, so the waits of customers who gave up are "
+            "missing, which can exaggerate the effect of waiting. If you can, record the id when the ticket "
+            "is issued."
+        )
+        new.warnings.append(lazy_format(sentence, abandoned.len()))
     return row
 
 

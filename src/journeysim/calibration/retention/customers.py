@@ -28,6 +28,7 @@ from journeysim.calibration.retention.estimates import (
     estimate_segment_churn,
     estimate_surveys,
     list_sources,
+    warn_about_departures,
     warn_about_fit,
     warn_about_level,
 )
@@ -72,6 +73,7 @@ class CustomerFit(Mapping[str, Any]):
     survey : the fitted ``medians_min`` and ``sigma`` of the acceptable wait, the ``satisfied_score``, and the
         recorded and simulated satisfaction in ``bands`` of waits. None without a map and survey scores.
     tickets : the ticket log as it was read, or None.
+    caveat : the warning that precedes the estimates if there are too few departures; otherwise empty.
     """
 
     found: tuple[FittedParameter, ...]
@@ -87,6 +89,7 @@ class CustomerFit(Mapping[str, Any]):
     wait_ratio: WaitRatio | None = None
     survey: SurveyFit | None = None
     tickets: CustomerTickets | None = None
+    caveat: str = ""
 
     @property
     def parameters(self) -> dict[str, float | str]:
@@ -152,9 +155,11 @@ class CustomerFit(Mapping[str, Any]):
         return len(self._to_behaviour())
 
     def __repr__(self) -> str:
-        lines = [parameter.sentence for parameter in self.found if parameter.sentence]
+        lines = [*filter(None, (self.caveat, *(parameter.sentence for parameter in self.found)))]
         lines += [note for note in self.notes if note not in self.warnings]
-        lines += [lazy_format("warning: {problem}", problem=warning) for warning in self.warnings]
+        lines += [
+            lazy_format("warning: {problem}", problem=each) for each in self.warnings if each != self.caveat
+        ]
         for table in self.records:
             lines += ["", lazy_format("{} was read as {}:", table.source, table.layout)]
             lines += [lazy_format("  {}: {}", heading, meaning) for heading, meaning in table.columns]
@@ -257,7 +262,7 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
     by_period = [each for each in records if not each.has_ages and each.tables]
     tables = [table for each in by_age for table in each.tables if table.lost.size]
     found, notes, survival, recorded = dict[str, FittedParameter](), list[str](), None, None
-    warnings = [warning for each in records for warning in each.warnings]
+    warnings, caveat = [warning for each in records for warning in each.warnings], ""
     if any(table.lost.any() for table in tables):
         fit = fit_retention(tables, TenureCurve.from_rules(load_behaviour(base).behaviour.leaving))
         found = {parameter.path: parameter for parameter in describe_fit(fit, list_sources(by_age))}
@@ -272,7 +277,9 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
             found["leaving.per_year"] = estimate_annual_churn(level, list_sources(by_period))
         else:
             notes.insert(0, describe_recorded_churn(level, recorded))
-        warnings += warn_about_level(level, recorded, recorded if by_period else fit.curve.annual_churn)
+        if caveat := warn_about_departures(level):
+            warnings.insert(0, caveat)
+        warnings += warn_about_level(recorded, recorded if by_period else fit.curve.annual_churn)
     found |= {parameter.path: parameter for parameter in estimate_surveys(records)}
     if not found:
         hint = (
@@ -293,4 +300,5 @@ def _fit_records(records: Sequence[ChurnRecords], base: str) -> CustomerFit:
         (*records,),
         recorded,
         (*segments,),
+        caveat=caveat,
     )

@@ -22,6 +22,8 @@ _WIDE_RATIO = 1.4
 """The ratio between recorded and fitted churn above which they differ widely."""
 _MAX_PLAUSIBLE_CHURN = 0.5
 _MIN_DEPARTURES = 30
+_MIN_INTERVAL_DEPARTURES = 10
+"""With fewer departures, the normal approximation behind a curve's intervals makes them far too narrow."""
 
 
 @dataclass(frozen=True)
@@ -147,6 +149,8 @@ def describe_fit(fit: RetentionFit, files: str) -> Iterator[FittedParameter]:
     def describe_interval(bounds: tuple[float, float] | None, form: str = ".2f") -> str:
         if bounds is None:
             return lazy_format("no confidence interval, because the table has shares instead of counts")
+        if sum(table.lost.sum() for table in fit.tables) < _MIN_INTERVAL_DEPARTURES:
+            return lazy_format("too few departures for a confidence interval")
         return lazy_format("95% confidence interval {} to {}", *(format(bound, form) for bound in bounds))
 
     curve, bounds = fit.curve, fit.compute_interval(lambda curve: curve.annual_churn, 1.0)
@@ -231,12 +235,19 @@ def warn_about_fit(fit: RetentionFit, survival: pl.DataFrame) -> Iterator[str]:
             yield lazy_format(sentence, name)
 
 
-def warn_about_level(table: LifeTable, recorded: float, fitted: float) -> Iterator[str]:
-    """Warn if the recorded churn rests on few departures, is implausible or is far from the fitted one."""
-    if table.has_counts and table.lost.sum() < _MIN_DEPARTURES:
-        yield lazy_format(
-            "The records have only {:.0f} departures, so the estimates are rough.", table.lost.sum()
-        )
+def warn_about_departures(table: LifeTable) -> str:
+    """Return a warning if the records have too few departures to rely on, or else an empty string."""
+    if not table.has_counts or table.lost.sum() >= _MIN_DEPARTURES:
+        return ""
+    sentence = gettext_noop(
+        "The records have too few departures to estimate churn reliably ({:.0f}, where at least {} are "
+        "needed), so treat these figures as rough guesses."
+    )
+    return lazy_format(sentence, table.lost.sum(), _MIN_DEPARTURES)
+
+
+def warn_about_level(recorded: float, fitted: float) -> Iterator[str]:
+    """Warn if the recorded churn is implausible or far from the fitted one."""
     if recorded > _MAX_PLAUSIBLE_CHURN:
         sentence = gettext_noop(
             "An annual churn of {:.0%} is unusually high for a bank. Check how the table was read; --period "

@@ -125,3 +125,17 @@ def test_the_saved_scenario_reproduces_the_survey(bank, branch, tmp_path):
 def test_the_figure_needs_a_map(fit):
     with pytest.raises(InputError, match="add --map"):
         report.churn_and_satisfaction_by_wait(fit)
+
+
+@pytest.mark.parametrize("missing", [None, 0])
+def test_abandoned_tickets_without_ids_get_a_warning(bank, missing):
+    gave_up = pl.col("wait_min") > 8
+    log = bank.tickets.tail(8000).with_columns(
+        pl.col("customer_id") + 1,
+        service_min=pl.when(~gave_up).then(5.0),
+        status=pl.when(gave_up).then(pl.lit("abandoned")).otherwise(pl.lit("served")),
+    )
+    customers = bank.customers.with_columns(pl.col("customer_id") + 1)
+    assert "abandoned tickets" not in repr(fit_churn(customers, tickets=log))
+    log = log.with_columns(customer_id=pl.when(gave_up).then(missing).otherwise("customer_id"))
+    assert any("abandoned tickets has a" in each for each in fit_churn(customers, tickets=log).warnings)

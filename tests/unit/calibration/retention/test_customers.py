@@ -6,6 +6,7 @@ from datetime import date
 from pathlib import Path
 
 import numpy as np
+import polars as pl
 import pytest
 import yaml
 from tests.support.market.maps import MAP, write_market
@@ -200,3 +201,19 @@ def test_blank_cohort_cell_is_a_year_not_yet_observed(tmp_path: Path, table: str
     found = {one.path: one.value for one in fit_customers([written(tmp_path, table)]).found}
     expected = {"leaving.per_year": 0.1, "leaving.newcomer": 1, "leaving.spread": 0}
     assert found == pytest.approx(expected, abs=1e-3)
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        {"id": [1, 2], "tenure_months": [3, 2], "churned": [1, 1]},
+        {"month": ["2027-01", "2027-02"], "customers_start": [50, 49], "closed": [1, 1]},
+    ],
+)
+def test_too_few_departures_are_the_first_sentence(table):
+    fit = fit_customers(pl.DataFrame(table))
+    first, rest = repr(fit).split("\n", 1)
+    assert first.startswith("The records have too few departures to estimate churn reliably (2,")
+    assert first not in rest
+    assert "to 100.0%" not in rest
+    assert fit.to_dict()["warnings"][0] == first
