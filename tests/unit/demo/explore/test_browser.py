@@ -46,9 +46,19 @@ SMALLEST_FONT = """() => Math.min(...[...document.querySelectorAll(
     "h1, h2, #details, #causes, .figure, .caption"
 )].map(node => parseFloat(getComputedStyle(node).fontSize)))"""
 
+# A diamond is the only closed path, and a person the only arc.
+HEIGHTS_OF_MARKS = """() => {
+    const card = journeysim.cards.findLast((each) => each.isTown), [diamonds, people] = [[], []];
+    let last;
+    card.ctx.lineTo = (x, y) => (last = y);
+    card.ctx.closePath = () => diamonds.push(last);
+    card.ctx.arc = (x, y) => people.push(y);
+    card.draw();
+    return [diamonds, people];
+}"""
 TOWN_MARKS = """() => {
     const { unit, marks } = journeysim.cards.find((card) => card.isTown).town;
-    return [unit, marks.map((each) => each.size)];
+    return [unit, marks];
 }"""
 
 PICTURES = "canvases => canvases.map(canvas => canvas.toDataURL())"
@@ -224,6 +234,15 @@ def test_marks_of_stories_are_in_proportion_to_their_number(open_page, server, e
     assert counts == pytest.approx([each / unit for each in told], abs=1)
     assert np.sign(counts[1] - counts[0]) == np.sign(told[1] - told[0]) != 0
     assert page.locator(".key.ringed" if tellers == 1 else ".key.hollow").is_visible()
+
+
+def test_diamonds_of_the_market_stay_out_of_the_town(open_page, server):
+    page = open_page(server.address, values=ONE_TELLER)
+    page.get_by_role("button", name="Enlarge: They tell others").click()
+    page.locator(".what_if .story").get_by_text(re.compile(r"heard here by \d+")).wait_for()
+    diamonds, people = page.evaluate(HEIGHTS_OF_MARKS)
+    assert max(diamonds) < min(people)
+    assert page.locator(".key.person").inner_text() == "= 1 listener"
 
 
 def test_enlarged_town_follows_one_story_at_a_time(open_page, server):

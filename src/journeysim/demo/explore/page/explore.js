@@ -67,7 +67,7 @@ class Card {
     this.waiting.append(createElement("span"), createElement("progress"));
     this.picture.append(this.canvas);
     this.caption.append(createElement("span"));
-    if (this.isTown) this.canvas.onclick = (event) => (state.enlarged ? followStoryAt(this, event) : enlarge(stage));
+    if (this.isTown) this.canvas.onclick = () => (state.enlarged ? $("#next").click() : enlarge(stage));
     if (this.isTown && !this.isToday) {
       this.playButton = Object.assign(createElement("button"), { id: "play", onclick: togglePlaying });
       this.caption.append(this.playButton);
@@ -106,7 +106,7 @@ class Card {
     setSentence(this.figure.lastChild, own.label);
     if (this.stage.list) this.picture.hidden = !this.stage.list(this, part, parts);
     if (this.isTown) {
-      this.town = sampleTowns(parts.filter(Boolean));
+      this.town = describeTowns(parts.filter(Boolean));
       const keys = listTownKeys(this).map(([name, text]) => createElement("span", `key ${name}`, text));
       this.caption.firstChild.replaceChildren(...keys);
     } else setSentence(this.caption.firstChild, this.stage.caption(part, parts[0]));
