@@ -255,6 +255,18 @@ Examples:
   journeysim explore -o explore.html
 """,
     ),
+    "animate": (
+        "Watch simulated customers move through their journey.",
+        """Show simulated customers on their journey, with the baseline above an option.
+
+It opens in a browser and works offline. A map or scenario is simulated first.
+
+\b
+Examples:
+  journeysim animate clear-the-backlog
+  journeysim animate RUN -o journey.html
+""",
+    ),
     "teach": (
         "Present an interactive lesson that compares two branches.",
         """Present an interactive lesson in which trainees predict the effect of a change.
