@@ -49,6 +49,14 @@ typedef struct {
     int8_t is_lent; /* whether the held server is helping elsewhere; small types keep a day in the cache */
 } StepState;
 
+/* The random numbers of a visit's first step at a touchpoint; see draw_expected_routes(). */
+typedef struct {
+    int64_t service; /* in ticks, or NONE for a mixture */
+    double route;
+    int32_t visit, fails;
+    int32_t next; /* the next step at the same touchpoint that has no numbers yet */
+} ExpectedStep;
+
 typedef struct RuleState RuleState; /* see queue_rules.h */
 
 typedef struct {
@@ -73,8 +81,10 @@ typedef struct {
     RankList *rank_lists;         /* by rank */
     int64_t *levels;              /* priority level of each waiting visit; NULL without custom rules */
     int16_t *occurrence_counts;   /* by visit and touchpoint */
-    int64_t start;                /* the first visitor's first touchpoint, which most visitors share */
-    double *u_service, *u_route;  /* each visit's uniform numbers for its first step at `start` */
+    ExpectedStep *expected;       /* counted from 1, so that an index of 0 means none */
+    int32_t *expected_index;      /* by visit and touchpoint */
+    int32_t *undrawn;             /* by touchpoint, the first expected step that has no numbers yet */
+    int32_t expected_count;
     EventHeap services, patience; /* end events; `services` also holds all other events of a visit */
     StepState *steps;
     int64_t step_count, step_capacity;

@@ -165,6 +165,29 @@ double look_up_minutes(const Durations *table, int64_t number, double u) {
     return d->family == CONSTANT ? d->a : quantile(d, table->values + d->values, u);
 }
 
+/* Looks up at most MAX_DRAWS quantiles, with the same results as quantile(). NONE and mixtures give NaN. Each stage
+ * has its own loop, so that the processor works on several people at once. */
+void look_up_batch(double *minutes, const Durations *table, const int64_t *number, const double *u, int64_t size) {
+    int64_t index[MAX_DRAWS], count = 0;
+    double p[MAX_DRAWS], x[MAX_DRAWS];
+    for (int64_t i = 0; i < size; i++) {
+        const Distribution *d = number[i] == NONE ? NULL : table->distributions + number[i];
+        if (d && (d->family == GAMMA || d->family == LOGNORMAL)) {
+            p[count] = u[i];
+            index[count++] = i;
+        } else {
+            minutes[i] = d ? quantile(d, table->values + d->values, u[i]) : NAN;
+        }
+    }
+    fill_normal_deviates(x, p, count);
+    for (int64_t k = 0; k < count; k++) {
+        const Distribution *d = table->distributions + number[index[k]];
+        x[k] = d->family == GAMMA ? log_gamma_quantile(x[k], table->values + d->values, d->size, d->b, d->c)
+                                  : d->b * x[k];
+    }
+    for (int64_t k = 0; k < count; k++) minutes[index[k]] = table->distributions[number[index[k]]].a * exp(x[k]);
+}
+
 /* Looks up one quantile in minutes per person. `number` is each person's distribution. */
 EXPORT void fill_quantile_minutes(
     double *out, const double *u, const Distribution *distributions, const double *values,

@@ -22,6 +22,7 @@ typedef struct { const Distribution *distributions; const double *values; } Dura
 
 double draw_minutes(const Durations *table, int64_t number, const Key *keys, DrawId draw_id);
 double look_up_minutes(const Durations *table, int64_t number, double u);
+void look_up_batch(double *minutes, const Durations *table, const int64_t *number, const double *u, int64_t size);
 int64_t to_ticks(double minutes);
 
 /* Draws a duration in ticks from the distribution with index `number`, or returns `fallback` if that is NONE. */

@@ -1,5 +1,8 @@
-/* The future event list, as a 4-ary min-heap ordered by tick, then by visit id, then by the order in which a visit's
- * own events were scheduled. Arrivals, closing and capacity changes are known in advance and are not stored here. */
+/* The future event list, ordered by tick, then by visit id, then by the order in which a visit's own events were
+ * scheduled. Arrivals, closing and capacity changes are known in advance and are not stored here.
+ *
+ * A short list is kept sorted, with the earliest event last, which causes fewer mispredicted branches than a heap.
+ * Once it is long, it is a 4-ary min-heap until it is empty again. */
 #ifndef EVENT_HEAP_H
 #define EVENT_HEAP_H
 
@@ -16,10 +19,13 @@ typedef struct {
 typedef struct {
     Event *heap;
     int64_t size, capacity;
+    int is_heap;
 } EventHeap;
 
+#define MAX_SORTED_EVENTS 32
+
 static inline int64_t peek_tick(const EventHeap *events) {
-    return events->size ? (int64_t)(events->heap[0].key >> 64) : INT64_MAX;
+    return events->size ? (int64_t)(events->heap[events->is_heap ? 0 : events->size - 1].key >> 64) : INT64_MAX;
 }
 
 /* Adds an event to the heap. Returns 0 if out of memory. */
@@ -33,6 +39,19 @@ static inline int schedule(EventHeap *events, int64_t tick, uint64_t order, int3
     }
     Event event = {(EventKey)tick << 64 | order, visit, step};
     uint64_t position = (uint64_t)events->size++;
+    Event *list = events->heap;
+    if (position == 0) events->is_heap = 0;
+    if (!events->is_heap && position < MAX_SORTED_EVENTS) {
+        for (; position > 0 && list[position - 1].key < event.key; position--) list[position] = list[position - 1];
+        list[position] = event;
+        return 1;
+    }
+    for (uint64_t i = 0; !events->is_heap && i < position / 2; i++) { /* an ascending list is a heap */
+        Event later = list[i];
+        list[i] = list[position - 1 - i];
+        list[position - 1 - i] = later;
+    }
+    events->is_heap = 1;
     while (position > 0 && event.key < events->heap[(position - 1) / 4].key) {
         events->heap[position] = events->heap[(position - 1) / 4];
         position = (position - 1) / 4;
@@ -42,6 +61,7 @@ static inline int schedule(EventHeap *events, int64_t tick, uint64_t order, int3
 }
 
 static inline Event pop_event(EventHeap *events) {
+    if (!events->is_heap) return events->heap[--events->size];
     Event *heap = events->heap, first = heap[0], last = heap[--events->size];
     int64_t position = 0, size = events->size;
     for (int64_t child = 1; child < size; child = 4 * position + 1) {
