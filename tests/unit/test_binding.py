@@ -30,6 +30,7 @@ def declare(monkeypatch):
     caches = (
         binding.parse_struct_fields,
         binding.make_struct_dtype,
+        binding._match_fields,
         binding._prepare_struct,
         binding._prepare_function,
     )
@@ -167,6 +168,17 @@ def test_struct_refuses_values_of_the_wrong_type(changes, message):
         market_loops.StoryKeys(**make_story_fields(**changes))
 
 
+def test_a_copy_of_a_struct_changes_only_the_given_fields_and_checks_them():
+    stories = market_loops.StoryKeys(**make_story_fields())
+    other = stories.replace(stories=2, low=np.array([1, 0, 2], np.uint32))
+    expected = market_loops.StoryKeys(**make_story_fields(stories=2, low=other.low, high=other.high))
+    fields = [(s.stories, s.low, s.high) for s in (each._as_parameter_._obj for each in (other, expected))]
+    assert fields[0] == fields[1]
+    assert (stories.stories, stories._as_parameter_._obj.stories, other.stories) == (3, 3, 2)
+    with raises_type_error("StoryKeys.low: expected an array of uint32, got an array of float64"):
+        stories.replace(low=np.zeros(3))
+
+
 def test_none_is_a_null_pointer_in_a_struct(declare):
     declare("typedef struct { const double *values; } Example;")
     assert Example(values=None)._as_parameter_._obj.values is None
@@ -236,8 +248,8 @@ def test_array_of_structs_needs_the_dtype_of_the_declared_struct():
 
 
 def test_unknown_function_and_unsupported_return_type_are_refused(declare):
-    declare("EXPORT double halve(double x) { return x / 2; }")
+    declare("EXPORT float halve(double x) { return x / 2; }")
     with raises_type_error("triple: the C sources export no function with this name"):
         call("triple", 1.0)
-    with raises_type_error("halve(): unsupported C return type 'double'"):
+    with raises_type_error("halve(): unsupported C return type 'float'"):
         call("halve", 1.0)

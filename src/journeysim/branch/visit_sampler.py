@@ -7,7 +7,15 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 
-from journeysim.branch.cases.follow_ups import PendingContacts, build_arrivals, stack_contacts
+from journeysim.branch.cases.contact_rows import (
+    DAY,
+    PERSON,
+    join_contacts,
+    merge_stacks,
+    stack_contacts,
+    stack_visits,
+)
+from journeysim.branch.cases.follow_ups import PendingContacts
 from journeysim.branch.cases.out_of_hours import (
     SOURCE_ID_SHIFT,
     draw_out_of_hours_arrivals,
@@ -29,7 +37,7 @@ from journeysim.branch.sampling.catchment import BranchCustomers, Catchment, Dra
 from journeysim.branch.sampling.draws import Draws, draw_capacities
 from journeysim.branch.sampling.streams import RandomStreams
 from journeysim.journey import Journey
-from journeysim.units import FloatArray
+from journeysim.units import FloatArray, IntArray
 
 
 @dataclass(frozen=True)
@@ -44,6 +52,8 @@ class BranchInMarket:
     # shape (people in the market,), the share of visits made by each person who has not yet learnt that a
     # touchpoint is unstaffed, and so still comes for it; 0 for a person who knows. None if everybody knows.
     unaware_share: FloatArray | None = None
+    # the customers whose open cases continue, if they include some who begin none this month
+    case_holders: BranchCustomers | None = None
 
 
 @dataclass(frozen=True)
@@ -57,15 +67,12 @@ class VisitSampler:
     baseline: Journey | None
     demand_factor: FloatArray | float
     groups: Mapping[int, tuple[OpenDay, ...]]  # by day number, the equivalent days that are drawn together
-    _drawn_ahead: dict[int, ArrivalArrays] = field(default_factory=dict)  # by a group's first day number
+    # by day number: its group's stack of first contacts, its position in the group, and its range of columns
+    _drawn_ahead: dict[int, tuple[IntArray, int, int, int]] = field(default_factory=dict)
 
     def draw(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> Draws:
         """Draw the visits in the opening hours of a batch of days, and the staff who are present."""
-        if batch[0].is_run_out:
-            parts = [build_arrivals(stack_contacts([]), batch)]
-        else:
-            parts = self._take_first_contacts(plan, batch)
-        arrivals = self._drop_unstaffed(plan, batch[0], self._add_later_contacts(plan, batch, parts))
+        arrivals = self._drop_unstaffed(plan, batch[0], self._draw_contacts(plan, batch))
         return Draws(plan, arrivals, draw_capacities(plan, batch, self.streams, self.journey), self.streams)
 
     def draw_out_of_hours(self, plan: BranchPlan, day: OpenDay, until: int) -> list[ArrivalArrays]:
@@ -99,17 +106,38 @@ class VisitSampler:
             candidates = replace(candidates, order=candidates.order + (source << SOURCE_ID_SHIFT))
         return candidates[people.has_customer(candidates.person)].to_arrivals(plan, self.streams)
 
-    def _take_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
+    def _draw_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> ArrivalArrays:
+        """Merge the first contacts of a batch of days with the follow-ups that are due."""
+        has_cases, group = plan.follow_ups or plan.outcomes, self.groups[batch[0].number]
+        later = self.pending.pop_stack(plan, batch, self.streams, plan.recorded) if has_cases else None
+        if later is not None and self.market is not None:
+            holders = self.market.case_holders or self.market.customers
+            later = later.compress(holders.has_customer(later[PERSON]), axis=1)
+        if batch[0].is_run_out:
+            stacks = [stack_contacts(join_contacts([]), 0)]
+        elif len(batch) < len(group):
+            stacks = [self._take_first_contacts(plan, batch, group)]
+        else:
+            parts = self._draw_first_contacts(plan, group)
+            if later is None:
+                return parts[0] if self.market and len(parts) == 1 else ArrivalArrays.merge(parts)
+            stacks = [*map(stack_visits, parts)]
+        return merge_stacks(stacks if later is None else [*stacks, later])
+
+    def _take_first_contacts(
+        self, plan: BranchPlan, batch: Sequence[OpenDay], group: Sequence[OpenDay]
+    ) -> IntArray:
         """Draw a whole group of days at once, because first contacts do not depend on earlier days."""
-        group = self.groups[batch[0].number]
-        if len(batch) == len(group):
-            return self._draw_first_contacts(plan, group)
-        key, first = group[0].number, group.index(batch[0])
-        if first == 0:
-            self._drawn_ahead[key] = ArrivalArrays.merge(self._draw_first_contacts(plan, group))
-        visits = self._drawn_ahead.pop(key) if batch[-1] == group[-1] else self._drawn_ahead[key]
-        visits = visits[slice(*np.searchsorted(visits.day, [first, first + len(batch)]))]
-        return [replace(visits, day=visits.day - first)]
+        if batch[0].number not in self._drawn_ahead:
+            stack = stack_visits(ArrivalArrays.merge(self._draw_first_contacts(plan, group)))
+            bounds = stack[DAY].searchsorted(np.arange(len(group) + 1)).tolist()
+            for position, day in enumerate(group):
+                self._drawn_ahead[day.number] = stack, position, bounds[position], bounds[position + 1]
+        taken = [self._drawn_ahead.pop(day.number) for day in batch]
+        stack, first, begin, _ = taken[0]
+        visits = stack[:, begin : taken[-1][-1]]
+        visits[DAY] -= first
+        return visits
 
     def _draw_first_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> list[ArrivalArrays]:
         """Sample the arrivals that begin a case on a batch of days, including appointments."""
@@ -134,22 +162,10 @@ class VisitSampler:
             parts.append(draw_population_arrivals(plan, batch, streams, journey, plan.population))
         return parts
 
-    def _add_later_contacts(
-        self, plan: BranchPlan, batch: Sequence[OpenDay], parts: list[ArrivalArrays]
-    ) -> ArrivalArrays:
-        """Merge the first contacts of a batch of days with the follow-ups that are due."""
-        log, has_cases = self.journey.arrivals.recorded, plan.follow_ups or plan.outcomes
-        contacts = self.pending.pop_arrivals(plan, batch, self.streams, log) if has_cases else []
-        if self.market is not None:
-            contacts = [part[self.market.customers.has_customer(part.person)] for part in contacts]
-            if not contacts and len(parts) == 1:
-                return parts[0]
-        return ArrivalArrays.merge(parts + contacts)
-
     def _drop_unstaffed(self, plan: BranchPlan, day: OpenDay, arrivals: ArrivalArrays) -> ArrivalArrays:
         """Leave out the customers who know that only the baseline staffs a touchpoint that they need."""
         unstaffed = frozenset[str]()
-        if self.baseline is not None:
+        if self.baseline is not None and self.baseline is not self.journey:
             unstaffed = find_unstaffed_touchpoints(self.baseline, self.journey, day.date)
         unaware_share = None if self.market is None else self.market.unaware_share
         if not unstaffed and unaware_share is None:

@@ -3,10 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import date
 from typing import NamedTuple
 
 import polars as pl
+
+from journeysim.branch.model.day_plan import OpenDay
+from journeysim.branch.sampling.arrivals import ANONYMOUS
+from journeysim.units import TICKS_PER_MINUTE
 
 
 class FileStep(NamedTuple):
@@ -30,6 +35,32 @@ class FileStep(NamedTuple):
     staff_group: str | None = None
     case_outcome: str | None = None
     step: int = 0
+
+
+@dataclass(slots=True)
+class Work:
+    """What the scheduler notes of a `FileStep`, which most runs never build. Times are on its clock."""
+
+    case: int
+    person: int
+    segment: int
+    need: str
+    touchpoint: str
+    joined: int
+    ended: int
+    outcome: str
+    started: int | None = None
+    queue: str | None = None
+    group: str | None = None
+    case_outcome: str | None = None
+
+    def to_step(self, day: OpenDay, midnight: int, segments: Sequence[str]) -> FileStep:
+        """Return the row for the day that begins at the tick ``midnight``."""
+        who = self.case, None if self.person == ANONYMOUS else self.person, segments[self.segment], self.need
+        times = (self.joined - midnight) / TICKS_PER_MINUTE, (self.ended - midnight) / TICKS_PER_MINUTE
+        started = None if self.started is None else (self.started - midnight) / TICKS_PER_MINUTE
+        result = self.outcome, started, self.queue, self.group, self.case_outcome
+        return FileStep(day.number, day.date, *who, self.touchpoint, *times, *result)
 
 
 def append_file_steps(table: pl.DataFrame, rows: Sequence[FileStep]) -> pl.DataFrame:

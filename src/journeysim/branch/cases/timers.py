@@ -17,7 +17,7 @@ END, DEADLINE, CALL, ARRIVE, FINISH, ENQUIRE = range(6)
 customer is asked to come, a delay is over, work on a file is done, and the customer wants news."""
 
 
-@dataclass
+@dataclass(slots=True)
 class Timers:
     """The current time and a heap of events, each a tuple of tick, kind, serial number, case and subject."""
 

@@ -1,4 +1,4 @@
-"""Which waits of a map are open, and which contacts can affect them."""
+"""What the scheduler needs to know of a map: which waits are open, and what can affect them."""
 
 from __future__ import annotations
 
@@ -14,25 +14,40 @@ from journeysim.journey import Journey
 from journeysim.units import BoolArray
 
 
+@dataclass(frozen=True, slots=True)
+class Team:
+    """How a staff group works on files. The fields are as in `GroupPlan`."""
+
+    name: str
+    queues: tuple[tuple[str, int], ...]  # of files, in order of preference, each with its ``from_length``
+    takes_longest_wait: bool
+    is_machine: bool
+    time_factor: float
+    cost_per_hour: float
+
+
 @dataclass(frozen=True)
 class Timing:
     """Which waits are open, and what a contact at each touchpoint can affect."""
 
-    is_held: BoolArray  # shape (follow-ups,), whether the rule begins an open wait
+    is_held: BoolArray  # shape (needs, follow-ups), whether the rule begins an open wait
+    has_dated_waits: bool  # whether any does not
     is_queued: BoolArray  # shape (touchpoints,), whether a visit that starts here can reach a queue
     must_stop: BoolArray  # shape (touchpoints,), whether such a visit can affect the open cases
     has_timed_contacts: bool  # whether a wait can end with a contact at a moment instead of on a date
     is_replayed: bool  # whether a contact during the day can move the beginning of another wait
+    teams: tuple[Team, ...]  # by staff group
 
 
 def compile_timing(journey: Journey, plan: BranchPlan) -> Timing:
     """Return the cached `Timing` of a map."""
-    return _compile_timing(IdentityKey(journey, plan.touchpoint_plans, plan.queue_plans, plan.follow_ups))
+    parts = plan.touchpoint_plans, plan.queue_plans, plan.group_plans, plan.follow_ups
+    return _compile_timing(IdentityKey(journey, *parts))
 
 
 @lru_cache(maxsize=64)
 def _compile_timing(key: IdentityKey) -> Timing:
-    journey, points, queues, rules = key.objects
+    journey, points, queues, groups, rules = key.objects
     names = {name: number for number, name in enumerate(journey.touchpoints)}
     is_held = [
         bool(journey.channels or rule.is_timed or rule.enquiries or points[rule.touchpoint].without_customer)
@@ -64,12 +79,24 @@ def _compile_timing(key: IdentityKey) -> Timing:
     queues_matter = bool((has_queue & leads_to_wait).any() or in_person & on_files)
     contacts = [number for number in timed - {LEAVE} if not points[number].without_customer]
     enquiries = [names[rule.enquiries[0]] for rule in rules if rule.enquiries]
+    by_need = np.array([need.deadline is not None for need in journey.needs.values()])
+    is_open = by_need[:, None] | np.array(is_held, dtype=np.bool_)
+    lines, for_files = list(journey.queues), {q for p in points if p.without_customer for q in p.queues}
     return Timing(
-        is_held=np.array(is_held, dtype=np.bool_),
+        is_held=is_open,
+        has_dated_waits=not is_open.all(),
         is_queued=is_queued,
         must_stop=leads_to_wait | (is_queued & queues_matter),
         has_timed_contacts=bool(contacts),
         is_replayed=queues_matter and bool(is_queued[contacts + enquiries].any()),
+        teams=tuple(
+            Team(
+                name,
+                tuple((lines[q], group.from_length[q]) for q in group.serves if q in for_files),
+                *(group.takes_longest_wait, group.is_machine, group.time_factor, group.cost_per_hour),
+            )
+            for name, group in zip(journey.staff, groups, strict=True)
+        ),
     )
 
 

@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import defaultdict
 from dataclasses import dataclass, field
-from functools import cached_property
 from typing import NamedTuple
 
 from journeysim.branch.cases.arrival_profile import ArrivalProfile
-from journeysim.branch.cases.file_steps import FileStep
-from journeysim.branch.cases.follow_ups import CasePath, Contact
+from journeysim.branch.cases.case_draws import CaseDraws, compile_case_draws
+from journeysim.branch.cases.contact_rows import Contact
+from journeysim.branch.cases.file_steps import FileStep, Work
+from journeysim.branch.cases.follow_ups import CasePath
 from journeysim.branch.cases.legs import Wait
 from journeysim.branch.cases.time_limits import TimeLimits
 from journeysim.branch.cases.timing import Timing
-from journeysim.branch.cases.waits import Task, WaitingCase
-from journeysim.branch.model.day_plan import TICKS_PER_DAY, OpenDay
+from journeysim.branch.cases.waits import WaitingCase
+from journeysim.branch.model.day_plan import OpenDay
 from journeysim.branch.model.plan import BranchPlan
-from journeysim.branch.sampling.arrivals import ANONYMOUS
+from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
-from journeysim.units import TICKS_PER_MINUTE
 
 VisitKey = tuple[int, int]
 """Identifies a visit by its case and its number within the case."""
@@ -48,19 +48,31 @@ class ClosedCase(NamedTuple):
 class CaseDay:
     """What happened to the open cases since the previous open day ended."""
 
-    number: int  # of the day
+    day: OpenDay
+    midnight: int  # on the clock of `Timers`
+    segments: tuple[str, ...]
     busy: list[int]  # by staff group, ticks of work on files
     promises: tuple[str, ...]  # the needs that have a promised time
     closed: list[ClosedCase] = field(default_factory=list)
     costs: list[tuple[float, int]] = field(default_factory=list)  # each with the age of its case in days
-    steps: list[FileStep] = field(default_factory=list)
+    work: list[Work] = field(default_factory=list)
     # By touchpoint: files ``joined``, ``done`` and ``cancelled``, the ``ticks`` that the finished ones took,
     # the ticks ``worked`` by employees, and the ``backlog`` at the end of the day. By need: cases
     # ``promised`` and closed ``in time``, and ``enquiries``, whose total has an empty name.
-    counts: Counter[tuple[str, str]] = field(default_factory=Counter)
+    counts: defaultdict[tuple[str, str], int] = field(default_factory=lambda: defaultdict(int))
+
+    @property
+    def number(self) -> int:
+        """The number of the day."""
+        return self.day.number
+
+    @property
+    def steps(self) -> list[FileStep]:
+        """The day's work and endings as rows of the steps table."""
+        return [each.to_step(self.day, self.midnight, self.segments) for each in self.work]
 
 
-@dataclass
+@dataclass(slots=True)
 class Today:
     """The facts that both sides of a wait share on one day."""
 
@@ -68,7 +80,9 @@ class Today:
     plan: BranchPlan
     day: OpenDay
     number: int  # the day on the clock of `Timers`
+    midnight: int  # its first tick
     until: int  # the end of the day, in ticks after midnight; see `find_day_end`
+    profile: ArrivalProfile
     timing: Timing
     limits: TimeLimits
     report: CaseDay
@@ -78,44 +92,27 @@ class Today:
     coming: list[Contact[int]] = field(default_factory=list)
     cancelled: list[VisitKey] = field(default_factory=list)
     must_stop: bool = False  # whether the clock must wait for the engine, because these affect open cases
+    _draws: dict[tuple[int, int], CaseDraws] = field(default_factory=dict)  # by a plan's id and a seed
 
-    @cached_property
-    def midnight(self) -> int:
-        """The start of the day on the clock."""
-        return self.number * TICKS_PER_DAY
-
-    @cached_property
-    def profile(self) -> ArrivalProfile:
-        """The pattern of the day's arrivals."""
-        return ArrivalProfile.of(self.plan, self.journey.arrivals.recorded)
+    def get_draws(self, plan: BranchPlan, case: WaitingCase) -> CaseDraws:
+        """Return the source of a case's random numbers under today's map or an earlier one."""
+        key = id(plan), case.streams.seed
+        if (draws := self._draws.get(key)) is None:
+            draws = self._draws[key] = compile_case_draws(IdentityKey(plan), case.streams.seed)
+        return draws
 
     def to_day_number(self, clock_day: int) -> int:
         """Convert a day on the clock to the run's numbering of days."""
         return self.day.number - (self.number - clock_day)
 
-    def make_step(
-        self, case: WaitingCase, touchpoint: str, now: int, outcome: str, task: Task | None = None
-    ) -> FileStep:
-        """Return a row of the steps table for a piece of work that ends now, or for the ending of a case."""
-        joined, started, queue, group = now, None, None, None
-        if task is not None:
-            joined, queue, group = task.position[1], self.journey.touchpoints[touchpoint].queue, task.group
-            started = None if task.started is None else (task.started - self.midnight) / TICKS_PER_MINUTE
-        return FileStep(
-            self.day.number,
-            self.day.date,
-            case.number,
-            None if case.person == ANONYMOUS else case.person,
-            self.plan.segments[case.segment],
-            case.need,
-            touchpoint,
-            (joined - self.midnight) / TICKS_PER_MINUTE,
-            (now - self.midnight) / TICKS_PER_MINUTE,
-            outcome,
-            started,
-            queue,
-            group,
-        )
+    def record_ending(self, case: WaitingCase, touchpoint: str, now: int, outcome: str) -> None:
+        """Note the outcome of a case on the work that has just ended, or else on a row of its own."""
+        work = self.report.work
+        if not (work and work[-1].case == case.number and work[-1].ended == now):
+            work.append(
+                Work(case.number, case.person, case.segment, case.need, touchpoint, now, now, "reneged")
+            )
+        work[-1].case_outcome = outcome
 
     def count_ending(self, case: int, need: str, began: int, ended: int, is_decided: bool) -> bool:
         """Count an ended case against its promise, and return whether it broke it.

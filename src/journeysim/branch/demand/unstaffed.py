@@ -9,7 +9,7 @@ from __future__ import annotations
 from datetime import date
 from functools import lru_cache
 
-from journeysim.branch.model.day_plan import plan_day
+from journeysim.branch.model.day_plan import DayPlan, plan_day
 from journeysim.branch.model.plan import compile_map
 from journeysim.identity_key import IdentityKey
 from journeysim.journey import Journey
@@ -17,11 +17,9 @@ from journeysim.journey import Journey
 
 def find_unstaffed_touchpoints(baseline: Journey, option: Journey, day: date) -> frozenset[str]:
     """Return the touchpoints that a what-if option leaves without their usual staff on a date."""
-    if plan_day(option, day) is None:
+    if (day_plan := plan_day(option, day)) is None or (usual := plan_day(baseline, day)) is None:
         return frozenset()
-    return frozenset(option.touchpoints) & _find_staffed_touchpoints(
-        baseline, day
-    ) - _find_staffed_touchpoints(option, day)
+    return _find_unstaffed_in_plans(IdentityKey(baseline, usual, option, day_plan))
 
 
 def has_unstaffed_touchpoints(baseline: Journey, option: Journey, days: tuple[date, ...]) -> bool:
@@ -41,19 +39,16 @@ def _get_result_cache(maps: IdentityKey, days: tuple[date, ...]) -> list[bool]: 
     return []
 
 
-def _find_staffed_touchpoints(journey: Journey, day: date) -> frozenset[str]:
-    """Return the touchpoints that have staff at some time on a date, or that need no staff."""
-    day_plan = plan_day(journey, day)
-    return (
-        frozenset()
-        if day_plan is None
-        else _find_staffed_in_plan(IdentityKey(compile_map(journey), day_plan))
-    )
-
-
 @lru_cache(maxsize=256)
-def _find_staffed_in_plan(plans: IdentityKey) -> frozenset[str]:
-    plan, day = plans.objects
+def _find_unstaffed_in_plans(key: IdentityKey) -> frozenset[str]:
+    baseline, usual, option, day_plan = key.objects
+    lost = _find_staffed_touchpoints(baseline, usual) - _find_staffed_touchpoints(option, day_plan)
+    return lost.intersection(option.touchpoints)
+
+
+def _find_staffed_touchpoints(journey: Journey, day: DayPlan) -> frozenset[str]:
+    """Return the touchpoints that have staff at some time on a day, or that need no staff."""
+    plan = compile_map(journey)
     on_duty = [max(roster.counts) > 0 for roster in day.rosters]
     served = [any(on_duty[group] for group in line.groups) for line in plan.queue_plans]
     return frozenset(

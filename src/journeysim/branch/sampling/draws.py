@@ -117,8 +117,10 @@ class Draws:
         """
         arrivals = self.arrivals
         draws = np.zeros(arrivals.tick.size, dtype=RULE_DRAWS_DTYPE)
-        draws["has_appointment"] = is_booked_visit(arrivals.case) & (arrivals.contact == 1)
-        draws["u_callback"] = self.streams.uniforms("callback/accepts", arrivals.draw_id)
+        if self.plan.appointments is not None:
+            draws["has_appointment"] = is_booked_visit(arrivals.case) & (arrivals.contact == 1)
+        if self.plan.queue_rules and any(line.callback_probability for line in self.plan.queue_rules.lines):
+            draws["u_callback"] = self.streams.uniforms("callback/accepts", arrivals.draw_id)
         return draws
 
     @cached_property
@@ -147,7 +149,7 @@ class Draws:
         first visit of a case has a rank.
         """
         log = self.plan.recorded
-        if log is None:
+        if log is None or not log.service:
             return {}
         first = self.arrivals.contact == 1
         row = np.where(first, find_log_rows(self.arrivals.case, log.minute.size), -1)

@@ -24,6 +24,10 @@ from journeysim import compiled
 from journeysim.compiled import KEY_DTYPE, Key, StructArray, WordArray
 from journeysim.units import BoolArray, FloatArray, IntArray
 
+Address = tuple[int, int]
+"""One person's draw id and replication, as two 64-bit numbers; see `RandomStreams.make_address`."""
+_WORD = (1 << 32) - 1
+
 
 class ColumnArrays:
     """Base class for dataclasses whose fields are equal-length arrays that can be indexed together.
@@ -33,9 +37,9 @@ class ColumnArrays:
 
     def __getitem__(self, which: IntArray | BoolArray | slice) -> Self:
         if isinstance(which, slice):
-            return type(self)(*(None if each is None else each[which] for each in vars(self).values()))
-        rows = np.flatnonzero(which) if which.dtype == np.bool_ else which
-        return type(self)(*(None if each is None else each.take(rows) for each in vars(self).values()))
+            return type(self)(*[None if each is None else each[which] for each in vars(self).values()])
+        rows = which.nonzero()[0] if which.dtype == np.bool_ else which
+        return type(self)(*[None if each is None else each.take(rows) for each in vars(self).values()])
 
     def take(self, rows: IntArray) -> Self:
         """Return the rows at the given indices."""
@@ -71,8 +75,9 @@ class DrawId(ColumnArrays):
 
         Each part has 32 bits. ``tag`` is broadcast as the high word.
         """
-        high = np.broadcast_to(np.asarray(tag, dtype=np.uint32), low.shape)
-        return cls(low.astype(np.uint32), np.ascontiguousarray(high), day.astype(np.uint32))
+        high = np.empty(low.shape, dtype=np.uint32)
+        high[...] = tag
+        return cls(low.astype(np.uint32), high, day.astype(np.uint32))
 
     @property
     def day_number(self) -> IntArray:
@@ -118,6 +123,19 @@ class RandomStreams:
         first, second, *_ = compiled.draw_words(*self._build_counter(address), self._get_key_words(stream))
         return first, second
 
+    def make_address(self, low: int, high: int, day: int) -> Address:
+        """Pack one row of a `DrawId` for single draws, which equal those for arrays."""
+        return low | high << 32, day & _WORD | self.replication << 32
+
+    def draw_one_uniform(self, stream: str, address: Address) -> float:
+        """Draw what `uniforms` gives one person."""
+        return compiled.get_single_draws()[1](_pack_stream_key(self.seed, stream), *address)
+
+    def draw_two_words(self, stream: str, address: Address) -> tuple[int, int]:
+        """Draw what `words` gives one person."""
+        both = compiled.get_single_draws()[0](_pack_stream_key(self.seed, stream), *address)
+        return both & _WORD, both >> 32 & _WORD
+
     def keys(self, streams: Iterable[str]) -> StructArray:
         """Return the Philox keys of several named streams, as an array for the C library."""
         return np.frombuffer(
@@ -132,13 +150,13 @@ class RandomStreams:
         return self.replication, *self._get_key_words(stream)
 
     def _get_key_words(self, stream: str) -> tuple[int, int]:
-        digest = _hash_stream_key(self.seed, stream)
-        return int.from_bytes(digest[:4], "little"), int.from_bytes(digest[4:], "little")
+        key = _pack_stream_key(self.seed, stream)
+        return key & _WORD, key >> 32
 
     def _build_counter(self, draw_id: DrawId) -> tuple[WordArray, WordArray, WordArray, int]:
-        parts = (draw_id.low, draw_id.high, draw_id.day)
-        low, high, day = (np.ascontiguousarray(part, dtype=np.uint32) for part in parts)
-        return low, high, day, self.replication
+        words = np.ascontiguousarray
+        low, high = words(draw_id.low, np.uint32), words(draw_id.high, np.uint32)
+        return low, high, words(draw_id.day, np.uint32), self.replication
 
 
 @lru_cache(maxsize=1 << 16)
@@ -147,6 +165,12 @@ def _hash_stream_key(seed: int, stream: str) -> bytes:
     return blake2b(f"{seed}\0{stream}".encode(), digest_size=8).digest()
 
 
+@lru_cache(maxsize=1 << 12)
+def _pack_stream_key(seed: int, stream: str) -> int:
+    return int.from_bytes(_hash_stream_key(seed, stream), "little")
+
+
+@lru_cache(maxsize=1 << 12)
 def hash_name(name: str) -> int:
     """Hash a name to a 32-bit integer that is the same in every run."""
     return int.from_bytes(blake2b(name.encode(), digest_size=4).digest(), "little")
