@@ -82,12 +82,20 @@ class LedgerTotals:
 
     def iter_metrics(self, days: int) -> Iterator[Metric]:
         """Yield the metrics by step and delay, need, outcome, segment and date."""
+        stayed = dict(
+            self._pool(self.places, lambda cell: None if cell.outcome == "withdrawn" else cell.place)
+        )
         for place, sums in self._pool(self.places, lambda cell: cell.place):
+            full = stayed.get(place, sums)
+            is_cut_short = full[_Sum.REACHED] < sums[_Sum.REACHED]
             values = {
                 "reached_per_day": sums[_Sum.REACHED] / days,
                 "ended_per_day": sums[_Sum.ENDED] / days,
                 "lost_per_day": sums[_Sum.LOST] / days,
                 "duration_mean_min": divide_or_nan(sums[_Sum.TICKS] / TICKS_PER_MINUTE, sums[_Sum.REACHED]),
+                "full_duration_mean_min": divide_or_nan(
+                    full[_Sum.TICKS] / TICKS_PER_MINUTE, full[_Sum.REACHED] * is_cut_short
+                ),
                 "dissatisfied_fraction": divide_or_nan(sums[_Sum.BAD_RATINGS], sums[_Sum.REACHED]),
             }
             if not place.is_delay:
