@@ -17,6 +17,7 @@ import numpy as np
 from journeysim.answer.comparison import NPV, OptionComparer
 from journeysim.answer.results import MetricKey, OptionResult
 from journeysim.answer.uncertainty import GainDistribution
+from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.market.parameters.word_of_mouth_schema import NEUTRAL_EFFECT_SIZES, Programme
 from journeysim.market.projection.programme_controls import (
     NPV_WITH_TERMINAL_VALUE,
@@ -53,6 +54,7 @@ class BreakEven:
     npv_without_effect: FloatArray
     # the same for the NPV with the terminal value; None in runs that were saved without it
     with_terminal_value: BreakEven | None = None
+    sampling: SamplingMethod = "spread"
 
     @property
     def status(self) -> BreakEvenStatus:
@@ -102,7 +104,7 @@ class BreakEven:
         fractions = np.divide(
             -self.npv_without_effect, gain, out=np.full(gain.size, unreachable), where=gain > 0
         )
-        low, high = GainDistribution(np.maximum(fractions, 0.0)).range
+        low, high = GainDistribution(np.maximum(fractions, 0.0), sampling=self.sampling).range
         return (low, high) if high <= self._max_fraction else None
 
     def to_document(self) -> dict[str, Any]:
@@ -166,4 +168,5 @@ def _find_break_even(
         (comparer.sample(option, metric) - baseline_npv).values,
         (comparer.sample(option, metric, *WITHOUT_EFFECT) - baseline_npv).values,
         with_terminal_value,
+        comparer.run.scenario.worlds,
     )

@@ -171,6 +171,7 @@ class OptionComparer:
                 parameter_samples,
                 is_significant=self.get_comparison(option, metric).real,
                 is_money_only=is_money_only,
+                sampling=self.run.scenario.worlds,
             )
         return self._gain_distributions[option.name, metric]
 

@@ -171,7 +171,8 @@ def _summarise_year(result: Run, left: str, right: str, year_id: str) -> YearPro
     ]
     differences = {name: after.versus_baseline[name].difference for name in YEAR_METRICS}
     gains = GainDistribution(
-        (get_samples(result, right, "customers_end") - get_samples(result, left, "customers_end")).values
+        (get_samples(result, right, "customers_end") - get_samples(result, left, "customers_end")).values,
+        sampling=result.scenario.worlds,
     )
     has_range = gains.sample_count >= MIN_SAMPLES_FOR_PERCENTILES
     today = next(option for option in result.options if option.name == result.scenario.baseline)

@@ -23,6 +23,7 @@ from journeysim.exploration.preview import QUEUE_STEP_MIN, Preview, average_metr
 from journeysim.exploration.replications import STAFF_NPV, Measurement
 from journeysim.exploration.results import BranchFigures, EffectRange, MarketEffect, MarketFigures, Town
 from journeysim.exploration.steps import OVERLOAD, build_case_figures, build_step_figures
+from journeysim.market.parameters.uncertainty import SamplingMethod
 from journeysim.scenario import Scenario
 from journeysim.statistics import finite_or_none
 from journeysim.units import FloatArray
@@ -92,6 +93,7 @@ class MarketEstimator:
 
     warm_up: WarmUp
     customers: int  # our number of customers today
+    sampling: SamplingMethod = "spread"
 
     @property
     def today(self) -> list[Measurement]:
@@ -112,7 +114,7 @@ class MarketEstimator:
         income = self._predict(finished, lambda each: each.metrics["worth_3_years"] - each.metrics[STAFF_NPV])
         cost = self._predict(finished, lambda each: each.metrics["staff_cost_per_year"], is_constant=True)
         retained_today = np.mean([each.retained for each in self.today], axis=0)
-        by_month = [_summarise(month) for month in self._predict(finished, lambda each: each.retained).T]
+        by_month = [self._summarise(month) for month in self._predict(finished, lambda each: each.retained).T]
 
         def count_retained(changes: Sequence[float]) -> tuple[float, ...]:
             return tuple((np.clip(retained_today + changes, 0.0, 1.0) * self.customers).tolist())
@@ -126,15 +128,15 @@ class MarketEstimator:
             retained=count_retained([month.mean for month in by_month]),
             town=town,
         )
-        customers = _summarise(predict("customers_end"))
-        word_of_mouth = _summarise(predict("customers_by_word_of_mouth"))
+        customers = self._summarise(predict("customers_end"))
+        word_of_mouth = self._summarise(predict("customers_by_word_of_mouth"))
         share = word_of_mouth.mean / customers.mean if abs(customers.mean) >= 1 else nan
         return figures, MarketEffect(
             customers=customers,
-            lost=_summarise(predict("lost")),
+            lost=self._summarise(predict("lost")),
             word_of_mouth=word_of_mouth,
             word_of_mouth_share=abs(share) if 0 <= share <= 1 else None,
-            npv=_summarise(income + staff),
+            npv=self._summarise(income + staff),
             annual_cost=float(cost.mean()),
             retained_low=count_retained([month.low for month in by_month]),
             retained_high=count_retained([month.high for month in by_month]),
@@ -168,7 +170,6 @@ class MarketEstimator:
         differences[rows] = measured
         return np.asarray(differences)
 
-
-def _summarise(differences: FloatArray) -> EffectRange:
-    gains = GainDistribution(differences)
-    return EffectRange(gains.mean, *gains.range)
+    def _summarise(self, differences: FloatArray) -> EffectRange:
+        gains = GainDistribution(differences, sampling=self.sampling)
+        return EffectRange(gains.mean, *gains.range)

@@ -20,6 +20,9 @@ from journeysim.answer import (
     format_period,
     format_signed,
 )
+from journeysim.answer.decision.word_of_mouth import split_gain
+from journeysim.answer.wording.figures import format_npv_parts
+from journeysim.answer.wording.sentences import format_range
 from journeysim.language import _, join_sentences, translate_name
 from journeysim.market.projection.programme_controls import NPV_WITH_TERMINAL_VALUE
 from journeysim.report.chain_parts import (
@@ -83,7 +86,32 @@ def _build_payback(context: ChainContext) -> ChainPart | None:
     chart = lay_out_lines(add_unit(title, unit), series, label_months(max(today)), x_title=_("month"))
     sentence = _describe_payback(card, selection.named, compute_gains(selection.named))
     note = join_sentences([*_describe_terminal_value(card, selection.named), *filter(None, [selection.note])])
-    return ChainPart("money", _("The money"), sentence, (chart,), series, note=note)
+    return ChainPart(
+        "money", _("The money"), sentence, (chart,), series, _plot_parts(card, selection.named), note
+    )
+
+
+def _plot_parts(card: Scorecard, option: OptionResult) -> BarChart | None:
+    """Return a bar chart of an option's NPV and its two parts, if word of mouth contributes to it."""
+    parts = split_gain(card, option, NPV)
+    if parts is None or not any(parts.heard):
+        return None
+    own, heard = format_npv_parts(*parts, card.largest_npv, card.currency)
+    rows = [
+        (_("Own visits and programmes, after costs"), parts.own.mean, own),
+        (_("Word of mouth (assumed)"), parts.heard.mean, heard),
+    ]
+    bars = tuple(
+        Bar(
+            name,
+            (("good" if amount > 0 else "bad", amount),),
+            text.mean + format_range(text, option.replications),
+        )
+        for name, amount, text in rows
+    )
+    return BarChart(
+        add_unit(_("Where the NPV of “{option}” comes from").format(option=option.name), own.unit), bars
+    )
 
 
 def _describe_terminal_value(card: Scorecard, option: OptionResult) -> list[str]:

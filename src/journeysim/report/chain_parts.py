@@ -29,7 +29,7 @@ class ChainPart:
     key: str  # the id of the heading in the page
     heading: str
     sentence: str
-    lines: tuple[LineChart, ...] = ()  # panels side by side; empty if the picture is ``bars``
+    lines: tuple[LineChart, ...] = ()  # panels side by side, above any ``bars``
     legend: tuple[Series, ...] = ()
     bars: BarChart | None = None
     note: str = ""  # says which options the picture omits

@@ -13,6 +13,7 @@ from journeysim.errors import InputError
 from journeysim.journey import Patch, apply_patches, get_nested
 from journeysim.market import Behaviour, LoadedBehaviour
 from journeysim.market.parameters.behaviour import RelativeChange, find_upper_limit
+from journeysim.market.parameters.uncertainty import REPUTATION_WEIGHT
 
 _COMPLAIN, REMAINING_SHARE = "complaints.complain", "complaints.grumble"
 """The customers who only grumble are those who do not complain, so the simulation never reads their share."""
@@ -21,7 +22,7 @@ _PROBES = 0.25, 0.5
 
 def find_relative_changes(common: LoadedBehaviour, patches: Sequence[Patch]) -> dict[str, RelativeChange]:
     """Return the relative changes that an option's own patches make to parameters with a range, by path."""
-    uncertain = {path for ranges in common.behaviour.worlds.values() for path in ranges}
+    uncertain = {REPUTATION_WEIGHT, *(path for ranges in common.behaviour.worlds.values() for path in ranges)}
     changes = {}
     for path in (patch.path for patch in patches if patch.path in uncertain):
         # The results for two values give the factor and the offset, and are equal for an absolute change.

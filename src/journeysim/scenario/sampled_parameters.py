@@ -5,8 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from journeysim.journey import format_loc
+from journeysim.language import gettext_noop
 from journeysim.market import NO_SOURCE, LoadedBehaviour, MarketOption, find_parameter_sources, load_preset
-from journeysim.market.parameters.uncertainty import is_in_use, list_uncertain_parameters
+from journeysim.market.parameters.survey import SURVEY_PATH_PREFIX
+from journeysim.market.parameters.uncertainty import (
+    PERSUASION,
+    UncertainParameter,
+    group_parameters,
+    is_in_use,
+    list_uncertain_parameters,
+)
 from journeysim.scenario.effects import find_option_effect
 from journeysim.scenario.relative_changes import REMAINING_SHARE
 from journeysim.scenario.scenario import Option, Scenario
@@ -36,17 +44,25 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
     ) | find_parameter_sources(loaded)
     sampled = _find_sampled_paths(subject)
     market = subject.baseline_option.market if isinstance(subject, Scenario) else None
+
+    def find_source(group: str, path: str) -> str:
+        if path.startswith(SURVEY_PATH_PREFIX):
+            return gettext_noop("the 95% confidence interval of your survey")
+        written = group if group in loaded.behaviour.worlds else PERSUASION
+        default = NO_SOURCE if path in loaded.behaviour.worlds.get(written, {}) else "assumption"
+        return comments.get(format_loc(("worlds", written, path)), default)
+
     return tuple(
         SampledParameter(
-            unknown=name,
+            unknown=group.name,
             path=path,
             low=min(ends),
             high=max(ends),
-            source=comments.get(format_loc(("worlds", name, path)), NO_SOURCE),
+            source=find_source(group.name, path),
             entered=path not in sampled,
         )
-        for name, ranges in loaded.behaviour.worlds.items()
-        for path, ends in ranges.items()
+        for group in group_parameters(loaded.behaviour, market and market.survey)
+        for path, ends in group.ranges.items()
         if market is None or is_in_use(path, market.word_of_mouth)
     )
 
@@ -62,13 +78,20 @@ def list_fixed_parameters(scenario: Scenario, option: Option) -> list[SampledPar
     return [each for each in list_sampled_parameters(scenario) if each.path in fixed and not each.entered]
 
 
+def list_drawn_parameters(scenario: Scenario) -> tuple[UncertainParameter, ...]:
+    """Return the groups of parameters that the baseline samples, which are the columns of `Run.worlds`."""
+    option = scenario.baseline_option
+    if option.market is None:
+        return ()
+    return list_uncertain_parameters(MarketOption(option.name, option.market, option.behaviour))
+
+
 def _find_sampled_paths(subject: Scenario | LoadedBehaviour) -> set[str]:
     """Return the dotted names of the parameters that are drawn at random in each replication.
 
     These are the parameters that the baseline samples, or would sample in a market.
     """
-    if isinstance(subject, Scenario) and (market := subject.baseline_option.market) is not None:
-        baseline = MarketOption(subject.baseline, market, subject.baseline_option.behaviour)
-        return {path for parameter in list_uncertain_parameters(baseline) for path in parameter.ranges}
+    if isinstance(subject, Scenario) and subject.baseline_option.market is not None:
+        return {path for parameter in list_drawn_parameters(subject) for path in parameter.ranges}
     behaviour = (subject.behaviour if isinstance(subject, Scenario) else subject).behaviour
     return {path for ranges in behaviour.worlds.values() for path in ranges} - set(behaviour.known)

@@ -28,6 +28,11 @@ class FindingKinds(Protocol):
     def __call__(
         self,
         kind: Literal[
+            "all_by_word_of_mouth",
+            "enlarge_survey",
+            "no_effect_of_waits",
+            "pays_by_word_of_mouth",
+            "run_survey",
             "verdict_undecided",
             "verdict_trade_off",
             "verdict_no_choice",
@@ -619,6 +624,7 @@ class FindingKinds(Protocol):
         gain: Finding,
         wins: int,
         losses: int,
+        retains: bool,
         relies_on_training: bool,
     ) -> Finding: ...
     @overload
@@ -628,7 +634,25 @@ class FindingKinds(Protocol):
         self, kind: Literal["customer_change"], /, *, change: float, month: int, spread: Spread | None
     ) -> Finding: ...
     @overload
-    def __call__(self, kind: Literal["word_of_mouth"], /, *, spread: Spread) -> Finding: ...
+    def __call__(
+        self, kind: Literal["customer_parts"], /, *, own: Spread, heard: Spread, has_prices: bool
+    ) -> Finding: ...
+    @overload
+    def __call__(
+        self, kind: Literal["npv_parts"], /, *, own: Spread, heard: Spread, largest: float
+    ) -> Finding: ...
+    @overload
+    def __call__(
+        self,
+        kind: Literal["survey_talk_unreached", "survey_choice_unreached"],
+        /,
+        *,
+        n: int,
+        all: int,
+        key: str,
+        share: Share,
+        reached: Share,
+    ) -> Finding: ...
     @overload
     def __call__(self, kind: Literal["break_even"], /, *, break_even: BreakEven) -> Finding: ...
     @overload

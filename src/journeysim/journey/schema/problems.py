@@ -18,7 +18,7 @@ from journeysim.errors import InputError, Problem, find_closest_name, preview_va
 from journeysim.examples import find_shipped_file
 from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
-from journeysim.journey.schema.key_hints import find_intended_key, means
+from journeysim.journey.schema.key_hints import NAMESAKES, find_intended_key, means
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.key_names import find_class_section, look_up_key, to_current_data
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
@@ -264,7 +264,9 @@ def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
         return lazy_format("did you mean {} under {}?", *below[-1])
     if key := find_intended_key(name, fields, section, present):
         return lazy_format("did you mean {}?", look_up_key(section, key).current)
-    return lazy_format("known: {}", join_with_commas(list(current))) if current else ""
+    known = lazy_format("known: {}", join_with_commas(list(current))) if current else ""
+    namesake = next(filter(None, (NAMESAKES.get(each.__name__) for each in iter_model_types(kind))), "")
+    return lazy_format(namesake, known) if namesake else known
 
 
 def _suggest_dotted_path(document: Document, loc: Loc) -> str:

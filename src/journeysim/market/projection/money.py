@@ -132,6 +132,18 @@ class CustomerLedger:
             purchase_factor=np.vstack([self.purchase_factor, purchase_factor]),
         )
 
+    def remove_customers(self, count: FloatArray) -> CustomerLedger:
+        """Return the table without some of the customers, given their number at the end of each month.
+
+        They are spread over the segments, and leave, like the others. ``count`` has shape (months,).
+        """
+        share = _safe_divide(self.customers, self.customers.sum(axis=1, keepdims=True))
+        closing = count[:, None] * share
+        opening = np.vstack([np.zeros_like(closing[:1]), closing[:-1]])
+        lost = opening * self.churn_rate
+        acquired = self.acquired - (closing - opening + lost)
+        return replace(self, customers=self.customers - closing, lost=self.lost - lost, acquired=acquired)
+
     def _truncate(self, months: int) -> CustomerLedger:
         parts = ("customers", "lost", "acquired", "cases", "new_customers", "purchase_factor")
         return replace(self, **{name: getattr(self, name)[:months] for name in parts})
