@@ -448,6 +448,30 @@ class FindingKinds(Protocol):
         options: tuple[str, ...],
     ) -> Finding: ...
     @overload
+    def __call__(self, kind: Literal["assumed_states"], /, *, parts: tuple[Finding, ...]) -> Finding: ...
+    @overload
+    def __call__(
+        self,
+        kind: Literal["state_effects"],
+        /,
+        *,
+        state: Key,
+        options: tuple[str, ...],
+        months: int | None,
+        churn_factor: float,
+        churn_per_year: float | None,
+        margin_factor: float,
+        visit_factor: float,
+    ) -> Finding: ...
+    @overload
+    def __call__(self, kind: Literal["new_members"], /, *, state: Key, n: Count, month: int) -> Finding: ...
+    @overload
+    def __call__(
+        self, kind: Literal["members"], /, *, state: Key, n: Count, before: Count, month: int
+    ) -> Finding: ...
+    @overload
+    def __call__(self, kind: Literal["few_referred"], /, *, options: tuple[str, ...], line: str) -> Finding: ...
+    @overload
     def __call__(self, kind: Literal["mild_events"], /, *, events: tuple[str, ...]) -> Finding: ...
     @overload
     def __call__(

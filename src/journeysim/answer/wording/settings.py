@@ -70,6 +70,16 @@ _SUBJECTS: Mapping[str, str] = {
     "touchpoints.*.next.*.status_enquiries": gettext_noop("status enquiries after {name}"),
     "market.programmes.*": gettext_noop("programme {name}"),
     "market.events.*": gettext_noop("event {name}"),
+    "market.states.*": gettext_noop("state {name}"),
+    "market.states.*.churn_factor": gettext_noop("factor on churn in the state {name}"),
+    "market.states.*.margin_factor": gettext_noop("factor on the margin in the state {name}"),
+    "market.states.*.initial_share": gettext_noop("initial share of the state {name}"),
+    "market.word_of_mouth_factor": gettext_noop("stories about our bank"),
+    "market.word_of_mouth_factor.good": gettext_noop("factor on the people told of our good visits"),
+    "market.word_of_mouth_factor.bad": gettext_noop("factor on the people told of our bad visits"),
+    "market.review_factor": gettext_noop("reviews of our bank"),
+    "market.review_factor.good": gettext_noop("factor on reviews of our good visits"),
+    "market.review_factor.bad": gettext_noop("factor on reviews of our bad visits"),
     "market.cost_per_complaint": gettext_noop("cost per complaint"),
 }
 """The words for the paths that planners change most. ``*`` stands for a name from the map."""

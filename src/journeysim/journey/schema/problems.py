@@ -18,7 +18,7 @@ from journeysim.errors import InputError, Problem, find_closest_name, preview_va
 from journeysim.examples import find_shipped_file
 from journeysim.journey.schema.bounds import get_annotated_type, with_tightest_bound
 from journeysim.journey.schema.distributions import SHARES_TOLERANCE
-from journeysim.journey.schema.key_hints import NAMESAKES, find_intended_key, means
+from journeysim.journey.schema.key_hints import KEY_ADVICE, NAMESAKES, find_intended_key, means
 from journeysim.journey.schema.model import Journey
 from journeysim.journey.yaml.key_names import find_class_section, look_up_key, to_current_data
 from journeysim.journey.yaml.reader import Document, Loc, format_loc, get_nested, overlaps_any, read_leniently
@@ -254,6 +254,9 @@ def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
     (fields, section), current = _list_keys(kind), _list_current_keys(kind)
     if "set" in fields and "." in name:
         return gettext_noop("put changes to the map under set")
+    for model in iter_model_types(kind):
+        if advice := KEY_ADVICE.get((model.__name__, name)):
+            return advice
     below = [
         (inner, outer)
         for outer, field in current.items()

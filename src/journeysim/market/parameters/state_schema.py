@@ -8,8 +8,9 @@ from pydantic import Field, model_validator
 
 from journeysim.journey import Id, NonNegative, PositiveCount, Share, StrictModel, make_value_error
 
-MAX_STATE_MONTHS = 600
-_Months = Annotated[PositiveCount, Field(le=MAX_STATE_MONTHS)]
+MAX_STATES = 20
+"""Limit on the states of an option. Each is followed for every person in every month."""
+_Months = Annotated[PositiveCount, Field(le=600)]
 _Rate = Annotated[Share, Field(lt=1)]
 _Factor = Annotated[NonNegative, Field(le=1000)]
 _WayOfJoining = Literal[
@@ -59,22 +60,39 @@ class CustomerState(StrictModel):
     margin_factor: _Factor = Field(
         1.0, description="Multiplier on their margin. It does not count as a price change.", examples=[1.5]
     )
-    visit_factor: Share = Field(1.0, description="Share of their usual visits that they make.", examples=[0])
+    visit_factor: Share = Field(
+        1.0, description="Share of their usual visits that they make. Open cases continue.", examples=[0]
+    )
 
     @model_validator(mode="after")
     def _check_keys(self) -> Self:
-        has_cause = bool(self.outcomes or self.joined_by or self.bad_visits)
-        if not (has_cause or {"entering_per_year", "initial_share"} & self.model_fields_set):
+        if not (self.has_cause or {"entering_per_year", "initial_share"} & self.model_fields_set):
             raise make_value_error(
-                "one of outcomes, joined_by, bad_visits, entering_per_year and initial_share is required"
+                "one of outcomes, joined_by, bad_visits, entering_per_year and initial_share is required",
+                "for example initial_share: 0.1",
             )
-        if self.probability != 1 and not has_cause:
+        if self.probability != 1 and not self.has_cause:
             raise make_value_error("probability has no effect without outcomes, joined_by or bad_visits")
         if self.within_months != 12 and self.bad_visits is None:
             raise make_value_error("within_months has no effect without bad_visits")
         if self.churn_factor != 1 and self.churn_per_year is not None:
             raise make_value_error("give either churn_factor or churn_per_year, not both")
         return self
+
+    @property
+    def has_cause(self) -> bool:
+        """Whether customers enter because of something that happens to them."""
+        return bool(self.outcomes or self.joined_by or self.bad_visits)
+
+    @property
+    def duration(self) -> int:
+        """The months that a new member has left. It is 1 in a lasting state, where time does not run."""
+        return self.months or 1
+
+    @property
+    def changes_churn(self) -> bool:
+        """Whether the members switch banks at another rate."""
+        return self.churn_factor != 1 or self.churn_per_year is not None
 
     @property
     def fills_in_warm_up(self) -> bool:
@@ -84,5 +102,4 @@ class CustomerState(StrictModel):
     @property
     def has_effect(self) -> bool:
         """Whether the state changes what customers do or earn, as opposed to only counting them."""
-        factors = self.churn_factor, self.margin_factor, self.visit_factor
-        return factors != (1, 1, 1) or self.churn_per_year is not None
+        return self.changes_churn or (self.margin_factor, self.visit_factor) != (1, 1)

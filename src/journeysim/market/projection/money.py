@@ -67,7 +67,9 @@ class CustomerLedger:
 
         customers = get_series("customers")
         expected = customers * baseline_cases
-        served = get_series("served_cases")
+        # A state's margin factor is its whole effect on the margin, so its missing visits count as served.
+        away = np.array([np.zeros(len(segments)) + month.away_share for month in months])
+        served = get_series("served_cases") + expected * away
         cases = np.divide(served, expected, out=np.ones_like(served), where=expected > 0)
         return cls(
             margin,
