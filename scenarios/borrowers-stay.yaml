@@ -51,7 +51,7 @@ market:
   months: 36
   churn_per_year: 0.12
   states:
-    Borrower: {outcomes: [paid out], months: 36, initial_share: 0.18, churn_factor: 0.5}
+    Borrower: {outcomes: [paid out], months: 36, initial_share: 0.16, churn_factor: 0.5}
 
 options:
   Today: {}

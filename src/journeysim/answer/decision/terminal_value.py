@@ -27,7 +27,7 @@ def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
     changes = [
         Finding.of("turns_into_gain" if amount > 0 else "turns_into_loss", option=name, amount=Money(amount))
         for name, amount in sorted(with_terminal_value.items(), key=lambda item: -item[1])
-        if amount * npv[name] < 0
+        if amount * npv[name] < 0 and _has_clear_sign(card, name)
     ][:_MAX_REVERSALS]
     order = sorted((option.name for option in card.ranked_options), key=lambda name: -npv[name])
     for before, after in zip(order, sorted(order, key=lambda name: -with_terminal_value[name]), strict=True):
@@ -36,3 +36,11 @@ def find_terminal_value_changes(card: Scorecard) -> Iterator[Finding]:
             break
     if changes:
         yield Finding.of("terminal_value", effects=tuple(changes))
+
+
+def _has_clear_sign(card: Scorecard, name: str) -> bool:
+    """Return whether an option's NPV with the terminal value is significant, or never changes its sign."""
+    option = card.get_result(name)
+    assert option is not None
+    total = card.get_gain_distribution(option, NPV_WITH_TERMINAL_VALUE)
+    return total.is_significant or bool((total.gains > 0).all() or (total.gains < 0).all())
