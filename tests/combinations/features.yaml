@@ -50,6 +50,8 @@ more customers:
   options: {Change: {set: {arrivals.volume_factor: 1.3}}}
 another mix of needs:
   options: {Change: {set: {needs.cash.share: 0.3, needs.loan.share: 0.7}}}
+feelings from research:
+  journey: {touchpoints: {door: {feeling: 4, thought: Hello}, counter: {feeling: 2, pain_point: Slow}}}
 
 # Days and hours
 holidays:
@@ -175,6 +177,18 @@ own network:
 new customers:
   with: [market]
   options: {Change: {new_customers: 30, cost_once: 1000}}
+states:
+  with: [market]
+  market:
+    states: {Upset: {bad_visits: 1, months: 2, initial_share: 0.1, churn_factor: 2, visit_factor: 0.5}}
+  options: {Change: {set: {market.states.Savers: {entering_per_year: 0.2, margin_factor: 1.5}}}}
+more stories about us:
+  with: [market]
+  options: {Change: {set: {market.word_of_mouth_factor.bad: 2}}}
+survey of word of mouth:
+  with: [market]
+  market:
+    survey: {recommended_us: 10%, respondents: 200, new_customers_by_recommendation: 20%, new_customers_asked: 80}
 temporary change:
   with: [market]
   options: {Change: {period: {from: 2027-01-11, until: 2027-01-29}}}

@@ -47,7 +47,7 @@ def find_word_of_mouth(card: Scorecard, option: OptionResult) -> Iterator[Findin
     is_decisive = False
     if npv is not None and card.uses_npv and any(npv.heard):
         is_decisive = bool(card.get_gain_distribution(option).pays_off) and npv.own.mean <= 0
-        if is_clear or is_decisive:
+        if is_decisive or (is_clear and customers is not None and round(customers.heard.mean)):
             yield Finding.of("npv_parts", **npv._asdict(), largest=card.largest_npv)
     if is_decisive:
         yield Finding.of("pays_by_word_of_mouth")
