@@ -71,7 +71,7 @@ SLOW = {
     "docs/tutorial/first-what-if.md",
 }
 """Pages whose examples take more than a few seconds."""
-BEFORE_A_RELEASE = {"docs/reference/cli.md"}
+BEFORE_A_RELEASE = {"docs/reference/cli.md", "docs/zh/roster.md"}
 """Pages whose examples take about a minute."""
 
 

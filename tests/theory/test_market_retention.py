@@ -75,7 +75,7 @@ def test_lifetime_value_at_a_constant_hazard_is_a_geometric_series(discount):
             assert value == pytest.approx(margin * years, rel=0.01 if name == "" else 0.001)
 
 
-@pytest.mark.slow
+@pytest.mark.claims
 @pytest.mark.parametrize("level", [{"behaviour.leaving.per_year": 0.12}, {}], ids=["given", "unknown"])
 def test_baseline_is_stationary_with_heterogeneous_churn(level):
     market = {"replications": 8, "customers": 2000, "burn_in_months": 48}

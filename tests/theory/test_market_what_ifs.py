@@ -12,7 +12,7 @@ from tests.support.market.small_markets import make_scenario
 
 from journeysim.answer.finished_run import run
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.claims
 
 STAFF = ("greeters", "tellers", "advisers", "vip_window", "machines", "supervisor")
 PEOPLE = ("greeters", "tellers", "advisers", "vip_window")

@@ -45,7 +45,7 @@ def test_warsaw_office_gets_a_valid_map(office, tmp_path):
     assert load_journey(made.recorded_days).staff.keys() == made.journey.staff.keys()
 
 
-@pytest.mark.slow
+@pytest.mark.claims
 def test_every_warsaw_office_gets_a_valid_map_except_the_one_with_frozen_displays(tmp_path):
     offices = pl.read_parquet(find_real_file(WARSAW)).partition_by("office", as_dict=True)
     assert len(offices) == 21
