@@ -11,7 +11,7 @@ from journeysim.answer.finished_run import run
 from journeysim.errors import InputError, JourneySimError
 from journeysim.journey import parse_journey
 from journeysim.market import apportion
-from journeysim.report.drawing import build_persona_map, can_draw_persona
+from journeysim.report.drawing.slide import build_slide, can_draw_slide
 
 
 @given(st.lists(st.integers(0, 10_000), min_size=1, max_size=12).filter(any), st.integers(0, 100))
@@ -31,10 +31,10 @@ def test_counts_add_up_and_nothing_overlaps_for_any_map(data):
         done = run(parse_journey(to_text(data), "map.yaml"), options=options, days=3, replications=2, jobs=1)
     except JourneySimError:
         reject()
-    if not can_draw_persona(done):
+    if not can_draw_slide(done):
         reject()
     try:
-        content = build_persona_map(done, compare="Later" if "Later" in options else None)
+        content = build_slide(done, compare="Later" if "Later" in options else None)
     except InputError as error:
         if "ends a visit" in str(error):
             reject()

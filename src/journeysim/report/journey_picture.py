@@ -1,4 +1,4 @@
-"""The first part of the report's causal chain: a persona map of the customers whom the answer is about."""
+"""The first part of the report's causal chain: the picture of the journey that the answer is about."""
 
 from __future__ import annotations
 
@@ -8,69 +8,85 @@ from dataclasses import dataclass
 
 from matplotlib.figure import Figure
 
-from journeysim.answer import DataTable, Run, Scorecard, recommend_option
+from journeysim.answer import DataTable, Run, recommend_option
 from journeysim.errors import InputError
-from journeysim.language import _, join_sentences
-from journeysim.report.drawing import build_persona_map, can_draw_persona, render_persona_map
-from journeysim.report.drawing.steps import describe_replay
+from journeysim.language import _, capitalise, join_sentences
+from journeysim.report.drawing.figures import name_part
+from journeysim.report.drawing.paint import paint_drawing
+from journeysim.report.drawing.sample import describe_replay
+from journeysim.report.drawing.slide import SlideContent, build_slide, can_draw_slide, lay_out_slide
 
 
 @dataclass(frozen=True)
 class JourneyPicture:
-    """A picture of one customer type's journey, with a text version for narrow screens."""
+    """A picture of one need's journey, with a text version for narrow screens."""
 
     sentence: str
-    source: str  # the image as a data URI
-    alt: str
+    pages: tuple[tuple[str, str], ...]  # each image as a data URI, with its alternative text
     steps: DataTable
     basis: tuple[str, ...]  # what the numbers are based on, for the appendix
     warning: str  # that the picture may disagree with the run; can be empty
 
 
 def render_journey_picture(run: Run) -> JourneyPicture | None:
-    """Render the report's diagram of a typical customer journey.
+    """Render the journey of the need that the answer names, or else of the commonest.
 
-    It shows the baseline's most common customer type, among those with the need that the answer names, if
-    any. The result is None if the run has no visits to follow.
+    The option that the answer is about is compared with the baseline. The result is None if the run has no
+    cases to follow.
     """
-    if not can_draw_persona(run):
+    if not can_draw_slide(run) or (content := _build_content(run)) is None:
         return None
-    need = _find_changed_need(run)
-    try:
-        content = build_persona_map(run, default_need=need)
-    except InputError:
-        return None  # the run is too short for any case to end
-    head = (_("step"), _("wait"), _("dissatisfied"), _("lost, of 100"))
-    rows = tuple((step.title, step.wait.text, step.unhappy.text, step.lost.text) for step in content.steps)
-    pains = tuple(point.sentence for point in content.pain_points)
+    sentences = [capitalise(content.summary)]
+    if len(content.bands) > 1 and content.worst_point:
+        text = _("Before the change, the worst point is {point}.")
+        sentences.append(text.format(point=content.worst_point))
+    table = _tabulate_steps(content)
     cells = (
         _("{subject}: {text}").format(
-            subject=title, text=_(", ").join(map(" ".join, zip(head[1:], values, strict=True)))
+            subject=title, text=_(", ").join(map(" ".join, zip(table.head[1:], values, strict=True)))
         )
-        for title, *values in rows
+        for title, *values in table.rows
     )
-    sentence = _("The most common type of customer ({persona}): {headline}.")
-    if need is not None:
-        sentence = _("The journey that would change, before the change ({persona}): {headline}.")
-    elif run.scenario.baseline_option.branches > 1:
-        sentence = _("The most common type of customer at the largest branch ({persona}): {headline}.")
+    notes = (
+        _("{subject}: {text}").format(subject=each.title, text=_("; ").join(filter(None, each.notes)))
+        for each in content.columns
+        if any(each.notes)
+    )
+    alts = [_(". ").join(texts) + _(".") for texts in ([content.context, *cells], [content.context, *notes])]
+    sheets = lay_out_slide(content, with_heading=False).split_into_sheets()
     warning = "".join(describe_replay(run))
     return JourneyPicture(
-        sentence=sentence.format(persona=content.persona, headline=content.headline),
-        source=_encode_figure(render_persona_map(content, with_heading=False)),
-        alt=join_sentences([_(". ").join([content.context, *cells]) + _("."), *pains]),
-        steps=DataTable(content.context, head, rows, pains),
-        basis=tuple(note for note in content.notes if note and note != warning),
+        sentence=join_sentences(sentences),
+        pages=tuple((_encode_figure(paint_drawing(each)), alts[n > 0]) for n, each in enumerate(sheets)),
+        steps=table,
+        basis=tuple(note for note in content.notes if note != warning),
         warning=warning,
     )
 
 
-def _find_changed_need(run: Run) -> str | None:
-    """Return the need that the answer singles out, for its subject or else for any other option."""
-    card, subject = Scorecard(run), recommend_option(run, "page").subject
-    options = [option for option in card.others if subject in (None, option.name)]
-    effects = (effect for option in options for effect in card.list_key_effects(option))
-    return next((each.key.name for each in effects if each.key.scope == "need" and each.is_significant), None)
+def _build_content(run: Run) -> SlideContent | None:
+    subject = recommend_option(run, "page").subject
+    others = {each.name for each in run.scenario.options} - {run.scenario.baseline}
+    for compare in dict.fromkeys((subject if subject in others else None, None)):
+        try:
+            return build_slide(run, compare=compare)
+        except InputError:
+            continue  # no such case ends, because the run is too short or the option removes the need
+    return None
+
+
+def _tabulate_steps(content: SlideContent) -> DataTable:
+    rows = tuple(
+        (
+            capitalise(name_part(column.parts[0])) if column.kind in ("queue", "delay") else column.title,
+            str(cell.duration_min),
+            str(cell.dissatisfied),
+            _(", ").join(f"{each.share} {each.label}" for each in cell.exits) or "–",
+        )
+        for column, cell in zip(content.columns, content.bands[-1].cells, strict=True)
+    )
+    head = (_("step"), _("time"), _("dissatisfied"), _("lost, of 100"))
+    return DataTable(content.context, head, rows, (capitalise(content.money),) if content.money else ())
 
 
 def _encode_figure(figure: Figure) -> str:

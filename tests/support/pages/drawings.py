@@ -3,19 +3,20 @@
 from __future__ import annotations
 
 import math
-from datetime import date
 from itertools import pairwise
 
 import numpy as np
 from hypothesis import strategies as st
 
 from journeysim.report.drawing.content import (
+    CardFeeling,
     CardStaffGroup,
     DrawingContent,
     SimulatedTouchpoint,
     TouchpointCard,
 )
-from journeysim.report.drawing.planned import DrawnRoute, LostVisit, PlannedTouchpoint, RouteKind
+from journeysim.report.drawing.curve import CurvePoint
+from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint, RouteKind
 from journeysim.report.drawing.shapes import (
     Box,
     Drawing,
@@ -26,6 +27,7 @@ from journeysim.report.drawing.shapes import (
     StrokeKind,
     TextBlock,
 )
+from journeysim.report.drawing.tally import PART_KINDS, Part
 from journeysim.statistics import Estimate
 
 ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
@@ -59,7 +61,7 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
         draw(NUMBERS),
         draw(NUMBERS),
         Estimate(score, score - half, score + half, 3),
-        *(draw(st.sampled_from([math.nan, 0.0, 0.3])) for _share in range(4)),
+        *(draw(st.sampled_from([math.nan, 0.0, 0.3])) for _share in range(3)),
     )
     return TouchpointCard(
         name=f"t{number}",
@@ -82,6 +84,10 @@ def cards(draw: st.DrawFn, number: int, stages: int, was_run: bool) -> Touchpoin
             finish_share=draw(st.sampled_from([0.0, 0.6])),
         ),
         simulated=simulated if was_run else None,
+        feelings=tuple(
+            CardFeeling(kind, CurvePoint((score,) * was_run, has_face=True), 0.3 if was_run else math.nan)
+            for kind in PART_KINDS[draw(st.integers(0, 2)) :]
+        ),
     )
 
 
@@ -105,7 +111,7 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
         end, target, st.sampled_from(list(RouteKind)), st.sampled_from([math.nan, 0.001, 0.4, 1.0])
     )
     pairs = draw(st.lists(way, min_size=count // 2, max_size=3 * count, unique_by=lambda way: way[:3]))
-    visited = draw(st.lists(st.sampled_from(touchpoints), max_size=4, unique_by=lambda card: card.name))
+    delay = draw(st.sampled_from(["", "15 working days"]))
     return DrawingContent(
         title=draw(NAMES),
         description=draw(NAMES) * 3,
@@ -113,21 +119,20 @@ def contents(draw: st.DrawFn, counts: st.SearchStrategy[int]) -> DrawingContent:
         stages=tuple(draw(NAMES) for _ in used),
         cards=tuple(touchpoints),
         routes=tuple(
-            DrawnRoute(touchpoints[a].name, touchpoints[b].name, kind, share, 100 * share)
+            DrawnRoute(
+                touchpoints[a].name,
+                touchpoints[b].name,
+                kind,
+                share,
+                100 * share,
+                delay * (kind is RouteKind.LATER),
+            )
             for a, b, kind, share in pairs
         ),
-        worst=touchpoints[0].name,
-        lost_visit=draw_lost_visit([card.name for card in visited], draw) if was_run and visited else None,
+        worst=Part(draw(st.sampled_from(PART_KINDS)), touchpoints[0].name),
         golden=tuple(card.name for card in touchpoints[:2]),
         notes=("Worst point: " + draw(NAMES),),
     )
-
-
-def draw_lost_visit(names: list[str], draw: st.DrawFn) -> LostVisit:
-    """Generate a visit to these touchpoints that ends without service."""
-    scores = {name: draw(st.floats(-1, 1)) for name in names}
-    outcome = draw(st.sampled_from(["balked", "reneged", "rejected", "closed"]))
-    return LostVisit(scores, names[-1], outcome, draw(st.floats(0, 300)), date(2027, 1, 4), 600.0, 12, 20)
 
 
 def find_overlaps(picture: Drawing) -> list[str]:

@@ -1,34 +1,38 @@
-"""Checks of a persona map's counts and layout."""
+"""Checks of a slide's counts and layout."""
 
 from __future__ import annotations
 
-from journeysim.report.drawing import PersonaMap
-from journeysim.report.drawing.shapes import TextBlock
-from journeysim.report.drawing.slide import MIN_FONT_SIZE, lay_out_slide
+import pytest
+
+from journeysim.report.drawing.shapes import Outline, TextBlock
+from journeysim.report.drawing.slide import SlideContent, lay_out_slide
 from tests.support.pages.drawings import find_overlaps
 
 
-def check_counts(content: PersonaMap) -> None:
-    """Assert that the customers who arrive at each step finish, are lost or continue, in every option."""
-    for side in ("value", "before")[: len(content.options)]:
-        arriving, all_lost = 100, 0
-        for step in content.steps:
-            counts = [
-                getattr(each, side) for each in (step.reached, step.finished, step.lost, step.continuing)
-            ]
-            reached, finished, lost, continuing = counts
-            assert all(count >= 0 and count == int(count) for count in counts)
-            assert finished + lost + continuing == arriving
-            assert finished + lost <= reached <= arriving
-            arriving, all_lost = continuing, all_lost + lost
-        assert arriving == 0
-        assert all_lost == getattr(content.lost, side)
+def check_counts(content: SlideContent) -> None:
+    """Assert that every customer finishes or is lost, and that a band never widens."""
+    for band in content.bands:
+        ends = [band.totals[kind].value for kind in ("finished", "gave_up", "lost")]
+        assert sum(ends) == pytest.approx(1, abs=0.015)
+        assert band.cells[-1].kept[1] == pytest.approx(ends[0], abs=0.03)
+        for cell in band.cells:
+            assert 0 <= cell.reached.value <= 1 + 1e-9
+            assert cell.kept[1] <= cell.kept[0] + 1e-3
 
 
-def check_layout(content: PersonaMap) -> None:
-    """Assert that a persona map fills a 16:9 page without overlaps, and that only its footnote is small."""
+def check_layout(content: SlideContent, pages: int = 1) -> None:
+    """Assert that a slide fills 16:9 pages, with legible texts that do not overlap and are not cut short."""
     slide = lay_out_slide(content)
-    assert round(slide.width / slide.height, 6) == round(16 / 9, 6)
+    sizes = [sheet.width / sheet.height for sheet in slide.split_into_sheets()]
+    assert sizes == pytest.approx([16 / 9] * pages, rel=1e-3)
     assert find_overlaps(slide) == []
-    *texts, _footnote = (shape for shape in slide.shapes if isinstance(shape, TextBlock))
-    assert min(text.font.size for text in texts) >= MIN_FONT_SIZE
+    points = [point for shape in slide.shapes if isinstance(shape, Outline) for point in shape.points]
+    assert all(0 <= x <= slide.width and 0 <= y <= slide.height for x, y in points)
+    texts = [shape for shape in slide.shapes if isinstance(shape, TextBlock)]
+    assert min(text.font.size for text in texts) >= 7
+    assert not [line for text in texts for line in text.lines if line.endswith("…")]
+
+
+def list_texts(drawing) -> list[str]:
+    """Return the texts of a laid-out drawing, each on one line."""
+    return [" ".join(shape.lines) for shape in drawing.shapes if isinstance(shape, TextBlock)]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from dataclasses import replace
 
 import pytest
 from tests.support.branch.days import make_journey, one_queue
@@ -13,6 +12,7 @@ from journeysim.errors import InputError
 from journeysim.language import use_language
 from journeysim.report import draw_journey
 from journeysim.report.drawing import build_drawing_content
+from journeysim.report.drawing.curve import INK
 from journeysim.report.drawing.formats import format_duration, format_mean_count, format_score, format_share
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows, group_into_chains
@@ -21,10 +21,10 @@ from journeysim.report.drawing.shapes import (
     Font,
     Icon,
     IconKind,
+    Outline,
     Panel,
     PanelKind,
     Polyline,
-    Ribbon,
     StrokeKind,
     TextBlock,
     measure_text,
@@ -177,9 +177,6 @@ def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     done = run(journey, replications=3, jobs=1, steps=False)
     content = build_drawing_content(journey, done, golden=["counter"])
     results = done.options[0].by("touchpoint")
-    scores = {name: estimates["score_mean"].mean for name, estimates in results.items()}
-    known = {name: score for name, score in scores.items() if not math.isnan(score)}
-    assert content.worst == min(known, key=lambda name: known[name])
     counter = next(card for card in content.cards if card.name == "counter")
     assert counter.simulated is not None
     visits = done.options[0].metrics["visits_per_day"].mean
@@ -187,21 +184,15 @@ def test_emotion_curve_follows_scores_and_flags_the_worst_point():
     assert counter.simulated.per_hundred == pytest.approx(100 * estimates["visits_per_day"].mean / visits)
     assert counter.simulated.wait_p90_min == estimates["wait_p90_min"].mean
     shapes = lay_out_drawing(content).shapes
-    faces = [shape for shape in shapes if isinstance(shape, Icon) and shape.sign is IconKind.FACE]
-    shown = [card for card in content.cards if card.name in known]
-    assert [face.unhappy_share for face in faces] == [card.simulated.unhappy_share for card in shown]
-    # A face frowns where many are unhappy, and its height shows the mean score.
-    assert [face.mood < 0 for face in faces] == [face.unhappy_share > 0.15 for face in faces]
-    heights = [face.box.y for face in faces]
-    assert shown[heights.index(min(heights))].name == max(known, key=known.get)
     (curve,) = [
-        shape for shape in shapes if isinstance(shape, Polyline) and shape.stroke is StrokeKind.EMOTION
+        each for each in shapes if isinstance(each, Outline) and each.stroke == INK and each.width > 2
     ]
-    (band,) = [shape for shape in shapes if isinstance(shape, Ribbon)]
-    for face in faces:
-        middle = face.box.y + face.box.height / 2
-        assert any(math.dist(point, (face.box.middle, middle)) < 1e-9 for point in curve.points)
-    assert all(high[1] <= low[1] for high, low in zip(band.upper, band.lower, strict=True))
+    scores = [each.point.scores[0] for card in content.cards for each in card.feelings if each.point.has_face]
+    heights = [y for _x, y in curve.points]
+    axis = [each.points[0][1] for each in shapes if isinstance(each, Outline) and each.width == 0.6]
+    assert (max(heights) - min(heights)) / (axis[2] - axis[0]) == pytest.approx(
+        (max(scores) - min(scores)) / 2, abs=0.02
+    )
     signs = [shape.sign for shape in shapes if isinstance(shape, Icon)]
     # Each icon is on the touchpoint and above the curve; the golden point is also in the legend.
     assert (signs.count(IconKind.GOLDEN), signs.count(IconKind.WORST)) == (3, 2)
@@ -326,20 +317,3 @@ def test_text_width_depends_on_text_and_font():
         < measure_text("counter", Font(12))
     )
     assert measure_text("", Font(9)) == 0
-
-
-def test_band_width_follows_the_confidence_interval():
-    journey = branch()
-    content = build_drawing_content(journey, run(journey, replications=3, jobs=1, steps=False))
-    cards = tuple(
-        replace(card, simulated=replace(simulated, score=replace(simulated.score, low=NAN, high=NAN)))
-        for card in content.cards
-        if (simulated := card.simulated) is not None
-    )
-    bands = [
-        next(shape for shape in lay_out_drawing(drawing).shapes if isinstance(shape, Ribbon))
-        for drawing in (content, replace(content, cards=cards))
-    ]
-    widths = [max(low[1] - high[1] for high, low in zip(b.upper, b.lower, strict=True)) for b in bands]
-    assert widths[0] > 0.01
-    assert widths[1] == 0

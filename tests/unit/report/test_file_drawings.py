@@ -4,11 +4,12 @@ import math
 
 import pytest
 from tests.support.back_office import HIRE, make_claims
+from tests.support.pages.slides import check_layout
 
 from journeysim import run, what_if
 from journeysim.report.drawing.content import build_drawing_content
-from journeysim.report.drawing.persona import build_persona_map
 from journeysim.report.drawing.planned import RouteKind, compute_planned_flows
+from journeysim.report.drawing.slide import build_slide
 
 pytestmark = pytest.mark.filterwarnings("ignore::journeysim.errors.InputWarning")
 
@@ -24,7 +25,7 @@ def test_side_routes_are_drawn_and_finish_no_case():
     kinds = {(route.source, route.target): route.kind for route in routes}
     assert kinds["report", "status"] is RouteKind.ENQUIRY
     assert kinds["investigate", "merchant"] is RouteKind.DIRECT
-    assert [name for name, point in points.items() if point.finish_share] == ["investigate"]
+    assert [name for name, each in points.items() if each.finish_share or each.outcomes] == ["investigate"]
 
 
 @pytest.mark.slow
@@ -45,18 +46,15 @@ def test_overloaded_step_shows_its_growth_instead_of_a_duration(claims):
 
 
 @pytest.mark.slow
-def test_slide_ends_cases_at_the_file_and_never_at_an_enquiry(claims):
-    steps = {step.touchpoints[0]: step for step in build_persona_map(claims, option="Hire").steps}
-    assert steps["investigate"].finished.value == 100
-    assert steps["status"].wait.value < 10
-    assert not any(step.lost.value for step in steps.values())
-
-
-@pytest.mark.slow
-def test_slide_shows_a_growing_backlog_as_a_pain_point_and_not_as_a_duration(claims):
-    today, compared = build_persona_map(claims), build_persona_map(claims, compare="Hire")
-    assert [step.touchpoints[0] for step in today.steps] == ["report", "status", "merchant", "investigate"]
-    assert today.steps[-1].wait.text == "rising"
-    assert "the backlog keeps growing" in today.pain_points[0].sentence
-    assert "stops growing" in compared.headline
-    assert math.isnan(compared.steps[2].unhappy.value)
+def test_slide_puts_enquiries_before_the_wait_and_parallel_work_below_it(claims):
+    content = build_slide(claims, compare="Hire")
+    columns = [(each.place, each.is_side, each.work) for each in content.columns if each.kind != "queue"]
+    assert columns[:-1] == [
+        ("report", False, ()),
+        ("status", True, ()),
+        ("investigate", False, ("investigate", "merchant")),
+    ]
+    assert [band.cells[-2].is_rising for band in content.bands] == [True, False]
+    assert content.bands[1].totals["finished"].text == "100"
+    assert content.columns[content.focus].place == "investigate"
+    check_layout(content)

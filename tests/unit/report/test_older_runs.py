@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
+from tests.conftest import ROOT
+from tests.support.pages.slides import check_counts, check_layout
 
 import journeysim
 from journeysim.report import report_html
-from journeysim.report.drawing import build_persona_map, planned, steps as steps_module
+from journeysim.report.drawing import build_slide, sample
 from journeysim.report.drawing.content import build_drawing_content
 
 SCENARIO = """\
@@ -37,7 +40,7 @@ def save_run(folder, *, steps, versions_ago):
 
 def list_notes(run):
     blueprint = build_drawing_content(run.scenario.baseline_option.journey, run)
-    return [" ".join(blueprint.notes), " ".join(build_persona_map(run).notes)]
+    return [" ".join(blueprint.notes), " ".join(build_slide(run).notes)]
 
 
 def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
@@ -47,9 +50,26 @@ def test_older_run_without_steps_is_simulated_again_with_a_warning(tmp_path):
 
 def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     run = save_run(tmp_path, steps=True, versions_ago=1)
-    for module in (steps_module, planned):
-        monkeypatch.setattr(module, "replay_branch_steps", lambda *_: pytest.fail("simulated again"))
+    (tmp_path / "new").mkdir()
+    expected = build_slide(save_run(tmp_path / "new", steps=False, versions_ago=0))
+    monkeypatch.setattr(sample, "build_branch_tasks", lambda *_, **__: pytest.fail("simulated again"))
     assert WARNING not in " ".join(list_notes(run))
+    content = build_slide(run)
+    waits = [each.bands[0].cells[each.locate_part(("delay", "collect"))] for each in (content, expected)]
+    assert waits[0].duration_min.value == pytest.approx(waits[1].duration_min.value, rel=0.2)
+    assert content.bands[0].totals["gave_up"].value == pytest.approx(
+        expected.bands[0].totals["gave_up"].value, abs=0.05
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "folder", sorted((ROOT / "tests" / "kept").glob("*/runs/*")), ids=lambda each: each.name
+)
+def test_every_kept_run_is_drawn(folder, tmp_path):
+    content = build_slide(journeysim.open_run(shutil.copytree(folder, tmp_path / "run")))
+    check_counts(content)
+    check_layout(content)
 
 
 def test_run_of_this_version_has_no_warning(tmp_path):

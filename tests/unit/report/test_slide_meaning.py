@@ -5,24 +5,17 @@ import xml.etree.ElementTree as ET
 import pytest
 from tests.support.branch.days import make_journey, one_queue
 from tests.support.pages.drawings import find_overlaps
-from tests.support.pages.slides import check_counts, check_layout
+from tests.support.pages.slides import check_counts, check_layout, list_texts
 
 from journeysim import load_journey, run
 from journeysim.answer.metric_columns import format_estimate
 from journeysim.metric_table import METRICS
-from journeysim.report.drawing import build_drawing_content, build_persona_map, draw_persona
+from journeysim.report.drawing import build_drawing_content, build_slide, draw_persona
+from journeysim.report.drawing.curve import INK
 from journeysim.report.drawing.layout import lay_out_drawing
-from journeysim.report.drawing.shapes import (
-    Icon,
-    IconKind,
-    Panel,
-    PanelKind,
-    Polyline,
-    StrokeKind,
-    TextBlock,
-    TextRole,
-)
+from journeysim.report.drawing.shapes import Outline, TextBlock
 from journeysim.report.drawing.slide import lay_out_slide
+from journeysim.report.drawing.tally import Part
 from journeysim.report.journey_picture import render_journey_picture
 from journeysim.statistics import Estimate
 from journeysim.tones import BETTER, WORSE
@@ -61,77 +54,103 @@ def loans():
     return run(make_loans(delay("check", 7, name="wait")), options=options, days=20, replications=4, jobs=1)
 
 
-def list_shapes(content, kind):
-    return [shape for shape in lay_out_slide(content).shapes if isinstance(shape, kind)]
+def get_cell(content, kind, place, band=0):
+    return content.bands[band].cells[content.locate_part(Part(kind, place))]
 
 
-def test_a_delay_its_withdrawals_and_its_feelings_share_a_column(loans):
-    content = build_persona_map(loans, "all:loan")
+def list_curves(drawing):
+    return [
+        each.points
+        for each in drawing.shapes
+        if isinstance(each, Outline) and each.stroke == INK and len(each.points) > 20
+    ]
+
+
+def test_a_delay_owns_its_duration_its_withdrawals_and_its_feelings(loans):
+    content = build_slide(loans, "all:loan")
     check_counts(content)
-    apply, check, call = content.steps
-    assert check.wait.text == "7.0 days"
-    assert check.lost.value == pytest.approx(50, abs=4)  # 1 - exp(-7 / 10)
-    assert check.unhappy.value == 1
-    assert (apply.lost.value, call.lost.value, call.unhappy.text) == (0, 0, "–")
-    assert not check.is_skipped
-    assert content.pain_points[0].sentence.startswith(
-        f"Check: {check.lost.text} in 100 withdraw during a wait of 7.0 days"
-    )
+    wait = get_cell(content, "delay", "check")
+    (withdrawn,) = wait.exits
+    assert (wait.duration_min.text, withdrawn.kind, withdrawn.label) == ("7.0 days", "gave_up", "withdraw")
+    assert withdrawn.share.value == pytest.approx(0.5, abs=0.04)  # 1 - exp(-7 / 10)
+    assert [cell for cell in content.bands[0].cells if cell.exits] == [wait]
+    # The call is the first that the customer sees after the wait, but it is not to blame.
+    assert wait.dissatisfied.value > 0.8 > 0.2 > get_cell(content, "step", "call").dissatisfied.value
 
 
 def test_two_delays_after_one_step_each_get_their_own_withdrawals():
     journey = make_loans(delay("check", 7, probability=0.5), delay("call", 14))
-    _apply, check, call = build_persona_map(run(journey, days=30, replications=3, jobs=1), "all:loan").steps
-    assert (check.lost.value, call.lost.value) == pytest.approx((25.2, 37.7), abs=4)
+    content = build_slide(run(journey, days=30, replications=3, jobs=1), "all:loan")
+    shares = [get_cell(content, "delay", name).exits[0].share.value for name in ("check", "call")]
+    assert shares == pytest.approx([0.252, 0.377], abs=0.04)
 
 
-def test_an_improvement_is_never_red_and_always_has_a_mark(loans):
-    content = build_persona_map(loans, "all:loan", compare="Fast")
-    texts = list_shapes(content, TextBlock)
-    assert [text.lines for text in texts if text.ink is TextRole.WORSE] == [(f"{WORSE.mark} worse",)]
-    boxes = [
-        panel
-        for panel in list_shapes(content, Panel)
-        if panel.tone is BETTER and panel.surface is PanelKind.CHANGE
-    ]
-    assert len(boxes) == sum(BETTER.mark in text.lines[0] for text in texts) > 4
-    sentences = " ".join(point.sentence for point in content.pain_points)
-    assert "down from" in sentences
-    assert "→" not in sentences
+@pytest.mark.parametrize("market", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_the_numbers_equal_those_of_the_tables(loans, market):
+    if market:
+        scenario = {
+            "scenario": "S",
+            "journey": make_loans(delay("check", 7)),
+            "market": {"customers": 500, "months": 3},
+        }
+        loans = run(scenario, replications=2, jobs=1)
+    content = build_slide(loans, need="loan")
 
+    def get(scope, name, metric):
+        return loans.baseline.by(scope)[name][metric].mean
 
-def test_a_face_smiles_only_above_the_middle_line_and_a_real_difference_is_large(loans):
-    content = build_persona_map(loans, "all:loan", compare="Fast")
-    (middle,) = (
-        line.points[0][1] for line in list_shapes(content, Polyline) if line.stroke is StrokeKind.ZERO
+    cases, row = get("need", "loan", "cases_per_day"), ("need_delay", "loan: apply -> check")
+    wait, call = get_cell(content, "delay", "check"), get_cell(content, "step", "call")
+    assert wait.duration_min.value == pytest.approx(get(*row, "full_duration_mean_min"))
+    assert wait.exits[0].share.value == pytest.approx(get(*row, "lost_per_day") / cases)
+    assert content.figures.tallies[0].parts["delay", "check"].dissatisfied.value == pytest.approx(
+        get(*row, "dissatisfied_fraction")
     )
-    faces = list_shapes(content, Icon)
-    heights = [middle - face.box.y - face.box.height / 2 for face in faces]
-    assert [face.mood for face in faces] == pytest.approx([each / max(map(abs, heights)) for each in heights])
-    assert [face.mood for face in faces if face.sign is IconKind.BEFORE_FACE] == [-1]
-    assert max(heights) - min(heights) > 0.5
+    assert call.reached.value == pytest.approx(get("need_funnel", "loan: call", "cases_per_day") / cases)
+    assert content.bands[0].totals["finished"].value == pytest.approx(get("need", "loan", "success_fraction"))
+
+
+def test_slide_blueprint_and_report_name_the_same_worst_point_on_one_unbroken_curve(loans):
+    slide = build_slide(loans)
+    blueprint = build_drawing_content(loans.scenario.baseline_option.journey, loans)
+    assert slide.columns[slide.worst].parts[0] == blueprint.worst == ("delay", "check")
+    for text in (slide.headline, blueprint.notes[0], render_journey_picture(loans).sentence):
+        assert "the wait for “Check”" in text
+    (feeling,) = (each for card in blueprint.cards for each in card.feelings if each.kind == "delay")
+    assert feeling.point == slide.columns[slide.worst].curve
+    assert len(list_curves(lay_out_slide(slide))) == len(list_curves(lay_out_drawing(blueprint))) == 1
+
+
+def test_a_comparison_marks_the_improvements_and_nothing_else(loans):
+    content = build_slide(loans, "all:loan", compare="Fast")
+    marked = {
+        text for text in list_texts(lay_out_slide(content)) if BETTER.mark in text or WORSE.mark in text
+    }
+    assert f"{BETTER.mark}\N{NO-BREAK SPACE}1.4 days" in marked
+    assert [text for text in marked if WORSE.mark in text] == ["Clear changes: ✓ better, ✗ worse"]
+    assert not get_cell(content, "step", "apply", 1).duration_min.is_changed
+    assert content.headline.endswith("the wait for “Check” takes 1.4 days instead of 7.0 days")
 
 
 def test_research_notes_appear_whole_on_both_drawings(loans):
-    content = build_persona_map(loans, "all:loan")
+    content = build_slide(loans, "all:loan")
     check_layout(content)
     blueprint = lay_out_drawing(build_drawing_content(loans.scenario.baseline_option.journey, None))
     assert find_overlaps(blueprint) == []
     for shapes in (lay_out_slide(content).shapes, blueprint.shapes):
         texts = [" ".join(shape.lines) for shape in shapes if isinstance(shape, TextBlock)]
         assert {THOUGHT, "Send a text", "Thought", "Pain point", "Opportunity"} <= set(texts)
-        assert texts.count("from research") == 3
 
 
 def test_an_svg_slide_has_real_text(loans, tmp_path):
     draw_persona(loans, "all:loan").savefig(tmp_path / "slide.svg")
     texts = list(ET.parse(tmp_path / "slide.svg").iter("{http://www.w3.org/2000/svg}text"))
-    assert {"Mean wait", "Send a text"} <= {text.text for text in texts}
+    assert {"Emotion", "Send a text"} <= {text.text for text in texts}
     assert all("sans-serif" in text.get("style") for text in texts)
 
 
 def test_the_report_draws_the_need_that_changes(loans):
-    assert build_persona_map(loans).need == "cash"
+    assert build_slide(loans, "").need == "cash"
     assert "Loan" in render_journey_picture(loans).sentence
 
 

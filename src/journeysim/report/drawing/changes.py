@@ -19,7 +19,7 @@ from journeysim.report.drawing.formats import (
     format_staff_count,
 )
 from journeysim.report.drawing.planned import DrawnRoute, PlannedTouchpoint
-from journeysim.report.drawing.steps import ReplicatedValue
+from journeysim.report.drawing.replicated import ReplicatedValue
 from journeysim.scenario import Option, Scenario
 from journeysim.tones import Tone
 
@@ -145,12 +145,14 @@ def _iter_route_changes(name: str, now: OptionFacts, before: OptionFacts) -> Ite
     ]
     for target in dict.fromkeys(key for its in routes for key in its):
         shares = [format_share(its[target].share) if target in its else "0%" for its in routes]
+        delays = [its[target].delay or _("no delay") for its in routes if target in its]
+        if len(delays) > 1:
+            yield from _describe(
+                _("wait for {touchpoint} {change}"), delays, touchpoint=format_display_name(target)
+            )
         if all(shares):
             template = _("to {touchpoint} {change}")
             yield from _describe(template, shares, touchpoint=format_display_name(target))
-    delays = [[rule.after for rule in each.journey.touchpoints[name].next] for each in (now, before)]
-    if list(filter(None, delays[0])) != list(filter(None, delays[1])):
-        yield _("the delay that follows changes")
 
 
 def _describe(template: str, texts: Sequence[str], **names: str) -> Iterator[str]:

@@ -12,12 +12,14 @@ from journeysim.language import _
 from journeysim.report.drawing.content import NO_SIMULATED_RESULTS, DrawingContent, TouchpointCard
 from journeysim.report.drawing.formats import (
     RESEARCH_TITLES,
+    format_display_name,
     format_duration,
     format_mean_count,
     format_share,
 )
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.rows import (
+    DELAY_GAP,
     GAP,
     GUTTER,
     MARGIN,
@@ -48,6 +50,7 @@ from journeysim.report.drawing.shapes import (
     TextRole,
     compute_line_height,
     measure_stack_height,
+    measure_widest_line,
     place_text,
     stack_texts,
     wrap_to_width,
@@ -66,6 +69,7 @@ _ARROWHEAD_SPACE = 0.17
 _BADGE_SIZE = 0.24
 _CARD_PAD = 0.13
 """Padding above and below a card's text, which keeps it clear of the badges, in inches."""
+_MIN_CARD_HEIGHT_WITH_DELAY = 0.75
 _MIN_FRONT_HEIGHT, _MIN_BACK_HEIGHT = 0.85, 0.65
 """Minimum heights of the front and back lanes, which leave room for their titles, in inches."""
 _ROW_ARROW_LENGTH = 0.3
@@ -106,10 +110,11 @@ def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
     cards, boxes, routing = row.cards, row.boxes, row.routing
     tracks = lay_out_tracks(routing, boxes)
     texts = [_build_card_texts(card, box.width) for card, box in zip(cards, boxes, strict=True)]
+    least = _MIN_CARD_HEIGHT_WITH_DELAY if any(route.delay for route in routing.straight) else 0.0
     front, back = (
         max(
             (
-                measure_stack_height(parts) + 2 * _CARD_PAD
+                max(measure_stack_height(parts) + 2 * _CARD_PAD, least)
                 for card, parts in zip(cards, texts, strict=True)
                 if card.is_front is is_front
             ),
@@ -142,7 +147,12 @@ def build_touchpoint_lane(content: DrawingContent, row: CardRow) -> Lane:
             for sign, has_sign, x, corner_y in (
                 (IconKind.MOMENT_OF_TRUTH, card.has_star, box.right, box.y),
                 (IconKind.GOLDEN, card.name in content.golden, box.x, box.y),
-                (IconKind.WORST, card.name == content.worst, box.x, box.bottom),
+                (
+                    IconKind.WORST,
+                    content.worst in (("step", card.name), ("queue", card.name)),
+                    box.x,
+                    box.bottom,
+                ),
             ):
                 if has_sign:
                     yield Icon(
@@ -200,7 +210,7 @@ def _format_link_label(link: RowLink) -> str:
     The label has the target's number, its title and the share of customers.
     """
     target = f"{link.target.number} {link.target.title}"
-    share = _format_share_label(link.route)
+    share = _format_route_label(link.route)
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
@@ -361,7 +371,14 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
     """Return the wrapped text lines of a touchpoint's box in the diagram, from top to bottom."""
     inner = width - 2 * PAD
     planned, simulated = card.planned, card.simulated or NO_SIMULATED_RESULTS
-    # The map's shares apply to the customers who are served.
+    lost_by_name = sum(share for _name, kind, share in planned.outcomes if kind == "loss") * (
+        1 - card.fail_share
+    )
+    marks = {"success": ("✓ ", TextRole.BETTER), "loss": ("✗ ", TextRole.WORSE), None: ("", TextRole.PLAIN)}
+    outcomes = [
+        (f"{marks[kind][0]}{format_share(share)} {format_display_name(name)}", marks[kind][1])
+        for name, kind, share in planned.outcomes
+    ]
     served = 1 - np.nansum([simulated.gave_up_share, simulated.turned_away_share])
     tags = [
         (text.format(share=format_share(share)), ink)
@@ -369,13 +386,14 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
             (planned.start_share, 0.005, _("▸ {share} start here"), TextRole.PLAIN),
             (card.fail_share, 0.0, _("{share} fail"), TextRole.PLAIN),
             (planned.finish_share * served, 0.005, _("✓ {share} finish here"), TextRole.BETTER),
-            (planned.loss_share * served, 0.0, _("✗ {share} drop out"), TextRole.WORSE),
+            ((planned.loss_share - lost_by_name) * served, 1e-9, _("✗ {share} drop out"), TextRole.WORSE),
             (simulated.gave_up_share, 0.0, _("✗ {share} give up"), TextRole.WORSE),
             (simulated.turned_away_share, 0.0, _("✗ {share} turned away"), TextRole.WORSE),
-            (simulated.withdrawn_share, 0.0, _("✗ {share} withdraw"), TextRole.WORSE),
+            (simulated.withdrawn_share, 0.005, _("✗ {share} withdraw while waiting"), TextRole.WORSE),
         )
         if share > least
     ]
+    tags += outcomes
     tags += [
         (text.format(n=format_value(value)), ink)
         for value, format_value, text, ink in (
@@ -391,7 +409,7 @@ def _build_card_texts(card: TouchpointCard, width: float) -> list[StyledLines]:
         ((str(card.number),) if card.number else (), NAME_FONT, TextRole.FAINT),
         (wrap_to_width(card.title, NAME_FONT, inner, 6), NAME_FONT, TextRole.STRONG),
         (wrap_to_width(card.channel, SMALL_FONT, inner, 2), SMALL_FONT, TextRole.FAINT),
-        *((wrap_to_width(tag, SMALL_FONT, inner + PAD, 2), SMALL_FONT, ink) for tag, ink in tags),
+        *((wrap_to_width(tag, SMALL_FONT, inner + PAD, 4), SMALL_FONT, ink) for tag, ink in tags),
     ]
 
 
@@ -474,17 +492,27 @@ def _place_route_labels(
     Each label is just before the route's target. A route that all customers take has no label.
     """
     for route, source in _iter_straight_routes(routing, card_boxes):
-        yield from _place_straight_label(route, source, GAP)
+        gap = GAP + DELAY_GAP * bool(route.delay)
+        yield from _place_straight_label(route, source, gap)
+        delay = [(wrap_to_width(route.delay, SMALL_FONT, gap - 0.04, 3), SMALL_FONT, TextRole.STRONG)]
+        yield from stack_texts(
+            delay, source.right + gap / 2, source.y + source.height / 2 + 0.07, align=Align.CENTRE
+        )
     height = compute_line_height(SMALL_FONT)
     for port, route in _list_arrival_ports(routing):
-        if text := _format_share_label(route):
+        if text := _format_route_label(route):
             box = card_boxes[port.column]
             offset = _ARROWHEAD_SPACE - 0.02 + tracks.label_row[port] * height
             level = y + levels.compute_track_y(port.bus.channel, tracks.level[port.bus])
             top = box.y - offset - height if box.y > level else box.bottom + offset
-            yield place_text(
-                (text,), SMALL_FONT, tracks.port_x[port], top, align=Align.CENTRE, has_background=True
-            )
+            lines = wrap_to_width(text, SMALL_FONT, box.width + GAP - 0.04, 1)
+            half = measure_widest_line(lines, SMALL_FONT) / 2 - GAP / 2 + 0.02
+            x = min(max(tracks.port_x[port], box.x + half), box.right - half)
+            yield place_text(lines, SMALL_FONT, x, top, align=Align.CENTRE, has_background=True)
+
+
+def _format_route_label(route: DrawnRoute) -> str:
+    return _(", ").join(filter(None, (_format_share_label(route), route.delay)))
 
 
 def _format_share_label(route: DrawnRoute) -> str:

@@ -122,8 +122,7 @@ def _build_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]:
     yield build_changes_lane(row)
     yield build_queue_lane(row)
     yield build_staff_lane(row)
-    if content.has_results:
-        yield build_emotion_lane(content, row)
+    yield build_emotion_lane(content, row)
     yield from _build_metric_lanes(content, row)
 
 
@@ -214,7 +213,7 @@ def _list_legend_entries(content: DrawingContent) -> Iterator[tuple[IconKind | S
         (False in kinds, IconKind.PERSON, _("staff")),
         (True in kinds, IconKind.MACHINE, _("machines")),
         (RouteKind.DIRECT in route_kinds, StrokeKind.ROUTE, onward),
-        (RouteKind.LATER in route_kinds, StrokeKind.LATER, _("on a later day")),
+        (RouteKind.LATER in route_kinds, StrokeKind.LATER, _("after a delay")),
         (
             RouteKind.OCCASIONAL in route_kinds,
             StrokeKind.OCCASIONAL,
@@ -271,7 +270,7 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
     )
     yield lane(
         _("Customers"),
-        _("per 100 visits"),
+        _("per 100 cases"),
         format_mean_count,
         content.scales.per_hundred,
         lambda plan, run: (plan.per_hundred, run.per_hundred, math.nan),

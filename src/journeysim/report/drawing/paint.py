@@ -1,6 +1,6 @@
 """Rendering of a laid-out journey diagram with matplotlib.
 
-This module chooses colours and draws details such as rounded corners and faces. Positions come from `layout`.
+This module chooses colours and draws details such as corners and badges. Positions come from `layout`.
 """
 
 from __future__ import annotations
@@ -13,47 +13,28 @@ import matplotlib.patches as patches
 from matplotlib import rc_context
 from matplotlib.artist import Artist
 from matplotlib.figure import Figure
-from matplotlib.path import Path as Outline
+from matplotlib.path import Path
 from matplotlib.text import Text
 
 from journeysim.report.drawing.shapes import (
-    POINTS_PER_INCH,
     Box,
     Drawing,
     Icon,
     IconKind,
+    Outline,
     Panel,
     PanelKind,
     Polyline,
-    Ribbon,
     Shape,
     StrokeKind,
     TextBlock,
-    TextRole,
-    compute_line_height,
 )
 from journeysim.report.sheet import list_font_families, quiet_style
-from journeysim.tones import BETTER, WORSE
 
 _BACKGROUND = "#FFFFFF"
 # Dark enough for white text. In greyscale, stages can still be identified by position and name.
 _STAGE_COLOURS = ("#24486B", "#2F6F73", "#5B4A7D", "#8A4B32", "#4A6132", "#7A3B5E", "#3C5A8C")
-_TEXT_COLOURS = {
-    TextRole.STRONG: "#16202B",
-    TextRole.PLAIN: "#36424F",
-    TextRole.FAINT: "#5C6874",
-    TextRole.ON_DARK: "#FFFFFF",
-    TextRole.ACCENT: "#0B3C66",
-    TextRole.BETTER: BETTER.colour,
-    TextRole.WORSE: WORSE.colour,
-    TextRole.GOLDEN: "#7A5600",
-}
-_ROUTE_COLOUR, _VISIBILITY_COLOUR, _EMOTION_COLOUR, _LOST_COLOUR = (
-    "#62707E",
-    "#16202B",
-    "#0B3C66",
-    WORSE.colour,
-)
+_ROUTE_COLOUR, _VISIBILITY_COLOUR, _SIMULATED_COLOUR = "#62707E", "#16202B", "#0B3C66"
 _WORST_COLOUR, _GOLDEN_COLOUR, _BEFORE_COLOUR = "#D55E00", "#E6A700", "#9AA3AC"
 _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
     StrokeKind.ROUTE: (_ROUTE_COLOUR, "-"),
@@ -61,18 +42,9 @@ _STROKE_STYLES: dict[StrokeKind, tuple[str, object]] = {
     StrokeKind.OCCASIONAL: ("#8C98A4", (0, (1, 1.6))),
     StrokeKind.VISIBILITY: (_VISIBILITY_COLOUR, (0, (6, 3))),
     StrokeKind.LANE: ("#C9D0D7", "-"),
-    StrokeKind.GRID: ("#D7DDE3", "-"),
-    StrokeKind.ZERO: ("#7C8894", "-"),
-    StrokeKind.EMOTION: (_EMOTION_COLOUR, "-"),
-    StrokeKind.BEFORE: (_BEFORE_COLOUR, (0, (3, 1.5))),
-    StrokeKind.LOST: (_LOST_COLOUR, (0, (4, 2))),
-    StrokeKind.SHIFT: (_EMOTION_COLOUR, "-"),
-    StrokeKind.LEADER: ("#36424F", (0, (2, 2))),
 }
 _ROUTE_STROKES = (StrokeKind.ROUTE, StrokeKind.LATER, StrokeKind.OCCASIONAL)
 _CORNER_RADIUS = 0.06
-_ASCENT = 0.96
-"""Distance from the top of a text line to its baseline, as a multiple of the font size."""
 
 
 class _DrawingFigure(Figure):
@@ -108,10 +80,18 @@ def _paint_shape(shape: Shape) -> Sequence[Artist]:
         return _paint_panel(shape)
     if isinstance(shape, Polyline):
         return _paint_polyline(shape)
-    if isinstance(shape, Ribbon):
-        corners = [*shape.upper, *reversed(shape.lower)]
-        return [_make_polygon(corners, "#BBD2E6")]
+    if isinstance(shape, Outline):
+        return [_paint_outline(shape)]
     return _ICON_PAINTERS[shape.sign](shape)
+
+
+def _paint_outline(shape: Outline) -> patches.Polygon:
+    return patches.Polygon(
+        shape.points, closed=bool(shape.fill), facecolor=shape.fill or "none",
+        edgecolor=shape.stroke or "none", linewidth=shape.width,
+        linestyle=(0, [each / shape.width for each in shape.dash]) if shape.dash else "-",
+        capstyle="butt" if shape.dash else "round", joinstyle="round",
+    )  # fmt: skip
 
 
 def _paint_text(block: TextBlock) -> list[Artist]:
@@ -121,15 +101,11 @@ def _paint_text(block: TextBlock) -> list[Artist]:
         padding = 0.02
         paper = Box(box.x - padding, box.y + padding, box.width + 2 * padding, box.height - 2 * padding)
         artists.append(_make_rectangle(paper, face="#F7F9FB"))
-    x = {"left": box.x, "center": box.middle, "right": box.right}[block.align]
-    for number, line in enumerate(block.lines):
-        baseline = (
-            box.y + number * compute_line_height(block.font) + block.font.size * _ASCENT / POINTS_PER_INCH
-        )
+    for x, baseline, line in block.list_lines():
         artists.append(
             Text(
                 x, baseline, line,
-                color=_TEXT_COLOURS[block.ink], size=block.font.size,
+                color=block.colour, size=block.font.size,
                 family=[*list_font_families(), "sans-serif"],  # an SVG's reader may have none of our fonts
                 weight="bold" if block.font.bold else "normal",
                 horizontalalignment=block.align.value, verticalalignment="baseline", parse_math=False,
@@ -159,18 +135,12 @@ def _paint_panel(panel: Panel) -> list[Artist]:
     if panel.surface is PanelKind.PLANNED:
         return [_make_rectangle(box, face=_BACKGROUND, edge="#5C6874", width=0.9)]
     if panel.surface is PanelKind.CHANGE:
-        face, edge = (panel.tone.tint, panel.tone.colour) if panel.tone else (_BACKGROUND, "#5C6874")
-        return [_make_rounded_box(box, face=face, edge=edge, width=0.8)]
-    if panel.surface is PanelKind.PAIN:
-        colour = (panel.tone or WORSE).colour
-        return [patches.Circle((box.middle, box.y + box.height / 2), box.width / 2, color=colour)]
+        return [_make_rounded_box(box, face=_BACKGROUND, edge="#5C6874", width=0.8)]
     faces = {
         PanelKind.BEFORE: _BEFORE_COLOUR,
         PanelKind.RESEARCH: "#FFF3B8",
-        PanelKind.AFTERWARDS: "#F1F3F5",
-        PanelKind.AFTERWARDS_TITLE: "#16202B",
         PanelKind.BAND: _lighten_colour(tone),
-        PanelKind.SIMULATED: _EMOTION_COLOUR,
+        PanelKind.SIMULATED: _SIMULATED_COLOUR,
         PanelKind.TAIL: "#9DB6CC",
     }
     return [_make_rectangle(box, face=faces[panel.surface])]
@@ -178,7 +148,7 @@ def _paint_panel(panel: Panel) -> list[Artist]:
 
 def _paint_polyline(path: Polyline) -> list[Artist]:
     colour, dash = _STROKE_STYLES[path.stroke]
-    colour, points = path.tone.colour if path.tone else colour, list(path.points)
+    points = list(path.points)
     artists: list[Artist] = []
     head = 0.06 + path.width * 0.018
     if path.has_arrow:
@@ -190,7 +160,7 @@ def _paint_polyline(path: Polyline) -> list[Artist]:
         right = (x1 - dx * head + dy * wing, y1 - dy * head - dx * wing)
         artists.append(_make_polygon([(x1, y1), left, right], colour))
         points[-1] = (x1 - dx * head * 0.8, y1 - dy * head * 0.8)
-    outline = _round_corners(points) if path.stroke in _ROUTE_STROKES else Outline(points)
+    outline = _round_corners(points) if path.stroke in _ROUTE_STROKES else Path(points)
     line = patches.PathPatch(
         outline, facecolor="none", edgecolor=colour, linewidth=path.width, linestyle=dash,
         capstyle="butt", joinstyle="round",
@@ -198,14 +168,14 @@ def _paint_polyline(path: Polyline) -> list[Artist]:
     return [line, *artists]
 
 
-def _round_corners(points: Sequence[tuple[float, float]]) -> Outline:
+def _round_corners(points: Sequence[tuple[float, float]]) -> Path:
     """Return a path through the points with rounded corners, using smaller radii on short segments."""
-    vertices, codes = [points[0]], [Outline.MOVETO]
+    vertices, codes = [points[0]], [Path.MOVETO]
     for before, corner, after in zip(points, points[1:], points[2:], strict=False):
         into, out_of = _find_corner_tangent(corner, before), _find_corner_tangent(corner, after)
         vertices += [into, corner, out_of]
-        codes += [Outline.LINETO, Outline.CURVE3, Outline.CURVE3]
-    return Outline([*vertices, points[-1]], [*codes, Outline.LINETO])
+        codes += [Path.LINETO, Path.CURVE3, Path.CURVE3]
+    return Path([*vertices, points[-1]], [*codes, Path.LINETO])
 
 
 def _find_corner_tangent(corner: tuple[float, float], other: tuple[float, float]) -> tuple[float, float]:
@@ -238,38 +208,6 @@ def _lighten_colour(colour: str) -> str:
     """Return a tint that mixes 5% of the colour with 95% white."""
     parts = [int(colour[digit : digit + 2], 16) for digit in (1, 3, 5)]
     return "#" + "".join(f"{round(255 - (255 - part) * 0.05):02X}" for part in parts)
-
-
-def _paint_face(icon: Icon) -> list[Artist]:
-    """Paint a face icon that shows how customers feel.
-
-    The mouth shows the mood, and the red part of the rim shows the share of unhappy customers.
-    """
-    box, mood = icon.box, max(-1.0, min(1.0, icon.mood * 1.6))
-    colour = {IconKind.LOST_FACE: _LOST_COLOUR, IconKind.BEFORE_FACE: "#7C8894"}.get(
-        icon.sign, _EMOTION_COLOUR
-    )
-    x, y, radius = box.middle, box.y + box.height / 2, box.width / 2
-    bend, lip = radius * 0.55 * mood, y + radius * 0.36
-    corner = lip - bend * 0.3
-    mouth = Outline(
-        [(x - radius * 0.5, corner), (x, lip + bend), (x + radius * 0.5, corner)],
-        [Outline.MOVETO, Outline.CURVE3, Outline.CURVE3],
-    )
-    eyes = [
-        patches.Circle((x + side, y - radius * 0.26), radius * 0.11, facecolor=colour, edgecolor="none")
-        for side in (-radius * 0.36, radius * 0.36)
-    ]
-    width = 6 * box.width
-    angle = 360 * icon.unhappy_share if icon.unhappy_share > 0 else 0  # the share is NaN if unknown
-    rim = patches.Wedge((x, y), radius * 1.14, -90, angle - 90, width=radius * 0.34)
-    rim.set(facecolor=_LOST_COLOUR, edgecolor=_BACKGROUND, linewidth=0.4)
-    return [
-        patches.Circle((x, y), radius, facecolor=_BACKGROUND, edgecolor=colour, linewidth=min(width, 2.0)),
-        *([rim] if angle else []),
-        *eyes,
-        patches.PathPatch(mouth, facecolor="none", edgecolor=colour, linewidth=width, capstyle="round"),
-    ]
 
 
 def _make_star(icon: Icon, face: str, edge: str) -> patches.Polygon:
@@ -351,9 +289,6 @@ def _paint_machine(icon: Icon) -> list[Artist]:
 
 
 _ICON_PAINTERS: dict[IconKind, Callable[[Icon], Sequence[Artist]]] = {
-    IconKind.FACE: _paint_face,
-    IconKind.LOST_FACE: _paint_face,
-    IconKind.BEFORE_FACE: _paint_face,
     IconKind.MOMENT_OF_TRUTH: _paint_moment_of_truth,
     IconKind.PERSON: _paint_person,
     IconKind.MACHINE: _paint_machine,

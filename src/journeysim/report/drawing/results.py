@@ -4,37 +4,34 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
+from functools import reduce
+from operator import add
 
 import numpy as np
 
 from journeysim.answer import OptionResult, Run, Scorecard, get_samples
-from journeysim.branch import format_exit_name
+from journeysim.branch import compile_map
 from journeysim.report.drawing.planned import compute_planned_flows
-from journeysim.report.drawing.steps import (
-    IS_UNHAPPY,
-    ReplicatedValue,
-    has_step_sample,
-    measure_mean,
-    sample_steps,
-)
+from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
+from journeysim.report.drawing.saved_steps import WITHDRAWN
+from journeysim.report.drawing.tally import PART_KINDS, Part, Tally
 from journeysim.statistics import Estimate, estimate_mean
 from journeysim.units import FloatArray
 
 _METRICS = ("service_mean_min", "wait_mean_min", "wait_p90_min", "score_mean")
 
 
-def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedValue]]:
+def measure_touchpoints(run: Run, name: str, tally: Tally | None) -> dict[str, dict[str, ReplicatedValue]]:
     """Return the simulated metrics of each service point, with NaN for missing values.
 
-    The quantities are the `_METRICS`, the steps ``per_hundred`` visits, and the shares of the customers who
-    ``gave_up``, were ``turned_away``, were ``withdrawn`` during the next delay or were ``unhappy``. Work
+    The quantities are the `_METRICS`, the steps ``per_hundred`` cases, and the shares of the customers who
+    ``gave_up``, were ``turned_away``, were ``withdrawn`` while waiting for it or were ``unhappy``. Work
     without the customer counts its files as steps. It has a ``backlog_mean`` and either the daily growth of
     an ``overload`` or a stable ``turnaround`` in days.
     """
     option = next(each for each in run.scenario.options if each.name == name)
     visits = get_samples(run, name, "visits_per_day")
     nothing = np.full(visits.values.size, math.nan)
-    sample = sample_steps(run, option) if has_step_sample(run) else None
     overloads = Scorecard(run).overloads[name]
     growing = {step for each in overloads if each.growth_per_day for step in each.steps}
 
@@ -55,6 +52,12 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
             estimate_mean(part).mean / total if total else math.nan, visits.with_values(ratios)
         )
 
+    def count_per_hundred(point: str) -> ReplicatedValue:
+        if tally is None or not compile_map(option.journey).follow_ups:
+            return divide(100 * count_steps(point), visits.values)
+        figures = tally.parts.get(Part("queue", point)) or tally.parts.get(Part("step", point))
+        return figures.reached.scale(100 * figures.times) if figures else UNKNOWN
+
     return {
         point: {metric: average(get(point, metric)) for metric in _METRICS}
         | {
@@ -67,18 +70,27 @@ def measure_touchpoints(run: Run, name: str) -> dict[str, dict[str, ReplicatedVa
             "turnaround": average(
                 nothing if point in growing else get(point, "turnaround_days_mean", "work")
             ),
-            "per_hundred": divide(100 * count_steps(point), visits.values),
+            "per_hundred": count_per_hundred(point),
             "gave_up": average(get(point, "balked_fraction") + get(point, "reneged_fraction")),
             "turned_away": average(get(point, "rejected_fraction") + get(point, "closed_fraction")),
-            "withdrawn": divide(
-                get(format_exit_name(point, "withdrawn"), "cases_per_day", "exit"),
-                count_steps(point),
-            ),
-            "unhappy": average(nothing)
-            if sample is None
-            else measure_mean(sample.steps.filter(touchpoint=point), IS_UNHAPPY, sample.replications),
+            **_measure_cases(tally, point),
         }
         for point in option.journey.touchpoints
+    }
+
+
+def _measure_cases(tally: Tally | None, point: str) -> dict[str, ReplicatedValue]:
+    """Return a touchpoint's results from the record of cases. ``score_mean`` is its point on the curve."""
+    if tally is None:
+        return {"unhappy": UNKNOWN, "withdrawn": UNKNOWN}
+    delay, queue, step = (tally.parts.get(Part(kind, point)) for kind in PART_KINDS)
+    unhappy = [each.dissatisfied for each in (queue, step) if each]
+    withdrawn = [n for (part, cause), n in tally.endings.items() if (part.place, cause) == (point, WITHDRAWN)]
+    waiting = max((each.reached.value for each in (delay, step) if each), default=0.0) or math.nan
+    return {
+        "score_mean": step.score if step and step.is_rated else UNKNOWN,
+        "unhappy": reduce(add, unhappy) if unhappy else UNKNOWN,
+        "withdrawn": reduce(add, withdrawn).scale(1 / waiting) if withdrawn else tally.finished.scale(0),
     }
 
 

@@ -92,7 +92,7 @@ class RowRouting:
 class TrackLayout:
     """The positions of the arrow endpoints, labels and connector lines in one diagram row.
 
-    ``port_x`` is each port's x position. ``label_row`` is the row (0 or 1) of the label at each arrival port;
+    ``port_x`` is each port's x position. ``label_row`` is the row of the label at each arrival port;
     labels of close neighbours alternate between the two rows. ``level`` is the track of each bus, where 0 is
     nearest to the lane that it serves.
     """
@@ -146,6 +146,10 @@ def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
         port_x |= {port: left + gap * place for place, port in enumerate(ports)}
         rows = 1 if gap >= _WIDE_PORT_GAP else 2
         rows_here = {port: place % rows for place, port in enumerate(ports) if port.route is not None}
+        # The label of a delay is as wide as the box, so it has a row to itself.
+        delayed = [port for port in rows_here if port.route is not None and port.route.delay]
+        first = max((row + 1 for port, row in rows_here.items() if port not in delayed), default=0)
+        rows_here |= {port: first + number for number, port in enumerate(delayed)}
         label_row |= rows_here
         label_rows[channel] = max([label_rows[channel], *(row + 1 for row in rows_here.values())])
     ends = {bus: [x for port, x in port_x.items() if port.bus == bus] for bus in routing.buses}
@@ -181,6 +185,8 @@ GUTTER = 1.5
 MARGIN = 0.2
 GAP = 0.36
 """Gap between two cards, which holds the label of a straight route, in inches."""
+DELAY_GAP = 0.2
+"""Extra gap for the delay of a straight route."""
 STAGE_GAP = 0.1
 PAD = 0.1
 _MIN_CARD_WIDTH, _MAX_CARD_WIDTH = 1.24, 1.4
@@ -255,7 +261,7 @@ def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], ca
     """Build a row of touchpoint boxes, making each box wide enough for its arrows."""
     names = {card.name for card in cards}
     routing = plan_routing(cards, [route for route in routes if {route.source, route.target} <= names])
-    x = MARGIN + GUTTER
+    x, delayed = MARGIN + GUTTER, {route.source for route in routing.straight if route.delay}
     boxes: list[Box] = []
     stages: dict[int, Box] = {}
     for stage, of_stage in groupby(enumerate(cards), key=lambda numbered: numbered[1].stage):
@@ -263,7 +269,7 @@ def _build_row(cards: Sequence[TouchpointCard], routes: Sequence[DrawnRoute], ca
         for column, _ in of_stage:
             width = max(card_width, routing.compute_min_width(column))
             boxes.append(Box(x + GAP / 2, 0.0, width, 0.0))
-            x += width + GAP
+            x += width + GAP + DELAY_GAP * (cards[column].name in delayed)
         stages[stage] = Box(begin, 0.0, x - begin, 0.0)
         x += STAGE_GAP
     return CardRow(tuple(cards), tuple(boxes), stages, x - STAGE_GAP + MARGIN, routing)
@@ -285,7 +291,7 @@ def _add_row_links(row: CardRow, cards: Sequence[TouchpointCard], routes: Sequen
     )
     return replace(
         row,
-        links=tuple(link for link in links if link not in (before, after)),
+        links=tuple(link for link in links if link not in (before, after) or link.route.delay),
         before=before,
         after=after,
     )

@@ -1,10 +1,12 @@
 """Positioned shapes that make up a journey diagram, and helpers to measure and wrap text.
 
-All coordinates are in inches from the top left corner. Colours are chosen in `paint`.
+All coordinates are in inches from the top left corner. An `Outline` and a `TextBlock` know their colours, so
+that a web page can paint them too. The colours of the other shapes are chosen in `paint`.
 """
 
 from __future__ import annotations
 
+import math
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -18,7 +20,7 @@ from matplotlib.textpath import text_to_path
 from scipy.interpolate import PchipInterpolator
 
 from journeysim.report.sheet import list_font_families, wrap_lines
-from journeysim.tones import BETTER, WORSE, Tone
+from journeysim.tones import BETTER, WORSE
 
 
 @dataclass(frozen=True)
@@ -57,8 +59,20 @@ class TextRole(StrEnum):
     BETTER = "better"
     WORSE = "worse"
     GOLDEN = "golden"
+    RESEARCH = "research"
 
 
+TEXT_COLOURS = {
+    TextRole.STRONG: "#16202B",
+    TextRole.PLAIN: "#36424F",
+    TextRole.FAINT: "#5C6874",
+    TextRole.ON_DARK: "#FFFFFF",
+    TextRole.ACCENT: "#0B3C66",
+    TextRole.BETTER: BETTER.colour,
+    TextRole.WORSE: WORSE.colour,
+    TextRole.GOLDEN: "#7A5600",
+    TextRole.RESEARCH: "#6E3FA3",
+}
 TONE_INKS = {BETTER: TextRole.BETTER, WORSE: TextRole.WORSE, None: TextRole.STRONG}
 
 
@@ -89,6 +103,31 @@ class TextBlock:
     align: Align
     has_background: bool = False
 
+    @property
+    def colour(self) -> str:
+        """The colour of the letters."""
+        return TEXT_COLOURS[self.ink]
+
+    def list_lines(self) -> list[tuple[float, float, str]]:
+        """List each line with the x position to which it is aligned and the y position of its baseline."""
+        x = {Align.LEFT: self.box.x, Align.CENTRE: self.box.middle, Align.RIGHT: self.box.right}[self.align]
+        first = self.box.y + self.font.size * _ASCENT / POINTS_PER_INCH
+        return [(x, first + n * compute_line_height(self.font), line) for n, line in enumerate(self.lines)]
+
+
+Point = tuple[float, float]
+
+
+@dataclass(frozen=True)
+class Outline:
+    """A line through some points, or a polygon if it has a ``fill``. Width and dashes are in points."""
+
+    points: tuple[Point, ...]
+    fill: str = ""
+    stroke: str = ""
+    width: float = 0.0
+    dash: tuple[float, ...] = ()
+
 
 class PanelKind(StrEnum):
     """The kinds of filled area in a journey diagram."""
@@ -108,11 +147,6 @@ class PanelKind(StrEnum):
     """The highlight behind a value that clearly differs between two options."""
     RESEARCH = "research"
     """The sticky note behind a designer's text."""
-    PAIN = "pain"
-    """The disc behind the number of a pain point."""
-    AFTERWARDS = "afterwards"
-    """The last column of a persona map."""
-    AFTERWARDS_TITLE = "afterwards title"
 
 
 @dataclass(frozen=True)
@@ -126,7 +160,6 @@ class Panel:
     surface: PanelKind
     stage: int = 0
     is_highlighted: bool = False
-    tone: Tone | None = None  # of a change or a pain point
 
 
 class StrokeKind(StrEnum):
@@ -137,13 +170,6 @@ class StrokeKind(StrEnum):
     OCCASIONAL = "at times"
     VISIBILITY = "visibility"
     LANE = "lane"
-    GRID = "grid"
-    ZERO = "zero"
-    EMOTION = "emotion"
-    BEFORE = "before"
-    LOST = "lost"
-    SHIFT = "shift"
-    LEADER = "leader"
 
 
 @dataclass(frozen=True)
@@ -154,23 +180,11 @@ class Polyline:
     stroke: StrokeKind
     width: float
     has_arrow: bool = False
-    tone: Tone | None = None  # replaces the stroke's colour
-
-
-@dataclass(frozen=True)
-class Ribbon:
-    """A filled band between an upper and a lower curve that share the same x positions."""
-
-    upper: tuple[tuple[float, float], ...]
-    lower: tuple[tuple[float, float], ...]
 
 
 class IconKind(StrEnum):
     """The kinds of icon in a journey diagram."""
 
-    FACE = "face"
-    LOST_FACE = "lost face"
-    BEFORE_FACE = "before face"
     MOMENT_OF_TRUTH = "moment of truth"
     PERSON = "person"
     MACHINE = "machine"
@@ -184,22 +198,33 @@ class Icon:
 
     box: Box
     sign: IconKind
-    mood: float = 0.0  # a face's expression, from -1 to 1
-    unhappy_share: float = 0.0  # the part of a face's outline that is red
 
 
-Shape = TextBlock | Panel | Polyline | Ribbon | Icon
+Shape = TextBlock | Panel | Polyline | Outline | Icon
 
 
-_CURVE_POINTS = 24
+_CURVE_POINTS = 14
 """Number of points on a curve between two touchpoints."""
 
 
-def build_face(
-    centre: tuple[float, float], size: float, mood: float, kind: IconKind = IconKind.FACE, rim: float = 0.0
-) -> Icon:
-    """Build a face icon. Its ``mood`` must be the value that sets its height."""
-    return Icon(Box(centre[0] - size / 2, centre[1] - size / 2, size, size), kind, mood, rim)
+def trace_arc(
+    centre: Point, radius: float, start: float = 0, end: float = 360, step: float = 15
+) -> list[Point]:
+    """Return points on a circle, between two angles in degrees that run clockwise from the right."""
+    angles = np.radians(np.linspace(start, end, round((end - start) / step) + 1)).tolist()
+    return [(centre[0] + radius * math.cos(each), centre[1] + radius * math.sin(each)) for each in angles]
+
+
+def outline_box(box: Box, fill: str, stroke: str = "", radius: float = 0.0) -> Outline:
+    """Return a filled rectangle, which can have a thin border and rounded corners."""
+    radius = min(radius, box.width / 2, box.height / 2)
+    left, right, top, bottom = box.x + radius, box.right - radius, box.y + radius, box.bottom - radius
+    points = [(right, bottom), (left, bottom), (left, top), (right, top)]
+    if radius > 0:
+        points = [
+            each for n, at in enumerate(points) for each in trace_arc(at, radius, 90 * n, 90 * n + 90, 22.5)
+        ]
+    return Outline(tuple(points), fill, stroke, 0.8 if stroke else 0.0)
 
 
 def interpolate_curve(points: Mapping[float, float]) -> tuple[tuple[float, float], ...]:
@@ -217,9 +242,7 @@ def interpolate_curve(points: Mapping[float, float]) -> tuple[tuple[float, float
 
 def get_shape_top(shape: Shape) -> float:
     """Return the y position of a box's top edge, or of the first point of a line or band."""
-    if isinstance(shape, Polyline):
-        return shape.points[0][1]
-    return shape.upper[0][1] if isinstance(shape, Ribbon) else shape.box.y
+    return shape.points[0][1] if isinstance(shape, Polyline | Outline) else shape.box.y
 
 
 @dataclass(frozen=True)
@@ -235,6 +258,7 @@ class Drawing:
     shapes: tuple[Shape, ...]
     breaks: tuple[float, ...] = ()
     top: float = 0.0
+    min_sheet_height: float = 0.0
 
     def split_into_sheets(self) -> tuple[Drawing, ...]:
         """Split the diagram at its page breaks into one drawing per printed page."""
@@ -242,7 +266,7 @@ class Drawing:
         return tuple(
             Drawing(
                 self.width,
-                bottom - top,
+                max(bottom - top, self.min_sheet_height),
                 tuple(shape for shape in self.shapes if top <= get_shape_top(shape) < bottom),
                 top=top,
             )
@@ -253,6 +277,8 @@ class Drawing:
 POINTS_PER_INCH = 72
 LINE_HEIGHT = 1.32
 """Line height as a multiple of the font size: the full height of DejaVu and Noto, plus a small margin."""
+_ASCENT = 0.96
+"""Distance from the top of a text line to its baseline, as a multiple of the font size."""
 
 
 StyledLines = tuple[tuple[str, ...], Font, TextRole]
@@ -307,6 +333,11 @@ def place_text(
     left = x - width * {Align.LEFT: 0.0, Align.CENTRE: 0.5, Align.RIGHT: 1.0}[align]
     box = Box(left, y, width, len(lines) * compute_line_height(font))
     return TextBlock(tuple(lines), box, font, ink, align, has_background)
+
+
+def centre_text(text: str, font: Font, at: Point, ink: TextRole, align: Align = Align.CENTRE) -> TextBlock:
+    """Create one line of text whose height is centred on a point."""
+    return place_text((text,), font, at[0], at[1] - compute_line_height(font) / 2, align=align, ink=ink)
 
 
 def stack_texts(

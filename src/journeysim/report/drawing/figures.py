@@ -1,0 +1,269 @@
+"""The figures of a journey in a run, which both drawings and the report share.
+
+They are counted from a sample of the record of cases. Wherever the run's tables sum the same customers over
+the whole record, their figure replaces the sample's, so that a drawing never disagrees with a table.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import reduce
+from operator import add
+
+import polars as pl
+
+from journeysim.answer import Run, Scorecard, get_samples, recommend_option
+from journeysim.branch import DELAY_ARROW, UNSERVED_OUTCOME_NAMES, format_exit_name, format_unserved_cause
+from journeysim.language import _
+from journeysim.report.drawing.curve import CurvePoint
+from journeysim.report.drawing.formats import (
+    build_shown_value,
+    format_heading,
+    format_per_hundred,
+    format_score,
+)
+from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
+from journeysim.report.drawing.sample import CaseSample, sample_cases
+from journeysim.report.drawing.saved_steps import WITHDRAWN
+from journeysim.report.drawing.tally import PART_KINDS, Part, PartFigures, Tally, count_cases
+from journeysim.scenario import Option
+from journeysim.units import MINUTES_PER_DAY
+
+MIN_REACH = 0.01
+"""Share of the cases below which a part is left out."""
+_MIN_TROUBLED, _MIN_TIME_SHARE = 0.05, 0.1
+"""A queue matters if it loses or upsets this share of the cases, or takes this share of their time."""
+
+
+@dataclass(frozen=True)
+class JourneyFigures:
+    """The figures of some customers under one option, or under as-is and to-be."""
+
+    order: tuple[str, ...]  # the touchpoints that they use
+    tallies: tuple[Tally, ...]
+
+    @property
+    def worst(self) -> Part | None:
+        """The worst point, which in a comparison is that of as-is."""
+        return self.tallies[0].find_worst()
+
+    def get_reach(self, part: Part) -> float:
+        """Return the largest share of the cases that reach a part in any option."""
+        return max(each.parts[part].reached.value if part in each.parts else 0.0 for each in self.tallies)
+
+    def weigh_wait(self, part: Part) -> float:
+        """Return how much a wait matters, where 1 is enough for a column of its own."""
+        weights = [math.inf if part == self.worst else 0.0]
+        for tally in self.tallies:
+            minutes = {
+                key: each.reached.value * each.duration_min.value
+                for key, each in tally.parts.items()
+                if not each.is_parallel and each.duration_min.value > 0
+            }
+            time_share = minutes.get(part, 0.0) / (sum(minutes.values()) or 1.0)
+            troubled = max(tally.count_lost(part), tally.count_dissatisfied(part)) * (part in minutes)
+            weights += [time_share / _MIN_TIME_SHARE, troubled / _MIN_TROUBLED]
+        return max(weights)
+
+    def list_parts(self) -> list[Part]:
+        """List the steps, the delays and the queues that matter, in order."""
+        parts = (Part(kind, place) for place in self.order for kind in PART_KINDS)
+        return [
+            part
+            for part in parts
+            if any(part in each.parts for each in self.tallies) or part.kind == "step"
+            if part.kind != "queue" or self.weigh_wait(part) >= 1
+            if part.kind != "delay" or self.get_reach(part) >= MIN_REACH or part == self.worst
+        ]
+
+
+def name_part(part: Part) -> str:
+    """Return the name of a part within a sentence, such as ``the queue for “Counter”``."""
+    templates = {"delay": _("the wait for “{step}”"), "queue": _("the queue for “{step}”")}
+    return templates.get(part.kind, _("“{step}”")).format(step=format_heading(part.place))
+
+
+def describe_worst_point(figures: JourneyFigures) -> str:
+    """Name the worst point and say how many it upsets, without a full stop; empty if there is none."""
+    if figures.worst is None:
+        return ""
+    count = format_per_hundred(figures.tallies[0].count_dissatisfied(figures.worst))
+    return _("{point}, which leaves {n} in 100 dissatisfied").format(point=name_part(figures.worst), n=count)
+
+
+def build_curve_point(figures: JourneyFigures, part: Part, feeling: float | None = None) -> CurvePoint:
+    """Return a part's point on the emotion curve, with its ``feeling`` from research."""
+    parts = [each.parts.get(part) for each in figures.tallies]
+    scores = [each.score if each else UNKNOWN for each in parts]
+    return CurvePoint(
+        scores=tuple(each.value for each in scores),
+        spread=parts[0].spread if parts[0] else (math.nan, math.nan),
+        has_face=any(each and each.is_rated for each in parts),
+        is_changed=build_shown_value(scores[::-1], format_score).is_changed,
+        feeling=feeling,
+    )
+
+
+def count_personas(sample: CaseSample) -> pl.DataFrame:
+    """Return the number of ``cases`` of each ``segment`` and ``need`` that end, the commonest first."""
+    if sample.ledger.is_empty():
+        return pl.DataFrame(schema={"segment": pl.String, "need": pl.String, "cases": pl.Int64})
+    counts = sample.ledger.drop_nulls("case_outcome").group_by("segment", "need").agg(cases=pl.len())
+    return counts.sort("cases", "segment", "need", descending=[True, False, False])
+
+
+def choose_default_need(run: Run, sample: CaseSample) -> str | None:
+    """Return the need that the answer names or else the commonest; None if no case ends."""
+    counts = count_personas(sample).group_by("need").agg(pl.col("cases").sum())
+    needs: list[str] = counts.sort("cases", "need", descending=[True, False])["need"].to_list()
+    if len(needs) > 1:
+        card, subject = Scorecard(run), recommend_option(run, "page").subject
+        options = [option for option in card.others if subject in (None, option.name)]
+        effects = (effect for option in options for effect in card.list_key_effects(option))
+        named = [each.key.name for each in effects if each.key.scope == "need" and each.is_significant]
+        needs = [*filter(needs.__contains__, named), *needs]
+    return next(iter(needs), None)
+
+
+def measure_journey(
+    run: Run, options: Sequence[Option], segment: str | None, need: str | None
+) -> JourneyFigures:
+    """Return the figures of a segment and a need, where None matches any. As-is is the first option."""
+    order, tallies = count_cases(sample_cases(run, options), segment, need)
+    if run.scenario.baseline_option.branches == 1:
+        tallies = [_TableReader(run, each, segment, need).correct() for each in tallies]
+    return JourneyFigures(tuple(order), tuple(tallies))
+
+
+class _TableReader:
+    """Replaces the figures of a sample with those that the run's tables have for the same customers."""
+
+    def __init__(self, run: Run, tally: Tally, segment: str | None, need: str | None) -> None:
+        self.run, self.tally, journey = run, tally, tally.sample.option.journey
+        is_other = pl.lit(False)
+        for column, name in (("segment", segment), ("need", need)):
+            is_other |= pl.col(column) != name if name else False
+        self.shared = set(tally.sample.ledger.filter(is_other)["place"].unique())
+        is_whole_need = segment is None or len(journey.segments) == 1
+        only = next(iter(journey.needs)) if len(journey.needs) == 1 else None
+        self.need = (need or only or "") if is_whole_need else ""
+        self.cases = self._get("cases_per_day", "need", self.need)
+        self.result = next(each for each in run.options if each.name == tally.sample.option.name)
+
+    def _get(self, metric: str, scope: str = "all", name: str = "") -> ReplicatedValue:
+        return ReplicatedValue.of(get_samples(self.run, self.tally.sample.option.name, metric, scope, name))
+
+    def _list_rows(self, part: Part) -> list[tuple[str, str]]:
+        """Return the scopes and names of a part's rows in the table by step and delay."""
+        if part.kind != "delay":
+            return [("need_step", format_exit_name(self.need, part.place))]
+        start, end = format_exit_name(self.need, ""), DELAY_ARROW + part.place
+        names = (
+            name for name in self.result.by("need_delay") if name.startswith(start) and name.endswith(end)
+        )
+        return [("need_delay", name) for name in names] or [("need_delay", "")]
+
+    def _average(self, part: Part, *metrics: str) -> ReplicatedValue:
+        """Return the mean of a part's rows, with the first of the metrics that each row has."""
+        rows = [
+            (self._get("reached_per_day", *row).value, _choose_known(*(self._get(m, *row) for m in metrics)))
+            for row in self._list_rows(part)
+        ]
+        rows = [row for row in rows if row[0] > 0] or rows
+        total = sum(weight for weight, _mean in rows) or math.nan
+        return reduce(add, (mean.scale(weight / total) for weight, mean in rows))
+
+    def correct(self) -> Tally:
+        tally = replace(self.tally, parts={part: self._correct_part(part) for part in self.tally.parts})
+        if self.cases.value > 0:
+            return self._correct_cases(tally)
+        has_one_visit = all(part.kind != "delay" for part in tally.parts)
+        return self._correct_visits(tally) if has_one_visit else tally
+
+    def _correct_part(self, part: Part) -> PartFigures:
+        parts = self.tally.parts
+        figures, queue = parts[part], parts.get(Part("queue", part.place))
+        duration, reached, dissatisfied = figures.duration_min, figures.reached, figures.dissatisfied
+        table = self._average(part, "dissatisfied_fraction")
+        if part.kind == "delay" or queue is None:
+            duration = _choose_known(
+                self._average(part, "full_duration_mean_min", "duration_mean_min"), duration
+            )
+            dissatisfied = _choose_known(table, dissatisfied)
+        else:
+            if part.place not in self.shared:
+                metric = "wait_mean_min" if part.kind == "queue" else "service_mean_min"
+                duration = _choose_known(self._get(metric, "touchpoint", part.place), duration)
+            # The table has one row for a step and its queue.
+            both = sum(self.tally.count_dissatisfied(Part(kind, part.place)) for kind in PART_KINDS[1:])
+            if both > 0:
+                dissatisfied = _choose_known(
+                    table.scale(dissatisfied.value * queue.reached.value / both), dissatisfied
+                )
+        funnel = (
+            self._get("cases_per_day", "need_funnel", format_exit_name(self.need, part.place)) / self.cases
+        )
+        if part.kind != "delay" and funnel.value > 0:
+            arriving = (queue or figures).reached.value
+            reached = funnel.scale(reached.value / arriving if arriving else 1.0)
+        return replace(figures, duration_min=duration, reached=reached, dissatisfied=dissatisfied)
+
+    def _correct_cases(self, tally: Tally) -> Tally:
+        """Take the endings of a need with outcomes from the funnel and the table by step and delay."""
+        endings, nothing = {}, self.cases.scale(0)
+        for part, cause in tally.endings:
+            listed = self._get("cases_per_day", "need_exit", format_exit_name(self.need, part.place, cause))
+            # The funnel lists what ends in a wait under the step before it.
+            if part.kind != "delay" and cause != WITHDRAWN and listed.value > 0:
+                endings[part, cause] = listed / self.cases
+        for key in [key for key in tally.endings if key not in endings]:
+            rows = self._list_rows(key[0])
+            here = [other for other in tally.endings if self._list_rows(other[0]) == rows]
+            ended = sum((self._get("ended_per_day", *row) for row in rows), nothing) / self.cases
+            known = [other for other in here if other[0].kind != "delay" and other[1] != WITHDRAWN]
+            rest = sum((endings[other].scale(-1) for other in known if other in endings), ended)
+            sampled = sum(tally.endings[other].value for other in here if other not in known or other == key)
+            estimate = nothing.scale(0, tally.endings[key].value)
+            endings[key] = _choose_known(rest.scale(tally.endings[key].value / sampled), estimate)
+        successes = self._get("success_fraction", "need", self.need)
+        finished = sum((n for (_part, cause), n in endings.items() if cause in tally.successes), nothing)
+        days = self._get("days_to_success_mean", "need", self.need)
+        tally, parts = replace(tally, endings=endings), dict(tally.parts)
+        for queue in [part for part in parts if part.kind == "queue" and Part("step", part.place) in parts]:
+            # If nobody leaves a queue for another step, those who are not lost in it are served.
+            step, sampled_parts = Part("step", queue.place), self.tally.parts
+            leaving = sampled_parts[queue].reached.value - sampled_parts[step].reached.value
+            if not parts[queue].is_parallel and leaving < 1.5 * self.tally.count_lost(queue) + 0.005:
+                parts[step] = replace(
+                    parts[step], reached=parts[queue].reached.scale(1, -tally.count_lost(queue))
+                )
+        return replace(
+            tally,
+            parts=parts,
+            finished=successes if successes.value > 0 else finished,
+            duration_min=days.scale(MINUTES_PER_DAY) if days.value > 2 else tally.duration_min,
+        )
+
+    def _correct_visits(self, tally: Tally) -> Tally:
+        """Take the endings of cases that are single visits from the results by need or for all visits."""
+        scope = ("need", self.need) if self.shared else ("all", "")
+        satisfied = self._get("good_visits_fraction", *scope)
+        tally = replace(tally, dissatisfied=_choose_known(satisfied.scale(-1, 1), tally.dissatisfied))
+        if self.shared or math.isnan(satisfied.value):
+            return tally
+        shares = {
+            format_unserved_cause(name): self._get(f"{name}_fraction") for name in UNSERVED_OUTCOME_NAMES
+        }
+        endings = {}
+        for (part, cause), share in tally.endings.items():
+            sampled = sum(other.value for key, other in tally.endings.items() if key[1] == cause)
+            estimate = satisfied.scale(0, share.value)
+            endings[part, cause] = shares[cause].scale(share.value / sampled) if cause in shares else estimate
+        lost = (share for (_part, cause), share in endings.items() if cause not in tally.successes)
+        return replace(tally, endings=endings, finished=sum(lost, satisfied.scale(0)).scale(-1, 1))
+
+
+def _choose_known(*values: ReplicatedValue) -> ReplicatedValue:
+    return next((each for each in values if not math.isnan(each.value)), values[-1])

@@ -1,0 +1,138 @@
+"""The part of a run's record of cases from which the drawings count customers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+import polars as pl
+
+from journeysim.answer import Run
+from journeysim.answer.replay import is_of_earlier_version
+from journeysim.branch import list_open_days, list_warm_up_days
+from journeysim.language import _
+from journeysim.market import apply_parameter_sample, project_options
+from journeysim.report.drawing.saved_steps import convert_steps_to_ledger
+from journeysim.running.tasks import build_branch_tasks, build_market_task
+from journeysim.scenario import Option, Scenario
+
+_MAX_VISITS = 120_000
+"""Number of visits above which further replications are left out, to keep drawing fast."""
+_VISITS_PER_CASE_DAY = 1_000
+"""Visits that take as long to simulate as one day of a map with multi-visit cases, which runs day by day."""
+_MIN_REPLICATIONS = 4
+"""Number of replications from which options are compared by replication, even if the run has more."""
+_MAX_MARKET_VISITS, _MIN_MONTHS, _MAX_MONTHS = 50_000, 3, 12
+_BATCHES = 8
+"""Number of periods into which a small sample is divided, so that options can be compared."""
+
+
+@dataclass(frozen=True)
+class CaseSample:
+    """The ledger of one option's first replications or, in a market, of the first months of the first."""
+
+    option: Option  # with the map of the largest branch
+    ledger: pl.DataFrame  # see `build_ledger_table`; also has ``replication`` and ``batch``
+    batches: int  # the replications or periods by which options are paired
+    replications: int
+    months: int  # 0 without a market
+
+
+def find_largest_branch(scenario: Scenario) -> int:
+    """Return the index of our bank's open branch with the most customers in the baseline."""
+    market = scenario.baseline_option.market
+    branches = () if market is None else market.banks[0].branches
+    sizes = [branch.customers if branch.journey.arrivals.scale else -1 for branch in branches]
+    return sizes.index(max(sizes)) if sizes else 0
+
+
+def select_largest_branch(scenario: Scenario, option: Option) -> Option:
+    """Return the option with its branch settings taken from our bank's largest branch."""
+    if option.market is None or not (index := find_largest_branch(scenario)):
+        return option
+    journey = option.market.banks[0].branches[index].journey
+    days = list_open_days(journey, option.market.first_day, len(option.days))
+    return replace(option, journey=journey, days=days or option.days)
+
+
+def has_case_sample(run: Run) -> bool:
+    """Return whether a run saved its steps or can be simulated again, which custom rules prevent."""
+    return _uses_saved_steps(run) or not run.has_own_rules
+
+
+def _uses_saved_steps(run: Run) -> bool:
+    """Return whether the run has steps of one branch that a replay might not reproduce."""
+    is_saved = run.has_steps and run.scenario.baseline_option.branches == 1
+    return is_saved and (run.has_own_rules or is_of_earlier_version(run))
+
+
+def describe_replay(run: Run) -> list[str]:
+    """Return a warning if the drawings simulate a run of another version again."""
+    warning = _("This run was saved by another version and simulated again, so the figures may differ.")
+    is_replayed = has_case_sample(run) and not _uses_saved_steps(run)
+    return [warning] if is_replayed and is_of_earlier_version(run) else []
+
+
+def sample_cases(run: Run, options: Sequence[Option]) -> list[CaseSample]:
+    """Return the cases of some options, which are cached on the run as its own tables are."""
+    cached: dict[str, CaseSample] = vars(run).setdefault("_case_samples", {})
+    if missing := [option for option in options if option.name not in cached]:
+        cached.update((each.option.name, each) for each in _collect_samples(run, missing))
+    return [cached[option.name] for option in options]
+
+
+def _collect_samples(run: Run, options: Sequence[Option]) -> Iterator[CaseSample]:
+    scenario, baseline = run.scenario, run.scenario.baseline_option
+    visits = len(baseline.days) * max(run.baseline.metrics["visits_per_day"].mean, 1.0)
+    months = 0 if baseline.market is None else baseline.market.months
+    if list_warm_up_days(baseline.journey, baseline.days[0]) and not months:
+        visits += len(baseline.days) * _VISITS_PER_CASE_DAY
+    count = min(scenario.replications, max(1, int(_MAX_VISITS / visits)))
+    if _uses_saved_steps(run):
+        steps = run.steps.filter(pl.col("replication") < count)
+        ledgers = [convert_steps_to_ledger(steps.filter(option=each.name), each.journey) for each in options]
+    elif months:
+        affordable = max(_MIN_MONTHS, int(months * _MAX_MARKET_VISITS / visits))
+        count, months = 1, min(months, _MAX_MONTHS, affordable)
+        ledgers = [*_replay_market(run, options, months)]
+    else:
+        tasks = {task.option: task for task in build_branch_tasks(scenario, run.engine, steps="ledger")}
+        ledgers = [
+            pl.concat(
+                result.steps.with_columns(replication=pl.lit(number))
+                for number in range(count)
+                for result in tasks[each.name].run_replication(number)
+                if result.steps is not None
+            )
+            for each in options
+        ]
+    batch, batches = pl.col("replication"), count
+    if count < min(scenario.replications, _MIN_REPLICATIONS) or (count == 1 and run.recorded_days):
+        # The day on which a case begins is the same in all options.
+        days = len(baseline.days) * (months / baseline.market.months if baseline.market else 1)
+        span = baseline.days[max(int(days) - 1, 0)].number - baseline.days[0].number + 1
+        batches = min(_BATCHES, span)
+        batch = (pl.col("day") * batches // span).clip(0, batches - 1)
+    for option, ledger in zip(options, ledgers, strict=True):
+        largest = select_largest_branch(scenario, option)
+        yield CaseSample(largest, ledger.with_columns(batch=batch), batches, count, months)
+
+
+def _replay_market(run: Run, options: Sequence[Option], months: int) -> Iterator[pl.DataFrame]:
+    """Yield each option's ledger of the largest branch in the first months of the first replication."""
+    task = build_market_task(run.scenario, run.engine)
+    names = [each.name for each in task.alternatives]
+    sampled, _drawn = apply_parameter_sample(task.alternatives, task.baseline, task.seed, 0, task.sampling)
+    projections = project_options(
+        [replace(each, market=replace(each.market, months=months)) for each in sampled],
+        task.baseline,
+        seed=task.seed,
+        replication=0,
+        target_wait_min=task.target_wait_min,
+        keep_steps="ledger",
+        only=[names.index(option.name) for option in options],
+    )
+    for projection in projections:
+        branch = projection.option_state.get_our_branches()[find_largest_branch(run.scenario)]
+        ledger = branch.build_steps_table(with_branch_name=False)
+        yield pl.DataFrame() if ledger is None else ledger.with_columns(replication=0)

@@ -1,0 +1,162 @@
+"""Layout of a slide's columns: their widths, their stages and names, and the stripes behind waits."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from itertools import accumulate, groupby
+
+import numpy as np
+
+from journeysim.language import _
+from journeysim.report.drawing.shapes import (
+    Align,
+    Box,
+    Font,
+    Outline,
+    Shape,
+    TextBlock,
+    TextRole,
+    centre_text,
+    compute_line_height,
+    measure_text,
+    outline_box,
+    place_text,
+    wrap_to_width,
+)
+from journeysim.report.drawing.slide.content import Column, SlideContent
+from journeysim.report.drawing.slide.labels import (
+    GAP,
+    MIN_FONT_SIZE,
+    Room,
+    choose_font,
+    measure_longest_word,
+    share_room,
+)
+
+WAIT_COLOUR, _WORST_COLOUR, _FOCUS_COLOUR, _STAGE_COLOUR = "#F5F3EC", "#FCECE7", "#E6F5F1", "#33475B"
+CAPTION_HEIGHT = 0.19
+_MIN_WIDTHS = {"step": 0.42, "end": 0.5, "back": 0.6, "queue": 0.44, "delay": 0.4}
+_SMALL_BOLD = Font(MIN_FONT_SIZE, bold=True)
+_TIP = 0.09
+"""Length of the point of a stage's arrow, in inches."""
+
+
+def _group_stages(columns: Sequence[Column]) -> list[tuple[str, list[int]]]:
+    """Return each stage with the indices of its columns; nothing if the stages only repeat the steps."""
+    if all(each.stage == each.title for each in columns if each.parts):
+        return []
+    groups = groupby(range(len(columns)), lambda number: columns[number].stage)
+    return [(stage, [*numbers]) for stage, numbers in groups]
+
+
+def _has_name(column: Column) -> bool:
+    return column.kind not in ("queue", "delay")
+
+
+def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[Box, ...]:
+    """Return the horizontal extent of each column. Each gets what its texts need, and a part of the rest."""
+    columns = content.columns
+    widths = np.array([_MIN_WIDTHS[each.kind] for each in columns])
+    for number, column in enumerate(columns):
+        if _has_name(column):
+            # A name can spread over half of each wait beside it.
+            beside = [each for each in columns[max(number - 1, 0) : number + 2] if not _has_name(each)]
+            titles = [column.title, *(title for title, _detail in content.bands[0].cells[number].work)]
+            need = max(measure_longest_word(title, Font(9, bold=True)) for title in titles)
+            need = max(need, min(measure_text(column.title, _SMALL_BOLD) / 2, 0.9)) + GAP
+            widths[number] = max(widths[number], min(need, 1.3) - 0.2 * len(beside))
+        labels = [each.label for band in content.bands for each in band.cells[number].exits]
+        need = max((measure_longest_word(label, Font(MIN_FONT_SIZE)) + GAP for label in labels), default=0.0)
+        widths[number] = max(widths[number], min(need, 0.7)) + 0.15 * (number == content.focus)
+    for stage, numbers in _group_stages(columns):
+        need = min(measure_longest_word(stage, _SMALL_BOLD), 1.2) + 2 * _TIP
+        widths[numbers] *= max(1.0, need / widths[numbers].sum())
+    if (rest := right - left - widths.sum()) > 0:
+        shares = np.array(
+            [
+                2.0 if n == content.focus else 0.6 if each.kind == "end" else 1.0
+                for n, each in enumerate(columns)
+            ]
+        )
+        widths += rest * shares / shares.sum()
+    scaled: list[float] = (widths * (right - left) / widths.sum()).tolist()
+    return tuple(
+        Box(x, 0.0, width, 0.0) for x, width in zip(accumulate(scaled, initial=left), scaled, strict=False)
+    )
+
+
+def lay_out_headings(content: SlideContent, boxes: Sequence[Box], top: float) -> tuple[list[Shape], float]:
+    """Return the arrows of the stages and the names of the steps, and their bottom edge."""
+    shapes, top = _lay_out_stages(content.columns, boxes, top)
+    named = [(column, box) for column, box in zip(content.columns, boxes, strict=True) if _has_name(column)]
+    # Names that do not fit side by side alternate between two rows.
+    for rows in (1, 2):
+        parts = [named[row::rows] for row in range(rows)]
+        rooms = [room for part in parts for room in _share_room(part, boxes)]
+        titles, widths = (
+            [column.title for part in parts for column, _box in part],
+            [each.width for each in rooms],
+        )
+        font = choose_font(titles, widths, Font(13 if len(content.bands) == 1 else 11, bold=True), 2)
+        if font is None or font.size < 10:
+            font = choose_font(titles, widths, Font(10, bold=True), 3)
+        if font is not None:
+            break
+    remaining = iter(rooms)
+    names: list[list[TextBlock]] = []
+    for part in parts:
+        blocks = [
+            next(remaining).place(
+                column.title, font or _SMALL_BOLD, top, TextRole.FAINT if column.is_wait else TextRole.STRONG
+            )
+            for column, _box in part
+        ]
+        height = max((each.box.height for each in blocks), default=0.0)
+        names.append(
+            [replace(each, box=replace(each.box, y=top + (height - each.box.height) / 2)) for each in blocks]
+        )
+        top += height + 0.03
+    return [*shapes, *(block for row in names for block in row)], top
+
+
+def _share_room(named: Sequence[tuple[Column, Box]], boxes: Sequence[Box]) -> list[Room]:
+    needs = [measure_longest_word(column.title, _SMALL_BOLD) for column, _box in named]
+    return share_room([box for _column, box in named], needs, boxes[0].x - 0.3, boxes[-1].right + 0.08)
+
+
+def _lay_out_stages(columns: Sequence[Column], boxes: Sequence[Box], top: float) -> tuple[list[Shape], float]:
+    if not (stages := _group_stages(columns)):
+        return [], top
+    spans = [(boxes[numbers[0]].x, boxes[numbers[-1]].right - 0.03) for _stage, numbers in stages]
+    titles, widths = [stage for stage, _numbers in stages], [right - left - _TIP for left, right in spans]
+    largest = Font(11, bold=True)
+    font = (
+        choose_font(titles, widths, largest, 1)
+        or choose_font(titles, widths, Font(9, bold=True), 2)
+        or _SMALL_BOLD
+    )
+    wrapped = [wrap_to_width(title, font, width) for title, width in zip(titles, widths, strict=True)]
+    bottom = top + max(map(len, wrapped)) * compute_line_height(font) + 0.07
+    middle = (top + bottom) / 2
+    shapes: list[Shape] = []
+    for lines, (left, right) in zip(wrapped, spans, strict=True):
+        corners = ((left, top), (right - _TIP, top), (right, middle), (right - _TIP, bottom), (left, bottom))
+        x, y = (left + right - _TIP / 2) / 2, middle - len(lines) * compute_line_height(font) / 2
+        shapes += [
+            Outline(corners, _STAGE_COLOUR),
+            place_text(lines, font, x, y, align=Align.CENTRE, ink=TextRole.ON_DARK),
+        ]
+    return shapes, bottom + 0.04
+
+
+def shade_waits(content: SlideContent, boxes: Sequence[Box], top: float, bottom: float) -> Iterator[Shape]:
+    """Yield a stripe for each wait, with a caption in its top `CAPTION_HEIGHT` inches."""
+    for column, box in zip(content.columns, boxes, strict=True):
+        if column.is_wait or column.is_worst or column.is_focus:
+            colour = _FOCUS_COLOUR if column.is_focus else _WORST_COLOUR if column.is_worst else WAIT_COLOUR
+            yield outline_box(Box(box.x + 0.01, top, box.width - 0.02, bottom - top), colour, radius=0.05)
+        if column.is_wait:
+            caption = _("queue") if column.kind == "queue" else _("wait")
+            font = Font(min(9.0, 9 * (box.width - 0.03) / measure_text(caption, Font(9))))
+            yield centre_text(caption, font, (box.middle, top + CAPTION_HEIGHT / 2 + 0.01), TextRole.FAINT)

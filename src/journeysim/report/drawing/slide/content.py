@@ -1,0 +1,367 @@
+"""The columns, bands and numbers of a slide, independent of its layout."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import reduce
+from operator import add
+from typing import Literal
+
+from journeysim.branch import format_unserved_cause
+from journeysim.journey import Journey
+from journeysim.language import _, gettext_noop, translate_name
+from journeysim.report.drawing.curve import CurvePoint
+from journeysim.report.drawing.figures import MIN_REACH, JourneyFigures, build_curve_point
+from journeysim.report.drawing.formats import (
+    ShownValue,
+    build_shown_value,
+    format_display_name,
+    format_dissatisfied,
+    format_duration,
+    format_heading,
+    format_option_name,
+    format_per_hundred,
+    format_research,
+    format_staff_count,
+)
+from journeysim.report.drawing.replicated import UNKNOWN, ReplicatedValue
+from journeysim.report.drawing.saved_steps import OTHER, WITHDRAWN
+from journeysim.report.drawing.tally import Part, Tally
+
+MAX_STEPS, _MAX_COLUMNS = 12, 24
+"""The steps that fit on one slide, and the columns beyond which the least important queues get none."""
+_MIN_SHOWN_EXIT = 0.005
+_MIN_RISK_RATIO = 1.25
+"""A loss is not worse merely because more customers get that far. Its risk must change by this factor."""
+
+ColumnKind = Literal["step", "queue", "delay", "back", "end"]
+EndingKind = Literal["finished", "gave_up", "lost"]
+_BUILT_IN_ENDINGS: dict[str, tuple[EndingKind, str]] = {
+    WITHDRAWN: ("gave_up", gettext_noop("withdraw")),
+    format_unserved_cause("balked"): ("gave_up", gettext_noop("abandon")),
+    format_unserved_cause("reneged"): ("gave_up", gettext_noop("abandon")),
+    format_unserved_cause("rejected"): ("lost", gettext_noop("turned away")),
+    format_unserved_cause("closed"): ("lost", gettext_noop("turned away")),
+    format_unserved_cause("in_progress"): ("lost", gettext_noop("unfinished")),
+    format_unserved_cause("failed"): ("lost", gettext_noop("fail")),
+    OTHER: ("lost", gettext_noop("end otherwise")),
+}
+
+
+@dataclass(frozen=True)
+class Column:
+    """A step, a wait or the end of the journey. Work behind the line of visibility is ``back``."""
+
+    kind: ColumnKind
+    parts: tuple[Part, ...]  # its own, followed by a queue that has no column and by work in parallel
+    title: str
+    stage: str
+    curve: CurvePoint
+    notes: tuple[str, ...] = ("",) * 4  # the action, and the designer's notes
+    is_side: bool = False  # whether customers come here during a wait, to ask about it
+    is_worst: bool = False
+    is_focus: bool = False  # whether the headline is about its change
+
+    @property
+    def place(self) -> str:
+        """The touchpoint, or the one that a wait leads to."""
+        return self.parts[0].place if self.parts else ""
+
+    @property
+    def is_wait(self) -> bool:
+        """Whether customers wait here."""
+        return self.kind in ("queue", "delay", "back")
+
+    @property
+    def work(self) -> tuple[str, ...]:
+        """The touchpoints below the line of visibility."""
+        return tuple(part.place for part in self.parts if part.kind == "step" and self.kind == "back")
+
+
+@dataclass(frozen=True)
+class Exit:
+    """The customers who leave the journey in one way."""
+
+    kind: EndingKind
+    label: str
+    share: ShownValue
+
+
+@dataclass(frozen=True)
+class Cell:
+    """One option's numbers in one column. Shares refer to all its cases."""
+
+    reached: ShownValue
+    times: float  # passages per customer who gets here
+    duration_min: ShownValue
+    dissatisfied: ShownValue
+    exits: tuple[Exit, ...]  # those that are large enough to show, the largest first
+    # The band, before and after this column:
+    finished: tuple[float, float]  # the share that has finished
+    kept: tuple[float, float]  # the share that has not been lost
+    work: tuple[tuple[str, str], ...] = ()  # the name and a detail of each piece of back-office work
+    is_rising: bool = False  # whether its backlog keeps growing
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether many of the customers who get this far skip the column."""
+        return self.reached.value < 0.9 * (self.kept[0] - self.finished[0])
+
+
+@dataclass(frozen=True)
+class Band:
+    """The flow of 100 customers under one option."""
+
+    option: str
+    title: str
+    cells: tuple[Cell, ...]
+    totals: Mapping[str, ShownValue]  # by `EndingKind`, and ``dissatisfied`` at the end
+    lost_label: str  # what happens to those who are lost without giving up
+    has_successes: bool  # whether only an outcome of the kind ``success`` counts as finishing
+    churn: ShownValue | None = None  # customers of all kinds who leave the bank in a year
+
+
+@dataclass(frozen=True)
+class SlideContent:
+    """Everything that a slide shows, in the language that was current when it was built."""
+
+    segment: str | None  # None for all
+    need: str
+    other_needs: tuple[str, ...]  # of these customers, the commonest first
+    persona: str
+    context: str
+    headline: str
+    worst_point: str  # a clause that names it; empty if there is none
+    money: str  # what to-be costs and earns
+    columns: tuple[Column, ...]
+    bands: tuple[Band, ...]  # as-is comes first
+    notes: tuple[str, ...]  # what the numbers are based on
+    figures: JourneyFigures
+
+    @property
+    def summary(self) -> str:
+        """The finding in one sentence."""
+        headline = self.headline
+        if len(self.bands) > 1:
+            headline = _("{subject}: {text}").format(subject=self.bands[1].title, text=headline)
+        return _("{headline} ({persona}).").format(persona=self.persona, headline=headline)
+
+    @property
+    def all_text(self) -> str:
+        """The texts from the map, for which fonts must be found."""
+        texts = [text for column in self.columns for text in (column.title, column.stage, *column.notes)]
+        return " ".join([self.context, self.headline, *(band.title for band in self.bands), *texts])
+
+    @property
+    def worst(self) -> int | None:
+        """The index of the worst point's column."""
+        return next((number for number, each in enumerate(self.columns) if each.is_worst), None)
+
+    @property
+    def focus(self) -> int | None:
+        """The index of the column that the headline is about."""
+        return next((number for number, each in enumerate(self.columns) if each.is_focus), self.worst)
+
+    def locate_part(self, part: Part) -> int | None:
+        """Return the index of the column that owns a part, or None if it is left out."""
+        return next((number for number, each in enumerate(self.columns) if part in each.parts), None)
+
+
+def classify_cause(cause: str, tally: Tally) -> tuple[EndingKind, str]:
+    """Return the kind and the label of a cause with which cases end."""
+    if cause in tally.successes:
+        return "finished", _("finish")
+    kind, label = _BUILT_IN_ENDINGS.get(cause, ("lost", ""))
+    return kind, _(label) if label else format_display_name(cause)
+
+
+def list_columns(figures: JourneyFigures) -> list[Column]:
+    """List the columns of a journey, without the steps that hardly anybody uses."""
+    tallies = figures.tallies
+    points = {key: point for each in tallies for key, point in each.sample.option.journey.touchpoints.items()}
+    known = {part: its for each in tallies for part, its in each.parts.items()}
+    starters = {other: name for name, point in points.items() for other in point.in_parallel}
+    parts = [
+        part
+        for part in figures.list_parts()
+        if part.place in points
+        if max(figures.get_reach(Part(kind, part.place)) for kind in (part.kind, "queue")) >= MIN_REACH
+        or (figures.worst and part.place == figures.worst.place)
+    ]
+    beside = [
+        part
+        for part in parts
+        if part.kind == "step" and part in known and known[part].is_parallel and part != figures.worst
+        if Part("step", starters.get(part.place, "")) in parts
+    ]
+    parts = [part for part in parts if part not in beside]
+    if sum(part.kind == "step" for part in parts) <= MAX_STEPS:
+        queues = sorted((part for part in parts if part.kind == "queue"), key=figures.weigh_wait)
+        dropped = [part for part in queues[: max(0, len(parts) - _MAX_COLUMNS)] if part != figures.worst]
+        parts = [part for part in parts if part not in dropped]
+    columns = []
+    for part in parts:
+        point, queue, is_step = points[part.place], Part("queue", part.place), part.kind == "step"
+        column = Column(
+            kind="back" if is_step and point.lane == "back" else part.kind,
+            parts=(part,),
+            title=format_heading(part.place),
+            stage=format_heading(point.stage),
+            curve=build_curve_point(figures, part, point.feeling if is_step else None),
+            is_worst=part == figures.worst,
+        )
+        if is_step:
+            others = [queue] if queue in known and queue not in parts else []
+            others += [other for other in beside if starters[other.place] == part.place]
+            with_notes = [points[each.place] for each in (part, *others) if each.kind == "step"]
+            rows = zip(
+                *((translate_name(each.action), *format_research(each)) for each in with_notes), strict=True
+            )
+            column = replace(
+                column,
+                parts=(part, *others),
+                notes=tuple(" · ".join(filter(None, row)) for row in rows),
+                is_side=part in known and known[part].is_parallel and point.lane == "front",
+            )
+        columns.append(column)
+    named = {cause for each in tallies for _part, cause in each.endings if cause in each.successes}
+    title = format_heading(*named) if len(named) == 1 and OTHER not in named else _("Finished")
+    scores = tuple(each.last_score.value for each in tallies)
+    curve = CurvePoint(scores, tallies[0].last_spread, has_face=True, is_changed=True)
+    return [*columns, Column("end", (), title, columns[-1].stage if columns else "", curve)]
+
+
+def build_band(tallies: Sequence[Tally], columns: Sequence[Column], rising: Collection[str]) -> Band:
+    """Build the band of the first tally, with its changes against any second one."""
+    tally = tallies[0]
+    exits = [_sum_exits(each, [part for part, _cause in each.endings]) for each in tallies]
+    lost = sorted(
+        {
+            label
+            for each in exits
+            for (kind, label), n in each.items()
+            if kind == "lost" and n.value >= _MIN_SHOWN_EXIT
+        }
+    )
+    totals = {
+        "finished": [each.finished for each in tallies],
+        **{
+            kind: [
+                _add_up([n for key, n in its.items() if key[0] == kind], each)
+                for its, each in zip(exits, tallies, strict=True)
+            ]
+            for kind in ("gave_up", "lost")
+        },
+        "dissatisfied": [each.dissatisfied for each in tallies],
+    }
+    shown = {key: build_shown_value(values, format_per_hundred) for key, values in totals.items()}
+    cells = tuple(_iter_cells(tallies, columns, rising))
+    if not any(each.kind == "lost" and each.share.is_changed for cell in cells for each in cell.exits):
+        shown["lost"] = replace(shown["lost"], is_changed=False)
+    return Band(
+        option=tally.sample.option.name,
+        title=format_option_name(tally.sample.option.name),
+        cells=cells,
+        totals=shown,
+        lost_label=lost[0] if len(lost) == 1 else _("other losses"),
+        has_successes=OTHER not in tally.successes,
+    )
+
+
+def _add_up(shares: Sequence[ReplicatedValue], tally: Tally) -> ReplicatedValue:
+    return reduce(add, shares) if shares else tally.finished.scale(0)
+
+
+def _sum_exits(tally: Tally, parts: Collection[Part]) -> dict[tuple[EndingKind, str], ReplicatedValue]:
+    """Return the shares of the cases that leave in some parts without finishing, by kind and label."""
+    shares: dict[tuple[EndingKind, str], list[ReplicatedValue]] = {}
+    for (part, cause), share in tally.endings.items():
+        if part in parts and cause not in tally.successes:
+            shares.setdefault(classify_cause(cause, tally), []).append(share)
+    return {key: _add_up(its, tally) for key, its in shares.items()}
+
+
+def _iter_cells(
+    tallies: Sequence[Tally], columns: Sequence[Column], rising: Collection[str]
+) -> Iterator[Cell]:
+    tally, finished, kept = tallies[0], 0.0, 1.0
+    for column in columns[:-1]:
+        own = [each.parts.get(column.parts[0]) for each in tallies]
+        # Those who leave a queue that has no column still count as having come to its step.
+        first = min(part for part in column.parts if part.place == column.place)
+        reached = [
+            each.parts[first].reached if first in each.parts else each.finished.scale(0) for each in tallies
+        ]
+        dissatisfied = [
+            _add_up(
+                [
+                    its.dissatisfied.scale(its.reached.value)
+                    for part, its in each.parts.items()
+                    if part in column.parts
+                ],
+                each,
+            )
+            for each in tallies
+        ]
+        finishing = sum(its.furthest for part, its in tally.parts.items() if part in column.parts)
+        losing = sum(map(tally.count_lost, column.parts))
+        yield Cell(
+            reached=build_shown_value(reached, format_per_hundred),
+            times=own[0].times if own[0] else math.nan,
+            duration_min=build_shown_value(
+                [each.duration_min if each else UNKNOWN for each in own], format_duration
+            ),
+            dissatisfied=build_shown_value(dissatisfied, format_dissatisfied),
+            exits=_list_exits(tallies, column, reached),
+            finished=(finished, finished := min(finished + finishing, tally.finished.value, kept - losing)),
+            kept=(kept, kept := kept - losing),
+            work=tuple(_describe_work(tally, column, name) for name in column.work),
+            is_rising=any(name in rising for name in column.work),
+        )
+    yield Cell(
+        reached=build_shown_value([each.finished for each in tallies], format_per_hundred),
+        times=1.0,
+        duration_min=build_shown_value([each.duration_min for each in tallies], format_duration),
+        dissatisfied=build_shown_value([each.dissatisfied for each in tallies], format_dissatisfied),
+        exits=(),
+        finished=(finished, finished),
+        kept=(kept, kept),
+    )
+
+
+def _list_exits(
+    tallies: Sequence[Tally], column: Column, reached: Sequence[ReplicatedValue]
+) -> tuple[Exit, ...]:
+    by_option = [_sum_exits(each, column.parts) for each in tallies]
+    exits = []
+    for key in dict.fromkeys(key for its in by_option for key in its):
+        shares = [its.get(key) or _add_up([], each) for its, each in zip(by_option, tallies, strict=True)]
+        shown = build_shown_value(shares, format_per_hundred)
+        now, before = shares[0].value * reached[-1].value, shares[-1].value * reached[0].value
+        is_riskier = (
+            now > before * _MIN_RISK_RATIO if shown.value > shown.before else now * _MIN_RISK_RATIO < before
+        )
+        shown = replace(shown, is_changed=shown.is_changed and is_riskier)
+        if shown.value >= _MIN_SHOWN_EXIT or shown.is_changed:
+            exits.append(Exit(*key, shown))
+    return tuple(sorted(exits, key=lambda each: -each.share.value))
+
+
+def _describe_work(tally: Tally, column: Column, name: str) -> tuple[str, str]:
+    """Return the title of back-office work, and its staff or, for work in parallel, its duration."""
+    journey: Journey = tally.sample.option.journey
+    if (figures := tally.parts.get(Part("step", name))) is None:
+        return format_heading(name), _("not used")
+    if name != column.place:
+        return format_heading(name), _("{time}, in parallel").format(
+            time=format_duration(figures.duration_min.value)
+        )
+    groups = (
+        journey.groups_serving(journey.lines_of(journey.touchpoints[name]))
+        if name in journey.touchpoints
+        else ()
+    )
+    counts = " + ".join(format_staff_count(journey, group) for group in groups)
+    return format_heading(name), _("{n} staff").format(n=counts) if counts else ""

@@ -1,0 +1,199 @@
+"""The choice of the customers whom a slide follows, and the assembly of its content."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import polars as pl
+
+from journeysim.answer import Run, Scorecard, describe_option, describe_verdict, get_samples
+from journeysim.errors import InputError, suggest_name
+from journeysim.journey import Journey
+from journeysim.language import _, join_with_commas, lazy_format
+from journeysim.market import MONTHS_PER_YEAR
+from journeysim.report.drawing.changes import choose_options
+from journeysim.report.drawing.figures import (
+    choose_default_need,
+    count_personas,
+    describe_worst_point,
+    measure_journey,
+)
+from journeysim.report.drawing.formats import (
+    ShownValue,
+    build_shown_value,
+    format_display_name,
+    format_heading,
+)
+from journeysim.report.drawing.replicated import ReplicatedValue
+from journeysim.report.drawing.sample import (
+    find_largest_branch,
+    has_case_sample,
+    sample_cases,
+    select_largest_branch,
+)
+from journeysim.report.drawing.slide.content import SlideContent, build_band, list_columns
+from journeysim.report.drawing.slide.wording import (
+    describe_basis,
+    describe_change,
+    describe_money,
+    describe_result,
+)
+from journeysim.scenario import Option, Scenario
+
+
+def can_draw_slide(run: Run) -> bool:
+    """Return whether a run has visits, and steps that are saved or can be simulated again."""
+    return has_case_sample(run) and run.baseline.metrics["visits_per_day"].mean > 0
+
+
+def build_slide(
+    run: Run,
+    persona: str | None = None,
+    *,
+    option: str | None = None,
+    compare: str | None = None,
+    need: str | None = None,
+) -> SlideContent:
+    """Collect the content of a slide; see `draw_persona` for parameters and errors.
+
+    An empty ``persona`` is the commonest one. None follows all segments with the ``need``, by default the one
+    that the answer names or else the commonest.
+    """
+    to_be, as_is = choose_options(run.scenario, option, compare)
+    options = [to_be] if as_is is None else [as_is, to_be]
+    segment, named = parse_persona(persona or None, select_largest_branch(run.scenario, options[0]).journey)
+    where = run.scenario.name if run.folder is None else str(run.folder)
+    if run.has_own_rules and to_be.branches > 1:
+        problem = "a run with a single branch is required"
+        raise InputError.at(where, problem, lazy_format("{} branches", to_be.branches))
+    if not has_case_sample(run):
+        problem = "the steps of a run with custom rules or processes cannot be simulated again"
+        raise InputError.at(where, problem, hint="run it again with steps=True")
+    samples = sample_cases(run, options)
+    common = count_personas(samples[0])
+    need = named or need or (choose_default_need(run, samples[0]) if persona is None else None)
+    commonest, need = _complete_persona(segment, need, common, persona or "")
+    segment = None if persona is None else commonest
+    wanted = {"need": need} if segment is None else {"need": need, "segment": segment}
+    for sample in samples:
+        if count_personas(sample).filter(**wanted).is_empty():
+            problem = lazy_format("no customer of this persona ends a visit in {}", sample.option.name)
+            hint = "choose another persona, or simulate more days"
+            raise InputError.at("persona", problem, f"{commonest}:{need}", hint)
+    figures = measure_journey(run, options, segment, need)
+    columns, overloads = list_columns(figures), Scorecard(run).overloads
+    bands = []
+    for number, each in enumerate(options):
+        rising = {name for team in overloads[each.name] if team.growth_per_day for name in team.steps}
+        band = build_band(figures.tallies[number::-1], columns, rising)
+        bands.append(replace(band, churn=_show_churn(run, options[number::-1])))
+    journey = samples[0].option.journey
+    names = [format_heading(name) for name in (segment, need) if name]
+    # A map with only one kind of customer need not say which.
+    names = names if len(journey.segments) + len(journey.needs) > 2 else []
+    context = [_describe_place(run.scenario, to_be), *names]
+    persona_name = " · ".join(names if names and to_be.branches == 1 else context)
+    headline, money = describe_result(bands[0], figures), ""
+    notes = [*describe_basis(run, figures, columns)]
+    if as_is is not None:
+        headline, focus = describe_change(bands[0], bands[1], columns)
+        columns = [replace(column, is_focus=column is focus) for column in columns]
+        money = describe_money(run, as_is.name, to_be.name)
+        # One persona can gain from an option that the run as a whole advises against.
+        described = describe_option(run, to_be.name)
+        context += [
+            f"{bands[0].title} → {bands[1].title}",
+            describe_verdict(run).replace(described, bands[1].title),
+        ]
+        if described != bands[1].title:
+            notes.insert(0, _("To-be: {option}.").format(option=described))
+    elif len(run.scenario.options) > 1:
+        context.append(bands[0].title)
+    others = (common if segment is None else common.filter(segment=segment))["need"].unique(
+        maintain_order=True
+    )
+    return SlideContent(
+        segment=segment,
+        need=need,
+        other_needs=tuple(other for other in others if other != need),
+        persona=persona_name,
+        context=" · ".join(filter(None, context)),
+        headline=headline,
+        worst_point=describe_worst_point(figures),
+        money=money,
+        columns=tuple(columns),
+        bands=tuple(bands),
+        notes=tuple(notes),
+        figures=figures,
+    )
+
+
+def _show_churn(run: Run, options: Sequence[Option]) -> ShownValue | None:
+    """Return how many customers leave the bank in a year under the first option; None without a market."""
+    counts = [
+        ReplicatedValue.of(get_samples(run, each.name, "lost")).scale(MONTHS_PER_YEAR / each.market.months)
+        for each in options
+        if each.market
+    ]
+    return build_shown_value(counts, "{:,.0f}".format) if counts else None
+
+
+def _describe_place(scenario: Scenario, option: Option) -> str:
+    """Return the name to show for the branch in the diagram.
+
+    With several branches, the name is that of the largest. Otherwise it is the journey map's name.
+    """
+    if option.market is None or option.branches == 1:
+        return format_display_name(option.journey.name)
+    branch = option.market.banks[0].branches[find_largest_branch(scenario)]
+    return _("{name}, the largest branch of {n}").format(name=branch.name, n=option.branches)
+
+
+def parse_persona(text: str | None, journey: Journey) -> tuple[str | None, str | None]:
+    """Parse a customer type, written ``SEGMENT[:NEED]``, into a segment and a type of request.
+
+    The names are those that the journey map uses, with None for a missing part.
+
+    A name can also be given as it is displayed, in any case.
+
+    Raises
+    ------
+    InputError
+        If the map has no such segment or need.
+    """
+    if text is None:
+        return None, None
+
+    def find(name: str, known: Sequence[str]) -> str | None:
+        wanted = format_display_name(name).casefold()
+        alike = (each for each in known if format_display_name(each).casefold() == wanted)
+        return name if name in known else next(alike, None)
+
+    segments, needs = list(journey.segments), list(journey.needs)
+    if (whole := find(text, segments)) is not None:
+        return whole, None
+    # A Chinese keyboard types a full-width colon.
+    first, _colon, second = (part.strip() for part in text.replace("：", ":").partition(":"))
+    if (segment := find(first, segments)) is None:
+        hint = suggest_name(first, segments) or lazy_format("for example {}", segments[0])
+        if (need := find(first, needs)) is not None:
+            hint = lazy_format("for example {}", f"{segments[0]}:{need}")
+        raise InputError.at("persona", "a customer segment of the map is required", first, hint)
+    if second and find(second, needs) is None:
+        hint = suggest_name(second, needs) or lazy_format("for example {}", f"{segment}:{needs[0]}")
+        raise InputError.at("persona", "a need of the map is required after the colon", second, hint)
+    return segment, find(second, needs) if second else None
+
+
+def _complete_persona(
+    segment: str | None, need: str | None, common: pl.DataFrame, text: str
+) -> tuple[str, str]:
+    """Return the commonest segment and need that match the given ones, where None matches any."""
+    personas: list[tuple[str, str]] = common.select("segment", "need").rows()
+    for persona in personas:
+        if segment in (None, persona[0]) and need in (None, persona[1]):
+            return persona
+    known = [":".join(persona) for persona in personas[:8]]
+    hint = lazy_format("known: {}", join_with_commas(known)) if known else ""
+    raise InputError.at("persona", "no such customer arrives in the simulation", text, hint)

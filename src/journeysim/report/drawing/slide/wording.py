@@ -1,0 +1,141 @@
+"""The sentences of a slide: its finding, the money, and what its numbers are based on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from journeysim.answer import Run, Scorecard
+from journeysim.answer.headline import format_range_heading
+from journeysim.answer.uncertainty import GainDistribution
+from journeysim.answer.wording.figures import (
+    choose_money_scale,
+    format_entered_money,
+    format_npv_for_sentence,
+)
+from journeysim.language import _, translate_plural
+from journeysim.report.drawing.figures import JourneyFigures, name_part
+from journeysim.report.drawing.formats import format_heading
+from journeysim.report.drawing.sample import describe_replay
+from journeysim.report.drawing.slide.content import Band, Column
+
+_FEW_CASES = 100
+_MAX_NAMED_STEPS = 4
+_MIN_SIDE_EFFECT = 0.25
+"""The headline names a change for the worse if it has this fraction of the size of the improvement."""
+
+
+def _describe_finished(band: Band) -> str:
+    text = _("{n} of 100 succeed") if band.has_successes else _("{n} of 100 finish")
+    return text.format(n=band.totals["finished"].text)
+
+
+def describe_result(band: Band, figures: JourneyFigures) -> str:
+    """Return a headline that says how many customers finish, and where the worst point is."""
+    result = _describe_finished(band)
+    if figures.worst is None:
+        return result
+    return _("{result}; the worst point is {point}").format(result=result, point=name_part(figures.worst))
+
+
+def describe_change(before: Band, band: Band, columns: Sequence[Column]) -> tuple[str, Column | None]:
+    """Return a headline with the main clear differences of to-be, and the column that it names."""
+    # Each change has its rank, its size, its clause, whether it is an improvement, and its column.
+    changes: list[tuple[int, float, str, bool, Column]] = []
+    times = [(cell.duration_min.value, cell.reached.value) for cell in before.cells[:-1]]
+    whole_min = sum(minutes * share for minutes, share in times if minutes > 0) or 1.0
+    for column, old, cell in zip(columns[:-1], before.cells, band.cells, strict=False):
+        point, time, upset = name_part(column.parts[0]), cell.duration_min, cell.dissatisfied
+        if cell.is_rising and not old.is_rising:
+            changes.append(
+                (2, 1.0, _("the backlog at {point} keeps growing").format(point=point), False, column)
+            )
+        if time.judge():
+            text = _("{point} takes {now} instead of {before}")
+            text = text.format(point=point, now=time.text, before=time.before_text)
+            size = abs(time.value - time.before) * max(cell.reached.value, old.reached.value) / whole_min
+            changes.append((column.is_wait, size, text, time.value < time.before, column))
+        if upset.judge():
+            text = _("{point} leaves {now} dissatisfied instead of {before}")
+            text = text.format(point=point, now=upset.text, before=upset.before_text)
+            changes.append((0, abs(upset.value - upset.before), text, upset.value < upset.before, column))
+    changes.sort(key=lambda change: change[:2], reverse=True)
+    clauses = [changes[0][2]] if changes else []
+    if (finished := band.totals["finished"]).judge():
+        text = _("{result} instead of {before}")
+        clauses.insert(0, text.format(result=_describe_finished(band), before=finished.before_text))
+    if not clauses and (upset := band.totals["dissatisfied"]).judge():
+        clauses = [
+            _("{n} of 100 end dissatisfied instead of {before}").format(
+                n=upset.text, before=upset.before_text
+            )
+        ]
+    if not changes:
+        return clauses[0] if clauses else _("no clear difference for these customers"), None
+    text, (_rank, largest, _clause, is_better, focus) = _("; ").join(clauses), changes[0]
+    worse = [
+        column
+        for _rank, size, _clause, better, column in changes
+        if not better and column.place != focus.place and size >= _MIN_SIDE_EFFECT * largest
+    ]
+    if is_better and worse:
+        text = _("{result}, but {point} gets worse").format(result=text, point=name_part(worse[0].parts[0]))
+    return text, focus
+
+
+def describe_money(run: Run, as_is: str, to_be: str) -> str:
+    """State what to-be costs against as-is and, with a market, its NPV with the range."""
+    card = Scorecard(run)
+    before, after = (next(each for each in card.options if each.name == name) for name in (as_is, to_be))
+    others = [(sign, each) for sign, each in ((1, after), (-1, before)) if each is not card.baseline]
+    running = sum(sign * card.compute_extra_cost(each) for sign, each in others)
+    once = sum(sign * card.compute_one_off_cost(each) for sign, each in others)
+    period = {"year": _("a year"), "week": _("a week"), "day": _("a day")}[card.cost_period]
+    clauses = []
+    if running:
+        factor, decimals, _unit = choose_money_scale(abs(running), card.currency)
+        rounded = round(running * factor, decimals + 1) / factor
+        text = _("costs {amount} more {period}") if running > 0 else _("saves {amount} {period}")
+        clauses.append(text.format(amount=format_entered_money(rounded, card.currency), period=period))
+    if once:
+        text = _("costs {amount} once") if once > 0 else _("saves {amount} once")
+        clauses.append(text.format(amount=format_entered_money(once, card.currency)))
+    clauses = clauses or [_("costs the same")]
+    if card.has_market and card.uses_npv and all(card.has_npv(each) for _sign, each in others):
+        gains = GainDistribution(
+            (card.sample(after, card.market_metric) - card.sample(before, card.market_metric)).values
+        )
+        npv = format_npv_for_sentence(gains.spread, card.largest_npv, card.currency)
+        text = _("3-year NPV {mean} {unit}").format(mean=npv.mean, unit=npv.unit).rstrip()
+        if not npv.is_point:
+            heading = format_range_heading(gains.sample_count)
+            text = _("{npv} ({range}: {low} to {high})").format(
+                npv=text, range=heading, low=npv.low, high=npv.high
+            )
+        clauses.append(text)
+    return " · ".join(clauses)
+
+
+def describe_basis(run: Run, figures: JourneyFigures, columns: Sequence[Column]) -> Iterator[str]:
+    """Yield footnotes on the simulated customers, and on the steps that are left out."""
+    tally = figures.tallies[0]
+    sample, count = tally.sample, f"{tally.cases:,}"
+    if sample.months or sample.replications < run.scenario.replications:
+        text = _("Based on the run's tables and a sample of {n} such customers (seed {seed}).")
+        yield text.format(n=count, seed=run.scenario.seed)
+    else:
+        days, replications = len(sample.option.days), sample.replications
+        yield _("Based on {n} such customers in {replications} of {length} (seed {seed}).").format(
+            n=count,
+            replications=translate_plural("{n} simulation", "{n} simulations", replications).format(
+                n=replications
+            ),
+            length=translate_plural("{n} day", "{n} days", days).format(n=days),
+            seed=run.scenario.seed,
+        )
+    if tally.cases < _FEW_CASES:
+        yield _("The run is too short for reliable counts.")
+    shown = {part.place for column in columns for part in column.parts}
+    if rare := [format_heading(name) for name in figures.order if name not in shown]:
+        names = _(", ").join([*rare[:_MAX_NAMED_STEPS], *"…"[: len(rare) > _MAX_NAMED_STEPS]])
+        yield _("Left out because under 1% use them: {names}.").format(names=names)
+    yield from describe_replay(run)

@@ -1,0 +1,302 @@
+"""What customers experience in each part of a journey, counted from the record of cases.
+
+Both drawings take their emotion curve and their worst point from here. Shares refer to the cases that ended
+during the run, as in its funnel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Literal, NamedTuple
+
+import numpy as np
+import polars as pl
+
+from journeysim.branch import DELAY_ARROW, UNSERVED_OUTCOME_NAMES, format_unserved_cause
+from journeysim.experience import SATISFIED_THRESHOLD
+from journeysim.journey import Journey
+from journeysim.report.drawing.replicated import ReplicatedValue
+from journeysim.report.drawing.sample import CaseSample
+from journeysim.report.drawing.saved_steps import CASE, OTHER, UNSERVED, WITHDRAWN
+from journeysim.statistics import Samples
+
+PartKind = Literal["delay", "queue", "step"]
+PART_KINDS: tuple[PartKind, ...] = ("delay", "queue", "step")
+"""The parts that belong to a touchpoint, in the order in which a customer passes them."""
+_MIN_RATED_SHARE = 0.05
+_PART = ("part", "place")
+_ENDS = pl.col("case_outcome").is_not_null()
+
+
+class Part(NamedTuple):
+    """A touchpoint, its queue, or the delays that lead to it. Back-office work includes its queue."""
+
+    kind: PartKind
+    place: str
+
+
+@dataclass(frozen=True)
+class PartFigures:
+    """What happens in one part of a journey."""
+
+    reached: ReplicatedValue  # share of the cases
+    times: float  # passages per case that gets here
+    duration_min: ReplicatedValue  # of those who do not withdraw
+    score: ReplicatedValue  # the mean feeling; NaN before the first one
+    spread: tuple[float, float]  # its 10th and 90th percentiles
+    is_rated: bool  # whether customers judge this part, or else merely keep their previous feeling
+    dissatisfied: ReplicatedValue  # share of the passages that are the worst moment of a bad rating
+    is_parallel: bool  # whether it runs beside the case's main line
+    furthest: float  # share of the cases that finish without getting further
+
+
+@dataclass(frozen=True)
+class Tally:
+    """The figures of some customers under one option."""
+
+    sample: CaseSample
+    cases: int
+    parts: Mapping[Part, PartFigures]
+    endings: Mapping[tuple[Part, str], ReplicatedValue]  # shares, by the causes that the funnel has
+    successes: frozenset[str]  # the causes that count as finishing
+    finished: ReplicatedValue
+    dissatisfied: ReplicatedValue  # share whose last rating is bad
+    last_score: ReplicatedValue
+    last_spread: tuple[float, float]
+    duration_min: ReplicatedValue  # of the cases that finish
+
+    def count_dissatisfied(self, part: Part) -> float:
+        """Return the share of all cases that a part makes dissatisfied."""
+        figures = self.parts.get(part)
+        return float(np.nan_to_num(figures.dissatisfied.value * figures.reached.value)) if figures else 0.0
+
+    def count_lost(self, part: Part) -> float:
+        """Return the share of all cases that end in a part without finishing."""
+        endings = self.endings.items()
+        return sum(n.value for (at, cause), n in endings if at == part and cause not in self.successes)
+
+    def find_worst(self) -> Part | None:
+        """Return the part that makes the most customers dissatisfied, unless that is under 1 in 200."""
+        worst = max(sorted(self.parts), key=self.count_dissatisfied, default=None)
+        return worst if worst and self.count_dissatisfied(worst) >= 0.005 else None
+
+
+def count_cases(
+    samples: Sequence[CaseSample], segment: str | None, need: str | None
+) -> tuple[list[str], list[Tally]]:
+    """Return the touchpoints in the order in which some customers reach them, and each option's figures.
+
+    A ``segment`` or ``need`` of None matches any.
+    """
+    wanted = {key: name for key, name in (("segment", segment), ("need", need)) if name is not None}
+    tables = [split_into_parts(each.ledger.filter(True, **wanted), each.option.journey) for each in samples]
+    journeys = [each.option.journey for each in samples]
+    order = _order_places(tables, [*dict.fromkeys(name for each in journeys for name in each.touchpoints)])
+    outcomes = {name: outcome.kind for each in journeys for name, outcome in each.outcomes.items()}
+    seen = {cause for table in tables for cause in table["case_outcome"].unique().drop_nulls()}
+    successes = {name for name, kind in outcomes.items() if kind == "success"}
+    if not seen & successes:
+        successes |= {OTHER, *(name for name, kind in outcomes.items() if kind is None)}
+    return order, [
+        _count_option(each, table, order, frozenset(successes))
+        for each, table in zip(samples, tables, strict=True)
+    ]
+
+
+def split_into_parts(ledger: pl.DataFrame, journey: Journey) -> pl.DataFrame:
+    """Return a row for each passage through a part, in order, with its ``minutes`` and ``feeling``."""
+    points, kind, score = journey.touchpoints, pl.col("kind"), pl.col("score")
+    with_queue = [name for name, point in points.items() if point.queue and point.lane == "front"]
+    rows = (
+        ledger.sort(*CASE, "joined", "ended", maintain_order=True)
+        .with_row_index("passage")
+        .with_columns(
+            place=pl.col("place").str.splitn(DELAY_ARROW, 2).struct[1].fill_null(pl.col("place")),
+            has_queue=(kind == "contact") & pl.col("place").is_in(with_queue),
+            case_outcome=pl.when(pl.col("case_outcome") == UNSERVED)
+            .then(pl.format(format_unserved_cause("{}"), "outcome"))
+            .otherwise("case_outcome"),
+        )
+    )
+    has_queue, wait, service = pl.col("has_queue"), pl.col("wait_score"), pl.col("service_score")
+    leaves_queue = has_queue & pl.col("outcome").is_in(UNSERVED_OUTCOME_NAMES).fill_null(False)
+    blames_queue = leaves_queue | (has_queue & (wait < service.fill_null(1).clip(upper_bound=0))).fill_null(
+        False
+    )
+
+    def count_minutes(start: pl.Expr, end: str) -> pl.Expr:
+        return (pl.col(end) - start).dt.total_microseconds() / 60e6
+
+    queues = rows.filter(has_queue).with_columns(
+        part=pl.lit("queue"),
+        minutes=count_minutes(pl.col("joined"), "started"),
+        moment=wait,
+        score=pl.when(blames_queue).then(score),
+        case_outcome=pl.when(leaves_queue).then("case_outcome"),
+    )
+    others = rows.filter(~leaves_queue).with_columns(
+        part=pl.when(kind == "delay").then(kind).otherwise(pl.lit("step")),
+        minutes=count_minutes(pl.when(has_queue).then("started").otherwise("joined"), "ended"),
+        moment=pl.when(has_queue).then(service).otherwise(pl.min_horizontal(wait, service)),
+        score=pl.when(~blames_queue).then(score),
+    )
+    # A bad rating is felt in the part that decided it, and so is an ending between contacts.
+    is_away, moment = kind != "contact", pl.col("moment")
+    is_felt = (_ENDS & is_away) | (score < SATISFIED_THRESHOLD)
+    felt = pl.when(is_felt).then(pl.min_horizontal(moment, score)).otherwise(moment)
+    # A wait can only lower the previous feeling, and a part without a score keeps it.
+    is_behind = pl.col("place").is_in([name for name, point in points.items() if point.lane == "back"])
+    is_wait, is_main = ((pl.col("part") != "step") | is_behind) & ~(_ENDS & is_away), ~pl.col("parallel")
+    before = pl.when(~is_wait & is_main).then(moment).forward_fill().over(CASE).fill_null(service)
+    feeling, usual = pl.col("feeling"), pl.col("before").mean().over(_PART)
+    lowered = pl.min_horizontal(moment, pl.col("before").fill_null(usual))
+    kept = pl.when(is_main).then(feeling).forward_fill().over(CASE)
+    return (
+        pl.concat([queues, others])
+        .sort("passage", maintain_order=True)
+        .with_columns(moment=felt)
+        .with_columns(before=before)
+        .with_columns(feeling=pl.when(is_wait & moment.is_not_null()).then(lowered).otherwise(moment))
+        .with_columns(feeling=pl.coalesce(feeling, kept, usual))
+    )
+
+
+def _order_places(tables: Iterable[pl.DataFrame], in_map: Sequence[str]) -> list[str]:
+    """Sort touchpoints by when cases first reach them. What runs beside a wait precedes that wait."""
+    moves: Counter[tuple[str, str]] = Counter()
+    origins: Counter[tuple[str, str]] = Counter()
+    main, used, place = set[str](), set[str](), pl.col("place")
+    for table in tables:
+        line = table.filter(~pl.col("parallel"))
+        main.update(line["place"].unique())
+        used.update(table["place"].unique())
+        # A case of the warm-up can first be seen in the middle of a loop.
+        firsts = line.filter(pl.col("day") >= 0).unique([*CASE, "place"], keep="first", maintain_order=True)
+        pairs = firsts.select(place.shift().over(CASE).alias("source"), place)
+        moves.update({row[:2]: row[2] for row in pairs.group_by(pl.all()).len().iter_rows()})
+        if line.height < table.height:
+            origin = pl.when(~pl.col("parallel"), kind="contact").then(place).forward_fill().over(CASE)
+            pairs = table.select(origin.alias("source"), place).drop_nulls()
+            origins.update({row[:2]: row[2] for row in pairs.group_by(pl.all()).len().iter_rows()})
+    in_map = [*in_map, *sorted(used.difference(in_map))]
+    left, order = [name for name in in_map if name in main], []
+    while left:
+        arriving = {name: sum(max(0, moves[at, name] - moves[name, at]) for at in left) for name in left}
+        order.append(min(left, key=arriving.__getitem__))
+        left.remove(order[-1])
+    for name in reversed([name for name in in_map if name in used - main]):
+        counts = [origins[at, name] for at in order]
+        order.insert(int(np.argmax(counts)) + 1 if counts else 0, name)
+    return order
+
+
+def _count_option(
+    sample: CaseSample, table: pl.DataFrame, order: Sequence[str], successes: frozenset[str]
+) -> Tally:
+    def add_up(rows: pl.DataFrame, *keys: str, **sums: pl.Expr) -> dict[tuple[str, ...], _Sums]:
+        """Return the sums of each group of rows, with one sample for each batch."""
+        arrays: dict[tuple[str, ...], np.ndarray] = {}
+        for row in rows.group_by("batch", *keys).agg(**sums).sort("batch", *keys).iter_rows():
+            array = arrays.setdefault(row[1 : len(keys) + 1], np.zeros((len(sums), sample.batches)))
+            array[:, row[0]] = row[len(keys) + 1 :]
+        return {
+            key: {
+                name: ReplicatedValue(float(v.mean()), Samples.of(v))
+                for name, v in zip(sums, array, strict=True)
+            }
+            for key, array in (arrays or {(): np.zeros((len(sums), sample.batches))}).items()
+            if len(key) == len(keys)
+        }
+
+    ranks = {name: len(PART_KINDS) * number for number, name in enumerate(order)}
+    rank = pl.col("place").replace_strict(ranks, return_dtype=pl.Int64)
+    rank += pl.col("part").replace_strict(PART_KINDS, range(len(PART_KINDS)), return_dtype=pl.Int64)
+    table = table.with_columns(rank=rank).with_columns(furthest=pl.col("rank").max().over(CASE))
+    ended, last, feeling = table.filter(_ENDS), pl.col("last_score"), pl.col("feeling")
+    finishes = pl.col("case_outcome").is_in(successes)
+    stayed = pl.when(pl.col("case_outcome").ne_missing(WITHDRAWN)).then("minutes")
+    (total,) = add_up(
+        ended,
+        cases=pl.len(),
+        finished=finishes.sum(),
+        minutes=pl.col("case_min").filter(finishes).sum(),
+        rated=last.count(),
+        score=last.sum(),
+        bad=(last < SATISFIED_THRESHOLD).sum(),
+    ).values()
+    sums = add_up(
+        table.filter(pl.col("ended").is_not_null()),
+        *_PART,
+        passages=pl.len(),
+        stayed=stayed.count(),
+        minutes=stayed.sum(),
+        felt=feeling.count(),
+        feeling=feeling.sum(),
+        bad=(pl.col("score") < SATISFIED_THRESHOLD).sum(),
+    )
+    # Only a case that began after the warm-up shows whether it skipped a part. So the share that uses a part
+    # is that of the ended cases which get this far, times that of such whole cases which stop here.
+    is_whole = pl.col("day") >= 0
+    whole = table.filter(is_whole, pl.col("passage").is_first_distinct().over(CASE)).unique(CASE)
+    users = add_up(table.filter(is_whole).unique([*CASE, *_PART]), *_PART, cases=pl.len())
+    details = table.group_by(_PART).agg(
+        pl.col("rank").first(),
+        low=feeling.quantile(0.1).fill_null(np.nan),
+        high=feeling.quantile(0.9).fill_null(np.nan),
+        is_rated=pl.col("moment").is_not_null().mean() >= _MIN_RATED_SHARE,
+        is_parallel=pl.col("parallel").all(),
+        times=(is_whole.sum() / pl.struct(CASE).filter(is_whole).n_unique()).fill_nan(1.0),
+    )
+    finishing = Counter(dict(ended.filter(finishes).group_by("furthest").len().iter_rows()))
+
+    def count_from(cases: pl.DataFrame, least: int) -> ReplicatedValue:
+        batches = cases["batch"].to_numpy()[cases["furthest"].to_numpy() >= least]
+        counts = np.bincount(batches, minlength=sample.batches).astype(float)
+        return ReplicatedValue(float(counts.mean()), Samples.of(counts))
+
+    parts = {}
+    for row in details.sort("rank").iter_rows(named=True):
+        key = Part(row["part"], row["place"])
+        if (its := sums.get(key)) is None:  # nobody has got through it yet
+            continue
+        reached = count_from(ended, row["rank"]) / total["cases"]
+        if key in users:
+            stopping = users[key]["cases"] / count_from(whole, row["rank"])
+            reached = reached.scale(stopping.value) + stopping.scale(
+                reached.value, -reached.value * stopping.value
+            )
+        parts[key] = PartFigures(
+            reached=reached,
+            times=row["times"],
+            duration_min=its["minutes"] / its["stayed"],
+            score=its["feeling"] / its["felt"],
+            spread=(row["low"], row["high"]),
+            is_rated=row["is_rated"],
+            dissatisfied=its["bad"] / its["passages"],
+            is_parallel=row["is_parallel"],
+            furthest=finishing[row["rank"]] / max(ended.height, 1),
+        )
+    endings = add_up(ended, *_PART, "case_outcome", cases=pl.len())
+    low, high = (ended["last_score"].quantile(share) or 0.0 for share in (0.1, 0.9))
+    return Tally(
+        sample=sample,
+        cases=ended.height,
+        parts=parts,
+        endings={
+            (part, key[-1]): its["cases"] / total["cases"]
+            for key, its in endings.items()
+            for part in parts
+            if part == key[:-1]
+        },
+        successes=successes,
+        finished=total["finished"] / total["cases"],
+        dissatisfied=total["bad"] / total["cases"],
+        last_score=total["score"] / total["rated"],
+        last_spread=(low, high),
+        duration_min=total["minutes"] / total["finished"],
+    )
+
+
+_Sums = dict[str, ReplicatedValue]
