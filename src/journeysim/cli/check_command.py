@@ -79,6 +79,7 @@ def check(
 def _build_entry(file: Path, outcome: _ValidFile | InputError, *, calendar: bool) -> dict[str, Any]:
     """Return a file's entry in the JSON document, in English."""
     from journeysim.journey import describe_defaults, format_calendar, list_defaults
+    from journeysim.journey.data_files import describe_unused_data
 
     errors, valid = (outcome.problems, _ValidFile(str)) if isinstance(outcome, InputError) else ((), outcome)
     problems = {"errors": errors, "warnings": valid.warnings, "notes": valid.notes}
@@ -86,6 +87,8 @@ def _build_entry(file: Path, outcome: _ValidFile | InputError, *, calendar: bool
         entry = {"file": str(file), "ok": not errors, "summary": valid.summary()}
         if valid.journey is not None and (defaults := list_defaults(valid.journey)):
             entry["defaults"] = [describe_defaults({kind: names}) for kind, names in defaults.items()]
+        if valid.journey is not None and (unused := describe_unused_data(valid.journey)):
+            entry["unused"] = unused
         if valid.networks:
             entry["networks"] = [*valid.networks]
         if calendar and valid.journey is not None:
@@ -98,6 +101,7 @@ def _print_outcome(
 ) -> None:
     from journeysim.cli.text_tables import wrap_text
     from journeysim.journey import describe_defaults, format_calendar, list_defaults
+    from journeysim.journey.data_files import describe_unused_data
 
     if isinstance(valid, InputError):
         print_stderr(format_error(valid, guess_language([file], lang)))
@@ -109,7 +113,7 @@ def _print_outcome(
         if valid.notes:
             print_stderr(_format_notes(valid.notes))
         print_stdout(translate_lazy(lazy_format("{file}: ok, {summary}", file=file, summary=valid.summary())))
-        for line in valid.networks:
+        for line in (*valid.networks, *(describe_unused_data(journey) if journey else ())):
             print_stdout(f"  {translate_lazy(line)}")
         if journey is not None and (defaults := list_defaults(journey)):
             assumed = _("defaults assumed: {defaults}").format(defaults=describe_defaults(defaults))

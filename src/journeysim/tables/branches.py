@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -44,7 +44,7 @@ class BranchRows:
     # Column names in the format of `CUSTOM_NAMES_FILE`: the user's own names, plus the timestamp columns
     # identified from the whole export.
     names: Mapping[str, Any]
-    findings: tuple[QualityFinding, ...] = ()  # columns of very wide exports that were not read
+    findings: tuple[QualityFinding, ...] = ()  # the rows and columns of the exports that were not read
 
     def has_column(self, column: str) -> bool:
         """Return whether any of the branch's tables has the given column."""
@@ -109,6 +109,7 @@ def split_by_branch(
             branch=names.cast(pl.String).str.strip_chars(), is_note=_flag_note_rows(cells)
         )
         time_columns = {} if place is None else _find_time_columns(cells, given)
+        lost = named.filter(pl.col("branch").is_null(), ~pl.col("is_note")).height
         for (branch,), rows in named.group_by("branch", maintain_order=True):
             if branch and not rows["is_note"].all():
                 name = renamed.get(make_branch_key(str(branch)), str(branch))
@@ -117,7 +118,7 @@ def split_by_branch(
                     branch_rows if place is None else branch_rows.with_columns(pl.lit(key).alias(place))
                 )
                 names_by_branch.setdefault(key, []).extend((custom_names, time_columns))
-                findings[key] += _report_skipped(table.skipped, branch_rows.height, file)
+                findings[key] += _report_unread(table.skipped, branch_rows.height, lost, file)
                 spellings.setdefault(key, []).append(name)
                 by_branch.setdefault(key, {}).setdefault(tuple(branch_rows.columns), []).append(branch_rows)
     if faults:
@@ -136,14 +137,15 @@ def split_by_branch(
     }
 
 
-def _report_skipped(columns: Sequence[str], rows: int, file: DataFile) -> list[QualityFinding]:
-    """Return a data quality warning if some columns of a very wide log file were not read."""
-    if not columns:
-        return []
-    rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
-    return [
-        QualityFinding(rule, rows, gettext_noop("not read; use --column to read any of them"), file.shown)
-    ]
+def _report_unread(columns: Sequence[str], rows: int, lost: int, file: DataFile) -> Iterator[QualityFinding]:
+    """Yield warnings about the unread columns of a very wide file, and the ``lost`` rows without a branch."""
+    if columns:
+        rule = lazy_format("{:,} columns of a very wide table, such as {}", len(columns), columns[0])
+        yield QualityFinding(
+            rule, rows, gettext_noop("not read; use --column to read any of them"), file.shown
+        )
+    if lost:
+        yield QualityFinding(gettext_noop("no branch recorded"), lost, "left out", file.shown)
 
 
 def _get_custom_place_names(names: Mapping[str, Any]) -> Mapping[str, Sequence[str]]:

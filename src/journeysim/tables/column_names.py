@@ -26,6 +26,12 @@ _RUN_TOGETHER = re.compile(r"^([a-z]{3,})(time|date|name|type|code|num|no|id)$",
 """Names such as CALLTIME, which databases write without a space."""
 _SCRIPT_BOUNDARY = re.compile(r"(?<=[a-z])(?=[\u2e80-\uffff])|(?<=[\u2e80-\uffff])(?=[a-z])")
 """The boundary between Latin and CJK characters in names such as 是否VIP."""
+_SIMPLIFIED = str.maketrans(
+    "戶銷開數號時長齡離計總網點務狀態個週註冊級類別滿餘齢間業辦結櫃員",
+    "户销开数号时长龄离计总网点务状态个周注册级类别满余龄间业办结柜员",
+)
+_NUMERALS = (*"零一二三四五六七八九十", "十一", "十二")
+_NUMERAL = re.compile(r"(十[一二]|[零一二三四五六七八九十])(?=个?[年月季周])")
 _UNITS = {
     "min": 60.0, "mins": 60.0, "minutes": 60.0, "minuten": 60.0, "分钟": 60.0,
     "h": 3600.0, "hours": 3600.0, "stunden": 3600.0, "小时": 3600.0,
@@ -153,12 +159,28 @@ def _read_custom_document(path: Path) -> Mapping[str, Any]:
     return document
 
 
+def fold_characters(text: str) -> str:
+    """Return a text in lower case, half-width and simplified characters, with 第三季 as 第3季."""
+    plain = unicodedata.normalize("NFKC", text).lower().translate(_SIMPLIFIED)
+    return _NUMERAL.sub(lambda match: str(_NUMERALS.index(match[0])), plain)
+
+
+@lru_cache(maxsize=100_000, typed=True)
+def normalise_heading(cell: object) -> str:
+    """Return the words and percent signs of a heading or any other cell, folded and without accents."""
+    text = f"{cell:.15g}" if isinstance(cell, float) else "" if cell is None else str(cell)
+    spaced = _SCRIPT_BOUNDARY.sub(" ", fold_characters(re.sub(r"(?<=[a-z])(?=[A-Z])", " ", text)))
+    letters = (
+        letter for letter in unicodedata.normalize("NFKD", spaced) if not unicodedata.combining(letter)
+    )
+    return " ".join(re.findall(r"[^\W_]+|%", "".join(letters)))
+
+
 @lru_cache(maxsize=100_000)
 def normalise_name(name: str) -> str:
-    """Return a name in lower case, without accents, punctuation or units."""
-    spaced = _RUN_TOGETHER.sub(r"\1 \2", re.sub(r"(?<=[a-z])(?=[A-Z])", " ", name.strip()))
-    letters = unicodedata.normalize("NFKD", _SCRIPT_BOUNDARY.sub(" ", spaced.lower()))
-    words = re.findall(r"[^\W_]+", "".join(letter for letter in letters if not unicodedata.combining(letter)))
+    """Return a name as `normalise_heading` does, but without units, for comparison with known names."""
+    spaced = name if re.search("[a-z][A-Z]", name) else _RUN_TOGETHER.sub(r"\1 \2", name.strip())
+    words = normalise_heading(spaced).replace("%", "").split()
     return " ".join(word for word in words if word not in _UNITS) or " ".join(words)
 
 

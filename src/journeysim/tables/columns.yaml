@@ -55,7 +55,7 @@ tickets:
   left:
     names: >-
       left, left at, q exit, queue exit, queue end, abandoned, abandoned at, abandon time, gave up,
-      gave up at, reneged, hung up, hangup time, abgebrochen, verlassen
+      gave up at, reneged, hung up, hangup time, abgebrochen, verlassen, left queue, left queue at
     words: >-
       abandon, abandoned, cancel, canceled, cancelled, queue canceled, reneged, gave up, no show, missed,
       abgebrochen, 离开, 放弃, 弃号, 过号, 取消
@@ -250,18 +250,19 @@ ratings:
 steps:
   case: >-
     case, case id, case concept name, case key, trace, process id, application id, order id, file number,
-    vorgang, 流程编号, 案件编号
+    vorgang, 流程编号, 案件编号, case number, case no, case nr, trace id, process instance, process instance id,
+    application number, application no, claim id, loan id, 申请编号, 工单号, 工单编号
   activity: >-
     activity, activity name, activity id, activity en, concept name, task, task name, step, touchpoint,
-    operation, aktivitat, 活动, 步骤
+    operation, aktivitat, 活动, 步骤, activity label, step name, process step, 活动名称, 步骤名称, 环节, 环节名称
   resource: >-
     resource, resource id, org resource, user, user name, employee, performer, agent, server, clerk,
     bearbeiter, 处理人, 资源
   queued: enabled time, time enabled, enabled, ready, queued, schedule, scheduled
-  start: start, start time, start timestamp, started, started at, begin, beginn, 开始时间
+  start: start, start time, start timestamp, started, started at, begin, beginn, 开始时间, startzeit, startdatum
   end: >-
     end, end time, end timestamp, ended, ended at, complete time, complete timestamp, completed, complete,
-    finished, ende, 结束时间, time timestamp, timestamp
+    finished, ende, 结束时间, time timestamp, timestamp, endzeit, enddatum
   at: time timestamp, timestamp, time, event time, eventtime, date time, date, zeitstempel, 时间
   place: *branches
   lifecycle: lifecycle transition, lifecycle, lifecycle id, transition, event type

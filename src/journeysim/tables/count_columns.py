@@ -8,14 +8,14 @@ from itertools import combinations
 
 import numpy as np
 
-from journeysim.language import join_messages, lazy_format
+from journeysim.language import lazy_format
 from journeysim.tables.column_names import (
     find_longest_word,
     get_known_names,
     infer_unit_seconds,
     normalise_name,
 )
-from journeysim.tables.plain_text import BLANK_MARKERS
+from journeysim.tables.plain_text import BLANK_MARKERS, format_short_list
 from journeysim.tables.spreadsheets import Cell
 from journeysim.units import FloatArray
 
@@ -25,7 +25,6 @@ ChooseColumns = Callable[[Columns, Collection[str]], list[str]]
 """A function that takes the columns and the likely row labels, and returns the headings to sum."""
 
 _WORDS = get_known_names("counts")
-_MAX_LISTED = 5
 _MIN_AGREEING_SHARE = 0.9
 """Minimum share of rows in which a total equals its parts; hand-typed totals have some mistakes."""
 _MAX_SUBTOTAL_COLUMNS = 30
@@ -93,12 +92,6 @@ def describe_choice(used: Sequence[str], headings: Sequence[str]) -> tuple[str, 
     taken = set(used)
     unused = [heading for heading in headings if heading not in taken]
     return (lazy_format("{}; not used: {}", note, format_short_list(unused)) if unused else note,)
-
-
-def format_short_list(texts: Sequence[str]) -> str:
-    """Join the first few texts and say how many more there are."""
-    some = join_messages(texts[:_MAX_LISTED], "{}, {}")
-    return lazy_format("{} and {} more", some, len(texts) - _MAX_LISTED) if len(texts) > _MAX_LISTED else some
 
 
 def _to_float_array(cells: Sequence[Cell]) -> FloatArray:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time
 from functools import lru_cache
 from itertools import islice, pairwise
@@ -22,7 +22,7 @@ from journeysim.tables.cell_dates import (
 from journeysim.tables.column_names import find_longest_word, get_known_names, normalise_name
 from journeysim.tables.count_columns import ChooseColumns, describe_choice, is_blank, sum_counts
 from journeysim.tables.faults import DataFileError
-from journeysim.tables.spreadsheets import Cell, format_cell
+from journeysim.tables.spreadsheets import Cell, format_cell, preview_rows
 from journeysim.units import MINUTES_PER_DAY
 
 Cells = Sequence[Cell]
@@ -53,6 +53,7 @@ class DayColumnTable:
     days: Mapping[int, date]  # by column index
     notes: tuple[str, ...] = ()  # which of the original columns were used
     omitted: tuple[str, ...] = ()  # original rows that have counts but no day or time
+    unused: Sequence[str] = ()  # the titles, remarks and columns of text
 
 
 def is_number(cell: Cell) -> bool:
@@ -175,7 +176,18 @@ def pivot_rows(
                     repeated = repeated or min(row_times.values())[0]
                     break  # do not fall back to a column of counts as the time
             elif is_text or _are_hours(headings[time_at], row_times, len(day_by_row)):
-                return _pivot(columns, counts, row_times, fill_value, choose)
+                texts = [
+                    headings[at] or f"#{at + 1}"
+                    for at, column in others.items()
+                    if any(column) and column not in counts.values()
+                ]
+                rows = (row for at, row in enumerate(zip(*transposed, strict=True)) if at not in row_times)
+                remarks = preview_rows(
+                    row for row in rows if not (any(map(is_number, row)) or {*row} <= {None, *headings})
+                )
+                return replace(
+                    _pivot(columns, counts, row_times, fill_value, choose), unused=[*texts, *remarks]
+                )
     if repeated is not None:
         hint = "keep only the rows of one branch, or add the rows up"
         raise DataFileError("file", "several rows have the same day and time", format_day(repeated), hint)

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import polars as pl
 
-from journeysim.errors import preview_value
+from journeysim.language import describe_os_error, gettext_noop
 
 
 class DataFileError(Exception):
@@ -33,11 +33,30 @@ class DataFileError(Exception):
         self.key, self.parts, self.answers = key, (problem, found, hint), tuple(answers)
 
 
+class DamagedFileError(DataFileError):
+    """The error raised in place of a library's own, which would mean nothing to the user."""
+
+    def __init__(self, found: str = "") -> None:
+        hint = "it may be damaged, incomplete or encrypted; export it again, or save it as a CSV file"
+        super().__init__("file", gettext_noop("the data file cannot be read"), found, hint)
+
+
+class RaggedRowError(DataFileError):
+    """The error raised for a row that is longer than the header."""
+
+    def __init__(self, row: str) -> None:
+        hint = (
+            "put quotation marks around any cell that contains the separator, and give every column a heading"
+        )
+        super().__init__("file", gettext_noop("more cells than the table has columns"), row[:200], hint)
+
+
 @contextmanager
 def convert_read_errors() -> Iterator[None]:
     """Re-raise low-level read errors as `DataFileError`."""
     try:
         yield
-    except (pl.exceptions.PolarsError, pl.exceptions.PanicException, OSError, ValueError) as error:
-        reason = (str(error).splitlines() or ["unreadable"])[0].removeprefix("found ")
-        raise DataFileError("file", "the data file cannot be read", preview_value(reason)) from None
+    except OSError as error:
+        raise DataFileError("file", "the data file cannot be read", describe_os_error(error)) from None
+    except (pl.exceptions.PolarsError, pl.exceptions.PanicException, ValueError):
+        raise DamagedFileError from None

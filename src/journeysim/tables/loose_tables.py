@@ -7,12 +7,12 @@ import re
 import zlib
 from collections.abc import Collection, Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import islice, zip_longest
 
 import polars as pl
 
 from journeysim.language import lazy_format
-from journeysim.tables.faults import DataFileError, convert_read_errors
+from journeysim.tables.faults import DamagedFileError, DataFileError, RaggedRowError, convert_read_errors
 from journeysim.tables.limits import (
     MAX_CELLS_READ,
     MAX_FILE_BYTES,
@@ -29,6 +29,7 @@ from journeysim.tables.spreadsheets import (
     format_cell,
     index_columns,
     normalise_table,
+    preview_rows,
     read_sheets,
     read_table,
     require_encoding,
@@ -50,8 +51,8 @@ def read_text(file: DataFile) -> str | None:
         try:
             with gzip.open(file.path) as stream:
                 raw = stream.read(MAX_FILE_BYTES + 1)
-        except (EOFError, zlib.error) as error:
-            raise ValueError(error) from None
+        except (EOFError, zlib.error, gzip.BadGzipFile):
+            raise DamagedFileError from None
         if len(raw) > MAX_FILE_BYTES:
             problem = lazy_format("a data file must not be larger than {} MB", MAX_FILE_BYTES // 1_000_000)
             raise DataFileError("file", problem)
@@ -72,14 +73,14 @@ def read_loose_table(
     """
     kind = detect_file_kind(file.path)
     if text is not None and kind == "text":
-        grid, widths, separator = _split_text(text, is_header)
+        grid, widths, separator, unused = _split_text(text, is_header)
     elif kind == "parquet" or _has_headings(read_table(file.path, is_header, 0), is_header):
         return load_table(file, is_header, max_rows, required=named)
     else:
-        sheets = read_sheets(file.path, keep_ids=True, max_cells=MAX_WORKBOOK_CELLS).values()
-        rows = [[*map(format_cell, row)] for row in max(sheets, key=len, default=[])]
-        width = max(map(len, rows), default=0)
-        cells = {str(at): [row[at] if at < len(row) else None for row in rows] for at in range(width)}
+        sheets = read_sheets(file.path, keep_ids=True, max_cells=MAX_WORKBOOK_CELLS)
+        rows = max(sheets.values(), key=len, default=[])
+        unused = [lazy_format("sheet {}", name) for name, each in sheets.items() if each and each is not rows]
+        cells = {str(at): [*map(format_cell, column)] for at, column in enumerate(zip_longest(*rows))}
         grid, widths, separator = pl.DataFrame(cells, dict.fromkeys(cells, pl.String)), [], ","
     grid = grid.select(pl.all().str.strip_chars().replace("", None))
     top, names, has_header = _find_headings(grid, is_header, named)
@@ -88,9 +89,7 @@ def read_loose_table(
         if grid.width == width + 1 and body[:, 0].is_unique().all() and not body[:, -1].null_count():
             names = [None, *names[:-1]]  # R writes no heading above the row names
         elif (extra := body.filter(pl.any_horizontal(pl.nth(range(width, grid.width)).is_not_null()))).height:
-            raise ValueError(
-                f"more cells than the table has columns: {', '.join(filter(None, extra.row(0)))}"
-            )
+            raise RaggedRowError(", ".join(filter(None, extra.row(0))))
     body = grid.slice(top)
     if not any(column.count() for column in body):
         raise DataFileError("file", "the data file has no rows", file.shown)
@@ -101,15 +100,16 @@ def read_loose_table(
     body = body.select(
         pl.nth(at).alias(name) for name, at in places.items() if names[at] or body[:, at].count()
     )
-    return replace(file, above=top - 1), normalise_table(RawTable(body), separator)
+    unused += preview_rows(grid.head(top - has_header).iter_rows())
+    return replace(file, above=top - 1), normalise_table(RawTable(body, unused=unused), separator)
 
 
 def _has_headings(table: RawTable, is_header: HeaderPredicate) -> bool:
     return is_header(table.cells.columns) and not table.cells.columns[0].isdigit()
 
 
-def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, list[int], str]:
-    """Return the cells of a text by line, the number of cells in the first lines, and the separator.
+def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, list[int], str, list[str]]:
+    """Return a text's cells by line, the widths of the first lines, the separator and what is not used.
 
     A comment becomes an empty row, unless it holds the headings, as it does in files from SNAP and NumPy.
     """
@@ -118,9 +118,15 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, li
     is_marked = lines.str.contains(_COMMENT_MARK)
     is_leading = (is_marked | (lines == "")).cast(pl.Int8).cum_min() == 1
     is_comment = is_marked & (is_leading | lines.str.contains(rf"{_COMMENT_MARK}(?:\s|[^,;|\s]*$)"))
+    if lines[0].lstrip("%").lower().startswith("matrixmarket"):  # the first line of numbers is the size
+        is_comment |= (~is_leading).cum_sum().eq(1) & lines.str.contains(r"^\d+\s+\d+\s+\d+\s*$")
+    remarks = dict(zip(is_comment.arg_true(), lines.filter(is_comment), strict=True))
     comments = lines.filter(is_leading).str.replace(rf"{_COMMENT_MARK} *", "").head(_SAMPLE_ROWS)
     lines = lines.set(is_comment, "").str.replace(r'\s+# [^",;\t]*$', "")
     # networkx ends each line with the edge's attributes, such as {'weight': 3}.
+    keys = (
+        lines.head(_SAMPLE_ROWS).str.extract_all(r"'[^']+': ").explode().drop_nulls().str.strip_chars("': ")
+    )
     lines = lines.str.replace(r"""(\W)\{.*?['"]weight['"]: (?:np\.\w+\()?([^,})]+).*\}$""", "${1}${2}")
     lines = lines.str.replace(r"\W\{('.*)?\}$", "")
     lines = lines.str.replace_all(r'([,;]) +"', '$1"')
@@ -138,6 +144,7 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, li
         headings = comment.split() if separator.isspace() else comment.split(separator)
         if len(headings) == width and is_header(headings):
             lines[at], widths[at] = separator.join(headings), width
+            remarks.pop(at, None)
     content = lines.str.join("\n").item()
     grid = pl.read_csv(
         f"{separator * width}\n{content}".encode(),
@@ -147,7 +154,8 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, li
         truncate_ragged_lines=True,
         quote_char=None if content.count('"') % 2 else '"',
     )
-    return grid[1:, :width], widths.head(_SAMPLE_ROWS).to_list(), separator
+    unused = [*sorted({*keys} - {"weight"}), *preview_rows([remark] for remark in remarks.values())]
+    return grid[1:, :width], widths.head(_SAMPLE_ROWS).to_list(), separator, unused
 
 
 def _find_headings(

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import math
 import re
 import unicodedata
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+
+from journeysim.language import join_messages, lazy_format
 
 _CHINESE = re.compile(rb"[\xb0-\xf7][\xa1-\xfe]{3}|\d\xc4\xea\d")
 """Two consecutive Chinese characters, or the character for "year" after a digit, in GB encoding."""
@@ -36,6 +39,8 @@ NULL_MARKERS = (
 """The markers, in lower case, that systems and spreadsheets write for a missing value."""
 BLANK_MARKERS = (*NULL_MARKERS, "-")
 """The markers for a missing name, which include a dash; among numbers, a dash can mean 0."""
+NAMES_LIKE_MARKERS = ("Nan", "NAN", "Null")
+"""People's names that differ from a marker only in letter case, and that programs do not write for one."""
 
 UNICODE_SPACES = dict.fromkeys(map(ord, "\u0085\u00a0\u2007\u2028\u2029\u202f\u3000"), " ")
 """A `str.translate` table that replaces Unicode spaces and line separators with a plain space."""
@@ -44,6 +49,12 @@ UNICODE_SPACES = dict.fromkeys(map(ord, "\u0085\u00a0\u2007\u2028\u2029\u202f\u3
 def normalise_text(text: str) -> str:
     """Return text with plain spaces and composed accents (NFC), which macOS may have decomposed."""
     return text if text.isascii() else unicodedata.normalize("NFC", text.translate(UNICODE_SPACES))
+
+
+def format_short_list(texts: Sequence[str], limit: int = 5) -> str:
+    """Join the first few texts and say how many more there are."""
+    some = join_messages(texts[:limit], "{}, {}")
+    return lazy_format("{} and {} more", some, len(texts) - limit) if len(texts) > limit else some
 
 
 def detect_encoding(raw: bytes) -> str:
@@ -99,6 +110,17 @@ def detect_decimal_mark(texts: Iterable[str], separator: str) -> tuple[str, bool
     if "" not in marks or (only_mark, separator) == (",", ";"):
         return only_mark, True
     return ("," if only_mark == "." else "."), False
+
+
+def parse_number(cell: object) -> float | None:
+    """Return the finite number in a cell, or None. A percentage becomes a share: 84% is 0.84."""
+    if not isinstance(cell, int | float):
+        text = re.sub(r"^([-+]?)\.", r"\g<1>0.", str(cell).rstrip("户人."))
+        is_percent = text.endswith(("%", "％"))
+        # No percentage is in the thousands, so its comma is a decimal mark.
+        digits = normalise_number(text.rstrip("%％"), "," if is_percent and "," in text else ".")
+        cell = float(digits or "nan") / (100 if is_percent else 1)
+    return float(cell) if math.isfinite(cell) else None
 
 
 def normalise_number(text: str, mark: str) -> str | None:

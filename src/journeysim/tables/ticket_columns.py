@@ -144,9 +144,31 @@ class TicketColumnMatcher:
         self._assign_by_name({key: self._names[key] for key in DURATION_ROLES}, unreadable, {"name"})
         if not set(TIMESTAMP_ROLES) & given.keys() and not self._are_times_identified():
             self._assign_by_values()
+        if "left" not in self.by_role:
+            self._assign_leaving_time()
         known = {strip_unit(key) for key in self.by_role}
         if "total" in self.by_role.keys() - given.keys() and not known & set(_END_ROLES):
             self.by_role["service"] = self.by_role.pop("total")  # no evidence that it includes the wait
+
+    def _assign_leaving_time(self) -> None:
+        """Take a time that only unserved customers have, whatever its heading, for when they left."""
+        rows = self._cells.head(_SAMPLE_ROWS)
+        service = [
+            self.by_role[key]
+            for key in ("called", "started", "ended")
+            if self.by_role.get(key) in rows.columns
+        ]
+        for name in self.unassigned if service and self.by_role.get("arrived") in rows.columns else ():
+            if "moment" not in self._content_kinds.get(name, ()) or "length" in self._content_kinds[name]:
+                continue
+            times = parse_timestamp_columns(rows, [name, self.by_role["arrived"], *service])
+            left = times.pop(name, None)
+            if left is not None and len(times) > len(service):
+                arrived, *stages = times.values()
+                is_unserved = pl.select(pl.any_horizontal(each.is_null() for each in stages)).to_series()
+                if share_true((is_unserved & (left >= arrived)).filter(left.is_not_null())) > 1 - RARE_SHARE:
+                    self.by_role["left"] = self.unassigned.pop(self.unassigned.index(name))
+                    return
 
     def _are_times_identified(self) -> bool:
         """Return whether column names alone identify the arrival, service start and service end.

@@ -28,9 +28,9 @@ from journeysim.tables.column_names import (
     match_columns_by_name,
     normalise_name,
 )
-from journeysim.tables.count_columns import format_short_list
 from journeysim.tables.faults import DataFileError
 from journeysim.tables.log_files import LogLayout, UnusableLogError, read_log_files
+from journeysim.tables.plain_text import format_short_list
 from journeysim.tables.rows import DataFile
 from journeysim.tables.ticket_columns import TIMESTAMP_ROLES
 from journeysim.tables.ticket_files import IS_LEG_COLUMN, TicketFileReader
@@ -237,6 +237,9 @@ def _join_rows(cleaner: LogCleaner) -> tuple[pl.DataFrame, str]:
     ):
         joined = join(rows)
         if joined is not None:
+            if "id" in joined.columns:
+                is_lost = ~rows["id"].is_in(joined["id"].implode()).fill_null(value=False)
+                cleaner.flag_rows("a row that belongs to no queued call", pl.lit(is_lost), "left out")
             return joined, lazy_format(what, joined.height)
     return rows, ""
 

@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING
 from xml.etree import ElementTree as ET
 from zipfile import BadZipFile, ZipFile
 
-from journeysim.errors import preview_value
 from journeysim.language import lazy_format
 from journeysim.tables.binary_workbooks import list_xlsb_sheets, measure_xls, measure_xlsb_sheet
 from journeysim.tables.faults import DataFileError, convert_read_errors
@@ -80,9 +79,9 @@ def read_workbook(
                     budget.add_sheet(sheet.height, sheet.width)
                     sheets[metadata.name] = _read_unstruck_cells(sheet, struck, max_rows)
             return sheets
-    except (CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError) as error:
+    except (CalamineError, BadZipFile, zlib.error, ET.ParseError, EOFError, RuntimeError):
         hint = "open it in Excel or WPS, and save it as .xlsx"
-        raise DataFileError("file", "the data file cannot be read", preview_value(str(error)), hint) from None
+        raise DataFileError("file", "the data file cannot be read", "", hint) from None
 
 
 def _is_zip(path: Path) -> bool:

@@ -63,8 +63,7 @@ def test_call_type_is_a_direction_only_if_its_values_are_directions(tmp_path: Pa
 def test_row_with_a_timestamp_is_not_a_header(tmp_path: Path) -> None:
     rows = [[visit.number, "Registration", visit.arrived, f"P{visit.number}"] for visit in visits()]
     path = write(tmp_path / "steps.csv", "CaseId,ActivityName,ActivityTime,PatientID", rows)
-    with pytest.raises(InputError, match="the start time of each step, found columns CaseId, ActivityName"):
-        read_step_log([path])
+    assert read_step_log([path]).rows["start"].sort().to_list() == sorted(row[2] for row in rows)
 
 
 def test_korean_dates_and_am_pm_markers_are_read(tmp_path: Path) -> None:

@@ -48,6 +48,7 @@ from journeysim.journey import (
 from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.tables import (
     BLANK_MARKERS,
+    NAMES_LIKE_MARKERS,
     TICKET_ROLES,
     TIME_COLUMNS,
     AmbiguousDatesError,
@@ -520,7 +521,11 @@ def pool_rare_names(cleaning: LogCleaner, key: str, max_names: int = MAX_KINDS) 
 def _clean_text_column(key: str) -> pl.Expr:
     """Strip whitespace from a column of names, and replace placeholders for missing values with null."""
     text = pl.col(key).cast(pl.String).str.strip_chars()
-    return pl.when(~text.str.to_lowercase().is_in(BLANK_MARKERS)).then(text).alias(key)
+    return (
+        pl.when(~text.str.to_lowercase().is_in(BLANK_MARKERS) | text.is_in(NAMES_LIKE_MARKERS))
+        .then(text)
+        .alias(key)
+    )
 
 
 def compute_business_date(arrived: pl.Series) -> pl.Series:

@@ -33,6 +33,7 @@ from journeysim.tables import (
     Span,
     count_on_duty,
     find_roster,
+    format_short_list,
     get_known_names,
     match_team_groups,
     parse_numbers,
@@ -165,7 +166,10 @@ def _read_parts(
                 "roster: {}",
                 lazy_format("{}: {}", lazy_format(warning), cells) if cells else lazy_format(warning),
             )
-            for warning, cells in grid.doubts
+            for warning, cells in (
+                *grid.doubts,
+                *[("not used", format_short_list(grid.unused))] * bool(grid.unused),
+            )
         ]
         parts = [
             _RosterPart(row.labels, row.team, _expand_to_dates(count_on_duty([row]), inferred))
@@ -187,7 +191,10 @@ def _read_parts(
     unused = lazy_format(
         "roster: {:,} rows with incomplete times or numbers were left out", rows.height - used
     )
-    return parts, [unused] if used < rows.height else []
+    others = [
+        lazy_format("roster: {}", line) for line in read.reading if contains_message(line, "not used: {}")
+    ]
+    return parts, [unused, *others] if used < rows.height else others
 
 
 def _read_grid(path: Path, error: InputError, opening: Sequence[Span]) -> CountGrid:

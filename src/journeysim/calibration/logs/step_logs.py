@@ -28,6 +28,7 @@ from journeysim.calibration.logs.records import (
     pool_rare_names,
     read_files,
 )
+from journeysim.calibration.logs.step_columns import read_step_tables
 from journeysim.errors import InputError, Problem, suggest_name
 from journeysim.language import describe_os_error, gettext_noop, join_with_commas, lazy_format
 from journeysim.tables import (
@@ -40,36 +41,19 @@ from journeysim.tables import (
     DataFileError,
     DateOrder,
     LogCleaner,
-    LogLayout,
     LogRows,
     LogSources,
     QualityFinding,
     RawTable,
-    UnusableLogError,
     drop_stray_dates,
     fix_week_years,
-    get_known_names,
+    format_short_list,
     parse_times,
-    read_log_files,
     read_parquet_columns,
     unescape_table,
 )
 
 _TIME_COLUMNS = ("queued", "start", "end", "left")
-STEP_LAYOUT = LogLayout(
-    get_known_names("steps"),
-    ("queued", "start", "end"),
-    "start",
-    gettext_noop("the start time of each step"),
-    fallback_roles=("end",),
-)
-EVENT_LAYOUT = LogLayout(
-    {key: names for key, names in get_known_names("steps").items() if key not in _TIME_COLUMNS},
-    ("at",),
-    "at",
-    gettext_noop("the time of each event"),
-    time_kinds=("moment", "day"),
-)
 _TICKET_TO_STEP_COLUMNS = {
     "arrived": "queued", "started": "start", "ended": "end", "server": "resource", "id": "case",
     "need": "activity",
@@ -133,7 +117,7 @@ def read_step_log(
     else:
         step_columns = {_TICKET_TO_STEP_COLUMNS.get(key, key): name for key, name in (columns or {}).items()}
         read = read_files(
-            paths, zone, lambda files, zone: _read_tables(files, step_columns, zone, date_order)
+            paths, zone, lambda files, zone: read_step_tables(files, step_columns, zone, date_order)
         )
     cleaning = LogCleaner(_filter_branch(read.rows, place), read.sources)
     cleaning.drop_rows("more cells than the table has columns", pl.col("ragged"))
@@ -171,24 +155,6 @@ def read_step_log(
     texts = [pl.col(key).cast(pl.String) for key in ("case", "activity", "resource")]
     named = steps.select(*texts, *_TIME_COLUMNS, "service_s", *outcome)
     return CleanRows(named, (*read.reading, *cutoff_notes), read.sources, tuple(cleaning.findings))
-
-
-def _read_tables(
-    files: Sequence[DataFile], columns: Mapping[str, str], zone: str | None, order: DateOrder | None
-) -> LogRows:
-    """Read the files of a process log into a table.
-
-    The files are read as having one row per service step or, if that fails, one row per event.
-    """
-    try:
-        return read_log_files(files, STEP_LAYOUT, columns, zone=zone, order=order)
-    except UnusableLogError as error:
-        if all(fault.key != "start" for _, fault in error.faults):
-            raise
-        try:
-            return read_log_files(files, EVENT_LAYOUT, columns, zone=zone, order=order)
-        except UnusableLogError:
-            raise error from None
 
 
 def _filter_branch(rows: pl.DataFrame, place: str | None) -> pl.DataFrame:
@@ -292,17 +258,22 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
     Each case's result is taken from the attribute ``outcome_key``.
     """
     keys = _XES_KEYS | ({outcome_key: CASE_OUTCOME} if outcome_key else {})
-    problems: list[Problem] = []
-    frames: list[pl.DataFrame] = []
+    problems, frames, reading = list[Problem](), list[pl.DataFrame](), list[str]()
     for number, path in enumerate(paths):
         try:
             events = _XesParser(path, keys)
         except (OSError, ValueError, expat.ExpatError) as error:
             reason = describe_os_error(error) if isinstance(error, OSError) else error.args[0]
+            if isinstance(error, expat.ExpatError):
+                reason = lazy_format("{} in line {}", lazy_format("invalid {}", "XML"), error.lineno)
             problems.append(Problem(str(path), 0, 0, "", "the event log cannot be read", reason))
             continue
         frame = pl.DataFrame(
             events.rows, schema=dict.fromkeys(("case", *keys.values()), pl.String), orient="row"
+        )
+        reading.append(lazy_format("{}: {:,} events", path, frame.height))
+        reading += (
+            [lazy_format("not used: {}", format_short_list([*events.unused], 20))] if events.unused else []
         )
         times = parse_times(frame["at"], zone=zone)
         if times is None or times.kind != "moment":
@@ -321,10 +292,7 @@ def _read_xes_files(paths: Sequence[Path], zone: str | None, outcome_key: str | 
         raise InputError(problems)
     files = tuple(DataFile(path, str(path), is_text=False) for path in paths)
     cells = tuple(RawTable(frame.select("case", *keys.values())) for frame in frames)
-    reading = tuple(
-        lazy_format("{}: {:,} events", path, frame.height) for path, frame in zip(paths, frames, strict=True)
-    )
-    return LogRows(pl.concat(frames), reading, LogSources(files, cells))
+    return LogRows(pl.concat(frames), tuple(reading), LogSources(files, cells))
 
 
 class _XesParser:
@@ -338,7 +306,7 @@ class _XesParser:
         if path.stat().st_size > MAX_FILE_BYTES:
             raise ValueError(lazy_format("more than {} MB", MAX_FILE_BYTES // 1_000_000))
         self.rows: list[tuple[str | None, ...]] = []
-        self._keys = keys
+        self._keys, self.unused = keys, dict[str, None]()  # the other attributes, in order
         self._open_elements: list[str] = []
         self._trace_attributes: dict[str, str | None] = {}
         self._trace_events: list[dict[str, str]] = []
@@ -363,6 +331,9 @@ class _XesParser:
         key, value = attributes.get("key", ""), attributes.get("value")
         if name == "trace":
             self._trace_attributes, self._trace_events = {}, []
+        elif name == "event" and parent != "trace":
+            self.unused[lazy_format("events outside a trace")] = None
+            self._trace_events = [{}]
         elif name == "event":
             self._trace_events.append({})
         elif parent == "event" and key in self._keys and value is not None:
@@ -371,6 +342,8 @@ class _XesParser:
             self._trace_attributes["case"] = value
         elif parent == "trace" and self._keys.get(key) == CASE_OUTCOME:
             self._trace_attributes[CASE_OUTCOME] = value
+        elif parent in ("event", "trace") and key:
+            self.unused[key] = None
 
     def _end_element(self, name: str) -> None:
         self._open_elements.pop()
@@ -506,10 +479,10 @@ def _read_exported_csv(path: Path) -> pl.DataFrame:
         # Excel would round long numbers, so exports for Excel write them as text, such as
         # ="1234567890123456".
         steps = steps.with_columns(pl.col(ids).str.strip_chars('="').cast(pl.Int64))
-    except pl.exceptions.PolarsError as error:
+    except pl.exceptions.PolarsError:
         problem = "this file of steps was modified after journeysim exported it"
         hint = "spreadsheets truncate the long visit IDs when saving, so export the steps again"
-        raise InputError.at(str(path), problem, str(error).splitlines()[0], hint) from None
+        raise InputError.at(str(path), problem, "", hint) from None
     return unescape_table(steps)
 
 

@@ -1,10 +1,9 @@
-"""Parsing of the cells and headings of customer tables: numbers, ages, calendar periods and totals."""
+"""Parsing of the cells of customer tables: durations, ages, calendar periods and totals."""
 
 from __future__ import annotations
 
 import math
 import re
-import unicodedata
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from datetime import date
@@ -19,10 +18,13 @@ from journeysim.tables import (
     DataFileError,
     DateOrder,
     convert_serial_number,
+    fold_characters,
     format_cell,
     infer_month_position,
+    normalise_heading,
     parse_loose_date,
     parse_month,
+    parse_number,
 )
 
 DAYS_PER_MONTH = 365.25 / 12
@@ -38,12 +40,6 @@ _UNIT_WORDS = {
     "year": (gettext_noop("years"), r"year|annual|jahr|\byrs?\b|\bp a\b|^y ?\d|\d ?y$|年"),
     "day": (gettext_noop("days"), r"(?<![a-z])days?\b|daily|tage|^d ?\d|天|\d日"),
 }
-_SIMPLIFIED = str.maketrans(
-    "戶銷開數號時長齡離計總網點務狀態個週註冊級類別滿餘齢",
-    "户销开数号时长龄离计总网点务状态个周注册级类别满余龄",
-)
-_NUMERALS = {word: str(number) for number, word in enumerate([*"零一二三四五六七八九十", "十一", "十二"])}
-_NUMERAL = re.compile(r"(十[一二]|[零一二三四五六七八九十])(?=个?[年月季周])")
 _TOTAL = re.compile(
     r"\b((sub)?totals?|sum|average|avg|mean|overall|ytd|gesamt|summe)\b|^all( (cohorts|customers|segments))?$"
     r"|[合总小共累] ?计|汇总|平均|均值|全部|全年|全行|总体|整体"
@@ -80,24 +76,9 @@ class Period(NamedTuple):
     months: float  # 0 for a single date, which says nothing about the length of a period
 
 
-def normalise_heading(cell: Cell) -> str:
-    """Return a cell's text as lower-case words in simplified characters, keeping any percent sign."""
-    text = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", unicodedata.normalize("NFKC", format_cell(cell) or ""))
-    text = _NUMERAL.sub(lambda match: _NUMERALS[match[0]], text.lower().translate(_SIMPLIFIED))
-    return " ".join(re.findall(r"[^\W_]+|%", text))
-
-
 def is_total(cell: Cell) -> bool:
     """Return whether a label marks a total or an average."""
     return isinstance(cell, str) and _TOTAL.search(normalise_heading(cell)) is not None
-
-
-def parse_number(cell: Cell) -> float | None:
-    """Parse a cell as a number (84% is 0.84), returning NaN if it is empty and None if it is not numeric."""
-    if cell is None or isinstance(cell, int | float):
-        return math.nan if cell is None else float(cell) if math.isfinite(cell) else None
-    match = re.fullmatch(r"([-+]?\d+(?:[.,]\d+)?)\s*([%％]?)[户人]?", str(cell).strip())
-    return float(match[1].replace(",", ".")) / (100 if match[2] else 1) if match else None
 
 
 def parse_duration(cell: Cell) -> float | None:
@@ -183,8 +164,12 @@ def _parse_period(cell: Cell, order: DateOrder | None) -> Period | None:
     text = (
         format(cell, ".2f" if str(cell).find(".") > 2 else ".4f") if is_fraction else format_cell(cell) or ""
     )
-    text = _NUMERAL.sub(lambda match: _NUMERALS[match[0]], unicodedata.normalize("NFKC", text).lower())
-    text = _COHORT_WORDS.sub("", text).replace("年上半年", "h1").replace("年下半年", "h2").strip(" _")
+    text = (
+        _COHORT_WORDS.sub("", fold_characters(text))
+        .replace("年上半年", "h1")
+        .replace("年下半年", "h2")
+        .strip(" _")
+    )
     for pattern, months in _LONG_PERIODS:
         if match := re.fullmatch(pattern, text):
             part = int(match.groupdict().get("part", 1))

@@ -14,7 +14,6 @@ from journeysim.calibration.retention.cells import (
     find_spacing,
     find_unit,
     name_unit,
-    normalise_heading,
     parse_age,
     parse_periods,
     to_calendar_months,
@@ -25,7 +24,7 @@ from journeysim.calibration.retention.roles import LEAVING_WORDS, PERCENT_WORDS,
 from journeysim.calibration.retention.sheet_table import SheetTable
 from journeysim.language import gettext_noop, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, DataFileError
+from journeysim.tables import Cell, DataFileError, normalise_heading
 from journeysim.units import FloatArray
 
 CUMULATIVE_WORDS = r"cumul|累计|累积"

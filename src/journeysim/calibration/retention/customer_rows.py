@@ -18,16 +18,22 @@ from journeysim.calibration.retention.cells import (
     is_date,
     is_missing_date,
     name_unit,
-    normalise_heading,
     parse_duration,
-    parse_number,
 )
 from journeysim.calibration.retention.life_tables import LifeTable, pool_tables
 from journeysim.calibration.retention.records import ChurnRecords
+from journeysim.calibration.retention.roles import COUNT_WORDS, ROLES
 from journeysim.calibration.retention.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, DataFileError, format_cell
+from journeysim.tables import (
+    Cell,
+    DataFileError,
+    format_cell,
+    format_short_list,
+    normalise_heading,
+    parse_number,
+)
 from journeysim.units import BoolArray, FloatArray
 
 _YES = r"1|true|t|yes|y|x|ja|wahr|是"
@@ -40,6 +46,11 @@ _ACTIVE_STATUS = (
     r"active|open|stayed|retained|existing|current|joined|new|live|dormant|frozen|suspended|censored"
     r"|not? churn(ed)?|未流失|未销户|(正常|在网|在行|有效|活跃|存续|存量|留存|睡眠|休眠|冻结|挂失)(客户|户)?"
 )
+_AGGREGATE = re.compile(
+    f"{COUNT_WORDS}|{ROLES['start'][1]}|{ROLES['end'][1]}|at risk|remain|^(total|active)$"
+)
+_MAX_PERIODS = 12
+"""Rows up to which a column of 0 and 1 can be a rate in percent."""
 _MAX_TENURE_MONTHS = 120 * MONTHS_PER_YEAR
 _FEW_ROWS = 0.05
 """The share of a table's rows that can be faulty without casting doubt on how it is read."""
@@ -81,6 +92,8 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
         tenure is None or (has_open_ends and entry is None and _are_dates_clean(table, joined, left))
     )
     if not has_dates and tenure is None:
+        if flag is not None and _is_customer_list(table, flag, means_leaving):
+            raise _explain_missing_tenure(table)
         return None
     unused = (tenure,) if has_dates else (joined,) if flag is None else (joined, left)
     table.meanings = {at: how for at, how in table.meanings.items() if at not in unused}
@@ -103,6 +116,27 @@ def read_customer_rows(table: SheetTable) -> ChurnRecords | None:
         else _read_tenures(table, tenure, entry, has_left)
     )
     return _build_records(table, spells, counts, ids, segment)
+
+
+def _is_customer_list(table: SheetTable, flag: int, means_leaving: bool | None) -> bool:
+    """Return whether a column's answers are those of single customers, and not small counts or rates."""
+    answers = table.sample_cells(flag)
+    is_aggregate = len(table.rows) <= _MAX_PERIODS or any(map(_AGGREGATE.search, table.words))
+    are_figures = table.has_numbers(flag) and (is_aggregate or not {*map(parse_number, answers)} <= {0, 1})
+    return {_parse_flag(cell, means_leaving) for cell in answers} == {True, False} and not are_figures
+
+
+def _explain_missing_tenure(table: SheetTable) -> DataFileError:
+    """Return the error for a list of customers that says who left, but not after how long."""
+    free = [
+        str(format_cell(cell)) for at, cell in enumerate(table.header) if cell and at not in table.meanings
+    ]
+    hint = (
+        "add the tenure or the dates of joining and leaving, or name their columns with --column tenure=NAME "
+        "or --column joined=NAME --column left=NAME"
+    )
+    found = lazy_format("columns {}", format_short_list(free, 20)) if free else ""
+    return DataFileError("file", "the table does not say when customers left", found, hint)
 
 
 def _has_open_ends(table: SheetTable, joined: int | None, left: int) -> bool:
@@ -182,7 +216,7 @@ def _drop_incomplete(
             sentence = gettext_noop("{}: {:,} rows without a date of joining or leaving were left out.")
         is_many = dropped > _FEW_ROWS * len(keep)
         (table.add_warning if is_many else table.add_note)(sentence, dropped)
-        table.keep_rows(keep)
+        table.keep_rows(keep, is_noted=True)
 
 
 def _read_flags(table: SheetTable, at: int, means_leaving: bool | None) -> BoolArray:
@@ -375,6 +409,10 @@ def _build_records(
         "mean_wait_min": waits / (60 if is_seconds else 1),
     })  # fmt: skip
     is_observed = pl.col("joined").is_null() | (pl.col("tenure_months") > pl.col("entry_months"))
+    if unobserved := customers.filter(~is_observed, pl.col("count") > 0).height:
+        table.add_note(
+            gettext_noop("{}: {:,} rows outside the period of observation were left out."), unobserved
+        )
     customers = customers.filter(is_observed, pl.col("count") > 0)
     if customers.is_empty():
         raise DataFileError("file", "no customer was observed", "", "check the counts, --since and --until")

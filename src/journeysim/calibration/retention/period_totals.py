@@ -15,7 +15,6 @@ from journeysim.calibration.retention.cells import (
     find_spacing,
     find_unit,
     name_unit,
-    normalise_heading,
     parse_periods,
     to_calendar_months,
 )
@@ -25,7 +24,7 @@ from journeysim.calibration.retention.roles import PERCENT_WORDS, RATE_WORDS
 from journeysim.calibration.retention.sheet_table import SheetTable
 from journeysim.language import gettext_noop, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell
+from journeysim.tables import Cell, format_short_list, normalise_heading
 from journeysim.units import FloatArray
 
 UNKNOWN_YEAR = 1904
@@ -120,6 +119,18 @@ def read_period_totals(table: SheetTable) -> ChurnRecords | None:
     rows = _reconcile_counts(
         table, _drop_future_periods(table, rows.sort("month", maintain_order=True)), length
     )
+    # The first row of totals at the end of each period only supplies the start of the second.
+    gaps = rows.filter(
+        ~pl.col("known"),
+        pl.col("known").any(),
+        (pl.col("closed") + pl.col("start")).is_null(),
+        pl.col("month") > pl.col("month").min(),
+    )
+    if names := [_format_period(day, length) for day in gaps["day"]]:
+        table.add_note(
+            gettext_noop("{}: these periods lack the customers or the departures: {}."),
+            format_short_list(names),
+        )
     by_segment = [
         _tabulate(part, str(name), length)
         for (name,), part in rows.filter("known").group_by("segment", maintain_order=True)

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from journeysim.calibration.retention.cells import is_date, normalise_heading
+from journeysim.calibration.retention.cells import is_date
 from journeysim.calibration.retention.cohort_tables import read_long_cohorts, read_triangle
 from journeysim.calibration.retention.customer_rows import read_customer_rows
 from journeysim.calibration.retention.period_totals import read_period_totals
@@ -20,10 +20,13 @@ from journeysim.language import join_with_commas, lazy_format
 from journeysim.tables import (
     BLANK_MARKERS,
     MAX_WORKBOOK_CELLS,
+    NAMES_LIKE_MARKERS,
     Cell,
     DataFileError,
     Sheet,
     format_cell,
+    normalise_heading,
+    preview_rows,
     read_sheets,
     to_polars,
     to_sheet,
@@ -114,7 +117,9 @@ def _count_filled(row: Sequence[Cell]) -> int:
 def _find_tables(sheet: Sheet, source: str, title: str, options: TableOptions) -> Iterator[SheetTable]:
     """Yield the table below each row that could be the header, down to the first row that is full."""
     texts = {cell for row in sheet for cell in row if isinstance(cell, str)}
-    blanks: dict[Cell, Cell] = {text: None for text in texts if text.lower() in _BLANKS}
+    blanks: dict[Cell, Cell] = {
+        text: None for text in texts if text.lower() in _BLANKS and text not in (*NAMES_LIKE_MARKERS, "Na")
+    }
     width = max(map(len, sheet), default=0)
     for row in sheet:
         row[:] = [*map(blanks.get, row, row), *[None] * (width - len(row))]
@@ -128,19 +133,23 @@ def _find_tables(sheet: Sheet, source: str, title: str, options: TableOptions) -
         if _count_filled(row) >= min(widest, 2):
             # A heading can be merged with the cell above it. Footnotes and repeated headers are no data.
             header = [upper if cell is None else cell for cell, upper in zip(row, above, strict=True)]
-            body = [
-                (number, cells[left:] if left else cells)
+            body = {
+                number: cells[left:] if left else cells
                 for number, cells in numbered[at + 1 :]
                 if cells != row
                 and (_count_filled(cells) > 1 or not isinstance(cells[left], str) or is_date(cells[left]))
-            ]
+            }
+            others = (
+                cells for number, cells in numbered if number not in body and not {*cells} <= {None, *header}
+            )
             yield SheetTable(
                 source,
                 title,
                 header[left:],
-                [cells for _, cells in body],
-                [number for number, _ in body],
+                [*body.values()],
+                [*body],
                 options,
+                preview_rows(others),
             )
             if _count_filled(header) == widest:
                 return

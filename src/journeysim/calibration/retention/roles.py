@@ -9,11 +9,12 @@ COUNT_WORDS = r"customers|accounts|clients|users|members|[户人]数"
 PERCENT_WORDS = r"percent|pct|%|百分"
 LEAVING_WORDS = (
     r"churn|attrit|closed|closure|\blost|\bleft|leav|exit|cancel"
-    r"|kündig|abgäng|verloren|流失|销户|注销|离网"
+    r"|kundig|abgang|verloren|流失|销户|注销|离网"
 )
 _STAYING_WORDS = r"retain|retention|remain|surviv|active|留存|存量|保有|存续|剩余|在网|保留"
 _JOINING_WORDS = r"join|open|sign ?up|acqui|onboard|regist|enrol|开户|入行|入网|注册|加入|开卡|获客"
 _TIME_WORDS = r"month|year|quarter|week|\bdays?\b|period|monat|jahr|月|年|季|周|期"
+_HOLDINGS = r"account|relationship|membership|subscription|service|stay"
 _CUSTOMERS = r"(customer|client|user|member|account|subscriber)"
 
 ROLES: dict[str, tuple[str, ...]] = {
@@ -50,7 +51,8 @@ ROLES: dict[str, tuple[str, ...]] = {
     ),
     "tenure": (
         gettext_noop("tenure"),
-        r"^(?!.*(wait|call|等候)).*(tenure|duration|account age|在网|在行|[户账]龄)",
+        r"^(?!.*(wait|call|等候)).*(tenure|duration|account age|seniority|在网|在行|[户账]龄)",
+        rf"({_HOLDINGS}) length|length of ({_HOLDINGS})|time (with|as)\b",
         r"^(?!age\b|.*(inactiv|last|left|未|最近)).*(lifetime|months|years|quarters|weeks|days|dauer|时长|年限|[年月周天]数)",
         r"^((survival )?time|t)$",
     ),
@@ -97,7 +99,7 @@ ROLES: dict[str, tuple[str, ...]] = {
     "churn_rate": (gettext_noop("churn rate"), rf"^(?=.*({RATE_WORDS})).*({LEAVING_WORDS})", LEAVING_WORDS),
     "retention_rate": (gettext_noop("retention rate"), rf"retention|({_STAYING_WORDS}).*({RATE_WORDS})"),
     "retained": (gettext_noop("customers who remain"), r"retained|留存"),
-    "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugäng|新增|开户"),
+    "opened": (gettext_noop("new customers"), r"opened|new|joine[dr]|acquired|neu|zugang|新增|开户"),
     "start": (gettext_noop("customers at the start"), r"start|begin|opening|anfang|[月期年季周]初"),
     "end": (gettext_noop("customers at the end"), r"\bend|ende?\b|closing|[月期年季周]末"),
     "total": (

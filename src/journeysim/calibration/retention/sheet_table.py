@@ -15,16 +15,22 @@ from journeysim.calibration.retention.cells import (
     is_missing_date,
     is_total,
     name_unit,
-    normalise_heading,
-    parse_number,
     parse_periods,
 )
 from journeysim.calibration.retention.records import ChurnRecords, TableOptions
 from journeysim.calibration.retention.roles import COUNT_WORDS, ROLES
 from journeysim.errors import preview_value
-from journeysim.language import gettext_noop, join_with_commas, lazy_format
+from journeysim.language import gettext_noop, join_messages, join_with_commas, lazy_format
 from journeysim.market import MONTHS_PER_YEAR
-from journeysim.tables import Cell, DataFileError, format_cell
+from journeysim.tables import (
+    Cell,
+    DataFileError,
+    format_cell,
+    format_short_list,
+    normalise_heading,
+    parse_number,
+    preview_rows,
+)
 from journeysim.units import FloatArray
 
 _NumberParser = Callable[[Cell], float | None]
@@ -45,12 +51,14 @@ class SheetTable:
     rows: Sequence[Sequence[Cell]]  # as wide as the header, with None for a missing value
     row_numbers: Sequence[int]  # as a spreadsheet shows them
     options: TableOptions
+    omitted: Sequence[str] = ()  # the start of each row that is not used, unless a note accounts for it
     meanings: dict[int, str] = field(default_factory=dict)  # how each column is read, by index
     notes: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.words = [*map(normalise_heading, self.header)]
+        self._roles: dict[int | None, str] = {}
 
     def get_cells(self, at: int | None) -> list[Cell]:
         """Return a column, which is empty throughout if ``at`` is None."""
@@ -80,7 +88,7 @@ class SheetTable:
             free = [(at, words) for at, words in free if words not in named.values()]
             found = (at for each in patterns for at, words in free if re.search(each, words) and accepts(at))
         if (at := next(found, None)) is not None:
-            self.meanings[at] = lazy_format(meaning)
+            self.meanings[at], self._roles[at] = lazy_format(meaning), role
         return at
 
     def find_segment(self) -> int | None:
@@ -102,8 +110,10 @@ class SheetTable:
         cells = [cell for cell in self.sample_cells(at) if not is_missing_date(cell)]
         return _is_most([*map(is_date, cells)])
 
-    def keep_rows(self, keep: Sequence[bool]) -> None:
-        """Drop the rows for which ``keep`` is false."""
+    def keep_rows(self, keep: Sequence[bool], *, is_noted: bool = False) -> None:
+        """Drop the rows for which ``keep`` is false, and list them as not used unless a note covers them."""
+        dropped = (row for row, is_kept in zip(self.rows, keep, strict=True) if not is_kept)
+        self.omitted = self.omitted if is_noted else [*self.omitted, *preview_rows(dropped)]
         self.rows = [row for row, is_kept in zip(self.rows, keep, strict=True) if is_kept]
         self.row_numbers = [number for number, is_kept in zip(self.row_numbers, keep, strict=True) if is_kept]
 
@@ -113,7 +123,7 @@ class SheetTable:
             cells = self.get_cells(at)
             totals = [cell for cell in dict.fromkeys(cells) if is_total(cell)]
             if totals and not all(keep := [cell not in totals for cell in cells]) and any(keep):
-                self.keep_rows(keep)
+                self.keep_rows(keep, is_noted=True)
                 self.note_totals([*map(str, totals)])
 
     def note_totals(self, labels: Sequence[str]) -> None:
@@ -124,9 +134,8 @@ class SheetTable:
         """Return a column of numbers, with NaN for empty cells, scaled as its heading says."""
         cells = self.get_cells(at)
         numbers = {cell: parse(cell) for cell in dict.fromkeys(cells)}
-        self.refuse_rows(
-            at, [numbers[cell] is None for cell in cells], gettext_noop("row {}: a number is required")
-        )
+        is_wrong = [cell is not None and numbers[cell] is None for cell in cells]
+        self.refuse_rows(at, is_wrong, gettext_noop("row {}: a number is required"))
         heading = "" if at is None else str(self.header[at])
         scale = next((factor for pattern, factor in _SCALES.items() if re.search(pattern, heading)), 1.0)
         return scale * np.array([numbers[cell] for cell in cells], np.float64)
@@ -155,7 +164,17 @@ class SheetTable:
         for row in np.flatnonzero(is_wrong)[:1]:
             cell = self.get_texts(at)[row]
             found = lazy_format("nothing") if cell is None else preview_value(cell)
+            if at is not None:
+                found = lazy_format("{} in column {}", found, self._name_column(at))
+            if at in self._roles and "--column" not in hint and self._roles[at] not in self.options.columns:
+                other = gettext_noop("if this is the wrong column, name the right one with --column {}=NAME")
+                hint = join_messages(
+                    filter(None, (hint and lazy_format(hint), lazy_format(other, self._roles[at])))
+                )
             raise DataFileError("file", lazy_format(problem, self.row_numbers[row]), found, hint)
+
+    def _name_column(self, at: int) -> str:
+        return format_cell(self.header[at]) or f"#{at + 1}"
 
     def guess_unit(self, largest_age: float) -> float:
         """Return the likely unit of ages in months if nothing names it, and warn of the guess."""
@@ -177,10 +196,11 @@ class SheetTable:
 
     def build_records(self, layout: str, **contents: Any) -> ChurnRecords:
         """Return the contents that a reader found, together with the record of how they were read."""
-        headings = [format_cell(cell) or "" for cell in self.header]
+        if self.omitted:
+            self.add_note(gettext_noop("{}: these rows were not used: {}."), format_short_list(self.omitted))
         by_meaning: dict[str, list[str]] = {}
         for at, meaning in sorted(self.meanings.items()):
-            by_meaning.setdefault(meaning, []).append(headings[at] or f"#{at + 1}")
+            by_meaning.setdefault(meaning, []).append(self._name_column(at))
         columns = [
             (" … ".join(dict.fromkeys([names[0], names[-1]])), how) for how, names in by_meaning.items()
         ]
@@ -188,7 +208,11 @@ class SheetTable:
             self.source,
             layout,
             columns=tuple(columns),
-            unused=tuple(name for at, name in enumerate(headings) if name and at not in self.meanings),
+            unused=tuple(
+                self._name_column(at)
+                for at, words in enumerate(self.header)
+                if at not in self.meanings and (words is not None or self.sample_cells(at))
+            ),
             notes=tuple(dict.fromkeys(self.notes)),
             warnings=tuple(dict.fromkeys(self.warnings)),
             **contents,

@@ -13,7 +13,8 @@ import polars as pl
 from journeysim.calibration.estimation.fit import BranchFit, fit_branch
 from journeysim.calibration.estimation.queue_rules import QueueRules
 from journeysim.calibration.logs.records import Log, LogReadOptions, read_files, read_log, to_paths
-from journeysim.calibration.logs.step_logs import EVENT_LAYOUT, STEP_LAYOUT, is_exported_step_log, read_cases
+from journeysim.calibration.logs.step_columns import EVENT_LAYOUT, STEP_LAYOUT
+from journeysim.calibration.logs.step_logs import is_exported_step_log, read_cases
 from journeysim.calibration.validation.displays import (
     DISPLAY_LAYOUT,
     fit_displays,

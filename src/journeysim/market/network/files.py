@@ -24,13 +24,13 @@ from journeysim.market.network.columns import (
 )
 from journeysim.market.network.edge_list import EdgeList, NetworkTable, build_edge_list
 from journeysim.market.network.graph import Network
-from journeysim.market.network.graph_files import parse_graph
+from journeysim.market.network.graph_files import UnknownFormatError, parse_graph
 from journeysim.market.network.schema import NetworkForm
-from journeysim.tables import DataFile, DataFileError, RawTable, read_loose_table, read_text
+from journeysim.tables import DataFile, DataFileError, RawTable, is_table_name, read_loose_table, read_text
 
 MAX_NETWORK_ROWS = 20_000_000
 _NETWORK_FILE = re.compile(
-    r"\.(graphml|xml|gexf|gml|net|edges|edgelist|el|ncol|adjlist|mtx|gz)$|(^|/)out\.[^/]+$", re.IGNORECASE
+    r"\.(graphml|xml|gexf|gml|net|paj|edges|edgelist|el|ncol|adjlist|mtx|gz)$|(^|/)out\.[^/]+$", re.IGNORECASE
 )
 """Names of network files, besides those of tables. The format itself is detected from the content."""
 
@@ -78,7 +78,10 @@ def read_network(
 def _open_file(document: Document, name: str) -> Iterator[DataFile]:
     """Yield a data file from the scenario's folder, or one that is attached to the scenario in memory."""
     if name not in document.attached:
-        yield find_data_file(document, name, any_type=bool(_NETWORK_FILE.search(name)))
+        file = find_data_file(document, name, any_type=True)
+        if not (_NETWORK_FILE.search(name) or is_table_name(file.path)):
+            raise UnknownFormatError(name)
+        yield file
         return
     with tempfile.TemporaryDirectory(prefix="journeysim-") as folder:
         path = Path(folder, Path(name).name)
@@ -96,7 +99,7 @@ def _read_file(
     with _open_file(document, name) as file:
         text = read_text(file)
         if text and (graph := parse_graph(text)):
-            return replace(file, is_text=False), RawTable(graph[0]), graph[1]
+            return replace(file, is_text=False), *graph
         located, table = read_loose_table(
             file, text, lambda cells: is_header(cells, given), given.values(), MAX_NETWORK_ROWS
         )
@@ -110,16 +113,19 @@ def _read_ties(form: NetworkForm, document: Document) -> tuple[NetworkTable, pl.
     names = find_tie_columns(cells, form.named_columns)
     for key, name in names.items():
         table.refuse_unclear(key, name)
-    is_text = file.path.suffix.lower() == ".parquet" and cells[names["from"]].dtype == pl.String
+    is_typed = file.path.suffix.lower() == ".parquet"
+    is_text = is_typed and cells[names["from"]].dtype == pl.String
     file = replace(file, is_text=file.is_text and cells is table.cells)
-    return NetworkTable(file, cells, names, form.named_columns, is_text), people
+    return NetworkTable(
+        file, cells, names, form.named_columns, is_text, is_typed or people is not None, table
+    ), people
 
 
 def _read_people(
     form: NetworkForm, document: Document, ties: NetworkTable, cells: pl.DataFrame | None
 ) -> NetworkTable | None:
     """Read the table of people, which replaces the attributes that a graph file gives its nodes."""
-    file, given = ties.file, {} if form.nodes is None else form.nodes.named_columns
+    file, table, given = ties.file, None, {} if form.nodes is None else form.nodes.named_columns
     if form.nodes is not None and form.nodes.file is not None:
         file, table, people = _read_file(document, form.nodes.file, given, is_node_header)
         cells = table.cells if people is None else people
@@ -128,4 +134,4 @@ def _read_people(
             raise DataFileError("file", "a file of people is required, unless the ties are in a graph file")
         return None
     tied = pl.concat([read_ids(ties.cells[ties.names[key]]) for key in ("from", "to")])
-    return NetworkTable(file, cells, find_node_columns(cells, given, tied), given)
+    return NetworkTable(file, cells, find_node_columns(cells, given, tied), given, source=table)

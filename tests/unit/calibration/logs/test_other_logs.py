@@ -157,7 +157,7 @@ def test_map_language_follows_the_event_log(tmp_path: Path, names: tuple[str, st
     [
         ('<!DOCTYPE log [<!ENTITY a "x">]><log>&a;</log>', "declares a document type"),
         ("<log>" + "<list>" * 100, "elements nested more than 64 deep"),
-        ("case,activity", "the event log cannot be read, found syntax error"),
+        ("case,activity", "the event log cannot be read, found invalid XML in line 1"),
         ("<log></log>", "the event log has no timestamps"),
     ],
 )

@@ -193,7 +193,8 @@ def test_workbook_can_have_a_sheet_per_month(tmp_path: Path, clean: pl.DataFrame
         book.add_worksheet("Totals").write_row(0, 0, ["Time", "Customers"])
     log = read_log([tmp_path / "log.xlsx"])
     assert log.tickets.equals(clean)
-    assert log.reading[0].endswith("40 rows, sheets March, April, Next, excluding Totals")
+    assert log.reading[0].endswith("40 rows, sheets March, April, Next")
+    assert log.reading[-1].endswith("sheet Totals")
 
 
 @pytest.mark.parametrize("ending", ["xlsx", "csv"])

@@ -142,7 +142,7 @@ def test_unusable_files_are_rejected(tmp_path, text, problem):
 def test_missing_or_unsupported_file_is_rejected(tmp_path):
     assert "this data file does not exist" in problems(tmp_path / "none.csv")[0]
     (tmp_path / "ties.doc").write_text("from,to\n0,1\n")
-    assert "a .csv, .xlsx or .parquet file" in problems(tmp_path / "ties.doc")[0]
+    assert "a network must be a table" in problems(tmp_path / "ties.doc")[0]
 
 
 def test_file_is_resolved_in_the_scenario_folder(tmp_path):

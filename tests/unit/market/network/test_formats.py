@@ -176,7 +176,8 @@ def test_summary_accounts_for_rows_and_columns(tmp_path):
     assert read_ties(scenario) == WEIGHTED
     assert get_network(scenario).nodes.summary == (
         "the network has 33 people, 60 ties and 15 strong ties; people without ties: 3; rows with a "
-        "self-loop or a weight of 0: 2; columns used: from, to, Weight; unused columns: note"
+        "self-loop or a weight of 0: 2; columns used: from, to, Weight; unused columns: note; "
+        "treated as a missing id: NA"
     )
     assert read_ties(load(tmp_path, lines("{},{},{}", "from,to,Weight\n"), strength="none")) == PLAIN
 
