@@ -39,7 +39,7 @@ def has_browser() -> bool:
 
 
 @contextmanager
-def _open_page(address: str) -> Iterator[tuple[Any, Any]]:
+def open_page(address: str) -> Iterator[tuple[Any, Any]]:
     """Open a page in Chromium and yield the browser and the tab."""
     from playwright.sync_api import sync_playwright
 
@@ -58,9 +58,9 @@ def measure_frames() -> tuple[int, float]:
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "page.html"
         file.write_text(page, encoding="utf-8")
-        with _open_page(file.as_uri()) as (browser, tab):
+        with open_page(file.as_uri()) as (browser, tab):
             events = _record_trace(browser, tab)
-    return people, statistics.median(_compute_frame_times(events))
+    return people, statistics.median(compute_frame_times(events))
 
 
 def _record_trace(browser: Any, tab: Any) -> Any:
@@ -73,7 +73,7 @@ def _record_trace(browser: Any, tab: Any) -> Any:
     return json.loads(browser.stop_tracing())["traceEvents"]
 
 
-def _compute_frame_times(events: Sequence[Mapping[str, Any]]) -> list[float]:
+def compute_frame_times(events: Sequence[Mapping[str, Any]]) -> list[float]:
     """Return the CPU milliseconds that the page's main thread uses between consecutive frames.
 
     CPU time is used because it depends little on the machine's load.

@@ -4,6 +4,7 @@
 - ``lesson_numbers``: the simulated numbers in a lesson's texts, and checks of the lesson's claims.
 - ``playback``: simulated days and cases, packed for animation.
 - ``lesson_sequence`` and ``generated_lessons``: the lessons for a lesson file, a scenario or a map.
+- ``animation`` and ``journey_lessons``: customers who move through their journey, on a page or in a lesson.
 - ``year_projection`` and ``year_screen``: the effect of a lesson's change on the number of customers after a
   year, and the question about that effect.
 - ``lunch`` and ``lunch_days``: the game "Who eats at noon?", and the days on which it is played.

@@ -11,7 +11,8 @@ from typing import Any
 import numpy as np
 
 from journeysim.answer import estimate_customers
-from journeysim.demo.lesson import ChangedFile, LessonFile, SideFile
+from journeysim.branch import count_warm_up_days
+from journeysim.demo.lesson import GUESSES, ChangedFile, LessonFile, SideFile
 from journeysim.demo.lesson_loader import (
     TODAY,
     Lesson,
@@ -31,13 +32,6 @@ from journeysim.scenario import Option, Scenario, scenario_from_journey, what_if
 from journeysim.units import MINUTES_PER_DAY, format_time
 
 GAME_LESSON = Path("who-eats-at-noon")
-
-_GUESSES = (
-    gettext_noop("fewer than today"),
-    gettext_noop("the same as today"),
-    gettext_noop("more than today"),
-)
-
 
 _ANSWERS = (
     gettext_noop("{n} fewer than today."),
@@ -80,7 +74,8 @@ def generate_lessons(
     """Generate one lesson for each option of a scenario.
 
     For a map without a scenario, generate a lesson about one absent employee. If the scenario has a market,
-    each lesson ends with the option's effect on the number of customers.
+    each lesson ends with the option's effect on the number of customers. A journey of several visits is shown
+    as its animation, and any other as a day at the branch.
 
     Parameters
     ----------
@@ -91,22 +86,23 @@ def generate_lessons(
     ------
     InputError
         If no option has the same structure as the baseline, so that none can be drawn next to it.
-        Also if every option changes only work without the customer.
     """
     with use_language(choose_page_language(scenario, language)):
         if len(scenario.options) == 1:
             scenario = _add_absence_option(scenario)
         today = scenario.baseline_option
         others = [option for option in scenario.options if option.name != today.name]
-        if not (others := [each for each in others if not _changes_only_files(today.journey, each.journey)]):
-            problem = "a lesson shows one day of customers, so it cannot show a change to the work on files"
-            hint = "journeysim run shows the backlog and the time that cases take"
-            raise InputError.at(scenario.name, problem, hint=hint)
-        lessons = [
-            _build_option_lesson(scenario, today, option, start_progress)
-            for option in others
-            if has_same_structure(today.journey, option.journey)
-        ]
+        if any(count_warm_up_days(option.journey) for option in scenario.options):
+            # The drawings are slow to import, and other lessons do not need them.
+            from journeysim.demo.journey_lessons import build_journey_lessons
+
+            lessons = build_journey_lessons(scenario, others, start_progress)
+        else:
+            lessons = [
+                _build_option_lesson(scenario, today, option, start_progress)
+                for option in others
+                if has_same_structure(today.journey, option.journey)
+            ]
     if not lessons:
         problem = "an option with the same staff groups, queues and touchpoints as the baseline is required"
         raise InputError([Problem(scenario.name, 0, 0, "", problem)])
@@ -190,33 +186,17 @@ def _add_absence_option(scenario: Scenario) -> Scenario:
                 )
             ]
         )
-    behind = _find_back_office(today.journey)["staff"]
+    behind = _find_back_office_staff(today.journey)
     largest = max(people, key=lambda name: (name not in behind, _count_peak_staff(today, name)))
     one_fewer = {join_path("staff", largest, "absent"): {"every day": 1}}
     options = {today.name: {}, _(_ONE_FEWER_LABEL).format(staff=largest): one_fewer}
     return what_if(today.journey, options, name=scenario.name, seed=scenario.seed, days=1)
 
 
-def _find_back_office(journey: Journey) -> dict[str, set[str]]:
-    """Return the touchpoints, queues and staff groups that handle only files, by section of the map."""
-    files = {name: point for name, point in journey.touchpoints.items() if point.without_customer}
-    queues = {point.queue for point in files.values() if point.queue}
-    groups = {name for name, group in journey.staff.items() if queues.issuperset(group.serves)}
-    return {"touchpoints": {*files}, "queues": queues, "staff": groups}
-
-
-def _changes_only_files(today: Journey, changed: Journey) -> bool:
-    """Return whether two maps differ, but only in the work without the customer."""
-
-    def hide_back_office(journey: Journey) -> dict[str, Any]:
-        data = dict(journey.document.data)
-        for section, hidden in _find_back_office(journey).items():
-            data[section] = {name: part for name, part in data.get(section, {}).items() if name not in hidden}
-        return data
-
-    return today.document.data != changed.document.data and hide_back_office(today) == hide_back_office(
-        changed
-    )
+def _find_back_office_staff(journey: Journey) -> set[str]:
+    """Return the staff groups that handle only files."""
+    queues = {point.queue for point in journey.touchpoints.values() if point.without_customer}
+    return {name for name, group in journey.staff.items() if queues.issuperset(group.serves)}
 
 
 def _count_peak_staff(option: Option, group: str) -> int:
@@ -255,7 +235,7 @@ def _build_pile_lesson(
             "journey": {},
             "seed": scenario.seed,
             "ask": _(question),
-            "guesses": [_(guess) for guess in _GUESSES],
+            "guesses": [_(guess) for guess in GUESSES],
             "right": 1,
             "changed": {},
             "show": {**_format_playback_hours(today), "pile": pile},
@@ -309,7 +289,7 @@ def _describe_invisible_change(journey: Journey, other: Journey) -> str:
 def _find_right_guess(sides: PairedMetrics, pile: str) -> int:
     """Return the index of the multiple-choice answer that matches the simulated result.
 
-    The index is into `_GUESSES` and `_ANSWERS`. The rounded counts of both branches are compared.
+    The index is into `GUESSES` and `_ANSWERS`. The rounded counts of both branches are compared.
     """
     return _NO_CHANGE_GUESS + int(np.sign(round(sides.changed[pile]) - round(sides.today[pile])))
 

@@ -16,13 +16,17 @@ _STRING_LITERAL = re.compile(r'"((?:[^"\\\n]|\\.)*)"')
 
 
 def assemble_page(
-    template: str, style: str, scripts: Sequence[str], document: Mapping[str, Any], languages: Iterable[str]
+    template: str,
+    styles: Sequence[str],
+    scripts: Sequence[str],
+    document: Mapping[str, Any],
+    languages: Iterable[str],
 ) -> str:
     """Return one HTML file that contains a page's style sheet, scripts, data and translations.
 
     Parameters
     ----------
-    template, style, scripts : file names, relative to ``page/``. Every page also gets ``theme.css``,
+    template, styles, scripts : file names, relative to ``page/``. Every page also gets ``theme.css``,
         ``common.js`` and ``browser.js``.
     document : the data that the scripts read as ``pageData``.
     languages : the languages that the page can show. Any string literal in the scripts that has a translation
@@ -42,7 +46,7 @@ def assemble_page(
         {**document, "words": words}, ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=str
     )
     parts = {
-        "style": TONE_CSS + _read_files("theme.css", style),
+        "style": TONE_CSS + _read_files("theme.css", *styles),
         "document": embedded.replace("<", "\\u003c"),
         "browser": browser,
         "code": code,

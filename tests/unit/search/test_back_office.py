@@ -1,10 +1,9 @@
-"""Searches and lessons handle the staff who work on files, or refuse with the reason."""
+"""Searches handle the staff who work on files, or refuse with the reason."""
 
 import pytest
 from tests.support.back_office import HIRE, make_claims
 
 from journeysim import InputError, load_scenario, run, what_if
-from journeysim.demo.generated_lessons import generate_lessons
 from journeysim.running import Execution
 from journeysim.running.tasks import build_market_task
 from journeysim.scenario import scenario_from_journey
@@ -61,11 +60,6 @@ def test_run_of_a_map_suggests_help_with_the_backlog():
 def test_best_ranks_by_the_promise():
     scenario = what_if(make_claims(), HIRE, days=5)
     assert select(scenario, usual_metric(scenario), SelectionRule(0.1), execution=ONE_JOB).best == "Hire"
-
-
-def test_lesson_refuses_a_change_that_it_cannot_show():
-    with pytest.raises(InputError, match="cannot show a change to the work on files"):
-        generate_lessons(what_if(make_claims(), HIRE, days=5))
 
 
 def test_budget_search_simulates_no_break_even_for_its_candidates(monkeypatch):

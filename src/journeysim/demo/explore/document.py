@@ -51,7 +51,7 @@ def render_explore_page(
     }
     scripts = [*_SHARED_SCRIPTS, *(str(_FOLDER / name) for name in _SCRIPTS)]
     template, style = str(_FOLDER / "explore.html"), str(_FOLDER / "explore.css")
-    return assemble_page(template, style, scripts, document, languages)
+    return assemble_page(template, [style], scripts, document, languages)
 
 
 def translate_error(error: JourneySimError) -> dict[str, str]:

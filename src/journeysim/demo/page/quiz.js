@@ -51,7 +51,7 @@ function buildLessonQuestions(lessonData) {
     // Ask last about contacts that were nobody's fault.
     return [...questions, ...asked.sort((a, b) => (a.right === 3) - (b.right === 3))];
   }
-  const typicalCount = lessonData.usual_day[1];
+  const typicalCount = lessonData.usual_day?.[1];
   if (typicalCount > 2) {
     const ask = formatMessage(TYPICAL_DAY_QUESTIONS[PILES.indexOf(lessonData.show.pile)], {
       changed: lessonData.sides[1].name,

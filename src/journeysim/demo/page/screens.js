@@ -7,6 +7,7 @@
 //   isMoving     returns whether the screen plays automatically
 //   advance      advances the playback by a number of seconds
 //   draw         draws a frame, given the milliseconds since the previous frame
+//   getSpan      returns the first and last time of the time bar, if different from the lesson's day
 //   next, back   step within the screen and return whether there was a step to take
 //   asks         "yes": number keys count votes; "fault" or "save": a number key presses its button
 //   sliders      returns the sliders, each with `label`, `values`, position `at` and `onMove`
@@ -21,9 +22,9 @@ const getYearQuestionId = () => `${lesson.key}/year`;
 const buildDayGuesses = (right) => buildGuessButtons(getDayQuestionId(), lesson.guesses, right, handleGuess);
 const isYearQuestionOpen = () => state.month === 0 && lesson.year.guesses.length > 0;
 const getVotingHint = () =>
-  translate(
-    touchScreenQuery.matches ? "tap a guess for each hand · then tap the picture" : "count hands with 1–4, then Space",
-  );
+  touchScreenQuery.matches
+    ? translate("tap a guess for each hand · then tap the picture")
+    : formatMessage("count hands with 1–{n}, then Space", { n: getScreen().guesses().length });
 
 const SCREENS = {
   ask: {
@@ -253,7 +254,7 @@ function drawScenes(elapsed) {
   showArrivalCounts(state.step === "ask" ? Infinity : state.time);
   setText($("#clock"), state.step === "ask" ? "" : formatClock(state.time));
   const [begins, ends] = [map.opens_min, map.opens_min + 5 * Math.ceil((getDayEnd() - map.opens_min) / 5)];
-  Object.assign($("#time"), { min: begins, max: ends, value: state.time });
+  Object.assign($("#time"), { min: begins, max: ends, step: 5, value: state.time });
   $("#time").style.setProperty("--passed", `${(100 * (state.time - begins)) / (ends - begins)}%`);
 }
 

@@ -245,6 +245,21 @@ def test_diamonds_of_the_market_stay_out_of_the_town(open_page, server):
     assert page.locator(".key.person").inner_text() == "= 1 listener"
 
 
+@pytest.mark.parametrize(("stories", "parts"), [(-30, ["−30", "+10"]), (5, ["+5", "−25"])])
+def test_both_causes_are_given_if_one_exceeds_the_change(open_page, server, stories, parts):
+    page = open_page(server.address, values=ONE_TELLER)
+    page.evaluate(
+        """(stories) => {
+            const { effect, judgement } = journeysim.state.snapshot;
+            [effect.customers.mean, effect.word_of_mouth.mean] = [-20, stories];
+            judgement.effects.customers_end = "worse";
+            document.querySelector("#previous").click();
+        }""",
+        stories,
+    )
+    assert re.findall(r"[+−]\d+", page.locator("#explanation").inner_text()) == parts
+
+
 def test_enlarged_town_follows_one_story_at_a_time(open_page, server):
     page = open_page(server.address, values=ONE_TELLER)
     town = page.locator("article.what_if:has(.key) canvas")

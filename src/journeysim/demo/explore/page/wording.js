@@ -229,17 +229,19 @@ function writeCauses({ effect, judgement, model }) {
   if (model === "none")
     return { text: translate("Word of mouth is off, so only customers' own visits count."), share: null };
   const tone = getTone(judgement, "customers_end");
-  const general = {
-    text: translate("Stories are only one cause: customers also leave over their own visits."),
-    share: null,
-  };
-  if (!tone) return general;
+  if (!tone)
+    return { text: translate("Stories are only one cause: customers also leave over their own visits."), share: null };
   // The parts are rounded first, so that they add up to the total in the headline.
   const sign = Math.sign(effect.customers.mean);
   const [total, stories, leavers] = [effect.customers.mean, effect.word_of_mouth.mean, -effect.lost.mean].map((count) =>
     Math.round(sign * count),
   );
-  if (stories <= 0 || stories >= total) return general;
+  if (stories <= 0 || stories >= total) {
+    const parts = { stories: formatSigned(sign * stories), own: formatSigned(sign * (total - stories)) };
+    const text =
+      "*Word of mouth, whose effect is assumed, accounts for {stories}*, and customers' own visits for {own}.";
+    return { text: formatMessage(text, parts), share: null };
+  }
   const counts = { total, stories, leavers, newcomers: total - leavers };
   for (const name in counts) counts[name] = formatNumber(counts[name]);
   const split =

@@ -1,0 +1,128 @@
+// The animation's own page: its headline, clock and controls.
+
+const SPEEDS = [0.25, 0.5, 1, 2, 4];
+const TRACK_POINTS = 160;
+const MOOD_NAMES = ["very satisfied", "fairly satisfied", "dissatisfied", "gave up"];
+const SHORTCUTS = "Space: play or pause · ← →: back and forward · + −: speed · C: next customer · F: full screen";
+
+const { animation, language } = pageData;
+const translate = (text) => pageData.words[language][text] ?? text;
+const formatNumber = (number) => number.toLocaleString(language);
+document.documentElement.lang = language === "zh" ? "zh-CN" : language;
+
+const player = new JourneyPlayer($("main"), animation, () => setPlaying(false));
+const state = { isPlaying: false, lastFrame: null, featured: -1 };
+
+function seek(time, isPlayback = false) {
+  player.show(Math.max(0, Math.min(animation.length, time)), isPlayback);
+  const [clock, date] = player.readClock();
+  setText($("#clock"), clock);
+  setText($("#date"), date);
+  Object.assign($("#time"), { value: player.time, ariaValueText: clock });
+}
+
+function renderFrame(now) {
+  if (!state.isPlaying) return;
+  // A hidden page gets no frames, and must not jump ahead when it returns.
+  const seconds = Math.min(0.5, (now - (state.lastFrame ?? now)) / 1000) * $("#speed").value;
+  state.lastFrame = now;
+  seek(player.time + (seconds * animation.length) / animation.seconds, true);
+  if (player.time < animation.length) state.frame = requestAnimationFrame(renderFrame);
+  else setPlaying(false);
+}
+
+function setPlaying(isPlaying) {
+  seek(isPlaying && player.time === animation.length ? 0 : player.time);
+  cancelAnimationFrame(state.frame);
+  Object.assign(state, { isPlaying, lastFrame: null, frame: requestAnimationFrame(renderFrame) });
+  setText($("#play"), isPlaying ? `❚❚ ${translate("Pause")}` : `▶ ${translate("Play")}`);
+  announceCustomer();
+}
+
+function announceCustomer() {
+  const texts = player.panels.map(({ trail, summary }, i) => [
+    animation.bands[i].title,
+    trail.innerText,
+    summary.innerText,
+  ]);
+  setText($("#status"), player.followed === null ? "" : texts.flat().join(" "));
+}
+
+// Step through the customers whose journeys differ most typically between the options.
+function followNext() {
+  player.follow(animation.featured[++state.featured % animation.featured.length]);
+  setPlaying(false);
+}
+
+function changeSpeed(by) {
+  $("#speed").selectedIndex = Math.max(0, Math.min(SPEEDS.length - 1, $("#speed").selectedIndex + by));
+}
+
+function handleKey(event) {
+  const { key, target } = event;
+  const step = animation.is_long ? DAY_S : 300;
+  const actions = {
+    " ": () => setPlaying(!state.isPlaying),
+    ArrowLeft: () => seek(player.time - step),
+    ArrowRight: () => seek(player.time + step),
+    PageUp: () => seek(player.time - animation.length / 10),
+    PageDown: () => seek(player.time + animation.length / 10),
+    Home: () => seek(0),
+    End: () => seek(animation.length),
+    "+": () => changeSpeed(1),
+    "=": () => changeSpeed(1),
+    "-": () => changeSpeed(-1),
+    c: followNext,
+    Escape: () => player.follow(null),
+    f: () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()),
+  };
+  const action = actions[key.length === 1 ? key.toLowerCase() : key];
+  const isNative = key === " " && target.matches("button,select");
+  if (!action || isNative || event.ctrlKey || event.metaKey || event.altKey) return;
+  event.preventDefault();
+  action();
+}
+
+// Draw the crowd at the wait in focus along the time slider, and return the time of its peak.
+function drawTrack() {
+  const focus = animation.columns.findIndex(({ is_focus: isFocus }) => isFocus);
+  const times = Array.from({ length: TRACK_POINTS + 1 }, (_, i) => (animation.length * i) / TRACK_POINTS);
+  const courses = player.crowds.map((crowd) => times.map((time) => crowd.count(time).columns[focus]?.present ?? 0));
+  const peak = Math.max(1, ...courses.flat());
+  const paths = courses.map((course) => course.map((count, i) => `${i / TRACK_POINTS} ${1 - (0.95 * count) / peak}`));
+  $("#track>svg").innerHTML = paths.map((path, i) => `<path d="M${i ? path : `0,1,${path},1,1`}"/>`).join("");
+  return times[courses[0].indexOf(Math.max(...courses[0]))];
+}
+
+function startPage() {
+  document.title = animation.headline;
+  for (const [selector, text] of Object.entries({
+    "#context": animation.context,
+    h1: animation.headline,
+    "#note": animation.note,
+  }))
+    setText($(selector), text);
+  // A long headline shrinks before it takes a second line.
+  const isWrapped = () => $("h1").clientHeight > 1.5 * parseFloat(getComputedStyle($("h1")).fontSize);
+  for (let size = 1.9; size > 1.45 && isWrapped(); size -= 0.1) $("h1").style.setProperty("--size", size);
+  MOOD_NAMES.forEach((name, mood) =>
+    appendBox($("#legend"), "", {}, "span").append(player.createFace(mood), translate(name)),
+  );
+  $("#speed").append(...SPEEDS.map((speed) => new Option(`${speed}×`, speed, false, speed === 1)));
+  $("#speed").ariaLabel = translate("Playback speed");
+  Object.assign($("#time"), { max: animation.length, ariaLabel: translate("Simulated time") });
+  $("#time").oninput = () => seek(Number($("#time").value));
+  $("#time").onpointerdown = () => setPlaying(false);
+  Object.assign($("#play"), { title: translate(SHORTCUTS), onclick: () => setPlaying(!state.isPlaying) });
+  Object.assign($("#follow"), { textContent: translate("Follow a customer"), onclick: followNext });
+  addEventListener("keydown", handleKey);
+  // After a click, Space plays and pauses instead of pressing the same button again.
+  addEventListener("click", ({ detail, target }) => detail && target.matches("button") && target.blur());
+  const busiest = drawTrack();
+  seek(reducedMotionQuery.matches ? busiest : 0);
+  setPlaying(!reducedMotionQuery.matches);
+}
+
+startPage();
+// Hooks for tests and benchmarks.
+window.journeysim = { state, player, seek, ready: true };

@@ -1,0 +1,290 @@
+// The moving picture of a journey, for the animation's own page and for lessons. The picture and its geometry come
+// with the data. This script adds the faces, the running totals and the trail of one customer.
+
+const HOP_S = 0.4; // the time on screen that a face takes to walk to the next column
+const STILL_FRAME_MS = 1000;
+const [HOUR_S, DAY_S] = [3600, 86400];
+const TOTALS = { finished: "", gave_up: "gave up", good: "good story", bad: "bad story" };
+const TOTAL_FACES = { gave_up: GAVE_UP_FACE, good: GOOD_FACE, bad: BAD_FACE };
+
+function formatSpan(seconds) {
+  const [text, unit] =
+    seconds >= 1.5 * DAY_S ? ["{n} days", DAY_S] : seconds >= 1.5 * HOUR_S ? ["{n} h", HOUR_S] : ["{n} min", 60];
+  return formatMessage(text, { n: Number((seconds / unit).toFixed(seconds < 9.5 * unit ? 1 : 0)) });
+}
+
+// Append an element. Its `box` has lengths in inches, which the style sheet scales with the picture.
+function appendBox(parent, className, box = {}, name = "div") {
+  const node = parent.appendChild(createElement(name, className));
+  for (const [key, inches] of Object.entries(box)) node.style.setProperty(`--${key}`, inches);
+  return node;
+}
+
+class JourneyPlayer {
+  time = 0;
+  followed = null; // the number of the customer whose trail is shown
+  #drawnAt = 0;
+  #isScrolled = false;
+  #faces = [];
+  #sprites = new Map();
+
+  // `onFollow` is called when the viewer picks a customer.
+  constructor(root, animation, onFollow) {
+    Object.assign(this, { root, animation, onFollow });
+    const { width, height, picture } = animation;
+    root.classList.add("player");
+    root.replaceChildren();
+    this.stage = appendBox(root, "stage", { width, height });
+    this.scroller = appendBox(this.stage, "scroller");
+    this.sheet = appendBox(this.scroller, "sheet");
+    this.sheet.innerHTML = picture;
+    this.canvas = this.sheet.appendChild(createElement("canvas"));
+    Object.assign(this.canvas, { role: "img", ariaLabel: animation.headline });
+    this.heading = appendBox(this.stage, "totals-heading", { height: animation.bands[0].top });
+    this.heading.textContent = translate("Of those who have left");
+    this.panels = animation.bands.map((band) => this.buildPanel(band));
+    this.canvas.onclick = (event) => this.pick(event);
+    this.canvas.onpointermove = (event) => (this.canvas.style.cursor = this.findFace(event) ? "pointer" : "");
+    this.setMotion();
+    reducedMotionQuery.addEventListener("change", () => this.setMotion());
+    new ResizeObserver(() => this.fit()).observe(this.sheet);
+  }
+
+  setMotion() {
+    const { length, seconds } = this.animation;
+    this.crowds = createCrowds(this.animation, reducedMotionQuery.matches ? 0 : (HOP_S * length) / seconds);
+    this.draw();
+  }
+
+  fit() {
+    const { width } = fitCanvas(this.canvas, this.sheet);
+    this.pixelsPerInch = (devicePixelRatio * width) / this.animation.width;
+    this.#sprites.clear();
+    // A picture that scrolls starts at its main wait.
+    if (width && !this.#isScrolled)
+      this.scroller.scrollLeft = this.scroller.querySelector(".waiting")?.offsetLeft - this.scroller.clientWidth / 2;
+    this.#isScrolled ||= width > 0;
+    this.draw();
+  }
+
+  // -- numbers -----------------------------------------------------------------------------------------------
+
+  buildPanel(band) {
+    const { columns } = this.animation;
+    const exits = columns.map(({ x, width }) => {
+      const below = appendBox(this.sheet, "exits", { x, width, y: band.lane.y + band.lane.height });
+      return ["gave_up", "lost", "enquiries"].map((kind) => [kind, appendBox(below, kind)]);
+    });
+    const focus = columns.find(({ is_focus: isFocus }) => isFocus);
+    const present = createElement("b");
+    if (focus) {
+      const x = Math.max(focus.x + focus.width / 2, band.title_width + 0.8);
+      appendBox(this.sheet, "waiting", { x, width: 0, y: band.top }).append(present, translate("waiting now"));
+    }
+    const side = appendBox(this.stage, "totals", { y: band.top, height: band.height });
+    Object.assign(side, { role: "group", ariaLabel: band.title });
+    appendBox(side, "option").textContent = band.title;
+    const totals = Object.entries(TOTALS).map(([key, label]) => {
+      const { value, text, tone } = band.averages[key];
+      const row = appendBox(side, `total ${key}`, { average: value });
+      const [count, percent, bar] = [createElement("b"), createElement("strong"), createElement("i")];
+      const icon = key in TOTAL_FACES ? this.createFace(TOTAL_FACES[key]) : createElement("span", "tick");
+      const average = createElement("small", `average ${tone}`, formatMessage("average {value}", { value: text }));
+      row.append(
+        icon,
+        count,
+        createElement("span", "label", label ? translate(label) : columns.at(-1).title.toLowerCase()),
+        percent,
+        bar,
+        average,
+      );
+      return { key, count, percent, bar };
+    });
+    return {
+      exits,
+      present,
+      totals,
+      summary: appendBox(side, "summary"),
+      trail: appendBox(this.sheet, "trail", {}, "ol"),
+    };
+  }
+
+  showCounts({ exits, present, totals }, counts) {
+    this.animation.columns.forEach(({ is_focus: isFocus }, i) => {
+      if (isFocus) setText(present, formatNumber(counts.columns[i].present));
+      for (const [kind, node] of exits[i]) {
+        const count = counts.columns[i][kind];
+        const label = [...(counts.columns[i].labels[kind] ?? [translate("enquiries made")])].join(" / ");
+        setText(node, count ? formatNumber(count) : "");
+        if (node.dataset.label !== label) node.dataset.label = label;
+      }
+    });
+    for (const { key, count, percent, bar } of totals) {
+      const share = counts.totals[key] / counts.totals[key === "good" || key === "bad" ? "rated" : "ended"];
+      setText(count, formatNumber(counts.totals[key]));
+      setText(percent, share >= 0 ? `${Math.round(100 * share)}%` : "");
+      bar.style.setProperty("--share", (share || 0).toFixed(2));
+    }
+  }
+
+  // Return the time on the clock, and its date.
+  readClock() {
+    const isLong = this.animation.is_long; // then midnight belongs to the day that it ends
+    const moment = new Date(Date.parse(`${this.animation.start}Z`) + 1000 * this.time - (isLong && this.time > 0));
+    const format = (options) =>
+      moment.toLocaleString(document.documentElement.lang.replace(/^en$/, "en-GB"), { timeZone: "UTC", ...options });
+    const date = format({ weekday: "short", day: "numeric", month: "short" });
+    if (!isLong) return [format({ timeStyle: "short", hourCycle: "h23" }), date];
+    return [formatMessage("Day {n}", { n: Math.ceil(this.time / DAY_S) || 1 }), date];
+  }
+
+  // -- faces -------------------------------------------------------------------------------------------------
+
+  createFace(mood) {
+    const face = createElement("span", "face");
+    const paths = this.animation.faces[mood].map(
+      (path) =>
+        `<path ${Object.entries(path)
+          .map(([name, value]) => `${name}="${value}"`)
+          .join(" ")}/>`,
+    );
+    face.innerHTML = `<svg viewBox="-15 -15 30 30" stroke-linecap="round" aria-hidden="true">${paths.join("")}</svg>`;
+    return face;
+  }
+
+  // Each face is painted once per size, and then copied to whole pixels.
+  getFaceSprite(mood, side) {
+    const key = 4 * side + mood;
+    if (!this.#sprites.has(key)) {
+      const sprite = Object.assign(createElement("canvas"), { width: side, height: side });
+      const ctx = Object.assign(sprite.getContext("2d"), { lineCap: "round", lineJoin: "round" });
+      ctx.setTransform(side / 28, 0, 0, side / 28, side / 2, side / 2);
+      for (const { d, fill, stroke, "stroke-width": width } of this.animation.faces[mood]) {
+        Object.assign(ctx, { fillStyle: fill, strokeStyle: stroke, lineWidth: width });
+        if (fill !== "none") ctx.fill(new Path2D(d));
+        if (stroke !== "none") ctx.stroke(new Path2D(d));
+      }
+      this.#sprites.set(key, sprite);
+    }
+    return this.#sprites.get(key);
+  }
+
+  // Move to a time. With reduced motion, a playback is a series of still pictures.
+  show(time, isPlaying = false) {
+    this.time = time;
+    if (isPlaying && reducedMotionQuery.matches && performance.now() < this.#drawnAt + STILL_FRAME_MS) return;
+    this.#drawnAt = performance.now();
+    this.draw();
+  }
+
+  draw() {
+    this.panels.forEach((panel, i) => this.showCounts(panel, this.crowds[i].count(this.time)));
+    this.#faces = this.crowds.flatMap((crowd) => crowd.listFaces(this.time));
+    this.#faces.sort((a, b) => (a.mood === GAVE_UP_FACE) - (b.mood === GAVE_UP_FACE));
+    if (!this.pixelsPerInch) return;
+    const [ctx, scale] = [this.canvas.getContext("2d"), this.pixelsPerInch];
+    ctx.resetTransform();
+    ctx.clearRect(0, 0, this.canvas.width, this.canvas.height);
+    for (const { person, mood, spot, opacity } of this.#faces) {
+      const [x, y, side] = [spot[0] * scale, spot[1] * scale, Math.ceil(spot[2] * scale)];
+      ctx.globalAlpha = this.followed === null ? opacity : 0.1 * opacity;
+      if (person.id === this.followed) {
+        Object.assign(ctx, {
+          globalAlpha: opacity,
+          fillStyle: getComputedStyle(this.root).getPropertyValue("--followed"),
+        });
+        ctx.beginPath();
+        ctx.arc(x, y, 0.5 * side + 0.07 * scale, 0, 7);
+        ctx.fill();
+      }
+      ctx.drawImage(this.getFaceSprite(mood, side), Math.round(x - side / 2), Math.round(y - side / 2));
+    }
+  }
+
+  // Return the faces of the last frame, each with its position in the window.
+  locateFaces() {
+    const { left, top, width } = this.canvas.getBoundingClientRect();
+    const scale = width / this.animation.width;
+    return this.#faces.map(({ person: { id }, mood, spot: [x, y, size] }) => ({
+      id,
+      mood,
+      x: left + x * scale,
+      y: top + y * scale,
+      reach: Math.max(0.25, size) * scale,
+    }));
+  }
+
+  findFace({ clientX, clientY }) {
+    const measure = ({ x, y }) => Math.hypot(x - clientX, y - clientY);
+    const near = this.locateFaces().filter((face) => measure(face) < face.reach);
+    return near.sort((a, b) => measure(a) - measure(b))[0];
+  }
+
+  // -- one customer's journey --------------------------------------------------------------------------------
+
+  pick(event) {
+    const id = this.findFace(event)?.id ?? null;
+    if (id === null && this.followed === null) return;
+    event.stopPropagation();
+    this.follow(id);
+    if (id !== null) this.onFollow();
+  }
+
+  // Show a customer's whole journey under each option, or nobody's.
+  follow(id) {
+    this.followed = id;
+    this.root.classList.toggle("following", id !== null);
+    setText(
+      this.heading,
+      id === null ? translate("Of those who have left") : formatMessage("Customer {n}", { n: id + 1 }),
+    );
+    this.panels.forEach(({ trail, summary }, i) => {
+      const [crowd, person] = [this.crowds[i], this.crowds[i].people.find((each) => each.id === id)];
+      trail.replaceChildren();
+      summary.replaceChildren(
+        ...(person ? this.summarise(crowd, person) : [translate("Does not come in this period.")]),
+      );
+      if (person) this.drawTrail(trail, crowd, person);
+    });
+    this.draw();
+  }
+
+  drawTrail(trail, crowd, { stays, enquiries }) {
+    const { columns } = this.animation;
+    const getMiddle = (column) => columns[column].x + columns[column].width / 2;
+    const used = [...new Set([...stays.map(({ column }) => column), ...enquiries.map(([column]) => column)])];
+    const [left, right] = [Math.min(...used), Math.max(...used)].map(getMiddle);
+    const y = crowd.band.lane.y + crowd.band.lane.height / 2;
+    for (const [key, inches] of Object.entries({ x: left, width: right - left, y }))
+      trail.style.setProperty(`--${key}`, inches);
+    for (const column of used) {
+      const here = stays.filter((stay) => stay.column === column);
+      const times = here.length || enquiries.filter(([at]) => at === column).length;
+      const seconds = here.reduce((total, { start, end }) => total + end - start, 0);
+      const item = appendBox(trail, columns[column].is_wait ? "wait" : "", { x: getMiddle(column) - left }, "li");
+      const parts = [
+        (times > 1 || !here.length) && `${times}×`,
+        seconds > 0 && seconds < Infinity && formatSpan(seconds),
+      ];
+      item.append(
+        createElement("span", "name", `${columns[column].title}: `),
+        this.createFace(crowd.classifyScore((here.at(-1) ?? stays.at(-1)).after)),
+        createElement("b", "", seconds < Infinity ? parts.filter(Boolean).join(" ") : "…"),
+      );
+    }
+  }
+
+  summarise(crowd, person) {
+    const { ending, end, score, stays, isWhole } = person;
+    if (!ending) return [translate("Still on the way when the simulation ends.")];
+    const story = crowd.classifyScore(score) === BAD_FACE ? "Leaves with a bad story." : "Leaves with a good story.";
+    const lines = [
+      isWhole
+        ? formatMessage("after {time}", { time: formatSpan(end - stays[0].start) })
+        : translate("Began before the simulation."),
+      score === null ? "" : translate(story),
+    ];
+    const face = this.createFace(crowd.getFinalMood(person));
+    return [face, createElement("b", "", ending.title), ...lines.map((line) => createElement("span", "", line))];
+  }
+}
