@@ -25,7 +25,7 @@ def check_layout(content: SlideContent, pages: int = 1) -> None:
     slide = lay_out_slide(content)
     sizes = [sheet.width / sheet.height for sheet in slide.split_into_sheets()]
     assert sizes == pytest.approx([16 / 9] * pages, rel=1e-3)
-    assert find_overlaps(slide) == []
+    assert not (faults := find_overlaps(slide)), faults
     points = [point for shape in slide.shapes if isinstance(shape, Outline) for point in shape.points]
     assert all(0 <= x <= slide.width and 0 <= y <= slide.height for x, y in points)
     texts = [shape for shape in slide.shapes if isinstance(shape, TextBlock)]

@@ -39,7 +39,7 @@ PERMIT = {
 def test_routes_have_their_typed_shares_and_delays_and_counts_are_per_case():
     content = build_drawing_content(load_journey(PERMIT), None)
     drawing = lay_out_drawing(content)
-    expected = {"40%", "3 days", "60%, 5 working days", "1 day", "✗ 30% refused", "✓ 70% issued"}
+    expected = {"40%", "3 days", "60% 5 working days", "1 day", "✗ 30% refused", "✓ 70% issued"}
     assert expected <= set(list_texts(drawing))
     assert content.cards[0].planned.per_hundred == 100
     assert find_overlaps(drawing) == []
@@ -55,6 +55,20 @@ def test_a_sketch_shows_the_feelings_from_research_as_a_dashed_curve():
     assert curve.stroke == RESEARCH_COLOUR
     assert heights[0] == min(heights)
     assert round(heights[-1] - (min(heights) + max(heights)) / 2, 6) == 0
+
+
+def test_guessed_values_are_marked(tmp_path):
+    lines = [
+        "journey: Shop",
+        "touchpoints:",
+        "  pay:",
+        "    service_time: 5 min  # guess",
+        "  pack:",
+        "    service_time: 2 min",
+    ]
+    (tmp_path / "map.yaml").write_text("\n".join(lines), encoding="utf-8")
+    texts = list_texts(lay_out_drawing(build_drawing_content(load_journey(tmp_path / "map.yaml"), None)))
+    assert {"5.0 min?", "2.0 min"} <= set(texts)
 
 
 def test_only_three_most_visited_moments_of_truth_are_starred():

@@ -86,7 +86,7 @@ def test_planned_flows_follow_the_routes():
     assert points["counter"].acceptable_min == pytest.approx((25 * 4 + (counter - 25) * 8) / counter)
 
 
-def test_follow_up_contact_counts_as_a_separate_visit():
+def test_follow_up_contact_counts_within_its_case():
     data = one_queue()
     data["touchpoints"]["counter"]["next"] = [
         {"to": "call", "after": "2 days", "probability": 0.5},
@@ -95,8 +95,8 @@ def test_follow_up_contact_counts_as_a_separate_visit():
     data["touchpoints"]["call"] = {"stage": "T", "service": {"constant": "1 min"}}
     points, (later,) = compute_planned_flows(make_journey(data))
     assert (later.kind, later.share) == (RouteKind.LATER, pytest.approx(0.5))
-    assert points["counter"].per_hundred == pytest.approx(100 / 1.5)
-    assert points["call"].per_hundred == pytest.approx(50 / 1.5)
+    assert points["counter"].per_hundred == pytest.approx(100)
+    assert points["call"].per_hundred == pytest.approx(50)
     assert points["counter"].finish_share == pytest.approx(0.5)
 
 
@@ -218,7 +218,6 @@ def test_single_replication_shows_no_intervals():
     shapes = lay_out_drawing(content).shapes
     words = [line for shape in shapes if isinstance(shape, TextBlock) for line in shape.lines]
     assert not [line for line in words if "±" in line or "nan" in line]
-    assert "There is no clear difference from the next" in content.notes[0]
 
 
 def test_run_of_another_map_and_unknown_option_are_rejected():

@@ -56,7 +56,8 @@ def test_older_run_with_steps_is_not_simulated_again(tmp_path, monkeypatch):
     assert WARNING not in " ".join(list_notes(run))
     content = build_slide(run)
     waits = [each.bands[0].cells[each.locate_part(("delay", "collect"))] for each in (content, expected)]
-    assert waits[0].duration_min.value == pytest.approx(waits[1].duration_min.value, rel=0.2)
+    assert waits[0].duration_min.text == "1.0 days"
+    assert waits[0].reached.value == pytest.approx(waits[1].reached.value, abs=0.1)
     assert content.bands[0].totals["gave_up"].value == pytest.approx(
         expected.bands[0].totals["gave_up"].value, abs=0.05
     )

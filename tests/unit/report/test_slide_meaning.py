@@ -126,10 +126,10 @@ def test_a_comparison_marks_the_improvements_and_nothing_else(loans):
     marked = {
         text for text in list_texts(lay_out_slide(content)) if BETTER.mark in text or WORSE.mark in text
     }
-    assert f"{BETTER.mark}\N{NO-BREAK SPACE}1.4 days" in marked
+    assert f"{BETTER.mark} 1.0 days" in marked
     assert [text for text in marked if WORSE.mark in text] == ["Clear changes: ✓ better, ✗ worse"]
     assert not get_cell(content, "step", "apply", 1).duration_min.is_changed
-    assert content.headline.endswith("the wait for “Check” takes 1.4 days instead of 7.0 days")
+    assert content.headline.endswith("the wait for “Check” takes 1.0 days instead of 7.0 days")
 
 
 def test_research_notes_appear_whole_on_both_drawings(loans):

@@ -136,7 +136,7 @@ def lay_out_curve(points: Sequence[tuple[float, CurvePoint]], area: Box) -> Iter
     for x, point in points:
         known = [score for score in point.scores if not math.isnan(score)]
         is_apart = (
-            point.is_changed and len(known) > 1 and abs(to_y(known[0]) - to_y(known[1])) > FACE_SIZE * 0.7
+            point.is_changed and len(known) > 1 and abs(to_y(known[0]) - to_y(known[1])) > FACE_SIZE * 0.9
         )
         faces = (known if is_apart else known[-1:]) if point.has_face else []
         if x in research:

@@ -33,7 +33,7 @@ from journeysim.units import MINUTES_PER_DAY
 
 MIN_REACH = 0.01
 """Share of the cases below which a part is left out."""
-_MIN_TROUBLED, _MIN_TIME_SHARE = 0.05, 0.1
+_MIN_TROUBLED, _MIN_TIME_SHARE = 0.05, 0.05
 """A queue matters if it loses or upsets this share of the cases, or takes this share of their time."""
 
 

@@ -20,6 +20,8 @@ from journeysim.report.drawing.formats import (
 from journeysim.report.drawing.planned import DrawnRoute, RouteKind
 from journeysim.report.drawing.rows import (
     DELAY_GAP,
+    DELAY_LINES,
+    DELAY_PORT_GAP,
     GAP,
     GUTTER,
     MARGIN,
@@ -50,7 +52,6 @@ from journeysim.report.drawing.shapes import (
     TextRole,
     compute_line_height,
     measure_stack_height,
-    measure_widest_line,
     place_text,
     stack_texts,
     wrap_to_width,
@@ -210,7 +211,7 @@ def _format_link_label(link: RowLink) -> str:
     The label has the target's number, its title and the share of customers.
     """
     target = f"{link.target.number} {link.target.title}"
-    share = _format_route_label(link.route)
+    share = _(", ").join(filter(None, (_format_share_label(link.route), link.route.delay)))
     return _("{touchpoint}, {share}").format(touchpoint=target, share=share) if share else target
 
 
@@ -500,19 +501,15 @@ def _place_route_labels(
         )
     height = compute_line_height(SMALL_FONT)
     for port, route in _list_arrival_ports(routing):
-        if text := _format_route_label(route):
+        delay = wrap_to_width(route.delay, SMALL_FONT, DELAY_PORT_GAP - 0.04, DELAY_LINES - 1)
+        if lines := [*filter(None, (_format_share_label(route), *delay))]:
             box = card_boxes[port.column]
             offset = _ARROWHEAD_SPACE - 0.02 + tracks.label_row[port] * height
             level = y + levels.compute_track_y(port.bus.channel, tracks.level[port.bus])
-            top = box.y - offset - height if box.y > level else box.bottom + offset
-            lines = wrap_to_width(text, SMALL_FONT, box.width + GAP - 0.04, 1)
-            half = measure_widest_line(lines, SMALL_FONT) / 2 - GAP / 2 + 0.02
-            x = min(max(tracks.port_x[port], box.x + half), box.right - half)
-            yield place_text(lines, SMALL_FONT, x, top, align=Align.CENTRE, has_background=True)
-
-
-def _format_route_label(route: DrawnRoute) -> str:
-    return _(", ").join(filter(None, (_format_share_label(route), route.delay)))
+            top = box.y - offset - height * len(lines) if box.y > level else box.bottom + offset
+            yield place_text(
+                lines, SMALL_FONT, tracks.port_x[port], top, align=Align.CENTRE, has_background=True
+            )
 
 
 def _format_share_label(route: DrawnRoute) -> str:

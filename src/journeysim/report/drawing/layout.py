@@ -267,6 +267,7 @@ def _build_metric_lanes(content: DrawingContent, row: CardRow) -> Iterator[Lane]
         format_duration,
         content.scales.service_min,
         lambda plan, run: (plan.service_min, run.service_min, math.nan),
+        lambda card: card.service_mark,
     )
     yield lane(
         _("Customers"),
@@ -285,6 +286,7 @@ def _build_bar_lane(
     format_value: Callable[[float], str],
     full_scale: float,
     get_bar_values: Callable[[PlannedTouchpoint, SimulatedTouchpoint], BarValues],
+    get_mark: Callable[[TouchpointCard], str] = lambda _card: "",
 ) -> Lane:
     def get_values(card: TouchpointCard | None) -> BarValues:
         if card is None:
@@ -314,8 +316,8 @@ def _build_bar_lane(
             if math.isnan(plan) and math.isnan(mean):
                 continue
             if has_plan:
-                planned = {upper: plan * scale}
-                yield from _build_bar(box, y, planned, format_value(plan), _TEXT_FONT, TextRole.FAINT)
+                planned, text = {upper: plan * scale}, format_value(plan) + get_mark(card)
+                yield from _build_bar(box, y, planned, text, _TEXT_FONT, TextRole.FAINT)
             if has_lower and not (card.is_file and math.isnan(mean)):
                 simulated = {PanelKind.TAIL: tail * scale, PanelKind.SIMULATED: mean * scale}
                 yield from _build_bar(box, below, simulated, format_value(mean), _BOLD_FONT, TextRole.STRONG)

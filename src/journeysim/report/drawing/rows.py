@@ -26,6 +26,8 @@ CORNER_MARGIN = 0.24
 """Space kept free of ports at each corner of a card for the badges, in inches."""
 _WIDE_PORT_GAP = 0.4
 """Distance between ports at which their labels fit side by side."""
+DELAY_PORT_GAP, DELAY_LINES = 0.72, 3
+"""The distance between ports, and the number of lines, that the label of a delay needs."""
 _TRACK_PADDING = 0.12
 
 
@@ -84,8 +86,13 @@ class RowRouting:
 
     def compute_min_width(self, column: int) -> float:
         """Return the width in inches that a diagram box needs for all its arrows."""
-        most = max(len(self.ports.get((column, channel), ())) for channel in TrackChannel)
-        return 2 * CORNER_MARGIN + max(0, most - 1) * PORT_GAP
+        sides = (self.ports.get((column, channel), ()) for channel in TrackChannel)
+        widths = ((len(ports) - 1) * (DELAY_PORT_GAP if _has_delay(ports) else PORT_GAP) for ports in sides)
+        return 2 * CORNER_MARGIN + max(0.0, *widths)
+
+
+def _has_delay(ports: Sequence[RoutePort]) -> bool:
+    return any(port.route and port.route.delay for port in ports)
 
 
 @dataclass(frozen=True)
@@ -142,16 +149,14 @@ def lay_out_tracks(routing: RowRouting, boxes: Sequence[Box]) -> TrackLayout:
     for (column, channel), ports in routing.ports.items():
         box, gaps = boxes[column], len(ports) - 1
         gap = min(_WIDE_PORT_GAP, (box.width - 2 * CORNER_MARGIN) / max(gaps, 1))
+        gap = DELAY_PORT_GAP if _has_delay(ports) else gap
         left = box.middle - gap * gaps / 2
         port_x |= {port: left + gap * place for place, port in enumerate(ports)}
         rows = 1 if gap >= _WIDE_PORT_GAP else 2
         rows_here = {port: place % rows for place, port in enumerate(ports) if port.route is not None}
-        # The label of a delay is as wide as the box, so it has a row to itself.
-        delayed = [port for port in rows_here if port.route is not None and port.route.delay]
-        first = max((row + 1 for port, row in rows_here.items() if port not in delayed), default=0)
-        rows_here |= {port: first + number for number, port in enumerate(delayed)}
         label_row |= rows_here
-        label_rows[channel] = max([label_rows[channel], *(row + 1 for row in rows_here.values())])
+        needed = [DELAY_LINES] if _has_delay(ports) else [row + 1 for row in rows_here.values()]
+        label_rows[channel] = max([label_rows[channel], *needed])
     ends = {bus: [x for port, x in port_x.items() if port.bus == bus] for bus in routing.buses}
     spans = {
         bus: (min(places) - _TRACK_PADDING, max(places) + _TRACK_PADDING) for bus, places in ends.items()
@@ -185,7 +190,7 @@ GUTTER = 1.5
 MARGIN = 0.2
 GAP = 0.36
 """Gap between two cards, which holds the label of a straight route, in inches."""
-DELAY_GAP = 0.2
+DELAY_GAP = 0.34
 """Extra gap for the delay of a straight route."""
 STAGE_GAP = 0.1
 PAD = 0.1
@@ -196,7 +201,7 @@ _MAX_STRETCHED_CARD_WIDTH = 2.3
 
 
 _MAX_SINGLE_ROW_WIDTH = 22.0
-"""Maximum width of a single-row diagram, in inches. The smallest text is then 5 pt on A3 paper."""
+"""Maximum width of a single row without the labels of delays, in inches. Text is then 5 pt on A3 paper."""
 _MAX_MULTI_ROW_WIDTH = 13.5
 """Maximum row width if there are several rows, in inches. The smallest text is then 6 pt on landscape A4."""
 _SPLIT_STAGE_PENALTY = 0.2
@@ -238,9 +243,9 @@ def split_into_rows(content: DrawingContent) -> tuple[CardRow, ...]:
     Touchpoints are numbered if there are several rows.
     """
     card_width = _compute_card_width(content.cards)
-    whole = _build_row(content.cards, content.routes, card_width)
-    if whole.width <= _MAX_SINGLE_ROW_WIDTH:
-        return (whole,)
+    unlabelled = [replace(route, delay="") for route in content.routes]
+    if _build_row(content.cards, unlabelled, card_width).width <= _MAX_SINGLE_ROW_WIDTH:
+        return (_build_row(content.cards, content.routes, card_width),)
     cards = tuple(replace(card, number=number) for number, card in enumerate(content.cards, start=1))
     # Dynamic programming, as in paragraph line breaking: the best rows up to each touchpoint.
     best: list[tuple[float, tuple[CardRow, ...]]] = [(0.0, ())]

@@ -42,6 +42,13 @@ def convert_steps_to_ledger(steps: pl.DataFrame, journey: Journey) -> pl.DataFra
     is_lost = (deciding & ~is_served).any().over(visit)
     if not steps["case_outcome"].count():
         is_final = pl.col("visit_id") == pl.col("visit_id").last().over(CASE)
+        # A recent visit that can be followed by another may not be the last of its case.
+        points = journey.touchpoints.items()
+        can_return = place.is_in([name for name, point in points if any(rule.after for rule in point.next)])
+        longest = pl.col("day").diff().over(CASE).max().fill_null(0)
+        is_recent = pl.col("day").max() - pl.col("day") < pl.max_horizontal(longest, 1)
+        visits = visits.with_columns(is_open=can_return & is_last & is_recent)
+        is_final &= is_lost | ~pl.col("is_open").any().over(visit)
         ending = pl.when(is_lost).then(pl.lit(UNSERVED)).otherwise(pl.lit(OTHER))
         visits = visits.with_columns(case_outcome=pl.when(is_final).then(ending))
     ends = pl.when(outcome == UNSERVED).then(deciding).otherwise(is_last)

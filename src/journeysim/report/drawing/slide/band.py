@@ -283,7 +283,7 @@ def lay_out_work(band: Band, boxes: Sequence[Box], top: float) -> tuple[list[Sha
             _("line of visibility"), _SMALL, (left - _LABEL_X, line + 0.1), TextRole.FAINT, Align.LEFT
         ),
         centre_text(
-            _("Back office"), Font(9, bold=True), (left - _LABEL_X, line + 0.25), TextRole.FAINT, Align.LEFT
+            _("Back office"), Font(9, bold=True), (left - _LABEL_X, line + 0.26), TextRole.FAINT, Align.LEFT
         ),
     ]
     top, lowest = line + 0.05, line + 0.32

@@ -116,7 +116,7 @@ def _lay_out_page(
     title, y = _lay_out_title(content, top + 0.15) if with_heading else ([], top + 0.1)
     headings, y = lay_out_headings(content, boxes, y)
     footer, footer_height = _lay_out_footer(content, with_notes=with_heading)
-    tag = _TAG_HEIGHT if len(bands) > 1 else 0.0
+    tag = _TAG_HEIGHT if len(bands) > 1 else 0.04
     texts = [measure_band_texts(content, band, boxes) for band in bands]
     lane = max(
         _MIN_LANE,

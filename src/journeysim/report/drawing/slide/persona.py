@@ -118,7 +118,7 @@ def build_slide(
         need=need,
         other_needs=tuple(other for other in others if other != need),
         persona=persona_name,
-        context=" · ".join(filter(None, context)),
+        context=" · ".join(dict.fromkeys(filter(None, context))),
         headline=headline,
         worst_point=describe_worst_point(figures),
         money=money,

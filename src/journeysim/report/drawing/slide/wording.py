@@ -74,8 +74,8 @@ def describe_change(before: Band, band: Band, columns: Sequence[Column]) -> tupl
     text, (_rank, largest, _clause, is_better, focus) = _("; ").join(clauses), changes[0]
     worse = [
         column
-        for _rank, size, _clause, better, column in changes
-        if not better and column.place != focus.place and size >= _MIN_SIDE_EFFECT * largest
+        for rank, size, _clause, better, column in changes
+        if rank and not better and column.place != focus.place and size >= _MIN_SIDE_EFFECT * largest
     ]
     if is_better and worse:
         text = _("{result}, but {point} gets worse").format(result=text, point=name_part(worse[0].parts[0]))

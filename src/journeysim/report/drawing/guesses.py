@@ -1,0 +1,28 @@
+"""The values of a map that ``journeysim new`` has marked as guesses, in a comment on their line."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from journeysim.journey import Journey
+from journeysim.language import LANGUAGES, get_translations
+
+GUESS_MARK = "?"
+
+
+class Guesses:
+    """Looks up the lines of a map's file. A map that has no file has no guesses."""
+
+    def __init__(self, journey: Journey) -> None:
+        self._document = document = journey.document
+        words = "|".join(get_translations(language).gettext("guess") for language in LANGUAGES)
+        file = document.folder and document.folder / Path(document.file).name
+        lines = file.read_text("utf-8", "replace").split("\n") if file and file.is_file() else []
+        self._lines = {n for n, line in enumerate(lines, 1) if re.search(rf"\s#\s*({words})\b", line)}
+
+    def mark(self, *keys: str) -> str:
+        """Return the mark to put after a value: `GUESS_MARK` for a guess, and otherwise nothing."""
+        position = self._document.where(keys)
+        is_written = keys in self._document.marks and position.file == self._document.file
+        return GUESS_MARK if is_written and position.line in self._lines else ""
