@@ -22,12 +22,13 @@ def make_record(quitters, minutes=5, people=10):
             "end": MONDAY + timedelta(day, minutes=person),
             "kind": "gave_up" if person < count else "finished",
             "last_score": 0.5,
+            "minutes": float(minutes),
         }
         for replication, days in enumerate(quitters)
         for day, count in enumerate(days)
         for person in range(people)
     )
-    return Record(cases, cases.select("replication", "case_id", "end", column=0, minutes=float(minutes)))
+    return Record(cases, cases.select("replication", "case_id", "end", "minutes", column=0))
 
 
 def choose(before, after, average, *, is_clear=True, **settings):
@@ -56,10 +57,11 @@ def test_level_day_is_the_last_resort_and_a_contradiction_is_never_shown():
     assert choose([[4, 0]], [[5, 1]], (0.5, 0.45)) is None
 
 
-def test_clear_change_of_a_wait_must_agree_too():
+@pytest.mark.parametrize("figure", ["0", "duration"])
+def test_clear_change_of_a_time_must_agree_too(figure):
     records = [make_record([[1]], minutes=5), make_record([[1]], minutes=6)]
-    assert choose_sample(records, {"0": Average((5, 6), is_clear=True)}) is not None
-    assert choose_sample(records, {"0": Average((6, 5), is_clear=True)}) is None
+    assert choose_sample(records, {figure: Average((5, 6), is_clear=True)}) is not None
+    assert choose_sample(records, {figure: Average((6, 5), is_clear=True)}) is None
 
 
 def test_long_journey_shows_a_whole_replication_or_else_a_part_that_agrees():

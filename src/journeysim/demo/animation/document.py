@@ -171,8 +171,8 @@ def _list_averages(content: SlideContent) -> dict[str, Average]:
         key: [band.totals[name] for band in content.bands] for key, name in _TOTALS.items()
     }
     for number, column in enumerate(content.columns):
-        if column.is_wait:
-            values[str(number)] = [band.cells[number].duration_min for band in content.bands]
+        key = "duration" if column.kind == "end" else str(number)
+        values[key] = [band.cells[number].duration_min for band in content.bands]
     return {key: Average([each.value for each in its], bool(its[-1].judge())) for key, its in values.items()}
 
 

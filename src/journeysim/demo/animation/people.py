@@ -25,14 +25,17 @@ def build_record(content: SlideContent, tally: Tally) -> Record:
     numbers = [content.locate_part(Part(*each)) for each in parts.rows()]
     waits = [number for number, column in enumerate(content.columns) if column.is_wait]
     is_served_from_queue, cause = pl.col("has_queue") & (pl.col("part") == "step"), pl.col("case_outcome")
-    rows = rows.join(
-        parts.with_columns(column=pl.Series(numbers, dtype=pl.Int64)), parts.columns, maintain_order="left"
-    ).with_columns(
+    # A column's average time is that of its first part.
+    own = {column.parts[0] for column in content.columns if column.parts}
+    located = parts.with_columns(
+        column=pl.Series(numbers, dtype=pl.Int64), is_own=pl.Series([each in own for each in parts.rows()])
+    )
+    rows = rows.join(located, parts.columns, maintain_order="left").with_columns(
         start=pl.when(is_served_from_queue).then("started").otherwise("joined"),
         end=pl.when(part="queue").then("started").otherwise("ended"),
         # An outcome is not known during the wait for it.
         rating=pl.when(pl.col("column").is_in(waits)).then("wait_score").otherwise("moment"),
-        minutes=pl.when(cause.ne_missing(WITHDRAWN), ~pl.col("parallel")).then("minutes"),
+        minutes=pl.when(cause.ne_missing(WITHDRAWN), "is_own").then("minutes"),
     )
     kinds = {each: classify_cause(each, tally)[0] for each in rows["case_outcome"].drop_nulls().unique()}
     ends, is_main = cause.is_not_null(), ~pl.col("parallel")
@@ -42,6 +45,7 @@ def build_record(content: SlideContent, tally: Tally) -> Record:
         end=pl.when(ends.any()).then(pl.col("end").filter(is_main | ends).max()),
         cause=cause.drop_nulls().first(),
         last_score=pl.col("last_score").filter(ends).first(),
+        minutes=pl.col("case_min").filter(ends).first(),
     )
     cases = cases.with_columns(
         kind=pl.col("cause").replace_strict(kinds, default=None, return_dtype=pl.String)

@@ -30,10 +30,10 @@ _MISFIT_OF_UNKNOWN = 9.0
 class Record:
     """The cases of one option."""
 
-    # `CASE`, is_whole (began after the warm-up), start, end, cause, kind (finished, gave_up or lost) and
-    # last_score. The last four are null while the case is open.
+    # `CASE`, is_whole (began after the warm-up), start, end, cause, kind (finished, gave_up or lost),
+    # last_score and minutes. The last five are null while the case is open.
     cases: pl.DataFrame
-    # `CASE`, column, parallel, start, end, rating and minutes (null unless it counts for the mean wait)
+    # `CASE`, column, parallel, start, end, rating and minutes (null unless it counts for the column's mean)
     stays: pl.DataFrame
 
     def keep(self, cases: pl.DataFrame) -> Record:
@@ -64,8 +64,8 @@ class Sample:
 def choose_sample(records: Sequence[Record], averages: Mapping[str, Average]) -> Sample | None:
     """Return the period that is most like the averages, among those that contradict no clear difference.
 
-    The keys of ``averages`` are ``finished``, ``gave_up`` and ``bad``, with shares, and the numbers of
-    columns, with mean waits in minutes. The result is None if every period contradicts one of them.
+    The keys of ``averages`` are ``finished``, ``gave_up`` and ``bad``, with shares, and ``duration``
+    and the numbers of columns, with minutes. The result is None if every period contradicts one of them.
     """
     cases = pl.concat(each.cases for each in records).sort("replication", "start", "case_id")
     customers, one_in = cases.select(CASE).unique(maintain_order=True), 1
@@ -120,6 +120,7 @@ def _accumulate(record: Record, figures: Sequence[str], first: date, shape: tupl
     """Return the running sum and count of each figure's observations, by replication and day."""
     observed = {name: pl.col("kind") == name for name in ("finished", "gave_up")}
     observed["bad"] = pl.col("last_score") < SATISFIED_THRESHOLD
+    observed["duration"] = pl.when(kind="finished").then("minutes")
     day = (pl.col("end").dt.date() - first).dt.total_days()
     totals = np.zeros((2, len(figures), shape[0], shape[1] + 1))
     for number, figure in enumerate(figures):

@@ -39,7 +39,7 @@ _LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
 _COLUMN_WIDTHS = 0.5, 1.1
 """The mean width of a column below which the picture grows, and above which a crowded wait gets the rest."""
 _WIDTH_PER_CUSTOMER = 0.04
-_TITLE_HEIGHT, _EXITS_HEIGHT, _LANE_HEIGHTS = 0.34, 0.33, (0.8, 2.2)
+_TITLE_HEIGHT, _EXITS_HEIGHT, _LANE_HEIGHTS = 0.34, 0.33, (0.8, 3.6)
 _TINTS = {
     STEP_COLOUR: "#A9C6E3",
     WAITING_COLOUR: "#C3D8EC",
@@ -71,7 +71,8 @@ def lay_out_scene(content: SlideContent, crowd: float) -> dict[str, Any]:
     headings, first = lay_out_headings(content, boxes, 0.0)
     top, width = first + CAPTION_HEIGHT + 0.03, boxes[-1].right + 0.1
     margins = sum(_lay_out_band(content, band, boxes, 0.0, 0.0).bottom for band in content.bands)
-    lane = min(max((_HEIGHT - top - margins) / len(content.bands), _LANE_HEIGHTS[0]), _LANE_HEIGHTS[1])
+    room = _HEIGHT * width / (_WIDTH + 0.1) - top - margins
+    lane = min(max(room / len(content.bands), _LANE_HEIGHTS[0]), _LANE_HEIGHTS[1])
     shapes, times, bands = [*headings], [], []
     for band in content.bands:
         layout = _lay_out_band(content, band, boxes, top, lane)

@@ -2,6 +2,7 @@
 // so that playing, scrubbing and printing show the same. Times are simulated seconds, and lengths are inches.
 
 const [GOOD_FACE, FAIR_FACE, BAD_FACE, GAVE_UP_FACE] = [0, 1, 2, 3]; // the order of the faces
+const HOP_S = 0.4; // the time on screen that a face takes to walk to the next column
 const BEST_SCORE = 100;
 const FACE_SIZES = { largest: 0.4, walking: 0.19, smallest: 0.04 };
 
@@ -210,7 +211,8 @@ class Crowd {
 }
 
 // Return a crowd for each option. Both have the same size of face in a column: the largest at which its peak fits.
-function createCrowds(animation, hop) {
+function createCrowds(animation) {
+  const hop = reducedMotionQuery.matches ? 0 : (HOP_S * animation.length) / animation.seconds;
   const crowds = animation.bands.map((band) => new Crowd(animation, band, hop));
   const { lane, blocks } = animation.bands[0];
   const countPeak = (column) => Math.max(...crowds.map((crowd) => crowd.countPeak(column)));
@@ -223,10 +225,12 @@ function createCrowds(animation, hop) {
     }
   };
   const waits = animation.columns.map(({ is_wait: isWait }, column) => isWait && fitPen(column, FACE_SIZES.largest));
-  // Faces at the steps are hardly larger than those in the most crowded wait.
+  // Faces shrink where many walk at once, and are hardly larger at the steps than in the most crowded wait.
+  const walks = crowds[0].staysByColumn.flat().length;
   const crowded = Math.min(
     FACE_SIZES.largest,
     lane.height / 4.01,
+    1.2 / Math.sqrt((walks * HOP_S) / animation.seconds),
     ...waits.filter(Boolean).map(({ size }) => 1.2 * size),
   );
   const size = Math.max(FACE_SIZES.walking, crowded);

@@ -1,7 +1,6 @@
 // The moving picture of a journey, for the animation's own page and for lessons. The picture and its geometry come
 // with the data. This script adds the faces, the running totals and the trail of one customer.
 
-const HOP_S = 0.4; // the time on screen that a face takes to walk to the next column
 const STILL_FRAME_MS = 1000;
 const [HOUR_S, DAY_S] = [3600, 86400];
 const TOTALS = { finished: "", gave_up: "gave up", good: "good story", bad: "bad story" };
@@ -51,8 +50,7 @@ class JourneyPlayer {
   }
 
   setMotion() {
-    const { length, seconds } = this.animation;
-    this.crowds = createCrowds(this.animation, reducedMotionQuery.matches ? 0 : (HOP_S * length) / seconds);
+    this.crowds = createCrowds(this.animation);
     this.draw();
   }
 
@@ -249,8 +247,8 @@ class JourneyPlayer {
     this.draw();
   }
 
-  drawTrail(trail, crowd, { stays, enquiries }) {
-    const { columns } = this.animation;
+  drawTrail(trail, crowd, person) {
+    const [{ columns }, { stays, enquiries, ending }] = [this.animation, person];
     const getMiddle = (column) => columns[column].x + columns[column].width / 2;
     const used = [...new Set([...stays.map(({ column }) => column), ...enquiries.map(([column]) => column)])];
     const [left, right] = [Math.min(...used), Math.max(...used)].map(getMiddle);
@@ -262,13 +260,14 @@ class JourneyPlayer {
       const times = here.length || enquiries.filter(([at]) => at === column).length;
       const seconds = here.reduce((total, { start, end }) => total + end - start, 0);
       const item = appendBox(trail, columns[column].is_wait ? "wait" : "", { x: getMiddle(column) - left }, "li");
+      const givesUp = ending?.kind === "gave_up" && column === stays.at(-1).column;
       const parts = [
         (times > 1 || !here.length) && `${times}×`,
         seconds > 0 && seconds < Infinity && formatSpan(seconds),
       ];
       item.append(
         createElement("span", "name", `${columns[column].title}: `),
-        this.createFace(crowd.classifyScore((here.at(-1) ?? stays.at(-1)).after)),
+        this.createFace(givesUp ? GAVE_UP_FACE : crowd.classifyScore((here.at(-1) ?? stays.at(-1)).after)),
         createElement("b", "", seconds < Infinity ? parts.filter(Boolean).join(" ") : "…"),
       );
     }
