@@ -35,7 +35,7 @@ _SLACK_MS = 2_000
 _MIN_ROWS_PER_CATEGORY = 5
 """Minimum average number of rows per distinct value in a categorical column."""
 _MIN_STATUS_ROWS, _MAX_TIMEOUT_SPREAD_S = 3, 10
-_SAMPLE_ROWS, _MAJORITY_SHARE = 400, 0.5
+_SAMPLE_ROWS, MAJORITY_SHARE = 400, 0.5
 _MAX_DURATION_H, MIN_TIME_OF_DAY_H = 3, 5
 """Values such as 01:30:00 are durations below the first median, and times of day above the second."""
 ContentKind = Literal["moment", "day", "length", "name"]
@@ -202,7 +202,7 @@ def infer_content_kinds(column: pl.Series, *, has_date_column: bool = False) -> 
         return set()
     numbers = known.head(_SAMPLE_ROWS).cast(pl.String).cast(pl.Float64, strict=False)
     is_epoch_time = (
-        not column.dtype.is_temporal() and share_true(numbers.fill_null(0) > MIN_EPOCH_S) > _MAJORITY_SHARE
+        not column.dtype.is_temporal() and share_true(numbers.fill_null(0) > MIN_EPOCH_S) > MAJORITY_SHARE
     )
     if isinstance(column.dtype, pl.Duration) or (infer_unit_seconds(column.name) and not is_epoch_time):
         times = None if not column.dtype.is_temporal() else parse_times(known.head(1))

@@ -34,9 +34,9 @@ _SECTIONS = ("tickets", "steps", "displays", "rosters", "pieces")
 _REDUCE_SIZE_HINT = gettext_noop("save only the rows and columns that you need as a CSV file")
 
 
-def check_file_size(path: Path, found: str = "") -> None:
-    """Raise `DataFileError` if a file is larger than `MAX_FILE_BYTES`."""
-    if path.stat().st_size > MAX_FILE_BYTES:
+def check_file_size(file: Path | int, found: str = "") -> None:
+    """Raise `DataFileError` if a file, or a number of bytes, is larger than `MAX_FILE_BYTES`."""
+    if (file if isinstance(file, int) else file.stat().st_size) > MAX_FILE_BYTES:
         raise DataFileError(
             "file",
             lazy_format("a data file must not be larger than {} MB", MAX_FILE_BYTES // 1_000_000),

@@ -12,15 +12,16 @@ from itertools import islice, zip_longest
 import polars as pl
 
 from journeysim.language import lazy_format
-from journeysim.tables.faults import DamagedFileError, DataFileError, RaggedRowError, convert_read_errors
+from journeysim.tables.faults import DamagedFileError, RaggedRowError, convert_read_errors
 from journeysim.tables.limits import (
     MAX_CELLS_READ,
     MAX_FILE_BYTES,
     MAX_WORKBOOK_CELLS,
     CellBudget,
+    check_file_size,
     check_width,
 )
-from journeysim.tables.rows import DataFile, load_table
+from journeysim.tables.rows import DataFile, check_row_count, load_table
 from journeysim.tables.spreadsheets import (
     HeaderPredicate,
     RawTable,
@@ -53,15 +54,19 @@ def read_text(file: DataFile) -> str | None:
                 raw = stream.read(MAX_FILE_BYTES + 1)
         except (EOFError, zlib.error, gzip.BadGzipFile):
             raise DamagedFileError from None
-        if len(raw) > MAX_FILE_BYTES:
-            problem = lazy_format("a data file must not be larger than {} MB", MAX_FILE_BYTES // 1_000_000)
-            raise DataFileError("file", problem)
+        check_file_size(len(raw))
     return raw.decode(require_encoding(raw), "replace").replace("\r\n", "\n").replace("\r", "\n")
 
 
 @convert_read_errors()
 def read_loose_table(
-    file: DataFile, text: str | None, is_header: HeaderPredicate, named: Collection[str], max_rows: int
+    file: DataFile,
+    text: str | None,
+    is_header: HeaderPredicate,
+    named: Collection[str],
+    max_rows: int,
+    *,
+    has_pairs: bool = False,
 ) -> tuple[DataFile, RawTable]:
     """Read a table whose first columns hold ids, and record the position of its rows in the `DataFile`.
 
@@ -70,6 +75,7 @@ def read_loose_table(
     text : the result of `read_text`.
     is_header : recognises the usual headings. Other first rows are a header unless they look like data.
     named : the columns that the user named. Without a header, a column can be named by its first cell.
+    has_pairs : whether each row needs two cells, so that a line of words without a separator is a heading.
     """
     kind = detect_file_kind(file.path)
     if text is not None and kind == "text":
@@ -81,26 +87,32 @@ def read_loose_table(
         rows = max(sheets.values(), key=len, default=[])
         unused = [lazy_format("sheet {}", name) for name, each in sheets.items() if each and each is not rows]
         cells = {str(at): [*map(format_cell, column)] for at, column in enumerate(zip_longest(*rows))}
-        grid, widths, separator = pl.DataFrame(cells, dict.fromkeys(cells, pl.String)), [], ","
+        grid, widths, separator = (
+            pl.DataFrame(cells, dict.fromkeys(cells, pl.String)),
+            pl.Series(dtype=pl.Int64),
+            ",",
+        )
     grid = grid.select(pl.all().str.strip_chars().replace("", None))
     top, names, has_header = _find_headings(grid, is_header, named)
-    if has_header and widths and grid.width > (width := widths[top - 1]):
+    if has_header and len(widths) and grid.width > (width := widths[top - 1]):
         body = grid.slice(top).filter(pl.any_horizontal(pl.all().is_not_null()))
         if grid.width == width + 1 and body[:, 0].is_unique().all() and not body[:, -1].null_count():
             names = [None, *names[:-1]]  # R writes no heading above the row names
         elif (extra := body.filter(pl.any_horizontal(pl.nth(range(width, grid.width)).is_not_null()))).height:
             raise RaggedRowError(", ".join(filter(None, extra.row(0))))
+    unused += preview_rows(grid.head(top - has_header).iter_rows())
     body = grid.slice(top)
-    if not any(column.count() for column in body):
-        raise DataFileError("file", "the data file has no rows", file.shown)
-    if body.height > max_rows:
-        problem = lazy_format("a data file must not have more than {} rows", max_rows)
-        raise DataFileError("file", problem, file.shown)
+    if has_pairs and has_header and len(widths) >= grid.height > 0 and separator != " ":
+        is_heading = (widths[top : grid.height] == 1) & body[:, 0].str.contains(r"^\D+$").fill_null(
+            value=False
+        )
+        unused += preview_rows(body.filter(is_heading).iter_rows())
+        body = body.select(pl.when(~is_heading).then(pl.all()).name.keep())
+    check_row_count(file, body.height * any(column.count() for column in body), max_rows)
     places = index_columns([name or NUMBERED_COLUMN.format(at) for at, name in enumerate(names, 1)])
     body = body.select(
         pl.nth(at).alias(name) for name, at in places.items() if names[at] or body[:, at].count()
     )
-    unused += preview_rows(grid.head(top - has_header).iter_rows())
     return replace(file, above=top - 1), normalise_table(RawTable(body, unused=unused), separator)
 
 
@@ -108,8 +120,8 @@ def _has_headings(table: RawTable, is_header: HeaderPredicate) -> bool:
     return is_header(table.cells.columns) and not table.cells.columns[0].isdigit()
 
 
-def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, list[int], str, list[str]]:
-    """Return a text's cells by line, the widths of the first lines, the separator and what is not used.
+def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, pl.Series, str, list[str]]:
+    """Return a text's cells by line, the width of each line, the separator and what is not used.
 
     A comment becomes an empty row, unless it holds the headings, as it does in files from SNAP and NumPy.
     """
@@ -155,7 +167,7 @@ def _split_text(text: str, is_header: HeaderPredicate) -> tuple[pl.DataFrame, li
         quote_char=None if content.count('"') % 2 else '"',
     )
     unused = [*sorted({*keys} - {"weight"}), *preview_rows([remark] for remark in remarks.values())]
-    return grid[1:, :width], widths.head(_SAMPLE_ROWS).to_list(), separator, unused
+    return grid[1:, :width], widths, separator, unused
 
 
 def _find_headings(

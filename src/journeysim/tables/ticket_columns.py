@@ -14,6 +14,7 @@ import polars as pl
 
 from journeysim.tables.cell_roles import (
     FREQUENT_SHARE,
+    MAJORITY_SHARE,
     NO_SHOW,
     RARE_SHARE,
     ContentKind,
@@ -44,7 +45,6 @@ TICKET_ROLES = (
 )  # fmt: skip
 """The roles that a user can assign to a column."""
 _SAMPLE_ROWS = 20_000
-_MAJORITY_SHARE = 0.5
 _HALF_DAY_H = 12
 _MAX_CATEGORIES = 100
 """A column with this many distinct values is not a category such as a service or an outcome."""
@@ -235,7 +235,7 @@ class TicketColumnMatcher:
         first, last = sorted(timestamps, key=lambda name: timestamps[name].mean())  # type: ignore[arg-type, return-value]
         if (
             share_true((timestamps[last] - timestamps[first]).dt.total_hours() >= _HALF_DAY_H)
-            > _MAJORITY_SHARE
+            > MAJORITY_SHARE
         ):
             return {"arrived": last}, True  # the first is a booking; nobody waits that long
         server = self.by_role.get("server")
@@ -258,7 +258,7 @@ class TicketColumnMatcher:
         timestamps = parse_timestamp_columns(rows, columns, has_date_column="day" in self.by_role)
         at = timestamps.pop(self.by_role[key], None)
         return at is None or any(
-            share_true(at < other) > _MAJORITY_SHARE or share_true(at > other) < RARE_SHARE
+            share_true(at < other) > MAJORITY_SHARE or share_true(at > other) < RARE_SHARE
             for other in timestamps.values()
         )
 

@@ -15,6 +15,7 @@ import polars as pl
 from journeysim.errors import format_shell_command
 from journeysim.language import gettext_noop, join_messages, lazy_format
 from journeysim.tables.cell_roles import (
+    MAJORITY_SHARE,
     RARE_SHARE,
     are_call_legs,
     compute_overlap_share,
@@ -51,7 +52,6 @@ START_FROM_FIFO_NOTE = gettext_noop(
     "started: estimated by assuming that {} servers called customers in order of arrival"
 )
 _TOLERANCE_S = 2.0
-_MAJORITY_SHARE = 0.5
 _UNIT_NAMES = {
     3600.0: gettext_noop("hours"),
     60.0: gettext_noop("minutes"),
@@ -299,7 +299,7 @@ class TicketFileReader(LogFileReader):
             conditions.append(pl.col("server").is_not_null())
         if (status := self._get_column("outcome")) is not None:
             rows = rows.with_columns(status=status.cast(pl.String))
-            conditions.append(pl.col("known").mean().over("status") > _MAJORITY_SHARE)
+            conditions.append(pl.col("known").mean().over("status") > MAJORITY_SHARE)
         answered = pl.all_horizontal(conditions) if len(conditions) > 1 else pl.lit(value=False)
         return rows.select(answered.fill_null(value=False).alias("answered")).to_series()
 

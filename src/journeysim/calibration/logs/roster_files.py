@@ -33,7 +33,6 @@ from journeysim.tables import (
     Span,
     count_on_duty,
     find_roster,
-    format_short_list,
     get_known_names,
     match_team_groups,
     parse_numbers,
@@ -166,10 +165,7 @@ def _read_parts(
                 "roster: {}",
                 lazy_format("{}: {}", lazy_format(warning), cells) if cells else lazy_format(warning),
             )
-            for warning, cells in (
-                *grid.doubts,
-                *[("not used", format_short_list(grid.unused))] * bool(grid.unused),
-            )
+            for warning, cells in grid.account
         ]
         parts = [
             _RosterPart(row.labels, row.team, _expand_to_dates(count_on_duty([row]), inferred))

@@ -101,7 +101,12 @@ def _read_file(
         if text and (graph := parse_graph(text)):
             return replace(file, is_text=False), *graph
         located, table = read_loose_table(
-            file, text, lambda cells: is_header(cells, given), given.values(), MAX_NETWORK_ROWS
+            file,
+            text,
+            lambda cells: is_header(cells, given),
+            given.values(),
+            MAX_NETWORK_ROWS,
+            has_pairs=is_header is is_tie_header,
         )
     return located, table, None
 
@@ -113,12 +118,9 @@ def _read_ties(form: NetworkForm, document: Document) -> tuple[NetworkTable, pl.
     names = find_tie_columns(cells, form.named_columns)
     for key, name in names.items():
         table.refuse_unclear(key, name)
-    is_typed = file.path.suffix.lower() == ".parquet"
-    is_text = is_typed and cells[names["from"]].dtype == pl.String
+    is_text = file.path.suffix.lower() == ".parquet" and cells[names["from"]].dtype == pl.String
     file = replace(file, is_text=file.is_text and cells is table.cells)
-    return NetworkTable(
-        file, cells, names, form.named_columns, is_text, is_typed or people is not None, table
-    ), people
+    return NetworkTable(file, cells, names, form.named_columns, is_text, people is not None, table), people
 
 
 def _read_people(
@@ -134,4 +136,6 @@ def _read_people(
             raise DataFileError("file", "a file of people is required, unless the ties are in a graph file")
         return None
     tied = pl.concat([read_ids(ties.cells[ties.names[key]]) for key in ("from", "to")])
-    return NetworkTable(file, cells, find_node_columns(cells, given, tied), given, source=table)
+    return NetworkTable(
+        file, cells, find_node_columns(cells, given, tied), given, is_graph=table is None, source=table
+    )

@@ -32,6 +32,11 @@ PAJEK = {
         NAMED,
         "not used: *Partition age, *Network work, *Vector pay",
     ),
+    "labels like headings": (
+        '*Vertices 4\n1 "from"\n2 "to"\n3 "3"\n4 "Total"\n*Arcs\n1 2\n4 3\n',
+        {frozenset(("from", "to")), frozenset(("3", "Total"))},
+        "",
+    ),
     "stray lines": (f"Our club\n{NAMES}*Edges\n{EDGES}old friends\n", NAMED, '"Our club", "old friends"'),
 }
 
@@ -68,6 +73,7 @@ def test_pajek_keeps_weights_banks_and_unmentioned_vertices(tmp_path):
         ("a.dl", f"dl\nN=4\ndata:\n{EDGES}", "GraphML.*Pajek.*a.dl.*edge list"),
         ("a.txt", f"DL n=4 format=edgelist1\ndata:\n{EDGES}", "GraphML.*DL n=4.*edge list"),
         ("a.txt", f"*Node data\nID\n1\n*Tie data\nfrom to\n{EDGES}", "edge list"),
+        ("a.txt", "1 Ada\n2 Bo\n#\n1 2\n", "edge list"),
         ("a.txt", "digraph G {\n1 -> 2;\n}\n", "edge list"),
         ("a.txt", '{"nodes": [1, 2], "links": [[1, 2]]}', "edge list"),
         ("a.xml", '<?xml version="1.0"?>\n<graph><node id="1"/></graph>', "edge list"),
@@ -113,4 +119,11 @@ def test_nan_is_a_name_and_missing_ids_are_named(tmp_path):
     text = "who,knows\nAda,Nan\nNan,Null\nAda,Null\nwho,knows\nAda,NaN\nSource: survey\n"
     summary = summarise(load(tmp_path, text))
     assert "has 3 people, 3 ties" in summary
-    assert summary.endswith('treated as a missing id: NaN; not used: "who knows", "Source: survey"')
+    assert summary.endswith('treated as a missing id: NaN; not used: "Source: survey", "who knows"')
+
+
+def test_headings_between_ties_are_left_out_and_doubtful_people_are_named(tmp_path):
+    summary = summarise(load(tmp_path, "from,to\nFamily\nAda,Bo\nWork\nADA,Bo\nEve,\n"))
+    assert "has 4 people, 2 ties" in summary
+    assert "people without ties: 1; these include Eve; counted as different people: ADA, Ada" in summary
+    assert summary.endswith('not used: "Family", "Work"')
