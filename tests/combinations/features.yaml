@@ -32,10 +32,10 @@ options:
 # Arrivals
 replayed log:
   journey: {arrivals: {per_hour: ~, from_log: {file: log.csv, time: at}}}
-  days: 15
+  days: 14
 recorded days:
   journey: {recorded: {arrivals: {from_log: {file: log.csv, time: at}}}}
-  days: 15
+  days: 14
 appointments:
   journey:
     arrivals: {appointments: {every: 1 h, taken: 0.7, need: pension, no_show: 0.1, lateness: 2 min}}

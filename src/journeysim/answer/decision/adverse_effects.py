@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import date, timedelta
+from itertools import pairwise
 from typing import Final, Literal
 
 import numpy as np
@@ -199,10 +200,9 @@ def _compute_weekly_hours(journey: Journey, first: date) -> dict[str, float]:
             continue
         for name in _list_human_groups(journey):
             steps = journey.staff[name].roster_on(journey.calendar, day, hours, with_absent=True)
-            ends = [minute for minute, _count in steps[1:]] + [hours.close_min]
             minutes[name] += sum(
                 count * max(min(end, hours.close_min) - max(minute, hours.open_min), 0)
-                for (minute, count), end in zip(steps, ends, strict=True)
+                for (minute, count), (end, _next) in pairwise([*steps, (hours.close_min, 0)])
             )
     return {name: total / 60 / _ROSTER_WEEKS for name, total in minutes.items()}
 

@@ -470,7 +470,9 @@ class FindingKinds(Protocol):
         self, kind: Literal["members"], /, *, state: Key, n: Count, before: Count, month: int
     ) -> Finding: ...
     @overload
-    def __call__(self, kind: Literal["few_referred"], /, *, options: tuple[str, ...], line: str) -> Finding: ...
+    def __call__(
+        self, kind: Literal["few_referred"], /, *, options: tuple[str, ...], line: str
+    ) -> Finding: ...
     @overload
     def __call__(self, kind: Literal["mild_events"], /, *, events: tuple[str, ...]) -> Finding: ...
     @overload
@@ -807,9 +809,10 @@ class FindingKinds(Protocol):
         before: Share,
         share: Share,
         n: Count,
-        low: Count,
-        high: Count,
+        interval: Finding | str,
     ) -> Finding: ...
+    @overload
+    def __call__(self, kind: Literal["count_interval"], /, *, low: Count, high: Count) -> Finding: ...
     @overload
     def __call__(
         self,

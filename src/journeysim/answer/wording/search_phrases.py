@@ -128,8 +128,9 @@ SEARCH_PHRASES: Mapping[str, str | Phrase] = {
     ),
     "more_served_in_time": gettext_noop(
         "{spent}: the share of customers served within {target} goes from {before} to {share}. That is {n} "
-        "more customers a year (95% confidence interval {low} to {high})"
+        "more customers a year{interval}"
     ),
+    "count_interval": gettext_noop(" (95% confidence interval {low} to {high})"),
     # A roster
     "paid_hours": gettext_noop("{n} hours"),
     "same_weekly_cost": gettext_noop("{cost} a week, the same as today"),
