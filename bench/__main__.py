@@ -24,6 +24,7 @@ import polars as pl
 
 from bench import machine, own, speed_page, textbook_ciw, textbook_simpy
 from bench.agreement import RatioEstimate, estimate_metrics, find_disagreements
+from bench.animation import check_animation
 from bench.delays import check_delay_ratio, measure_delay_ratio
 from bench.explore import run_explore_benchmark
 from bench.market import SIZES, measure_market, print_markets
@@ -142,6 +143,8 @@ def main() -> int:
     for what in failed:
         print(f"FAILED CPU time grows too fast with the number of {what}")
     failed += check_delay_ratio(delay_ratio)
+    if has_browser() and not check_animation():
+        failed.append("animation")
     if options.days:
         failed += compare_with_release(options.release, options.out if options.keep else None)
     if options.keep:

@@ -68,7 +68,8 @@ def _build_lesson(run: Run, pair: Scenario) -> Lesson:
     # model_construct skips the length limits, because the names in a scenario can be longer.
     file = LessonFile.model_construct(
         lesson=after.title,
-        language=str(get_language()),
+        journey=pair.name,
+        language="zh" if get_language() == "zh" else "en",
         ask=question,
         guesses=tuple(map(_, GUESSES)),
         right=right,

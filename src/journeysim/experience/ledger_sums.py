@@ -82,8 +82,8 @@ class LedgerTotals:
 
     def iter_metrics(self, days: int) -> Iterator[Metric]:
         """Yield the metrics by step and delay, need, outcome, segment and date."""
-        stayed = dict(
-            self._pool(self.places, lambda cell: None if cell.outcome == "withdrawn" else cell.place)
+        stayed: dict[Place | None, list[int]] = dict(
+            self._pool([None, *self.places], lambda cell: None if cell.outcome == "withdrawn" else cell.place)
         )
         for place, sums in self._pool(self.places, lambda cell: cell.place):
             full = stayed.get(place, sums)

@@ -61,7 +61,7 @@ def list_sampled_parameters(subject: Scenario | LoadedBehaviour) -> tuple[Sample
             source=find_source(group.name, path),
             entered=path not in sampled,
         )
-        for group in group_parameters(loaded.behaviour, market and market.survey)
+        for group in group_parameters(loaded.behaviour, None if market is None else market.survey)
         for path, ends in group.ranges.items()
         if market is None or is_in_use(path, market.word_of_mouth)
     )

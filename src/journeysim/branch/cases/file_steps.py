@@ -56,11 +56,13 @@ class Work:
 
     def to_step(self, day: OpenDay, midnight: int, segments: Sequence[str]) -> FileStep:
         """Return the row for the day that begins at the tick ``midnight``."""
-        who = self.case, None if self.person == ANONYMOUS else self.person, segments[self.segment], self.need
-        times = (self.joined - midnight) / TICKS_PER_MINUTE, (self.ended - midnight) / TICKS_PER_MINUTE
+        person = None if self.person == ANONYMOUS else self.person
+        joined, ended = ((tick - midnight) / TICKS_PER_MINUTE for tick in (self.joined, self.ended))
         started = None if self.started is None else (self.started - midnight) / TICKS_PER_MINUTE
-        result = self.outcome, started, self.queue, self.group, self.case_outcome
-        return FileStep(day.number, day.date, *who, self.touchpoint, *times, *result)
+        return FileStep(
+            day.number, day.date, self.case, person, segments[self.segment], self.need, self.touchpoint,
+            joined, ended, self.outcome, started, self.queue, self.group, self.case_outcome,
+        )  # fmt: skip
 
 
 def append_file_steps(table: pl.DataFrame, rows: Sequence[FileStep]) -> pl.DataFrame:

@@ -139,7 +139,7 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     origin, end = _find_span(sample, cases)
     causes: list[str] = cases["cause"].drop_nulls().unique().sort().to_list()
     customers, is_main = number_customers(sample.records), pl.col("column").is_in([find_main_wait(content)])
-    waited_min = max(each.stays.filter(is_main)["minutes"].sum() for each in sample.records)
+    waited_min = max(float(each.stays.filter(is_main)["minutes"].sum()) for each in sample.records)
     scene = lay_out_scene(content, timedelta(minutes=waited_min) / (end - origin))
     shown = _describe_sample(run, sample)
     return scene | {

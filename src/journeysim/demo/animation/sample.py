@@ -127,7 +127,7 @@ def _accumulate(record: Record, figures: Sequence[str], first: date, shape: tupl
         table = record.cases if figure in observed else record.stays.filter(column=int(figure))
         rows = table.select("replication", day, observed.get(figure, pl.col("minutes")).cast(pl.Float64))
         replication, days, values = rows.drop_nulls().filter(pl.col("end").is_between(0, shape[1] - 1))
-        for total, amounts in zip(totals[:, number], (values.to_numpy(), 1), strict=True):
+        for total, amounts in zip(totals[:, number], (values.to_numpy(), np.ones(len(values))), strict=True):
             np.add.at(total, (replication.to_numpy(), days.to_numpy() + 1), amounts)
     return totals.cumsum(axis=-1)
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 import numpy as np
+from numpy.typing import NDArray
 
 from journeysim.market.parameters.state_schema import CustomerState
 from journeysim.units import FloatArray, IntArray
@@ -23,9 +24,9 @@ class Members:
     """The simulated and the expected customers in one state."""
 
     form: CustomerState
-    months_left: IntArray  # shape (people,), 0 outside the state; a lasting state never counts down
+    months_left: NDArray[np.int16]  # shape (people,), 0 outside the state; a lasting state never counts down
     expected: FloatArray  # shape (months left, cohorts, segments); the first row is always 0
-    bad_months: IntArray  # shape (`CustomerState.bad_visits`, people), the latest bad visits first
+    bad_months: NDArray[np.int16]  # shape (`CustomerState.bad_visits`, people), the latest bad visits first
     # the state's factor, or by segment the one that its ``churn_per_year`` amounts to
     churn_factor: FloatArray | float = 1.0
     entered: float = 0.0  # expected in this month, without those who were members already

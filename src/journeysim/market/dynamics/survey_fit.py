@@ -63,7 +63,8 @@ class SurveyFit:
 
         The share of new customers who came by recommendation is nearly proportional to it.
         """
-        target = baseline.market.survey and baseline.market.survey.new_customers_by_recommendation
+        survey = baseline.market.survey
+        target = None if survey is None else survey.new_customers_by_recommendation
         heard, total = (
             sum(parts["choice", n, "acquired"] for n in each) for each in (HEARD_CHOICES, CHOICES)
         )

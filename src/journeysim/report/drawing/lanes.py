@@ -501,8 +501,8 @@ def _place_route_labels(
         )
     height = compute_line_height(SMALL_FONT)
     for port, route in _list_arrival_ports(routing):
-        delay = wrap_to_width(route.delay, SMALL_FONT, DELAY_PORT_GAP - 0.04, DELAY_LINES - 1)
-        if lines := [*filter(None, (_format_share_label(route), *delay))]:
+        wrapped = wrap_to_width(route.delay, SMALL_FONT, DELAY_PORT_GAP - 0.04, DELAY_LINES - 1)
+        if lines := [*filter(None, (_format_share_label(route), *wrapped))]:
             box = card_boxes[port.column]
             offset = _ARROWHEAD_SPACE - 0.02 + tracks.label_row[port] * height
             level = y + levels.compute_track_y(port.bus.channel, tracks.level[port.bus])

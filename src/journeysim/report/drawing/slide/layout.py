@@ -48,7 +48,7 @@ from journeysim.report.drawing.slide.columns import (
     lay_out_headings,
     shade_waits,
 )
-from journeysim.report.drawing.slide.content import MAX_STEPS, Band, SlideContent
+from journeysim.report.drawing.slide.content import MAX_STEPS, Band, Column, SlideContent
 from journeysim.report.drawing.slide.labels import choose_font, mark_change
 from journeysim.report.drawing.slide.notes import iter_note_tables, lay_out_notes
 from journeysim.tones import BETTER, WORSE
@@ -66,7 +66,8 @@ _SMALL = Font(8)
 def lay_out_slide(content: SlideContent, *, with_heading: bool = True) -> Drawing:
     """Lay out a slide with or without its heading and footnotes. Further pages follow below it."""
     shapes: list[Shape] = []
-    breaks, left_over = [0.0], []
+    left_over: list[Column] = []
+    breaks = [0.0]
     for part in _split_into_pages(content):
         page, bottom, has_notes = _lay_out_page(part, breaks[-1], with_heading=with_heading)
         shapes += page
