@@ -41,6 +41,7 @@ COMMANDS = (
     "report {run} -o report.html",
     "export {run} --format csv --table metrics -o metrics.csv",
     "draw four-tellers -o map.svg",
+    "animate {run} -o animation.html",
     f"fit {TICKETS} --until 2027-03-31 -o fitted.yaml",
     f"backtest fitted.yaml {TICKETS}",
     "review bank",

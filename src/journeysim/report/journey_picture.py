@@ -10,7 +10,7 @@ from matplotlib.figure import Figure
 
 from journeysim.answer import DataTable, Run, recommend_option
 from journeysim.errors import InputError
-from journeysim.language import _, capitalise, join_sentences
+from journeysim.language import _, capitalise, translate_name
 from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.paint import paint_drawing
 from journeysim.report.drawing.sample import describe_replay
@@ -36,10 +36,10 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
     """
     if not can_draw_slide(run) or (content := _build_content(run)) is None:
         return None
-    sentences = [capitalise(content.summary)]
+    sentence = capitalise(content.summary)
     if len(content.bands) > 1 and content.worst_point:
-        text = _("Before the change, the worst point is {point}.")
-        sentences.append(text.format(point=content.worst_point))
+        text = _("{summary}; before the change, the worst point is {point}.")
+        sentence = text.format(summary=sentence.removesuffix(_(".")), point=content.worst_point)
     table = _tabulate_steps(content)
     cells = (
         _("{subject}: {text}").format(
@@ -52,11 +52,13 @@ def render_journey_picture(run: Run) -> JourneyPicture | None:
         for each in content.columns
         if any(each.notes)
     )
-    alts = [_(". ").join(texts) + _(".") for texts in ([content.context, *cells], [content.context, *notes])]
+    option = translate_name(content.bands[-1].title or run.scenario.baseline)
+    subject = _("{subject}: {text}").format(subject=option, text=content.context)
+    alts = [_(". ").join(texts) + _(".") for texts in ([subject, *cells], [subject, *notes])]
     sheets = lay_out_slide(content, with_heading=False).split_into_sheets()
     warning = "".join(describe_replay(run))
     return JourneyPicture(
-        sentence=join_sentences(sentences),
+        sentence=sentence,
         pages=tuple((_encode_figure(paint_drawing(each)), alts[n > 0]) for n, each in enumerate(sheets)),
         steps=table,
         basis=tuple(note for note in content.notes if note != warning),

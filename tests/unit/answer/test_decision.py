@@ -26,6 +26,7 @@ from journeysim.answer.wording.option_names import is_self_explanatory
 from journeysim.answer.wording.phrases import PHRASES, Phrase
 from journeysim.answer.wording.search_phrases import SEARCH_PHRASES
 from journeysim.answer.wording.sentences import COMPOSERS, TEMPLATES
+from journeysim.answer.wording.state_phrases import STATE_PHRASES
 from journeysim.answer.wording.work_phrases import WORK_PHRASES
 from journeysim.language import use_language
 
@@ -221,7 +222,7 @@ def read_declared_kinds():
 
 def test_every_kind_of_finding_has_one_phrase_and_every_phrase_a_finding():
     texts = {node.value for node in parse_decision_modules() if isinstance(node, ast.Constant)}
-    phrased = [*PHRASES, *WORK_PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
+    phrased = [*PHRASES, *WORK_PHRASES, *STATE_PHRASES, *CAVEAT_PHRASES, *COMPOSERS]
     assert sorted([*phrased, *SEARCH_PHRASES]) == sorted(read_declared_kinds())
     assert {*phrased} <= texts | {f"verdict_{each}" for each in Verdict}
 

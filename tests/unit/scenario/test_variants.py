@@ -155,7 +155,7 @@ def test_compare_requires_two_or_more_variants(tmp_path, variants):
 
 def test_option_changing_model_suggests_variants(tmp_path):
     text = f"{SCENARIO}  Other: {{set: {{market.word_of_mouth.model: threshold}}}}\n"
-    with pytest.raises(InputError, match="use variants to compare different values"):
+    with pytest.raises(InputError, match="to compare models, use variants"):
         load_scenario(write_market(tmp_path, text))
 
 

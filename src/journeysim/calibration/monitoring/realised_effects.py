@@ -21,7 +21,7 @@ from typing import Any
 import numpy as np
 import polars as pl
 
-from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, GainDistribution, Run, Scorecard
+from journeysim.answer import MIN_SHARE_CHANGE, NPV, SERVICE_LEVEL, Run, Scorecard
 from journeysim.branch import (
     DrawId,
     RandomStreams,
@@ -89,7 +89,7 @@ class OptionForecast:
         if not self.earned or abs(self.change) < MIN_SHARE_CHANGE:
             return None
         npv = np.outer(changes, self.earned) / self.change - self.spent
-        low, high = GainDistribution(npv.ravel()).percentiles
+        low, high = np.quantile(npv, (0.1, 0.9)).tolist()
         return low, float(npv.mean()), high
 
 
