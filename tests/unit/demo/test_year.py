@@ -74,7 +74,7 @@ def test_lessons_share_one_run_and_have_the_numbers_of_separate_runs(runs: list[
         )
         ends = result.metrics.filter(scope="all", metric="customers_end").sort("replication")
         gains = ends.filter(option="Fewer")["value"] - ends.filter(option="Today")["value"]
-        assert year.percentiles == pytest.approx(np.quantile(gains, (0.1, 0.9)), abs=0.051)
+        assert year.percentiles == pytest.approx(np.quantile(gains, (0.1, 0.9), method="hazen"), abs=0.051)
         shown = build_year_data(lesson, year)
         assert shown["customers"][-1] == pytest.approx(today.metrics["customers_end"].mean, abs=0.6)
         assert (

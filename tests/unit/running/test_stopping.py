@@ -270,7 +270,8 @@ def without_optional(names):
         "value_per_day", "step_cost_per_day", "net_value_per_day", "rating_stars", "callback_fraction",
         "callback_wait_mean_min", "backlog_mean", "backlog_growth_per_day", "files_per_day",
         "turnaround_days_mean", "closed_in_time_fraction", "status_enquiries_per_day",
-        "status_enquiries_per_case", "hazard_ratio_per_minute",
+        "status_enquiries_per_case", "hazard_ratio_per_minute", "survey_recommended_fraction",
+        "survey_warned_fraction", "survey_new_customers_fraction",
     }  # fmt: skip
     return tuple(name for name in names if name not in optional)
 

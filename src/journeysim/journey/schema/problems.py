@@ -267,9 +267,10 @@ def build_key_hint(name: str, kind: Any, present: Container[str] = ()) -> str:
         return lazy_format("did you mean {} under {}?", *below[-1])
     if key := find_intended_key(name, fields, section, present):
         return lazy_format("did you mean {}?", look_up_key(section, key).current)
-    known = lazy_format("known: {}", join_with_commas(list(current))) if current else ""
-    namesake = next(filter(None, (NAMESAKES.get(each.__name__) for each in iter_model_types(kind))), "")
-    return lazy_format(namesake, known) if namesake else known
+    for model in iter_model_types(kind):
+        if model.__name__ in NAMESAKES:
+            return lazy_format(NAMESAKES[model.__name__], join_with_commas(list(current)))
+    return lazy_format("known: {}", join_with_commas(list(current))) if current else ""
 
 
 def _suggest_dotted_path(document: Document, loc: Loc) -> str:
