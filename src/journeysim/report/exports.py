@@ -597,13 +597,15 @@ def _format_mermaid_stages(journey: Journey, result: OptionResult) -> Iterator[s
         yield f"    section {_escape_mermaid(stage)}"
         for name in names:
             score = result.estimates.get(MetricKey("touchpoint", name, "score_mean"))
-            if score is None or math.isnan(score.mean):
-                yield f"      %% no score for {_escape_mermaid(name)}"
-                continue
             groups = journey.groups_serving(journey.lines_of(journey.touchpoints[name]))
             staff = ", ".join(_escape_mermaid(group) for group in groups)
+            actors = f": {staff}" if staff else ""
+            if score is None or math.isnan(score.mean):
+                lane = "back office, " if journey.touchpoints[name].without_customer else ""
+                yield f"      %% {lane}no score for {_escape_mermaid(name)}{actors}"
+                continue
             rating = _MERMAID_MID_SCORE + _MERMAID_HALF_RANGE * score.mean
-            yield f"      {_escape_mermaid(name)}: {rating:.2f}{f': {staff}' if staff else ''}"
+            yield f"      {_escape_mermaid(name)}: {rating:.2f}{actors}"
 
 
 def _escape_mermaid(text: str) -> str:
