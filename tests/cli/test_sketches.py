@@ -5,6 +5,8 @@ import json
 import pytest
 from tests.support.commands import journeysim
 
+from journeysim import load_journey, run
+from journeysim.report import export
 from journeysim.scenario import load_scenario
 
 TABLE = """\
@@ -35,8 +37,8 @@ def test_table_becomes_a_map_that_keeps_its_notes_and_marks_its_guesses(tmp_path
         "Kiosk": "machine",
     }
     first, second, *_ = journey.touchpoints.values()
-    assert (first.thought, first.pain_point, second.next[0].after) == (
-        "Feeling: 2 ☹",
+    assert (first.feeling, first.pain_point, second.next[0].after) == (
+        2,
         "Signs: none, #1",
         2880,
     )
@@ -64,7 +66,7 @@ def test_new_scenario_has_a_market_to_uncomment(tmp_path, source):
     ("name", "text", "said"),
     [
         ("steps.csv", TABLE, "spreadsheet"),
-        ("map.md", f"```mermaid\n{DIAGRAM}```", "Mermaid journey"),
+        ("map.md", f"```mermaid\n{DIAGRAM}```", "a diagram"),
         ("process.xml", '<definitions xmlns="urn:BPMN/MODEL"/>', "BPMN files are not read"),
     ],
 )
@@ -101,3 +103,139 @@ def test_a_row_for_queueing_is_left_to_the_simulation(tmp_path):
     text = (tmp_path / "clinic/branch.yaml").read_text("utf-8")
     assert "0 min  # guess\n    # Simulated as the queue for: Test\n    # Observed wait: '30 min'" in text
     assert "service_time: 20 min\n" in text
+
+
+def make(folder, text, *flags, name="sketch.txt"):
+    """Return what `new` prints for a sketch, on one line, and the map that it writes."""
+    (folder / name).write_text(text, encoding="utf-8")
+    done = call(folder, "new", "made", "--from", name, *flags)
+    assert done.returncode == 0, done.stderr
+    return " ".join(done.stdout.split()), load_journey(folder / "made/branch.yaml")
+
+
+PERMIT = """\
+Step,Channel,Who,Duration,Wait before,Feeling,Next step,Cost
+Apply,Web,"Me, Portal",10 min,,🙂,,
+Meet,Office,Clerk,20 min,3 days,5,,4
+Assess,Back office,Engineer,1 h,,2,"Collect 75%, Refused 25%",
+Collect,Office,Clerk,5 min,2 working days,4,,
+"""
+
+
+@pytest.mark.slow
+def test_a_table_runs_as_a_journey_of_several_days_with_its_back_office(tmp_path):
+    said, journey = make(tmp_path, PERMIT)
+    for words in (
+        "Apply → Meet: 3 days",
+        "Customer Me Staff Clerk, Engineer Software Portal",
+        "column 8: Cost",
+    ):
+        assert words in said
+    points = journey.touchpoints.values()
+    assert [(point.channel, point.feeling) for point in points][:2] == [("Web", 4), ("Office", 5)]
+    assert [point.without_customer for point in points] == [False, False, True, False]
+    finished = run(tmp_path / "made/branch.yaml", replications=2, jobs=1)
+    outcomes = dict(finished.cases.drop_nulls("outcome").group_by("outcome").len().iter_rows())
+    assert outcomes["Refused"] / (outcomes["Refused"] + outcomes["completed"]) == pytest.approx(0.28, abs=0.1)
+    delays = finished.timeline.filter(kind="delay").drop_nulls("duration_min")
+    assert delays["duration_min"].mean() > 2 * 1440
+
+
+@pytest.mark.parametrize(
+    ("actors", "flags", "staff", "said"),
+    [
+        (
+            ["Asiakas", "Virkailija", "Virkailija", "Virkailija", "Asiakas"],
+            [],
+            ["Virkailija"],
+            "Asiakas (guess)",
+        ),
+        (["Mei", "Mei, Notar", "Notar"], ["--customer", "notar"], ["Mei"], "Customer Notar Staff"),
+        (["Mei", "Notar"], ["--customer", "none"], ["Mei", "Notar"], "Customer not named"),
+        (["Clerk", "Cashier"], [], ["Clerk", "Cashier"], "Customer not named"),
+        (
+            ["Me, Website", "核心系统", "System administrator"],
+            [],
+            ["System administrator"],
+            "Website, 核心系统",
+        ),
+    ],
+)
+def test_who_is_the_customer_staff_or_software(tmp_path, actors, flags, staff, said):
+    printed, journey = make(tmp_path, "journey" + "".join(f"\nAct: 3: {who}" for who in actors), *flags)
+    assert list(journey.staff) == staff
+    assert said in printed
+
+
+def test_a_short_wait_is_a_queue_unless_the_user_says_otherwise(tmp_path):
+    table = "Step,Who,Waiting\nCome,Me,\nAsk,Clerk,10 min\nFetch,Clerk,6 days\n"
+    for folder, flags, first in (("a", [], None), ("b", ["--column", "wait=waiting"], 10)):
+        (tmp_path / folder).mkdir()
+        said, journey = make(tmp_path / folder, table, *flags)
+        assert [point.next[0].after for point in journey.touchpoints.values()] == [first, 8640, None]
+        assert ("Not used Ask: 10 min" in said) == (first is None)
+
+
+def test_branches_with_their_own_delays_keep_their_shares(tmp_path):
+    chart = "graph LR\n申请 -->|20%，两天| 补件 --> 签约\n申请 -->|50%| 签约\n申请 -->|拒绝 30% 5天| 结束"
+    said, journey = make(tmp_path, chart)
+    rules = [(rule.to, rule.probability, rule.after) for rule in journey.touchpoints["申请"].next]
+    assert rules == [("补件", 0.2, 2880), ("签约", 0.625, None), ("拒绝", 1, 7200)]
+    assert {name: outcome.kind for name, outcome in journey.outcomes.items()} == {
+        "办结": "success",
+        "拒绝": "loss",
+    }
+    assert "读到 4 个环节" in said
+
+
+def test_an_endless_loop_gets_a_guessed_exit(tmp_path):
+    said, journey = make(tmp_path, "Step,Next\nAsk,Try\nTry,Ask\n")
+    assert "Try (an exit was added to an endless loop)" in said
+    assert [(rule.to, rule.probability) for rule in journey.touchpoints["Try"].next] == [
+        ("Ask", 0.5),
+        ("leave", 1),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("text", "flags", "said"),
+    [
+        ("sequenceDiagram\nA->>B: hello", [], "a flowchart with arrows"),
+        ("graph LR\nA -->|9999 days| B", [], "sketch.md: touchpoints.A.next"),
+        (DIAGRAM, ["--customer", "Nurs"], "did you mean Nurse?"),
+        (TABLE, ["--column", "boss=Who"], "known: number, action"),
+        (TABLE, ["--column", "who=Nots"], "did you mean Notes?"),
+        (DIAGRAM, ["--column", "who=Nurse"], "no such column"),
+        ("Étape,Qui\nVenir,Client\n", [], "--column step=NAME"),
+    ],
+)
+def test_refusals_leave_no_folder(tmp_path, text, flags, said):
+    (tmp_path / "sketch.md").write_text(text, encoding="utf-8")
+    done = call(tmp_path, "new", "made", "--from", "sketch.md", *flags)
+    assert (done.returncode, (tmp_path / "made").exists()) == (2, False)
+    assert said in done.stderr
+
+
+@pytest.mark.slow
+def test_an_export_comes_back(tmp_path):
+    (tmp_path / "map.yaml").write_text(
+        """\
+journey: Permit
+arrivals: 2 per hour
+outcomes: {done: {kind: success}}
+touchpoints:
+  "Step 1: form": {stage: "In, first", served_by: [R&D team, client desk], service_time: 5 min, next: check}
+  check: {stage: Work, lane: back, without_customer: true, served_by: app, service_time: 5 min, next: title}
+  title: {stage: Out, served_by: client desk, service_time: 5 min, next: {to: leave, outcome: done}}
+""",
+        encoding="utf-8",
+    )
+    finished = run(tmp_path / "map.yaml", replications=2, jobs=1)
+    _, journey = make(tmp_path, export(finished, "mermaid", tmp_path / "out.mmd").read_text("utf-8"))
+
+    def describe(points):
+        return [(name, p.stage, {*p.served_by}, p.without_customer) for name, p in points.items()]
+
+    assert describe(journey.touchpoints) == describe(finished.scenario.baseline_option.journey.touchpoints)
+    score = finished.options[0].by("touchpoint")["title"]["score_mean"].mean
+    assert journey.touchpoints["title"].feeling == pytest.approx(3 + 2 * score, abs=0.006)

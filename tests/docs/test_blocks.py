@@ -109,6 +109,8 @@ def test_blocks_of_a_page_run_in_order(page: str, sandbox: Sandbox) -> None:
                 printed = run_python(block, names)
             elif block.language == "yaml":
                 check_yaml(block)
+            elif block.written_to:
+                Path(block.written_to).write_text(block.text, encoding="utf-8")
             else:
                 pytest.fail(f"{block.place}: declare this block in tests/support/docs/blocks.py")
 

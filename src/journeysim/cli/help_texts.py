@@ -18,6 +18,8 @@ COMMAND_HELP = {
 
 It asks for opening hours, daily customers and counter staff. Enter accepts the default in brackets.
 
+With --from, it can read a sketch of the journey instead, and says what it understood and what it left out.
+
 \b
 Examples:
   journeysim new my-branch

@@ -6,9 +6,9 @@ import math
 import re
 import shutil
 import sys
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import suppress
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
 from itertools import pairwise
 from pathlib import Path
 from typing import TypeVar
@@ -17,7 +17,7 @@ from unicodedata import normalize
 from pydantic_core import PydanticCustomError
 
 from journeysim.cli.guard import format_command, print_stdout
-from journeysim.cli.sketch_map import render_sketch, render_sketch_options, tidy_steps
+from journeysim.cli.sketch_text import format_reading
 from journeysim.cli.terminal import print_notes
 from journeysim.errors import InputError, Problem
 from journeysim.files import make_folder, write_atomically
@@ -32,7 +32,9 @@ from journeysim.journey import (
     parse_journey,
     parse_spans,
 )
-from journeysim.journey.yaml.other_formats import decode_loosely, refuse_unread_diagram
+from journeysim.journey.sketches.map_text import render_sketch, render_sketch_options
+from journeysim.journey.sketches.plan import plan_map
+from journeysim.journey.yaml.other_formats import refuse_bpmn
 from journeysim.language import (
     Language,
     _,
@@ -55,7 +57,9 @@ from journeysim.tables import (
     find_typical_span,
     read_sheets,
 )
-from journeysim.tables.step_lists import Step, find_steps, parse_mermaid_journey
+from journeysim.tables.sketches.documents import check_length, read_sketch
+from journeysim.tables.sketches.headings import ROLES
+from journeysim.tables.sketches.model import Sketch
 from journeysim.units import format_end_time, format_time
 
 _MAP_TEMPLATE = gettext_noop("""\
@@ -186,7 +190,15 @@ class CustomerBase:
     annual_churn: float | None  # share of customers lost per year, or None if unknown
 
 
-def write_branch(folder: Path, table: Path | None, lang: Language | None, *, market: bool) -> None:
+def write_branch(
+    folder: Path,
+    table: Path | None,
+    lang: Language | None,
+    *,
+    market: bool,
+    customer: Sequence[str] = (),
+    column: Sequence[str] = (),
+) -> None:
     """Create a branch's journey map and first scenario from the user's answers to prompts.
 
     The next step is printed afterwards.
@@ -197,13 +209,20 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
     table : a table of customer counts that supplies the hours and arrivals, or a list of steps that supplies
         the journey. If None, the user is asked.
     market : whether to also ask about the branch's customer base.
+    customer, column : the values of the flags that correct how a sketch is read.
     """
-    sheets, title, steps = ({}, "", []) if table is None else _read_source(table)
-    name = title or folder.resolve().name.replace("-", " ").replace("_", " ").capitalize()
+    names = [name.strip().casefold() for name in customer]
+    sheets, sketch = ({}, Sketch()) if table is None else _read_source(table, _parse_columns(column), names)
+    if (customer or column) and not sketch.steps:
+        hint = lazy_format("give a sketch with --from; {}", lazy_format(_STEP_COLUMN_HINT))
+        raise InputError.at(
+            "--customer" if customer else "--column", "no table of steps or diagram was found", hint=hint
+        )
+    name = sketch.title or folder.resolve().name.replace("-", " ").replace("_", " ").capitalize()
     cells = (cell for sheet in sheets.values() for row in sheet for cell in row if isinstance(cell, str))
-    with use_language(lang or _choose_default_language([step.name for step in steps] or cells)):
-        if steps:
-            _write_sketch(folder, name, tidy_steps(steps), market=market)
+    with use_language(lang or _choose_default_language([step.name for step in sketch.steps] or cells)):
+        if table and sketch.steps:
+            _write_sketch(folder, name, table, sketch, names, market=market)
             return
         branch = _ask_branch() if table is None else _build_branch_from_counts(table, sheets)
         estimate = _estimate_customers(
@@ -222,10 +241,18 @@ def write_branch(folder: Path, table: Path | None, lang: Language | None, *, mar
         _write_files(folder, *texts, summary, when=format_extra_shift_time(branch))
 
 
-def _write_sketch(folder: Path, name: str, steps: Sequence[Step], *, market: bool) -> None:
-    """Create a map and a first scenario from a list of steps."""
-    text = render_sketch(name, steps)
-    estimate = _estimate_customers(text, None)
+def _write_sketch(
+    folder: Path, name: str, file: Path, sketch: Sketch, customer_names: Sequence[str], *, market: bool
+) -> None:
+    """Create a map and a first scenario from a sketch, and say how it was understood."""
+    with _blame(file):
+        plan = plan_map(sketch, customer_names)
+    text = render_sketch(name, plan)
+    try:
+        estimate = _estimate_customers(text, None)
+    except InputError as error:  # its positions are in a text that the user never sees
+        raise InputError(replace(each, file=str(file), line=0, column=0) for each in error.problems) from None
+    print_stdout(format_reading(plan, file.name))
     section = _render_optional_market(estimate)
     if market:
         customers = _ask_customers(estimate)
@@ -238,7 +265,7 @@ def _write_sketch(folder: Path, name: str, steps: Sequence[Step], *, market: boo
         "\n\nRun it:  {command}"
     )
     make_folder(folder)
-    _write_files(folder, text, render_sketch_options(steps, section), summary)
+    _write_files(folder, text, render_sketch_options(plan, section), summary)
 
 
 def _write_files(folder: Path, map_text: str, scenario_text: str, summary: str, **facts: str) -> None:
@@ -386,7 +413,13 @@ _DEFAULT_CHURN = "15%"
 _APPROXIMATE_PREFIX: dict[Language, str] = {"en": "about ", "zh": "约 "}
 """The prefix that marks a default answer as a guess. Accepting such a default enters no value."""
 _MAX_ANSWER = 100_000
-_MAX_DIAGRAM_BYTES = 100_000
+_COUNT_SAMPLE_ROWS = 2000
+_ROLES_OF_KEYS = {
+    "served_by": "who", "staff": "who", "service_time": "minutes", "duration": "minutes", "after": "wait",
+    "wait_before": "wait", "delay": "wait", "without_customer": "back_office", "touchpoint": "step",
+}  # fmt: skip
+"""The roles that ``--column`` also accepts under the name of a map's key, or a likely guess."""
+_STEP_COLUMN_HINT = gettext_noop("a table of steps needs the column Step, or --column step=NAME")
 
 
 def _is_interactive() -> bool:
@@ -556,24 +589,51 @@ def _ask_branch() -> StarterBranch:
     return StarterBranch({"mon-fri": spans}, arrivals, _ask_counter_staff(peak_rate), peak_rate)
 
 
-def _read_source(table: Path) -> tuple[Mapping[str, Sheet], str, list[Step]]:
-    """Return a file's sheets and, unless they hold customer counts, the title and steps that it lists."""
+@contextmanager
+def _blame(file: Path) -> Iterator[None]:
+    """Turn the faults of a file into an `InputError` that names it."""
     try:
-        with table.open("rb") as stream:
-            start = stream.read(_MAX_DIAGRAM_BYTES)
-        if diagram := parse_mermaid_journey(decode_loosely(start)):
-            return {}, *diagram
-        refuse_unread_diagram(start, str(table))
-        sheets = read_sheets(table)
+        yield
     except OSError as error:
-        raise InputError.at(str(table), describe_os_error(error)) from None
+        raise InputError.at(str(file), describe_os_error(error)) from None
     except DataFileError as fault:
-        raise InputError.at(str(table), *fault.parts) from None
-    if steps := find_steps(sheets):
-        with suppress(DataFileError):
-            find_count_grid(sheets, 0)
-            steps = []
-    return sheets, "", steps
+        raise InputError.at(str(file), *fault.parts) from None
+
+
+def _parse_columns(settings: Sequence[str]) -> dict[str, str]:
+    """Return the roles in the values of ``--column``, by heading in lower case."""
+    roles = {}
+    for setting in settings:
+        role, _sign, heading = (" ".join(part.split()).casefold() for part in setting.partition("="))
+        role = _ROLES_OF_KEYS.get(role, role)
+        if role not in ROLES or not heading:
+            hint = lazy_format("known: {}", ", ".join(ROLES))
+            raise InputError.at(
+                "--column", "a role and a heading are required, such as who=Owner", setting, hint
+            )
+        roles[heading] = role
+    return roles
+
+
+def _read_source(
+    table: Path, columns: Mapping[str, str], customers: Sequence[str]
+) -> tuple[Mapping[str, Sheet], Sketch]:
+    """Return the sketch in a file or, if it has none or holds customer counts, its sheets."""
+    with _blame(table):
+        with table.open("rb") as stream:
+            refuse_bpmn(stream.read(10_000), str(table))
+        sketch = read_sketch(table, columns, customers)
+        if sketch.steps and (columns or not sketch.columns):
+            check_length(sketch)
+            return {}, sketch
+        sheets = read_sheets(table)
+        if sketch.steps:
+            try:
+                find_count_grid({name: sheet[:_COUNT_SAMPLE_ROWS] for name, sheet in sheets.items()}, 0)
+            except DataFileError:
+                check_length(sketch)
+                return {}, sketch
+        return sheets, Sketch()
 
 
 def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> StarterBranch:
@@ -585,13 +645,17 @@ def _build_branch_from_counts(table: Path, sheets: Mapping[str, Sheet]) -> Start
         grid = group_by_working_day(find_count_grid(sheets, 0))
     except DataFileError as fault:
         problem, value, hint = fault.parts
-        if isinstance(fault, NoCountsError):
+        if isinstance(fault, NoCountsError) and table.suffix.lower() in (".md", ".mmd", ".mermaid"):
+            problem = "no table of steps or diagram was found"
+            diagrams = lazy_format(
+                "a Mermaid diagram must be a journey with scores or a flowchart with arrows"
+            )
+            hint = join_messages([diagrams, lazy_format(_STEP_COLUMN_HINT)])
+        elif isinstance(fault, NoCountsError):
             log = lazy_format(
                 "if the file is a log with one row per ticket, use {}", format_command("fit", table)
             )
-            hint = join_messages(
-                [lazy_format(hint), log, lazy_format("a table of steps needs the column Step")]
-            )
+            hint = join_messages([lazy_format(hint), log, lazy_format(_STEP_COLUMN_HINT)])
         raise InputError.at(str(table), problem, value, hint) from None
     print_notes(grid.notes)
     by_weekday: dict[int, list[Mapping[int, float]]] = {}

@@ -7,6 +7,7 @@ The fence of a block determines its test:
 - ``python``: run in order, in one namespace per page; blocks with ``>>>`` run as doctests;
 - ``yaml``: parsed strictly and validated, whether a whole file or a fragment;
 - ``yaml file=NAME``: validated, then written to that file for the commands below it;
+- ``text file=NAME``: written to that file;
 - ``yaml options``: added to the options of the what-if that `new` wrote on the same page, then validated;
 - ``yaml wrong``: must be rejected;
 - ``text output``: compared with the whole stdout of the previous block; with ``text output part``, its

@@ -1,0 +1,90 @@
+"""The account that ``journeysim new --from`` prints of what it understood of a sketch."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from journeysim.cli.text_tables import format_labelled, truncate
+from journeysim.journey.sketches.plan import Plan, format_duration
+from journeysim.language import _, join_with_commas, translate_lazy, translate_plural
+from journeysim.tables.sketches.model import Link, Note, Step, WrittenDuration
+
+_EXCERPT_WIDTH = 60
+
+
+def format_reading(plan: Plan, file_name: str) -> str:
+    """Describe a sketch's steps, delays, branches and actors, and what was guessed or left out."""
+    sketch, steps = plan.sketch, plan.sketch.steps
+    groups = [*dict.fromkeys(group for step in steps for group in plan.staff[step])]
+    stages = [*dict.fromkeys(filter(None, (step.texts.get("stage") for step in steps)))]
+    customers = _join(plan.customers) or _("not named")
+    roles = _join(f"{role}={translate_lazy(heading)}" for role, heading in sketch.columns.items())
+    sections = {
+        _("Steps"): [f"{number}. {_describe_step(plan, step)}" for number, step in enumerate(steps, 1)],
+        _("Stages"): [_join(stages)] * bool(stages),
+        _("Delays"): [
+            _label(f"{step.name} → {link.to.name}", _describe_duration(link.delay))
+            for step in steps
+            for link in step.links
+            if link.to and link.delay
+        ]
+        or [_("none")],
+        _("Routes"): [
+            _label(step.name, _join(map(_describe_link, step.links)))
+            for step, following in zip(steps, [*steps[1:], None], strict=True)
+            if [link.to for link in step.links] != [following]
+        ],
+        _("Customer"): [_mark(customers, is_guess=plan.is_customer_guessed)],
+        _("Staff"): [_join(groups) or _("none")],
+        _("Software"): [_("{names} (never paid or queued for)").format(names=_join(plan.software))]
+        * bool(plan.software),
+        _("Columns"): [roles] * bool(roles),
+        _("Guessed"): [
+            *map(_describe_note, sketch.guesses),
+            _("opening hours, arrivals, staff numbers and pay"),
+        ],
+        _("Not used"): [*map(_describe_note, sketch.unused)] or [_("nothing")],
+    }
+    head = translate_plural("Read {n} step from {file}.", "Read {n} steps from {file}.", len(steps))
+    hint = _(
+        "To correct this, edit the map, or start a new folder with --customer NAME or --column ROLE=NAME."
+    )
+    lines = [line for label, texts in sections.items() for line in format_labelled(label, texts, 12)]
+    return "\n".join([head.format(n=len(steps), file=file_name), "", *lines, "", hint, ""])
+
+
+def _join(texts: Iterable[str]) -> str:
+    return translate_lazy(join_with_commas(texts))
+
+
+def _label(label: str, text: str) -> str:
+    return _("{}: {}").format(label, text) if text else label
+
+
+def _mark(text: str, *, is_guess: bool) -> str:
+    return _("{} ({})").format(text, _("guess")) if is_guess else text
+
+
+def _describe_duration(duration: WrittenDuration) -> str:
+    return _mark(format_duration(duration), is_guess=duration.is_guess)
+
+
+def _describe_step(plan: Plan, step: Step) -> str:
+    parts = [
+        _describe_duration(step.duration) if step.duration else "",
+        _mark(_join(plan.staff[step]) or _("no staff"), is_guess=step in plan.guessed_staff),
+        _("without the customer") if step.is_back_office else "",
+    ]
+    return _label(step.name, _join(filter(None, parts)))
+
+
+def _describe_link(link: Link) -> str:
+    share = f"{100 * (link.share or 0):.3g}% " if link.share != 1 else ""
+    text = f"{share}→ {link.to.name if link.to else _('end of the journey')}"
+    notes = _join(filter(None, (link.label, _("guess") if link.is_guess else "")))
+    return _("{} ({})").format(text, notes) if notes else text
+
+
+def _describe_note(note: Note) -> str:
+    text = _label(translate_lazy(note.place), truncate(note.text, _EXCERPT_WIDTH))
+    return _("{} ({})").format(text, translate_lazy(note.reason)) if note.reason else text

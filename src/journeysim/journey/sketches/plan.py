@@ -1,0 +1,307 @@
+"""What a sketch means for a map: who serves each step, where the delays are and how the journey ends."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+
+import numpy as np
+
+from journeysim.errors import suggest_name
+from journeysim.journey import sanitise_name
+from journeysim.journey.checks.check import MACHINE_NAME
+from journeysim.language import _, lazy_format, translate_plural
+from journeysim.tables import DataFileError
+from journeysim.tables.sketches import words
+from journeysim.tables.sketches.model import (
+    Link,
+    Note,
+    Sketch,
+    Step,
+    WrittenDuration,
+    add_durations,
+    list_reachable,
+)
+from journeysim.tables.sketches.values import split_duration
+from journeysim.units import MINUTES_PER_DAY
+
+_GUESSED_TIME, _NO_TIME = WrittenDuration(5, is_guess=True), WrittenDuration(0, is_guess=True)
+_MAX_QUEUE_MIN = 60
+"""The length from which a wait in a table is a delay between contacts, rather than the time in a queue."""
+_QUEUEING = re.compile(
+    r"\b(queu(e|e?ing)|in line|wait(s|ing)?( (in|at|to be|room|area)\b.*| for .*\bturn)?$)"
+    r"|排队|候诊|叫号|^等[候待]区?$",
+    re.IGNORECASE,
+)
+"""The name of a step that is only the wait for the next one, unlike a wait for a result."""
+
+
+@dataclass
+class Plan:
+    """A sketch whose steps have valid names and a duration, and whose waits are delays on the links."""
+
+    sketch: Sketch
+    customers: list[str]
+    is_customer_guessed: bool
+    software: list[str] = field(default_factory=list)
+    staff: dict[Step, tuple[str, ...]] = field(default_factory=dict)  # the groups that serve each step
+    guessed_staff: set[Step] = field(default_factory=set)  # the steps whose staff are a guess
+
+    @property
+    def has_several_visits(self) -> bool:
+        """Whether customers go away and come back."""
+        return any(
+            step.is_back_office or any(link.delay for link in step.links) for step in self.sketch.steps
+        )
+
+    def sum_work_min(self) -> Counter[str]:
+        """Return each staff group's whole minutes of work per 1,000 customers."""
+        steps, work = self.sketch.steps, Counter[str]()
+        shares = [
+            [sum(link.share or 0 for link in step.links if link.to is to) for step in steps] for to in steps
+        ]
+        passages = np.linalg.solve(np.eye(len(steps)) - shares, np.eye(len(steps))[0])
+        for step, count in zip(steps, passages, strict=True):
+            for group in self.staff[step]:
+                work[group] += round(1000 * count * get_minutes(step) / len(self.staff[step]))
+        return work
+
+
+def get_minutes(step: Step) -> float:
+    """Return the service time of a planned step."""
+    return (step.duration or _GUESSED_TIME).minutes
+
+
+def plan_map(sketch: Sketch, customers: Collection[str]) -> Plan:
+    """Decide what a sketch leaves open, changing its steps and adding to its guesses and omissions.
+
+    Raises
+    ------
+    DataFileError
+        If no actor has a name in ``customers``.
+    """
+    _keep_reachable(sketch)
+    _add_steps_for_delayed_endings(sketch)
+    plan = Plan(sketch, *_find_customers(sketch, customers))
+    spellings: dict[str, str] = {}
+    for step in sketch.steps:
+        _mark_back_office(plan, step)
+        if (
+            step.duration is None
+            and words.WAITING.search(step.name)
+            and (wait := split_duration(step.name)[0])
+        ):
+            step.duration = wait._replace(is_guess=True)
+        written = filter(None, map(sanitise_name, _choose_staff(plan, step)))
+        plan.staff[step] = tuple(
+            spellings.setdefault(name if sketch.is_export else name.casefold().removesuffix("s"), name)
+            for name in written
+        )
+    _move_waits_to_links(plan)
+    _make_names_valid(sketch)
+    return plan
+
+
+def _add_steps_for_delayed_endings(sketch: Sketch) -> None:
+    """Make each delayed ending the moment when the customer hears of it, as a delay must lead to a step."""
+    for step in [*sketch.steps]:
+        delayed = (link for link in step.links if link.delay and not link.to)
+        ends = {link: Step(link.label or _("End"), (), WrittenDuration(0)) for link in delayed}
+        step.links = [replace(link, to=ends.get(link, link.to)) for link in step.links]
+        sketch.steps += ends.values()
+
+
+def _make_names_valid(sketch: Sketch) -> None:
+    """Give the steps distinct names that a map allows. A name that is too long is kept as the action."""
+    names = set[str]()
+    for step in sketch.steps:
+        base, number = sanitise_name(step.name) or _("step"), 1
+        if "…" in base and "…" not in step.name:
+            step.texts.setdefault("action", step.name)
+        step.name = base
+        while step.name in names:
+            number += 1
+            step.name = f"{base} {number}"
+        names.add(step.name)
+
+
+def _keep_reachable(sketch: Sketch) -> None:
+    """Leave out the steps to which nothing leads, and give an exit to each loop that has none."""
+    reached = {*list_reachable(sketch.steps[:1])}
+    reason = lazy_format("nothing leads here from the first step")
+    for step in (step for step in sketch.steps if step not in reached):
+        texts = (*step.texts.values(), *(step.actors or ()), *(link.label for link in step.links))
+        sketch.unused.append(Note(step.name, ", ".join(filter(None, texts)), reason))
+    trapped = sketch.steps = [step for step in sketch.steps if step in reached]
+    while trapped:
+        freed = {
+            step
+            for step in trapped
+            if not step.links or any(link.share and link.to not in trapped for link in step.links)
+        }
+        if not freed:
+            last = trapped[-1]
+            halved = [replace(link, share=(link.share or 0) / 2, is_guess=True) for link in last.links]
+            last.links = [*halved, Link(None, 0.5, label=_("completed"), is_guess=True)]
+            sketch.guesses.append(Note(last.name, "", lazy_format("an exit was added to an endless loop")))
+        trapped = [step for step in trapped if step not in freed]
+
+
+def _find_customers(sketch: Sketch, named: Collection[str]) -> tuple[list[str], bool]:
+    """Return the actors who are the customer, and whether that is a guess.
+
+    An actor is recognised by a word for customers, or else by accompanying others and appearing in the title.
+    In a Mermaid journey, the customer also tends to open and close the journey and to be listed first.
+    """
+    casts = [step.actors for step in sketch.steps if step.actors]
+    actors = [*dict.fromkeys(actor for cast in casts for actor in cast)]
+    for name in {*named} - {actor.casefold() for actor in actors} - {"none"}:
+        hint = suggest_name(name, actors) or lazy_format("known: {}", ", ".join([*actors, "none"]))
+        raise DataFileError("file", "--customer names nobody in this sketch", name, hint)
+    known = [
+        actor
+        for actor in actors
+        if (actor.casefold() in named if named else words.CUSTOMER.search(actor))
+        or words.ONESELF.fullmatch(actor)
+    ]
+    if named or sketch.is_export:
+        return known if named else [], False
+    if known:  # a "medical student" or a "resident" beside a patient can be staff
+        return known, sum(not words.ONESELF.fullmatch(actor) for actor in known) > 1
+
+    def weigh(actor: str) -> int:
+        partners = {other for cast in casts if cast[0] == actor for other in cast[1:]}
+        in_title = re.search(rf"(?<![A-Za-z]){re.escape(actor)}(?![a-z])", sketch.title)
+        leads = 2 * sum(cast[0] == actor for cast in casts) > len(casts)
+        position = 2 * (actor in casts[0]) + (actor in casts[-1]) + leads if sketch.names_customer else 0
+        return min(len(partners), 2) + 2 * bool(in_title) + position - 5 * bool(words.JOB.search(actor))
+
+    people = [
+        actor
+        for actor in actors
+        if not (
+            words.SOFTWARE.search(actor)
+            or words.NOBODY.fullmatch(actor)
+            or MACHINE_NAME.search(actor.lower())
+        )
+    ]
+    best = [actor for actor in sorted(people, key=weigh, reverse=True)[:1] if weigh(actor) >= 2]
+    return best, bool(best)
+
+
+def _mark_back_office(plan: Plan, step: Step) -> None:
+    """Mark a step whose channel, stage or only actor is the back office, unless it begins the journey."""
+    sketch, who = plan.sketch, step.name if step.actors is None else ", ".join(step.actors)
+    texts = (step.texts.get("channel", ""), step.texts.get("stage", ""), who)
+    if not sketch.is_export and {*plan.customers}.isdisjoint(step.actors or ()):
+        step.is_back_office |= any(words.BACK_OFFICE.match(text) and "," not in text for text in texts)
+    if step.is_back_office and step is sketch.steps[0]:
+        step.is_back_office = False
+        sketch.unused.append(
+            Note(step.name, _("back office"), lazy_format("a journey begins with the customer"))
+        )
+
+
+def _choose_staff(plan: Plan, step: Step) -> list[str]:
+    """Return the staff groups that serve a step."""
+    sketch = plan.sketch
+    if step.actors is None:
+        plan.guessed_staff.add(step)
+        subject = re.split(r" [a-z]+s |(?<=系统)", step.name)[0]  # as in "System sends a reminder"
+        if words.SOFTWARE.search(subject) and len(subject.split()) <= 2:
+            return []
+        if step.is_back_office:
+            return [_("back office")]
+        is_ending = (
+            not step.links and not step.duration and len(sketch.steps) > 1 and words.LOSS.search(step.name)
+        )
+        is_alone = words.ONLINE.search(step.texts.get("channel") or step.name) or words.WAITING.search(
+            step.name
+        )
+        return [] if is_alone or is_ending else [_("staff")]
+    others = [actor for actor in step.actors if actor not in plan.customers]
+    if sketch.is_export:
+        return others
+    plan.software += [
+        actor for actor in others if words.SOFTWARE.search(actor) and actor not in plan.software
+    ]
+    staff = [actor for actor in others if actor not in plan.software and not words.NOBODY.fullmatch(actor)]
+    if len(staff) > 1 or (staff and plan.is_customer_guessed):
+        plan.guessed_staff.add(step)
+    if staff[1:]:
+        step.remarks[_("Staff")] = ", ".join(staff)
+        sketch.unused.append(Note(step.name, ", ".join(staff[1:]), lazy_format("one employee serves a step")))
+    return staff[:1]
+
+
+def _move_waits_to_links(plan: Plan) -> None:
+    """Turn waits and steps of a day or more into delays, and leave the waits in queues to the simulation."""
+    sketch = plan.sketch
+    first, simulated = sketch.steps[0], lazy_format("the simulation produces the wait in a queue")
+    for step in sketch.steps:
+        if (
+            (wait := step.queue_wait)
+            and 0 < wait.minutes < _MAX_QUEUE_MIN
+            and plan.staff[step]
+            and not step.is_back_office
+        ):
+            step.queue_wait, step.remarks[_("Observed wait")] = None, format_duration(wait)
+            sketch.unused.append(Note(step.name, format_duration(wait), simulated))
+        step.wait_before = add_durations(step.wait_before, step.queue_wait)
+        if step is first and step.wait_before:
+            reason = lazy_format("no step comes before this wait")
+            sketch.unused.append(Note(step.name, format_duration(step.wait_before), reason))
+        following = step.links[0].to if len(step.links) == 1 else None
+        if (long := step.duration) and long.minutes >= MINUTES_PER_DAY:
+            # Nobody is served for days, so the time passes before the step, or after it if it is the first.
+            side = "wait_after" if step is first else "wait_before"
+            setattr(step, side, add_durations(getattr(step, side), long._replace(is_guess=True)))
+            step.duration = _GUESSED_TIME if plan.staff[step] else _NO_TIME
+        elif (
+            following
+            and plan.staff[following]
+            and not (plan.staff[step] or step.is_back_office or following.is_back_office)
+            and _QUEUEING.search(step.name)
+        ):
+            step.duration, step.remarks[_("Simulated as the queue for")] = _NO_TIME, following.name
+            if long and long.minutes:
+                step.remarks[_("Observed wait")] = format_duration(long)
+                sketch.unused.append(Note(step.name, format_duration(long), simulated))
+        step.duration = step.duration or _GUESSED_TIME
+    for step in sketch.steps:
+        links = step.links or [Link(None, 1)]
+        step.links = [
+            replace(
+                link,
+                delay=_round_delay(add_durations(step.wait_after, link.delay, link.to.wait_before))
+                if link.to
+                else None,
+            )
+            for link in links
+        ]
+        if not any(link.to for link in links) and (lost := add_durations(step.wait_after)):
+            sketch.unused.append(
+                Note(step.name, format_duration(lost), lazy_format("no step follows this wait"))
+            )
+        if len(links) == 1 and links[0].label:
+            sketch.unused.append(Note(step.name, links[0].label, lazy_format("neither a share nor a delay")))
+
+
+def _round_delay(delay: WrittenDuration | None) -> WrittenDuration | None:
+    """Round a delay of over a day to whole days, as the simulation needs."""
+    if delay is None or delay.minutes < MINUTES_PER_DAY or not delay.minutes % MINUTES_PER_DAY:
+        return delay
+    return delay._replace(minutes=int(delay.minutes / MINUTES_PER_DAY + 0.5) * MINUTES_PER_DAY, is_guess=True)
+
+
+def format_duration(duration: WrittenDuration) -> str:
+    """Format a duration as a map writes it, in the current language."""
+    minutes = duration.minutes
+    if minutes < MINUTES_PER_DAY:
+        return f"{minutes / 60:g} h" if minutes and minutes % 60 == 0 else f"{round(minutes, 3):g} min"
+    days = round(minutes / MINUTES_PER_DAY)
+    if duration.in_working_days:
+        return translate_plural("{n} working day", "{n} working days", days).format(n=days)
+    return translate_plural("{n} day", "{n} days", days).format(n=days)

@@ -1,0 +1,247 @@
+"""The search for a sketch among the diagrams, tables and sheets of a file, which names all the rest."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from itertools import groupby, product
+from math import inf
+from pathlib import Path
+from typing import NamedTuple
+
+from journeysim.errors import suggest_name
+from journeysim.language import lazy_format
+from journeysim.tables.faults import DataFileError
+from journeysim.tables.limits import check_file_size
+from journeysim.tables.plain_text import normalise_text
+from journeysim.tables.sketches.flowcharts import read_flowchart
+from journeysim.tables.sketches.journeys import read_journey
+from journeysim.tables.sketches.model import Note, Sketch, name_lines
+from journeysim.tables.sketches.step_tables import MAX_STEPS, Grid, MergedCell, read_step_table
+from journeysim.tables.spreadsheets import Cell, detect_file_kind, format_cell, read_sheets, require_encoding
+
+MAX_DIAGRAM_STEPS = 500
+_MAX_ROWS = 10 * MAX_STEPS
+"""The number of rows or lines after which a sketch is known to be too long, without reading on."""
+_FLOWCHART_RANK = 2.5
+"""A table with three or more known columns is preferred to a flowchart in the same file."""
+_STYLE = re.compile(r"(style|classDef|class|linkStyle|click|direction) |%%")
+_DIAGRAM_START = re.compile(
+    r"(?:(journey)|(?:flowchart(?:-elk)?|graph)(?: (?:T[BD]|BT|LR|RL))?) ?(?:;(.*)|(%%.*))?", re.IGNORECASE
+)
+_FENCE = re.compile(r"(```+|~~~+|:::) ?(\w*|\{\w+\})|</?(div|pre)\b[^>]*>")
+_RULE = re.compile(r"(?=.*\|)(?=.*-)[-|: ]+")
+_DESCRIPTION = re.compile(r"(?im)^ ?acc(?:Descr ?\{[^}]*\}|(?:Title|Descr) ?:.*)|%%\{(?s:.*?)\}%%")
+"""A diagram's texts for screen readers and its settings, which can take several lines."""
+
+
+class _Block(NamedTuple):
+    """A diagram or table in a text."""
+
+    sketch: Sketch
+    lines: range
+    used: set[int]
+    rank: float  # the first of the highest is read: a journey, a table by its columns, or else a flowchart
+
+
+def read_sketch(path: Path, columns: Mapping[str, str], customers: Collection[str] = ()) -> Sketch:
+    """Return the sketch in a file. It has no steps if the file holds none.
+
+    Parameters
+    ----------
+    columns : the roles that the user chose, by heading in lower case.
+    customers : the names that the user gave the customer, in lower case.
+
+    Raises
+    ------
+    DataFileError
+        If the file cannot be read, or lacks one of the columns.
+    """
+    check_file_size(path)
+    sketch, headings, text = Sketch(), set[str](), ""
+    if detect_file_kind(path) in ("text", "web page"):
+        raw = path.read_bytes()
+        text = raw.decode(require_encoding(raw), "replace")
+        sketch = read_text_sketch(text, columns, customers)
+        headings = {*map(_to_plain, re.split(r"[|\n]", text[:100_000]))}
+    # The commas in a document's prose do not make it a table.
+    is_document = path.suffix.lower() == ".md" and len(re.findall(r"(?m)^#+ ", text)) > 1
+    if not (sketch.steps or is_document):
+        sketch, headings = _read_sheets(path, columns)
+    for heading in columns.keys() - {heading.casefold() for heading in headings}:
+        raise DataFileError(
+            "file", "the table has no such column", heading, suggest_name(heading, sorted(headings))
+        )
+    is_log = (
+        sketch.columns and not columns and len(sketch.steps) > 2 * len({step.name for step in sketch.steps})
+    )
+    return Sketch() if is_log else sketch  # a log repeats a few names many times
+
+
+def check_length(sketch: Sketch) -> None:
+    """Raise `DataFileError` if a sketch has too many steps."""
+    limit = MAX_STEPS if sketch.columns else MAX_DIAGRAM_STEPS
+    if len(sketch.steps) > limit:
+        raise _make_length_error(limit)
+
+
+def _make_length_error(limit: int) -> DataFileError:
+    problem = lazy_format("a sketch of this kind can have at most {} steps", limit)
+    return DataFileError(
+        "file", problem, hint="split it into several journeys; for a log, use journeysim fit"
+    )
+
+
+def read_text_sketch(text: str, columns: Mapping[str, str], customers: Collection[str] = ()) -> Sketch:
+    """Return the sketch in a Mermaid or Markdown text. It has no steps if the text holds none."""
+    if not re.search(r"(?i)journey|flowchart|graph|-:? ?\||\| ?:?-", text):
+        return Sketch()
+    lines = [" ".join(line.split()) for line in re.split(r"\r\n?|\n", normalise_text(text.lstrip("\ufeff")))]
+    blocks = [*_find_diagrams(lines, customers), *_find_tables(lines, columns)]
+    blocks = [block for block in blocks if block.sketch.steps]
+    if not blocks:
+        return Sketch()
+    best = max(blocks, key=lambda block: (bool(columns and block.sketch.columns), block.rank))
+    sketch, used = best.sketch, set(best.used)
+    for number in range(best.lines.start) if not sketch.title else ():
+        if not sketch.title and (title := re.fullmatch(r"(?:title:|#) (.+)", lines[number])):
+            sketch.title = _to_plain(title[1]).strip("\"'")
+            used.add(number)
+    for other in blocks:
+        if other is not best and used.isdisjoint(other.lines):
+            reason = lazy_format("another sketch, which needs a file of its own")
+            name = other.sketch.title or other.sketch.steps[0].name
+            sketch.unused.append(Note(name_lines(other.lines[0], other.lines[-1]), name, reason))
+            used.update(other.lines)
+    filled = (number for number, line in enumerate(lines) if line.strip("-") and not _FENCE.fullmatch(line))
+    # Prose and styles are named by the block, but a line that was meant as part of the sketch by itself.
+    for _key, run in groupby(
+        filled, lambda n: -1 if n not in used and (n not in best.lines or _STYLE.match(lines[n])) else n
+    ):
+        if (numbers := [*run])[0] not in used:
+            sketch.unused.append(
+                Note(name_lines(numbers[0], numbers[-1]), " ".join(lines[n] for n in numbers))
+            )
+    return sketch
+
+
+def _find_diagrams(lines: Sequence[str], customers: Collection[str]) -> Iterator[_Block]:
+    """Yield the Mermaid diagrams in a text, each of which ends at a fence or at the next diagram."""
+    lines = _DESCRIPTION.sub(lambda found: "\n" * found[0].count("\n"), "\n".join(lines)).split("\n")
+    ends = [n for n, line in enumerate(lines) if _FENCE.fullmatch(line) or _DIAGRAM_START.fullmatch(line)]
+    for first, end in zip(ends, [*ends[1:], len(lines)], strict=False):
+        if start := _DIAGRAM_START.fullmatch(lines[first]):
+            body = {first: start[2] or start[3] or ""} | {
+                n: lines[n] for n in range(first + 1, end) if lines[n]
+            }
+            if len(body) > 2 * _MAX_ROWS:
+                raise _make_length_error(MAX_DIAGRAM_STEPS)
+            if "touchpoints:" in body.values():
+                continue  # a map whose first key has lost its colon
+            sketch, used = read_journey(body) if start[1] else read_flowchart(body, customers)
+            used |= set() if body[first] else {first}
+            yield _Block(sketch, range(first, max(body) + 1), used, inf if start[1] else _FLOWCHART_RANK)
+
+
+def _find_tables(lines: Sequence[str], columns: Mapping[str, str]) -> Iterator[_Block]:
+    """Yield the Markdown tables in a text. Those with the same headings count as one."""
+    tables: dict[str, list[int]] = {}
+    for has_bars, run in groupby((n for n, line in enumerate(lines)), lambda n: "|" in lines[n]):
+        numbers = [*run]
+        if has_bars and any(_RULE.fullmatch(lines[n]) for n in numbers[1:3]):
+            tables.setdefault(lines[numbers[0]], []).extend(numbers)
+    for numbers in tables.values():
+        kept = [n for n in numbers if not _RULE.fullmatch(lines[n])]
+        rows = [
+            [*map(_to_plain, re.split(r"(?<!\\)\|", lines[n].removeprefix("|").removesuffix("|")))]
+            for n in kept
+        ]
+        sketch, _score = read_step_table(Grid(_pad(rows), kept), columns)
+        yield _Block(sketch, range(numbers[0], numbers[-1] + 1), {*numbers}, len(sketch.columns))
+
+
+def _to_plain(cell: str) -> str:
+    """Return the text of a Markdown cell without its markup."""
+    cell = re.sub(r"(\*\*|`)(.+?)\1|^\s*([*_]+)(.+?)\3\s*$", r"\2\4", re.sub(r"(?i)<br ?/?>", " ", cell))
+    return " ".join(cell.replace(r"\|", "|").split())
+
+
+def _pad(rows: Sequence[list[str]]) -> list[list[str]]:
+    """Return rows of one length."""
+    width = max(map(len, rows), default=0)
+    return [row + [""] * (width - len(row)) for row in rows]
+
+
+def _to_text(cell: Cell) -> str:
+    if isinstance(cell, datetime) and cell.year <= 1904:  # a duration, which Excel counts from its epoch
+        cell = cell.time()
+    return (
+        f"{cell:.12g}"
+        if isinstance(cell, float)
+        else " ".join(normalise_text(format_cell(cell) or "").split())
+    )
+
+
+def _read_sheets(path: Path, columns: Mapping[str, str]) -> tuple[Sketch, set[str]]:
+    """Return the sketch on the sheet with the best headings, and the texts that could be headings."""
+    sheets = read_sheets(path, as_typed=True)
+    grids = {
+        name: _pad([[*map(_to_text, row)] for row in sheet[:_MAX_ROWS]]) for name, sheet in sheets.items()
+    }
+    crossed_out = _restore_layout(path, grids) if detect_file_kind(path) == "workbook" else {}
+    headings = {cell for rows in grids.values() for row in rows[:50] for cell in row[:50] if cell}
+    found = {name: read_step_table(Grid(rows), columns) for name, rows in grids.items()}
+    best = max(found, key=lambda name: found[name][1], default="")
+    sketch = found[best][0] if found else Sketch()
+    for number, row in enumerate(sheets[best][_MAX_ROWS:] if sketch.steps else (), _MAX_ROWS):
+        if any(row) and len(sketch.steps) <= MAX_STEPS:
+            sketch.unused.append(
+                Note(
+                    lazy_format("row {number}", number=number + 1),
+                    ", ".join(filter(None, map(_to_text, row))),
+                )
+            )
+    others = [
+        Note(lazy_format("sheet {}", name), "")
+        for name, rows in grids.items()
+        if name != best and any(map(any, rows))
+    ]
+    return replace(sketch, unused=[*sketch.unused, *crossed_out.get(best, ()), *others]), headings
+
+
+def _restore_layout(path: Path, grids: dict[str, list[list[str]]]) -> dict[str, list[Note]]:
+    """Move a workbook's cells to their places and fill the merged ones. Return those that are crossed out."""
+    from python_calamine import CalamineWorkbook
+
+    with path.open("rb") as stream:
+        book = CalamineWorkbook.from_filelike(stream)
+    crossed_out = {}
+    for name in grids.keys() & book.sheet_names:
+        sheet = book.get_sheet_by_name(name)
+        top, left = (min(offset, _MAX_ROWS) for offset in sheet.start or (0, 0))
+        crossed_out[name] = [
+            Note(lazy_format("row {number}", number=number), ", ".join(texts), lazy_format("crossed out"))
+            for number, (typed, kept) in enumerate(
+                zip(sheet.to_python(nrows=_MAX_ROWS), grids[name], strict=False), top + 1
+            )
+            if (
+                texts := [
+                    _to_text(cell) if isinstance(cell, float) else str(cell)
+                    for cell, text in zip(typed, kept, strict=False)
+                    if str(cell).strip() and not text
+                ]
+            )
+        ]
+        rows = grids[name] = _pad([[]] * top + [[""] * left + row for row in grids[name]])
+        for (first, start), (last, end) in sheet.merged_cell_ranges or ():
+            places = [
+                *product(
+                    range(first, min(last + 1, len(rows))),
+                    range(start, min(end + 1, len(rows[0]) if rows else 0)),
+                )
+            ]
+            for row, column in places[1:]:
+                rows[row][column] = rows[row][column] or MergedCell(rows[first][start])
+    return crossed_out
