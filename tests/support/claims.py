@@ -44,6 +44,11 @@ def claims(per_hour, steps, rule=None, need=None, staff=1, **keys):
     )
 
 
+def describe_days(days):
+    """Return the contents of some `CaseDay`s, in a form that can be compared."""
+    return [(day.number, day.busy, day.closed, day.costs, +day.counts, day.steps) for day in days]
+
+
 def follow(journey, days, replication=0, engine="auto"):
     """Return a replication's metrics, by (scope, name, metric) or by overall metric, and its `CaseDay`s."""
     days = list_open_days(journey, MONDAY, days)

@@ -70,8 +70,9 @@ def test_comments_after_every_line_of_the_sources_change_no_declaration(comment,
     commented = read_declarations.__wrapped__()
     assert commented.structs.keys() == original.structs.keys() >= {"QueueRules", "EngineInputs"}
     assert commented.functions.keys() == original.functions.keys() >= {"simulate_days"}
-    for struct in original.structs:
-        assert commented.parse_fields(struct) == original.parse_fields(struct)
+    for struct, (body,) in original.structs.items():
+        if "LIST(" not in body:  # growable lists stay inside the C library
+            assert commented.parse_fields(struct) == original.parse_fields(struct)
     for function in original.functions:
         assert commented.parse_signature(function) == original.parse_signature(function)
 
@@ -248,8 +249,8 @@ def test_array_of_structs_needs_the_dtype_of_the_declared_struct():
 
 
 def test_unknown_function_and_unsupported_return_type_are_refused(declare):
-    declare("EXPORT float halve(double x) { return x / 2; }")
+    declare("EXPORT double halve(double x) { return x / 2; }")
     with raises_type_error("triple: the C sources export no function with this name"):
         call("triple", 1.0)
-    with raises_type_error("halve(): unsupported C return type 'float'"):
+    with raises_type_error("halve(): unsupported C return type 'double'"):
         call("halve", 1.0)

@@ -109,7 +109,7 @@ class VisitSampler:
     def _draw_contacts(self, plan: BranchPlan, batch: Sequence[OpenDay]) -> ArrivalArrays:
         """Merge the first contacts of a batch of days with the follow-ups that are due."""
         has_cases, group = plan.follow_ups or plan.outcomes, self.groups[batch[0].number]
-        later = self.pending.pop_stack(plan, batch, self.streams, plan.recorded) if has_cases else None
+        later = self.pending.pop_stack(plan, batch, self.streams) if has_cases else None
         if later is not None and self.market is not None:
             holders = self.market.case_holders or self.market.customers
             later = later.compress(holders.has_customer(later[PERSON]), axis=1)

@@ -115,14 +115,6 @@ double draw_minutes(const Durations *table, int64_t number, const Key *keys, Dra
     return quantile(d, table->values + d->values, uniform(keys[d->stream], draw_id));
 }
 
-/* Draws one person's duration in minutes, as fill_minutes() does for many. */
-EXPORT double draw_one_duration(
-    const Distribution *distributions, const double *values, const Key *keys, int64_t number, int64_t person,
-    int64_t day) {
-    Durations table = {distributions, values};
-    return draw_minutes(&table, number, keys, unpack_draw_id(person, day));
-}
-
 EXPORT void fill_normal_deviates(double *restrict out, const double *restrict p, int64_t size);
 
 /* Returns whether all selected distributions are lognormal and use the same stream. */

@@ -95,13 +95,3 @@ EXPORT void fill_words(
             for (int64_t i = 0; i < size; i++) out[j * people + begin + i] = (uint32_t)draws.word[j][i];
     }
 }
-
-/* Returns one person's first two words, with the first in the low half. */
-EXPORT int64_t draw_two_words(int64_t key, int64_t person, int64_t day) {
-    Words words = philox(unpack_draw_id(person, day), unpack_key(key));
-    return (int64_t)(words.word[0] | words.word[1] << 32);
-}
-
-EXPORT double draw_one_uniform(int64_t key, int64_t person, int64_t day) {
-    return uniform(unpack_key(key), unpack_draw_id(person, day));
-}

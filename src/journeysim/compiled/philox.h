@@ -34,13 +34,6 @@ static inline Words philox(DrawId draw_id, Key key) {
     return (Words){{c0 & WORD_MASK, c1 & WORD_MASK, c2 & WORD_MASK, c3 & WORD_MASK}};
 }
 
-/* For single draws, Python passes two words in each argument, with the first in the low half. */
-static inline Key unpack_key(uint64_t key) { return (Key){(uint32_t)key, (uint32_t)(key >> 32)}; }
-
-static inline DrawId unpack_draw_id(uint64_t person, uint64_t day) {
-    return (DrawId){(uint32_t)person, (uint32_t)(person >> 32), (uint32_t)day, (uint32_t)(day >> 32)};
-}
-
 #define MAX_DRAWS 256
 
 /* Draw ids of several people, stored by word. draw_batch() replaces them with random words. */

@@ -1,4 +1,4 @@
-"""What the scheduler needs to know of a map: which waits are open, and what can affect them."""
+"""Which waits of a map are open, and which contacts can affect them."""
 
 from __future__ import annotations
 
@@ -14,18 +14,6 @@ from journeysim.journey import Journey
 from journeysim.units import BoolArray
 
 
-@dataclass(frozen=True, slots=True)
-class Team:
-    """How a staff group works on files. The fields are as in `GroupPlan`."""
-
-    name: str
-    queues: tuple[tuple[str, int], ...]  # of files, in order of preference, each with its ``from_length``
-    takes_longest_wait: bool
-    is_machine: bool
-    time_factor: float
-    cost_per_hour: float
-
-
 @dataclass(frozen=True)
 class Timing:
     """Which waits are open, and what a contact at each touchpoint can affect."""
@@ -36,24 +24,30 @@ class Timing:
     must_stop: BoolArray  # shape (touchpoints,), whether such a visit can affect the open cases
     has_timed_contacts: bool  # whether a wait can end with a contact at a moment instead of on a date
     is_replayed: bool  # whether a contact during the day can move the beginning of another wait
-    teams: tuple[Team, ...]  # by staff group
 
 
 def compile_timing(journey: Journey, plan: BranchPlan) -> Timing:
     """Return the cached `Timing` of a map."""
-    parts = plan.touchpoint_plans, plan.queue_plans, plan.group_plans, plan.follow_ups
+    parts = plan.touchpoint_plans, plan.queue_plans, plan.follow_ups, plan.group_plans
     return _compile_timing(IdentityKey(journey, *parts))
+
+
+def list_file_groups(plan: BranchPlan) -> list[int]:
+    """Return the staff groups that work on files."""
+    queues = {queue for point in plan.touchpoint_plans if point.without_customer for queue in point.queues}
+    return sorted({group for queue in queues for group in plan.queue_plans[queue].groups})
 
 
 @lru_cache(maxsize=64)
 def _compile_timing(key: IdentityKey) -> Timing:
-    journey, points, queues, groups, rules = key.objects
+    journey, points, queues, rules, _ = key.objects
     names = {name: number for number, name in enumerate(journey.touchpoints)}
     is_held = [
         bool(journey.channels or rule.is_timed or rule.enquiries or points[rule.touchpoint].without_customer)
         for rule in rules
     ]
-    has_deadline = any(need.deadline for need in journey.needs.values())
+    has_deadline = np.array([need.deadline is not None for need in journey.needs.values()])
+    is_open = has_deadline[:, None] | np.array(is_held, dtype=np.bool_)
     reaches, begins_wait = np.eye(len(points), dtype=np.bool_), np.zeros(len(points), dtype=np.bool_)
     timed = {rule.touchpoint for rule in rules if rule.is_timed}
     for number, point in enumerate(points):
@@ -69,7 +63,7 @@ def _compile_timing(key: IdentityKey) -> Timing:
             if target > LEAVE:
                 reaches[number, target % HOLDS_SERVER] = True
             elif target < LEAVE and (rule := FollowUp.decode_target(target)) < len(rules):
-                begins_wait[number] |= is_held[rule] or has_deadline
+                begins_wait[number] |= is_open[:, rule].any()
     has_queue = np.array([bool(point.queues) and not point.without_customer for point in points])
     is_queued, leads_to_wait = (_flag_origins(reaches, each) for each in (has_queue, begins_wait))
     in_person, on_files = (
@@ -79,9 +73,6 @@ def _compile_timing(key: IdentityKey) -> Timing:
     queues_matter = bool((has_queue & leads_to_wait).any() or in_person & on_files)
     contacts = [number for number in timed - {LEAVE} if not points[number].without_customer]
     enquiries = [names[rule.enquiries[0]] for rule in rules if rule.enquiries]
-    by_need = np.array([need.deadline is not None for need in journey.needs.values()])
-    is_open = by_need[:, None] | np.array(is_held, dtype=np.bool_)
-    lines, for_files = list(journey.queues), {q for p in points if p.without_customer for q in p.queues}
     return Timing(
         is_held=is_open,
         has_dated_waits=not is_open.all(),
@@ -89,14 +80,6 @@ def _compile_timing(key: IdentityKey) -> Timing:
         must_stop=leads_to_wait | (is_queued & queues_matter),
         has_timed_contacts=bool(contacts),
         is_replayed=queues_matter and bool(is_queued[contacts + enquiries].any()),
-        teams=tuple(
-            Team(
-                name,
-                tuple((lines[q], group.from_length[q]) for q in group.serves if q in for_files),
-                *(group.takes_longest_wait, group.is_machine, group.time_factor, group.cost_per_hour),
-            )
-            for name, group in zip(journey.staff, groups, strict=True)
-        ),
     )
 
 

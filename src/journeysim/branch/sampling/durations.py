@@ -7,7 +7,7 @@ correlation as soon as a parameter changed.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import cached_property, lru_cache
 from math import erfc, sqrt
 
@@ -81,10 +81,6 @@ class DurationTable:
         return streams.keys(
             [f"{prefix}{time}{suffix}" for time in occurrences for prefix, suffix in self.stream_names]
         )
-
-    def bind(self, streams: RandomStreams, occurrence: str) -> Callable[[int, int, int], float]:
-        """Return a function from a distribution's index and the two parts of an `Address` to minutes."""
-        return compiled.bind_durations(*self.arrays, self.make_keys(streams, [occurrence]))
 
     def _fill_row(self, number: int, distribution: Distribution, stream: int) -> None:
         if distribution.mixture is None:

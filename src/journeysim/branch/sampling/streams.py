@@ -24,10 +24,6 @@ from journeysim import compiled
 from journeysim.compiled import KEY_DTYPE, Key, StructArray, WordArray
 from journeysim.units import BoolArray, FloatArray, IntArray
 
-Address = tuple[int, int]
-"""One person's draw id and replication, as two 64-bit numbers; see `RandomStreams.make_address`."""
-_WORD = (1 << 32) - 1
-
 
 class ColumnArrays:
     """Base class for dataclasses whose fields are equal-length arrays that can be indexed together.
@@ -123,19 +119,6 @@ class RandomStreams:
         first, second, *_ = compiled.draw_words(*self._build_counter(address), self._get_key_words(stream))
         return first, second
 
-    def make_address(self, low: int, high: int, day: int) -> Address:
-        """Pack one row of a `DrawId` for single draws, which equal those for arrays."""
-        return low | high << 32, day & _WORD | self.replication << 32
-
-    def draw_one_uniform(self, stream: str, address: Address) -> float:
-        """Draw what `uniforms` gives one person."""
-        return compiled.get_single_draws()[1](_pack_stream_key(self.seed, stream), *address)
-
-    def draw_two_words(self, stream: str, address: Address) -> tuple[int, int]:
-        """Draw what `words` gives one person."""
-        both = compiled.get_single_draws()[0](_pack_stream_key(self.seed, stream), *address)
-        return both & _WORD, both >> 32 & _WORD
-
     def keys(self, streams: Iterable[str]) -> StructArray:
         """Return the Philox keys of several named streams, as an array for the C library."""
         return np.frombuffer(
@@ -150,8 +133,7 @@ class RandomStreams:
         return self.replication, *self._get_key_words(stream)
 
     def _get_key_words(self, stream: str) -> tuple[int, int]:
-        key = _pack_stream_key(self.seed, stream)
-        return key & _WORD, key >> 32
+        return _split_stream_key(self.seed, stream)
 
     def _build_counter(self, draw_id: DrawId) -> tuple[WordArray, WordArray, WordArray, int]:
         words = np.ascontiguousarray
@@ -166,8 +148,9 @@ def _hash_stream_key(seed: int, stream: str) -> bytes:
 
 
 @lru_cache(maxsize=1 << 12)
-def _pack_stream_key(seed: int, stream: str) -> int:
-    return int.from_bytes(_hash_stream_key(seed, stream), "little")
+def _split_stream_key(seed: int, stream: str) -> tuple[int, int]:
+    digest = _hash_stream_key(seed, stream)
+    return int.from_bytes(digest[:4], "little"), int.from_bytes(digest[4:], "little")
 
 
 @lru_cache(maxsize=1 << 12)

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter
 from collections.abc import Hashable
 from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from journeysim.branch.cases.backlog import Backlog
-from journeysim.branch.cases.time_limits import CaseLimits
-from journeysim.branch.cases.timers import END, Timers
-from journeysim.branch.cases.waits import FileQueue, Strand, WaitingCase
+from journeysim.branch.cases.reference.backlog import Backlog
+from journeysim.branch.cases.reference.time_limits import CaseLimits
+from journeysim.branch.cases.reference.timers import END, Timers
+from journeysim.branch.cases.reference.waits import FileQueue, Strand, WaitingCase
 from journeysim.branch.model.plan import BranchPlan
 from journeysim.journey import BUILT_IN_OUTCOMES
 from journeysim.units import BoolArray
@@ -40,7 +40,7 @@ class Enquiry(NamedTuple):
     """A customer's wish to ask about a case."""
 
     case: WaitingCase
-    number: int  # among the enquiries of the wait, which selects the contact's random numbers
+    words: tuple[int, int]  # address of the contact's random numbers
     day: int  # on the clock
     share: float  # the time of day, as the share of a day's arrivals that come earlier
 
@@ -49,23 +49,25 @@ class Enquiry(NamedTuple):
 class OpenCases:
     """The open waits, with their files and timers."""
 
-    skipped: range  # as in `PendingContacts`; the warm-up ends where this range does
     cases: dict[int, WaitingCase] = field(default_factory=dict)
     timers: Timers = field(default_factory=Timers)
     backlog: Backlog = field(default_factory=Backlog)
-    # unfinished files by touchpoint
-    in_hand: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
+    in_hand: Counter[str] = field(default_factory=Counter)  # unfinished files by touchpoint
     limits: CaseLimits = field(default_factory=CaseLimits)
     # due, asking: the contacts that wait for the next opening
     due: list[Call] = field(default_factory=list)
     asking: list[Enquiry] = field(default_factory=list)
     queues: dict[str, FileQueue] = field(default_factory=dict)  # of the touchpoints that work on files
-    layout: Hashable = None  # the needs and ``queues`` on the previous day, to detect a change of map
+    layout: Hashable = None  # the previous day's needs, steps and ``queues``, to detect a change of map
     plans: dict[str, BranchPlan] = field(default_factory=dict)  # by touchpoint, the latest map that had it
 
     def copy(self) -> OpenCases:
         """Return an independent copy, which shares only the maps."""
         return deepcopy(self, {id(plan): plan for plan in self.plans.values()})
+
+    def count_cases(self) -> int:
+        """Return the number of open waits."""
+        return len(self.cases)
 
     def count_files(self) -> dict[str, int]:
         """Return the number of files in each queue, which between two days includes the interrupted ones."""

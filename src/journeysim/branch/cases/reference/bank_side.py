@@ -9,12 +9,11 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from math import ceil
 
-from journeysim.branch.cases.file_steps import Work
 from journeysim.branch.cases.legs import DELAY, WORK
-from journeysim.branch.cases.open_cases import OTHER_NAME, UNSERVED_NAME, Call, Ending, OpenCases
-from journeysim.branch.cases.timers import ARRIVE, CALL, DEADLINE, END, FINISH
-from journeysim.branch.cases.today import Today
-from journeysim.branch.cases.waits import StartingBacklog, Strand, Task, WaitingCase
+from journeysim.branch.cases.reference.open_cases import OTHER_NAME, UNSERVED_NAME, Call, Ending, OpenCases
+from journeysim.branch.cases.reference.timers import ARRIVE, CALL, DEADLINE, END, FINISH
+from journeysim.branch.cases.reference.today import Today
+from journeysim.branch.cases.reference.waits import StartingBacklog, Strand, Task, WaitingCase
 from journeysim.branch.engines.steps import MAX_STEPS, make_endless_route_error
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.funnel import format_delay_name, format_unserved_cause
@@ -22,7 +21,7 @@ from journeysim.branch.model.plan import BranchPlan
 from journeysim.branch.model.routing import LEAVE, FollowUp
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True)
 class BankSide:
     """Moves files on one day. It reaches the customer only through the events `CALL` and `END`."""
 
@@ -35,8 +34,7 @@ class BankSide:
         target = plan.touchpoints[rule.touchpoint]
         strand.begin_leg(format_delay_name(rule.origin, target), DELAY, now)
         if not rule.is_immediate:
-            draws = self.today.get_draws(plan, case)
-            delay = draws.draw_days(case, draws.delays.delay, number, occurrence)
+            delay, _, _ = case.origins.draw_rule(plan, number, occurrence, case.row)
             if rule.is_timed:
                 now += round(delay * TICKS_PER_DAY)
             else:
@@ -83,7 +81,9 @@ class BankSide:
             self._join(strand)
             return
         case.reached.add(name)
-        task.remaining, task.fails = self.today.get_draws(plan, case).draw_work(case, number, task.occurrence)
+        drawn = case.origins.get_draws(plan).get_step_draws(number, task.occurrence)
+        task.remaining = drawn.service.item(case.row) + drawn.wrap_up.item(case.row)
+        task.fails = drawn.fails.item(case.row)
         self._put_in(task)
         for other in in_parallel:
             self.arrive(Strand(case, strand), plan.touchpoints[other])
@@ -110,37 +110,38 @@ class BankSide:
 
     def stop_work(self, case: WaitingCase) -> None:
         """Take a case's unfinished files out of their queues, and end all of its strands."""
-        for task in tuple(case.tasks):
+        for task in list(case.tasks):
             self._take_out(task, "cancelled")
             self.record(task, "reneged")
         for strand in reversed(case.strands):
             strand.end_leg(self.state.timers.now)
-            strand.is_stopped, strand.task = True, None  # without this cycle, both are freed at once
+            strand.is_stopped = True
         case.strands.clear()
 
     def record(self, task: Task, outcome: str) -> None:
         """Add a piece of work to the day's steps."""
-        today, case, name = self.today, task.owner.case, task.touchpoint
-        if (point := today.journey.touchpoints.get(name)) is not None:
-            who, times = (
-                (case.number, case.person, case.segment, case.need),
-                (task.position[1], self.state.timers.now),
-            )
-            today.report.work.append(Work(*who, name, *times, outcome, task.started, point.queue, task.group))
+        today, name = self.today, task.touchpoint
+        if name in today.plan.touchpoint_numbers:
+            today.steps.append(today.make_step(task.owner.case, name, self.state.timers.now, outcome, task))
 
-    def follow_map_change(self) -> None:
-        """Move the files whose queue has changed, with an option or at the end of the warm-up."""
+    def follow_map_change(self, *, is_warm_up: bool) -> None:
+        """Move the cases whose step has changed, with an option or at the end of the warm-up."""
         state, plan = self.state, self.today.plan
-        is_warm_up = self.today.day.number < state.skipped.stop
         state.plans |= dict.fromkeys(plan.touchpoints, plan)
         state.queues = {
             name: StartingBacklog(name) if is_warm_up and point.starting_backlog is not None else point.queue
             for name, point in self.today.journey.touchpoints.items()
             if point.without_customer
         }
-        layout, state.layout = state.layout, (plan.needs, tuple(state.queues.items()))
+        layout, state.layout = state.layout, (plan.needs, plan.touchpoints, tuple(state.queues.items()))
         if layout == state.layout:
             return
+        due, state.due = state.due, []
+        for call in due:
+            if call.touchpoint in plan.touchpoints and call.touchpoint not in state.queues:
+                state.due.append(call)
+            else:  # the customer no longer comes to this step
+                state.timers.set(state.timers.now, ARRIVE, call.strand.case, call)
         for case in list(state.cases.values()):
             if case.need not in plan.needs:
                 self.stop_work(case)
@@ -179,8 +180,7 @@ class BankSide:
         if isinstance(task.queue, StartingBacklog):
             held = state.backlog.queues[task.queue]
             if len(held) > (self.today.journey.touchpoints[name].starting_backlog or 0):
-                state.backlog.remove(first := held[0])
-                self.leave_backlog(first, now)
+                self.leave_backlog(held.pop(0), now)
 
     def _take_out(self, task: Task, reason: str) -> None:
         if task.queue is not None:
@@ -198,13 +198,13 @@ class BankSide:
         assert task is not None
         name, plan, now = task.touchpoint, self.state.plans[task.touchpoint], timers.now
         touchpoint = plan.touchpoint_numbers[name]
-        if name in limits.rules.starting_steps and not task.fails:
+        if name in limits.starting_steps and not task.fails:
             limits.note_step(case.number, name, now // TICKS_PER_DAY)
             self.plan_deadline(case, now // TICKS_PER_DAY)
-        if task.fails:
-            target = plan.touchpoint_plans[touchpoint].if_failed
-        else:
-            target = self.today.get_draws(plan, case).draw_target(case, touchpoint, task.occurrence)
+        drawn = case.origins.get_draws(plan).get_step_draws(touchpoint, task.occurrence)
+        target = (
+            plan.touchpoint_plans[touchpoint].if_failed if task.fails else drawn.destination.item(0, case.row)
+        )
         if target > LEAVE:
             self.hand_over(strand, name, plan.touchpoints[target], is_timed=True)
         elif target == LEAVE and task.fails:

@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 from heapq import heappush
 from typing import Any
 
-from journeysim.branch.cases.waits import WaitingCase
+from journeysim.branch.cases.reference.waits import WaitingCase
 
 END, DEADLINE, CALL, ARRIVE, FINISH, ENQUIRE = range(6)
 """The kinds of event, in the order in which simultaneous ones happen: a case ends, its deadline passes, the
 customer is asked to come, a delay is over, work on a file is done, and the customer wants news."""
 
 
-@dataclass(slots=True)
+@dataclass
 class Timers:
     """The current time and a heap of events, each a tuple of tick, kind, serial number, case and subject."""
 

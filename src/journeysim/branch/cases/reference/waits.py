@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from collections.abc import Hashable
+from dataclasses import dataclass, field, replace
 from math import isnan, log, nan
 from typing import Any, NamedTuple
 
-from journeysim.branch.cases.legs import DELAY, UNFINISHED, WORK, Wait
-from journeysim.branch.engines.steps import NONE
-from journeysim.branch.model.day_plan import TICKS_PER_DAY
-from journeysim.branch.model.plan import StepOutcome
-from journeysim.branch.sampling.streams import Address, RandomStreams
-from journeysim.units import MINUTES_PER_DAY
+import numpy as np
 
-_SERVED, _FAILED = int(StepOutcome.SERVED), int(StepOutcome.FAILED)
+from journeysim.branch.cases.delays import draw_rule_minutes
+from journeysim.branch.cases.legs import DELAY, UNFINISHED, WORK, Leg, Wait
+from journeysim.branch.model.day_plan import TICKS_PER_DAY
+from journeysim.branch.model.plan import BranchPlan, StepOutcome
+from journeysim.branch.sampling.draws import Draws
+from journeysim.units import MINUTES_PER_DAY
 
 
 class StartingBacklog(NamedTuple):
@@ -24,6 +25,43 @@ class StartingBacklog(NamedTuple):
 
 FileQueue = str | StartingBacklog | None
 """Where a file waits: in a queue of the map, in a starting backlog, or nowhere if the work needs no staff."""
+
+
+class Origins:
+    """The visits that began waits on one day, with their random numbers, which are drawn together."""
+
+    def __init__(self, draws: Draws) -> None:
+        self._first, self.streams = draws, draws.streams
+        self._cache: dict[Hashable, Any] = {}
+
+    def __deepcopy__(self, _: object) -> Origins:
+        return self  # only the cache changes, and its entries depend on nothing but their keys
+
+    def get_draws(self, plan: BranchPlan) -> Draws:
+        """Return the visits' random inputs under the given map."""
+        key, first = id(plan.touchpoint_plans), self._first
+        if key not in self._cache:  # the entry keeps the plan, and so its id, alive
+            need = np.array(
+                [plan.needs.index(name) if name in plan.needs else 0 for name in first.plan.needs]
+            )
+            arrivals = replace(first.arrivals, need=need[first.arrivals.need])
+            self._cache[key] = Draws(replace(plan, recorded=None), arrivals, (), first.streams)
+        draws: Draws = self._cache[key]
+        return draws
+
+    def draw_rule(self, plan: BranchPlan, rule: int, occurrence: int, row: int) -> list[float]:
+        """Return one visit's delay, patience and acceptable wait under a rule, in days."""
+        key, draws = (id(plan.touchpoint_plans), rule, occurrence), self.get_draws(plan)
+        if key not in self._cache:
+            self._cache[key] = draw_rule_minutes(plan, draws.arrivals, rule, occurrence, draws.streams)
+        return [minutes.item(row) / MINUTES_PER_DAY for minutes in self._cache[key]]
+
+    def draw_words(self, stream: str, row: int) -> tuple[int, int]:
+        """Return two random 32-bit words for one visit."""
+        if stream not in self._cache:
+            self._cache[stream] = self.streams.words(stream, self._first.arrivals.draw_id)
+        low, high = self._cache[stream]
+        return low.item(row), high.item(row)
 
 
 @dataclass(slots=True, eq=False)
@@ -38,9 +76,8 @@ class WaitingCase:
     began: int  # day of the first contact
     start: int  # its tick after that day's midnight
     left: int  # day on which this wait began
-    # streams, address: those of the visit that began the wait, which select all of its random numbers
-    streams: RandomStreams
-    address: Address
+    origins: Origins
+    row: int  # in ``origins``
     origin: str  # the touchpoint after which the customer waits
     reached: set[str]
     left_tick: int | None = None  # when it began, if patience and the acceptable wait count clock time
@@ -57,11 +94,7 @@ class WaitingCase:
     task_count: int = 0  # their sum
     tasks: dict[Task, None] = field(default_factory=dict)  # unfinished tasks, in order
     strands: list[Strand] = field(default_factory=list)  # the main line first
-    legs: list[tuple[Any, ...]] = field(default_factory=list)  # the finished legs of this wait
-
-    def draw_words(self, stream: str) -> tuple[int, int]:
-        """Return two random 32-bit words."""
-        return self.streams.draw_two_words(stream, self.address)
+    legs: list[Leg] = field(default_factory=list)  # the finished legs of this wait
 
     def draw_days_to_next_enquiry(self) -> float | None:
         """Return the days from the start of the wait to the next enquiry, if there is one.
@@ -70,7 +103,7 @@ class WaitingCase:
         """
         assert self.enquiries is not None
         self.asked += 1
-        word, _ = self.draw_words(f"enquiry/gap\0{self.asked}")
+        word, _ = self.origins.draw_words(f"enquiry/gap\0{self.asked}", self.row)
         self.urge -= log((word + 0.5) / 2**32)
         rest, rates = self.urge, self.enquiries[1]
         for week, rate in enumerate(rates):
@@ -90,12 +123,9 @@ class WaitingCase:
 
     def describe_wait(self, case_day: int) -> Wait:
         """Return the wait's legs, of which those that are still running are `UNFINISHED`."""
-        legs, never = self.legs, UNFINISHED + self.began * TICKS_PER_DAY
-        if self.strands:
-            legs = legs + [
-                each.describe_leg(never) for each in reversed(self.strands) if each.leg is not None
-            ]
-        return Wait(self.number, case_day, self.start, self.segment, self.need, tuple(legs))
+        never = UNFINISHED + self.began * TICKS_PER_DAY
+        running = (each.describe_leg(never) for each in reversed(self.strands) if each.leg is not None)
+        return Wait(self.number, case_day, self.start, self.segment, self.need, (*self.legs, *running))
 
 
 @dataclass(slots=True, eq=False)
@@ -125,32 +155,23 @@ class Strand:
             self.case.legs.append(self.describe_leg(now))
             self.leg = None
 
-    def describe_leg(self, now: int) -> tuple[Any, ...]:
-        """Return the fields of the current `Leg` as they would be if it ended at the given time."""
+    def describe_leg(self, now: int) -> Leg:
+        """Return the current leg as it would be if it ended at the given time."""
         assert self.leg is not None
         (place, kind, joined), task, zero = self.leg, self.task, self.case.began * TICKS_PER_DAY
-        joined, ended = joined - zero, (now if now > joined else joined) - zero
-        is_parallel, is_late = self.parent is not None, self.missed_deadline
+        joined, ended, flags = (
+            joined - zero,
+            max(now, joined) - zero,
+            (bool(self.parent), self.missed_deadline),
+        )
         if kind == DELAY or task is None:
-            return place, DELAY, joined, joined, ended, ended, 0, 0.0, is_parallel, is_late, NONE, None
-        if task.done is None:
-            done, result = ended, int(StepOutcome.IN_PROGRESS if ended == UNFINISHED else StepOutcome.RENEGED)
-        else:
-            done, result = task.done - zero, _FAILED if task.fails else _SERVED
-        started, ticks, cost = done if task.started is None else task.started - zero, task.worked, task.cost
-        return (
-            place,
-            WORK,
-            joined,
-            started,
-            done,
-            ended,
-            ticks,
-            cost,
-            is_parallel,
-            is_late,
-            result,
-            task.group,
+            return Leg(place, DELAY, joined, joined, ended, ended, 0, 0.0, *flags)
+        done, result = ended, StepOutcome.IN_PROGRESS if ended == UNFINISHED else StepOutcome.RENEGED
+        if task.done is not None:
+            done, result = task.done - zero, StepOutcome.FAILED if task.fails else StepOutcome.SERVED
+        started = done if task.started is None else task.started - zero
+        return Leg(
+            place, WORK, joined, started, done, ended, task.worked, task.cost, *flags, result, task.group
         )
 
 

@@ -7,99 +7,73 @@ from dataclasses import dataclass
 from datetime import timedelta
 from itertools import compress
 from math import ceil, inf
-from operator import itemgetter
-from typing import NamedTuple
 
-import numpy as np
-
-from journeysim.branch.cases.bank_side import BankSide
 from journeysim.branch.cases.contact_rows import Contact
+from journeysim.branch.cases.day_report import ClosedCase, VisitKey
 from journeysim.branch.cases.delays import DELAY_RATIO_SCALE
 from journeysim.branch.cases.follow_ups import CasePath, draw_time_share
 from journeysim.branch.cases.legs import DELAY, Leg, Wait
-from journeysim.branch.cases.open_cases import OTHER_NAME, WITHDRAWN_NAME, Call, Ending, Enquiry, OpenCases
 from journeysim.branch.cases.out_of_hours import find_channel_opening
-from journeysim.branch.cases.timers import ARRIVE, CALL, END, ENQUIRE
-from journeysim.branch.cases.today import ClosedCase, Today
-from journeysim.branch.cases.waits import Strand, WaitingCase
+from journeysim.branch.cases.reference.bank_side import BankSide
+from journeysim.branch.cases.reference.open_cases import (
+    OTHER_NAME,
+    WITHDRAWN_NAME,
+    Call,
+    Ending,
+    Enquiry,
+    OpenCases,
+)
+from journeysim.branch.cases.reference.timers import ARRIVE, CALL, END, ENQUIRE
+from journeysim.branch.cases.reference.today import Today
+from journeysim.branch.cases.reference.waits import Origins, Strand, WaitingCase
 from journeysim.branch.engines.steps import NONE
 from journeysim.branch.model.day_plan import TICKS_PER_DAY
 from journeysim.branch.model.funnel import DEADLINE_ORIGIN
-from journeysim.branch.model.plan import BranchPlan, StepOutcome
-from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
-from journeysim.branch.sampling.streams import RandomStreams
+from journeysim.branch.model.plan import StepOutcome
+from journeysim.branch.sampling.arrivals import ANONYMOUS
+from journeysim.branch.sampling.draws import Draws
 from journeysim.journey import Deadline
 from journeysim.journey.checks.channel_hours import get_channel_hours
-from journeysim.units import IntArray, to_ticks
+from journeysim.units import to_ticks
 
 
-class Origin(NamedTuple):
-    """The visit that begins an open wait. The fields are as in `Contact`, and ``day`` is its draw id's."""
-
-    case: int
-    contact: int
-    person: int
-    segment: int
-    need: int
-    case_day: int
-    low: int
-    high: int
-    day: int
-
-    @classmethod
-    def list_all(cls, visits: ArrivalArrays, rows: IntArray) -> list[Origin]:
-        """Return some of the visits."""
-        words = visits.draw_id
-        columns = visits.case, visits.contact, visits.person, visits.segment, visits.need, visits.case_day
-        values = [each[rows].tolist() for each in (*columns, words.low, words.high, words.day)]
-        return [*map(cls, *values)]
-
-
-class Departure(NamedTuple):
-    """The end of a visit that begins an open wait. Departures sort by time."""
+@dataclass(frozen=True)
+class Departure:
+    """The end of a visit that begins an open wait."""
 
     tick: int  # after today's midnight
-    origin: Origin
+    visit: VisitKey
     joined: int  # when the visit began
     rule: int  # index of the follow-up
-    # touchpoints, outcomes: of the visit's steps
-    touchpoints: list[int]
-    outcomes: list[int]
+    steps: list[list[int]]  # the touchpoint and the outcome of each
+    origins: Origins
+    row: int  # in ``origins``
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True)
 class CustomerSide:
     """Begins and ends the waits of one day, and turns them into contacts for the engine."""
 
     state: OpenCases
     today: Today
     bank: BankSide
-    streams: RandomStreams
 
     # -- the beginning of a wait ---------------------------------------------------------------------------
 
     def begin_wait(self, departure: Departure) -> None:
         """Open a wait, set its timers, and hand the case to the bank."""
         today, plan, now = self.today, self.today.plan, self.today.midnight + departure.tick
-        rule, visit = plan.follow_ups[departure.rule], departure.origin
-        path, reached = (
-            today.earlier.get(visit[:2]),
-            {*map(plan.touchpoints.__getitem__, departure.touchpoints)},
-        )
+        rule, path = plan.follow_ups[departure.rule], today.earlier.get(departure.visit)
+        reached = {plan.touchpoints[each] for each, _ in departure.steps}
         if path is not None:
             reached.update(set(compress(path.touchpoints, path.reached)).intersection(plan.touchpoints))
-        case = self._open_case(visit, plan.needs[visit.need], rule.origin, reached, path, departure.joined)
+        case = self._open_case(departure.origins, departure.row, rule.origin, reached, path, departure.joined)
         if today.journey.channels:
             case.left = now // TICKS_PER_DAY
-        for name in today.limits.rules.starting_steps:
-            steps = zip(departure.touchpoints, departure.outcomes, strict=True)
-            if (plan.touchpoint_numbers[name], StepOutcome.SERVED) in steps:
+        for name in today.limits.starting_steps:
+            if [plan.touchpoint_numbers[name], StepOutcome.SERVED] in departure.steps:
                 today.limits.note_step(case.number, name, case.left)
-        patience = inf
-        if rule.patience or rule.acceptable:
-            draws = today.get_draws(plan, case)
-            patience = draws.draw_days(case, draws.delays.patience, departure.rule)
-            case.acceptable_days = draws.draw_days(case, draws.delays.acceptable, departure.rule)
+        _, patience, case.acceptable_days = case.origins.draw_rule(plan, departure.rule, 0, case.row)
         if rule.is_timed and today.timing.has_timed_contacts:
             case.left_tick = now
         if patience < inf:
@@ -113,14 +87,13 @@ class CustomerSide:
             self._plan_enquiry(case, now)
         self.bank.follow_rule(plan, Strand(case), departure.rule, 0, now)
 
-    def adopt(self, former: BranchPlan, visits: ArrivalArrays, paths: Sequence[CasePath | None]) -> None:
-        """Take over cases whose next contact was to be at a touchpoint that only a former map has."""
-        origins, names = Origin.list_all(visits, np.arange(len(paths))), former.touchpoints
-        self.state.plans = dict.fromkeys(names, former) | self.state.plans
-        for visit, start, path in zip(origins, visits.start.tolist(), paths, strict=True):
+    def adopt(self, draws: Draws, paths: Sequence[CasePath | None]) -> None:
+        """Take over cases whose next contact was to be at a touchpoint that no longer exists."""
+        origins, names, visits = Origins(draws), draws.plan.touchpoints, draws.arrivals
+        self.state.plans = dict.fromkeys(names, draws.plan) | self.state.plans
+        for row, (start, path) in enumerate(zip(visits.start.tolist(), paths, strict=True)):
             reached = set() if path is None else set(compress(path.touchpoints, path.reached))
-            origin = names[start] if path is None else path.last
-            case = self._open_case(visit, former.needs[visit.need], origin, reached, path)
+            case = self._open_case(origins, row, names[start] if path is None else path.last, reached, path)
             case.contacts -= 1  # this contact does not take place
             strand = Strand(case)
             if path is not None:
@@ -129,14 +102,29 @@ class CustomerSide:
             self.state.timers.set(self.today.midnight, ARRIVE, case, Call(strand, names[start], False))
 
     def _open_case(
-        self, visit: Origin, need: str, origin: str, reached: set[str], path: CasePath | None, joined: int = 0
+        self,
+        origins: Origins,
+        row: int,
+        origin: str,
+        reached: set[str],
+        path: CasePath | None,
+        joined: int = 0,
     ) -> WaitingCase:
-        today, streams = self.today, self.streams
-        age = today.day.number - visit.case_day  # negative after a first contact out of hours
-        start = path.wait.start if path else joined + min(age, 0) * TICKS_PER_DAY
-        who, address = (visit.case, visit.person, visit.segment, need), streams.make_address(*visit[-3:])
-        case = self.state.cases[visit.case] = WaitingCase(
-            *who, visit.contact, today.number - age, start, today.number, streams, address, origin, reached
+        today, visits = self.today, origins.get_draws(self.today.plan).arrivals
+        age = today.day.number - visits.case_day.item(row)  # negative after a first contact out of hours
+        case = self.state.cases[visits.case.item(row)] = WaitingCase(
+            number=visits.case.item(row),
+            person=visits.person.item(row),
+            segment=visits.segment.item(row),
+            need=today.plan.needs[visits.need.item(row)],
+            contacts=visits.contact.item(row),
+            began=today.number - age,
+            start=path.wait.start if path else joined + min(age, 0) * TICKS_PER_DAY,
+            left=today.number,
+            origins=origins,
+            row=row,
+            origin=origin,
+            reached=reached,
         )
         return case
 
@@ -192,7 +180,7 @@ class CustomerSide:
             hours = get_channel_hours(journey, channel, date + timedelta(offset))
             if hours is None or offset >= until // TICKS_PER_DAY:
                 return []
-            u = case.draw_words("follow-up/out of hours")[0] / 2**32
+            u = case.origins.draw_words("follow-up/out of hours", case.row)[0] / 2**32
             tick = offset * TICKS_PER_DAY + to_ticks(hours.open_min + u * (hours.close_min - hours.open_min))
         moment = find_channel_opening(journey, channel, date, tick, until)
         return [] if moment is None else [moment]
@@ -209,7 +197,7 @@ class CustomerSide:
     def _end_wait(self, case: WaitingCase, start: str, tick: int) -> tuple[Contact[int], CasePath]:
         """End a wait with a contact, and return the contact and the case's path."""
         wait, ratio = self._release(case), case.compute_delay_ratio(self.state.timers.now)
-        row = self._make_contact(case, start, case.draw_words("follow-up"), tick, ratio)
+        row = self._make_contact(case, start, case.origins.draw_words("follow-up", case.row), tick, ratio)
         return row, CasePath.of(self.today.plan, case.reached, case.origin, wait)
 
     def _make_contact(
@@ -229,16 +217,16 @@ class CustomerSide:
         if (days := case.draw_days_to_next_enquiry()) is None:
             return
         later, share = divmod(case.left_share + days, 1.0)
-        day = case.left + int(later)
+        day, words = case.left + int(later), case.origins.draw_words(f"enquiry\0{case.asked}", case.row)
         tick = day * TICKS_PER_DAY + (0 if later else self.today.profile.to_tick(share))
-        self.state.timers.set(max(tick, now), ENQUIRE, case, Enquiry(case, case.asked, day, share))
+        self.state.timers.set(max(tick, now), ENQUIRE, case, Enquiry(case, words, day, share))
 
     def enquire(self, enquiry: Enquiry) -> None:
         """Have the customer ask: at once on the first day of the wait, and otherwise once the doors open."""
         today, case, now = self.today, enquiry.case, self.state.timers.now
         tick = now - today.midnight
         if enquiry.day == case.left and today.plan.day.opens <= tick < today.plan.day.closes:
-            if (row := self._make_enquiry(case, enquiry.number, tick)) is not None:
+            if (row := self._make_enquiry(case, enquiry.words, tick)) is not None:
                 self._tell_engine(row)
         else:
             self.state.asking.append(enquiry)
@@ -252,28 +240,28 @@ class CustomerSide:
         """
         today, asking, self.state.asking = self.today, self.state.asking, []
         timed = []
-        for case, number, day, share in (each for each in asking if each.case.is_open):
+        for case, words, day, share in (each for each in asking if each.case.is_open):
             result = 1.0
             if case in due:
-                address = case.draw_words("follow-up")
-                result = draw_time_share(case.streams, address, today.day)
+                address = case.origins.draw_words("follow-up", case.row)
+                result = draw_time_share(case.origins.streams, address, today.day)
             if day < today.number:
-                timed.append((today.profile.to_tick(share * result), case, number))
+                timed.append((today.profile.to_tick(share * result), case, words))
             elif share < result:
-                timed.append((today.profile.to_tick(share), case, number))
+                timed.append((today.profile.to_tick(share), case, words))
         rows = []
-        for tick, case, number in sorted(timed, key=itemgetter(0)):
-            if (row := self._make_enquiry(case, number, tick)) is not None:
+        for tick, case, words in sorted(timed, key=lambda each: each[0]):
+            if (row := self._make_enquiry(case, words, tick)) is not None:
                 rows.append(row)
                 if case not in due:
                     case.planned.append((today.midnight + tick, row.contact, row.start))
         return rows
 
-    def _make_enquiry(self, case: WaitingCase, number: int, tick: int) -> Contact[int] | None:
+    def _make_enquiry(self, case: WaitingCase, words: tuple[int, int], tick: int) -> Contact[int] | None:
         """Return a contact that asks about a case, or None if an option has removed its touchpoint."""
         if case.enquiries is None or case.enquiries[0] not in self.today.plan.touchpoint_numbers:
             return None
-        row = self._make_contact(case, case.enquiries[0], case.draw_words(f"enquiry\0{number}"), tick)
+        row = self._make_contact(case, case.enquiries[0], words, tick)
         self.today.enquiries.add((case.number, row.contact))
         return row
 
@@ -306,11 +294,12 @@ class CustomerSide:
         """End a case between visits. A case whose outcome an option has removed ends as ``other``."""
         today, plan, now = self.today, self.today.plan, self.state.timers.now
         outcome = ending.outcome if ending.outcome in plan.outcome_names else OTHER_NAME
-        touchpoint = ending.touchpoint if ending.touchpoint in plan.touchpoint_numbers else case.origin
-        if touchpoint not in plan.touchpoint_numbers:
-            touchpoint = today.journey.needs[case.need].start
+        places = ending.touchpoint, case.origin, today.journey.needs[case.need].start
+        touchpoint = next(name for name in places if name in plan.touchpoint_numbers)
         wait, day = self._release(case), now // TICKS_PER_DAY
-        today.record_ending(case, touchpoint, now, outcome)
+        steps, last = today.steps, today.make_step(case, touchpoint, now, "reneged")
+        is_at_work = steps and (steps[-1].case_id, steps[-1].ended_min) == (case.number, last.ended_min)
+        steps.append((steps.pop() if is_at_work else last)._replace(case_outcome=outcome))
         today.report.closed.append(
             ClosedCase(
                 case=case.number,
@@ -326,7 +315,7 @@ class CustomerSide:
                 delay_ratio=case.compute_delay_ratio(now),
                 is_late=today.count_ending(case.number, case.need, case.began, day, ending.is_decided),
                 is_felt=not case.is_gone,
-                words=case.draw_words("withdrawal"),
+                words=case.origins.draw_words("withdrawal", case.row),
                 wait=wait,
             )
         )
@@ -335,7 +324,6 @@ class CustomerSide:
         """End a wait, together with its work and its enquiries."""
         case.is_open = False
         del self.state.cases[case.number]
-        if case.planned:
-            self._cancel_enquiries(case)
+        self._cancel_enquiries(case)
         self.bank.stop_work(case)
         return case.describe_wait(self.today.to_day_number(case.began))

@@ -1,0 +1,321 @@
+"""One day of the compiled scheduler: its inputs for the C library, and what happened to the cases."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Callable, Sequence
+from datetime import date, timedelta
+from functools import lru_cache, partial
+from itertools import compress, islice, product
+from typing import Any
+
+import numpy as np
+
+from journeysim.branch.cases.arrival_profile import ArrivalProfile
+from journeysim.branch.cases.compiled_cases import CompiledCases
+from journeysim.branch.cases.contact_rows import Contact, stack_visits
+from journeysim.branch.cases.day_report import ClosedCase, VisitKey
+from journeysim.branch.cases.file_steps import FileStep
+from journeysim.branch.cases.follow_ups import CasePath
+from journeysim.branch.cases.legs import DELAY, Leg, Wait
+from journeysim.branch.cases.same_day import CaseScheduler, EngineDay, ScheduledDay, Stranded
+from journeysim.branch.cases.timing import list_file_groups
+from journeysim.branch.cases.warm_up import MAX_WARM_UP_DAYS
+from journeysim.branch.engines.steps import NONE, OUTCOMES, StepArrays, make_endless_route_error
+from journeysim.branch.model.day_plan import TICKS_PER_DAY, OutsideRoster
+from journeysim.branch.model.funnel import format_unserved_cause
+from journeysim.branch.sampling.absence import draw_outside_rosters
+from journeysim.branch.sampling.arrivals import ANONYMOUS, ArrivalArrays
+from journeysim.branch.sampling.draws import Draws
+from journeysim.compiled import EngineStatus, StructArray, case_loop
+from journeysim.compiled.case_loop import CaseResult, CaseVisits, WaitEvent
+from journeysim.identity_key import IdentityKey
+from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.journey.checks.channel_hours import get_channel_hours
+from journeysim.units import NEVER, TICKS_PER_MINUTE, BoolArray, IntArray, to_ticks
+
+STEP_COUNTS = ("joined", "done", "cancelled", "ticks", "worked", "backlog")
+NEED_COUNTS = ("promised", "in time", "enquiries")
+"""The quantities of `CaseDay.counts`, in the order of `enum StepCount` and `enum NeedCount`."""
+_BEGINS, _ENDS_IN_MORNING, _ENDS_NOW, _ENDS_CASE, _ = map(int, WaitEvent)
+_FAILED = format_unserved_cause("failed")
+
+
+class CompiledScheduler(CaseScheduler):
+    """Runs the open cases through one open day in C, with the same results as `ReferenceScheduler`."""
+
+    def __init__(self, cases: CompiledCases, today: ScheduledDay) -> None:
+        super().__init__(today)
+        self._cases, self._state = cases, cases.state
+        self._noted: tuple[StepArrays, CaseVisits] | None = None  # the latest visits that were packed
+
+    def open_day(self, stranded: Sequence[Stranded]) -> tuple[IntArray, dict[int, CasePath]]:
+        """Advance to the opening, and return the morning's contacts and their paths."""
+        cases, today, day = self._cases, self.today, self.today.plan.day
+        for former, _, _ in stranded:
+            cases.remember_map(former)
+        shared, has_changed = cases.pack_today(
+            today.journey, today.plan, self.timing, is_warm_up=today.is_warm_up
+        )
+        profile = ArrivalProfile.of(today.plan)
+        self._inputs = shared.replace(
+            opens=day.opens,
+            closes=day.closes,
+            pause_count=len(day.pauses),
+            pauses=np.array(day.pauses, np.int64),
+            profile_size=profile.ticks.size,
+            profile_ticks=profile.ticks,
+            profile_arrivals=profile.arrivals,
+            number=today.number,
+            run_number=today.day.number,
+            until=today.until,
+            step_counts=np.zeros(shared.step_count * len(STEP_COUNTS), np.int64),
+            need_counts=np.zeros(len(today.plan.needs) * len(NEED_COUNTS), np.int64),
+            busy=np.zeros(len(today.plan.groups), np.int64),
+            **(_pack_bank_days(today) if cases.counts_working_days else {}),
+            **(_pack_channel_hours(today) if today.journey.channels else {}),
+        )
+        self._state.call("begin_case_day", self._inputs)
+        for each in stranded:
+            self._adopt(each)
+        if has_changed:
+            self._state.call("follow_map_change")
+        self._advance("advance_to_opening")
+        contacts = self._take_contacts(CaseResult.MORNING_CONTACTS)
+        return contacts, self._take_waits()[0]
+
+    def flag_enquiries(self, arrivals: ArrivalArrays) -> BoolArray:
+        """Return which of today's visits are status enquiries."""
+        is_enquiry = np.empty(arrivals.case.size, np.bool_)
+        self._state.call("flag_enquiries", is_enquiry, arrivals.case, arrivals.contact, is_enquiry.size)
+        return is_enquiry
+
+    def end_day(
+        self,
+        arrivals: ArrivalArrays,
+        steps: StepArrays,
+        is_enquiry: BoolArray,
+        outcome: IntArray,
+        withdrawal_days: IntArray,
+    ) -> BoolArray:
+        """Complete the day's report, and return which visits ended a case that broke its promise."""
+        state, report, inputs, is_late = self._state, self.report, self._inputs, np.empty_like(is_enquiry)
+        state.call(
+            "end_case_day", self._pack_visits(arrivals, steps), is_enquiry, outcome, withdrawal_days, is_late
+        )
+        if self.today.is_last:
+            state.call("record_unfinished_work")
+        by_need = inputs.need_counts.tolist()
+        counts = [*inputs.step_counts.tolist(), *by_need, sum(by_need[2 :: len(NEED_COUNTS)])]
+        keys = _list_count_keys(tuple(self._cases.steps.names), self.today.plan.needs)
+        dict.update(report.counts, compress(zip(keys, counts, strict=True), counts))
+        report.busy, report.costs = inputs.busy.tolist(), state.take(CaseResult.COSTS).tolist()
+        report.list_steps = partial(
+            _list_file_steps, self._cases, self.today, state.take(CaseResult.FILE_WORK)
+        )
+        return is_late
+
+    def list_unfinished_waits(self) -> list[Wait]:
+        """Describe the waits that are still open."""
+        self._state.call("record_unfinished_waits")
+        return self._take_waits()[1]
+
+    def _note_branch_day(self, day: EngineDay) -> None:
+        today, plan = self.today, day.draws.plan
+        rosters = plan.day.outside_rosters
+        if rosters:
+            rosters = tuple(draw_outside_rosters(today.journey, rosters, today.day, today.streams))
+        duty = _list_duty_changes(IdentityKey(plan, day.draws.capacity[0]), rosters, today.until)
+        self._state.call("note_branch_day", self._pack_visits(day.draws.arrivals, day.steps), duty, duty.size)
+
+    def _note_visits(self, draws: Draws, steps: StepArrays) -> None:
+        self._state.call("note_visits", self._pack_visits(draws.arrivals, steps))
+
+    def _work(self) -> tuple[IntArray, list[VisitKey]]:
+        self._advance("work_on_cases")
+        cancelled = self._state.take(CaseResult.CANCELLED_CONTACTS).tolist()
+        contacts = self._take_contacts(CaseResult.COMING_CONTACTS)
+        if not (contacts.size or cancelled):  # the day has ended
+            self._take_waits()
+        return contacts, [*zip(cancelled[::3], cancelled[1::3], strict=True)]
+
+    def _advance(self, function: str) -> None:
+        """Call one of the functions that move the clock."""
+        while (status := self._state.call(function)) == EngineStatus.NEEDS_KEYS:
+            self._cases.prepare_more_keys()
+        if status < 0:
+            plan, name = self.today.plan, self._cases.steps.names[NONE - status]
+            raise make_endless_route_error(
+                plan, [n for n, each in enumerate(plan.touchpoints) if each == name]
+            )
+
+    def _adopt(self, stranded: Stranded) -> None:
+        cases, (former, visits, paths) = self._cases, stranded
+        for fields, path in zip(stack_visits(visits)[: len(Contact._fields)].T.tolist(), paths, strict=True):
+            contact, origin, since = Contact(*fields), None, NEVER
+            if path is not None:
+                cases.histories[contact.case] = (
+                    path.wait.start,
+                    frozenset(compress(path.touchpoints, path.reached)),
+                )
+                origin, since = path.last, Leg(*path.wait.legs[-1]).joined
+            start, row = former.touchpoints[contact.start], np.array([tuple(fields)], case_loop.CONTACT_DTYPE)
+            ids = cases.needs[former.needs[contact.need]], cases.steps[origin or start], cases.steps[start]
+            self._state.call("adopt_case", row, *ids, since)
+
+    def _pack_visits(self, arrivals: ArrivalArrays, steps: StepArrays) -> CaseVisits:
+        if self._noted is None or self._noted[0] is not steps:
+            visits = CaseVisits(
+                case_id=arrivals.case,
+                contact=arrivals.contact,
+                person=arrivals.person,
+                segment=arrivals.segment,
+                need=arrivals.need,
+                case_day=arrivals.case_day,
+                **vars(arrivals.draw_id),
+                **{name: np.ascontiguousarray(getattr(steps, name)) for name in _STEP_COLUMNS},
+                effects=steps.effects,
+                visit_count=arrivals.case.size,
+                step_count=steps.visit.size,
+            )
+            self._noted = steps, visits
+        return self._noted[1]
+
+    def _take_contacts(self, kind: CaseResult) -> IntArray:
+        return self._state.take(kind).reshape(-1, len(Contact._fields)).T
+
+    def _take_waits(self) -> tuple[dict[int, CasePath], list[Wait]]:
+        """File the ended waits, and return the paths of the morning's contacts and the open waits."""
+        paths: dict[int, CasePath] = {}
+        unfinished: list[Wait] = []
+        if not (records := self._state.take(CaseResult.WAITS).tolist()):
+            return paths, unfinished
+        cases, plan, closed, make = self._cases, self.today.plan, self.report.closed, tuple.__new__
+        steps, needs, histories, places = cases.steps.names, cases.needs.names, cases.histories, cases.places
+        groups, all_steps = [*cases.groups.names, None], tuple(steps)
+        legs = (
+            (places[leg[0], leg[1], leg[2] == DELAY], *leg[2:-1], groups[leg[-1]])
+            for leg in self._state.take(CaseResult.LEGS).tolist()
+        )
+        masks = iter(self._state.take(CaseResult.REACHED).view(f"V{len(steps)}").tolist())
+        describe_reached = _make_reached_lookup(all_steps, plan.touchpoints)
+        for event, case, contacts, case_day, start, segment, need, origin, leg_count, *ending in records:
+            if event == _BEGINS:
+                if path := self.earlier.get((case, contacts)):
+                    before = frozenset(compress(path.touchpoints, path.reached.tolist()))
+                    histories[case] = path.wait.start, before.intersection(plan.touchpoints)
+                continue
+            first, before = histories.pop(case, None) or (start, frozenset())
+            reached, mask = describe_reached(next(masks), before)
+            wait = make(Wait, (case, case_day, first, segment, needs[need], tuple(islice(legs, leg_count))))
+            if event == _ENDS_CASE:
+                person, outcome, step, has_failed, days, *feelings, low, high = ending
+                name = cases.outcomes.names[outcome]
+                outcome = plan.outcome_names.index(
+                    name if name in plan.outcome_names else BUILT_IN_OUTCOMES[-1]
+                )
+                who = case, person, segment, plan.needs.index(needs[need])
+                how = outcome, steps[step], _FAILED if has_failed else "", reached, contacts, days
+                closed.append(make(ClosedCase, (*who, *how, *feelings, (low, high), wait)))
+            elif event == _ENDS_NOW:
+                self.earlier[case, contacts] = make(CasePath, (plan.touchpoints, mask, steps[origin], wait))
+            elif event == _ENDS_IN_MORNING:
+                paths[case] = make(CasePath, (plan.touchpoints, mask, steps[origin], wait))
+            else:
+                histories[case] = first, before
+                unfinished.append(wait)
+        return paths, unfinished
+
+
+_STEP_COLUMNS = (
+    "visit", "step", "touchpoint", "joined", "started", "ended", "released", "group", "outcome", "follow_up",
+)  # fmt: skip
+
+
+@lru_cache(maxsize=64)
+def _make_reached_lookup(
+    steps: tuple[str, ...], touchpoints: tuple[str, ...]
+) -> Callable[[bytes, frozenset[str]], tuple[frozenset[str], BoolArray]]:
+    """Return a function from a mask by id and some further names to all names and their mask in a map."""
+
+    @lru_cache(maxsize=256)
+    def describe(by_id: bytes, others: frozenset[str]) -> tuple[frozenset[str], BoolArray]:
+        names = others.union(compress(steps, by_id))
+        return names, np.array([name in names for name in touchpoints])
+
+    return describe
+
+
+@lru_cache(maxsize=64)
+def _list_count_keys(steps: tuple[str, ...], needs: tuple[str, ...]) -> list[tuple[str, str]]:
+    pairs = *product(steps, STEP_COUNTS), *product(needs, NEED_COUNTS), ("", "enquiries")
+    return [(quantity, name) for name, quantity in pairs]
+
+
+def _list_file_steps(cases: CompiledCases, today: ScheduledDay, work: StructArray) -> list[FileStep]:
+    """Convert a day's `FileWork` to rows of the steps table."""
+    plan, groups, rows = today.plan, [*cases.groups.names, None], []
+    for case, person, segment, need, step, joined, ended, result, is_work, *rest in work.tolist():
+        has_started, started, group, outcome = rest
+        name, ending = cases.steps.names[step], None if outcome == NONE else cases.outcomes.names[outcome]
+        who = case, None if person == ANONYMOUS else person, plan.segments[segment], cases.needs.names[need]
+        minutes = [
+            (tick - today.number * TICKS_PER_DAY) / TICKS_PER_MINUTE for tick in (joined, ended, started)
+        ]
+        how = (
+            OUTCOMES[result],
+            minutes[2] if has_started else None,
+            today.journey.touchpoints[name].queue if is_work else None,
+            groups[group],
+            ending if ending is None or ending in plan.outcome_names else BUILT_IN_OUTCOMES[-1],
+        )
+        rows.append(FileStep(today.day.number, today.day.date, *who, name, *minutes[:2], *how))
+    return rows
+
+
+@lru_cache(maxsize=64)
+def _list_duty_changes(key: IdentityKey, outside: Sequence[OutsideRoster], until: int) -> StructArray:
+    """Return how many paid staff for files come or go when and, from closing, how many are on duty."""
+    plan, capacity = key.objects
+    groups, closes, changes = list_file_groups(plan), plan.day.closes, []
+    for group in groups:
+        rosters, before = (capacity[group], plan.day.paid_rosters[group]), 0
+        for tick in sorted({tick for each in rosters for tick in each.ticks if tick < closes}):
+            present, paid = (each.counts[bisect_right(each.ticks, tick) - 1] for each in rosters)
+            changes.append((tick, group, present * (paid > 0) - before))
+            before = present * (paid > 0)
+    later = {(closes, group): 0 for group in groups}
+    for roster in outside:
+        later |= {(tick, roster.group): count for tick, count in roster.changes if closes <= tick < until}
+    changes += sorted((tick, group, count) for (tick, group), count in later.items())
+    return np.array(changes, case_loop.STAFF_CHANGE_DTYPE)
+
+
+def _pack_channel_hours(today: ScheduledDay) -> dict[str, Any]:
+    """Return the spans in which each channel is open until the day ends."""
+    spans = [
+        (number, ahead, to_ticks(opens), to_ticks(closes), hours.open_min, hours.close_min)
+        for number, channel in enumerate(today.journey.channels)
+        for ahead in range((today.until - 1) // TICKS_PER_DAY + 1)
+        if (hours := get_channel_hours(today.journey, channel, today.day.date + timedelta(ahead))) is not None
+        for opens, closes in hours.spans
+    ]
+    return {"spans": np.array(spans, case_loop.CHANNEL_SPAN_DTYPE), "span_count": len(spans)}
+
+
+def _pack_bank_days(today: ScheduledDay) -> dict[str, Any]:
+    """Return the working days of all years that a delay or a time limit can reach."""
+    first = (today.day.date - timedelta(today.number - today.first_number)).year
+    last = (today.day.date + timedelta(today.until // TICKS_PER_DAY + MAX_WARM_UP_DAYS)).year
+    days = _flag_bank_days(IdentityKey(today.journey.calendar), first, last)
+    return {"is_bank_day": days, "date_count": days.size, "today": (today.day.date - date(first, 1, 1)).days}
+
+
+@lru_cache(maxsize=256)
+def _flag_bank_days(calendar: IdentityKey, first_year: int, last_year: int) -> BoolArray:
+    if first_year < last_year:
+        return np.concatenate(
+            [_flag_bank_days(calendar, year, year) for year in range(first_year, last_year + 1)]
+        )
+    dates = range(date(first_year, 1, 1).toordinal(), date(first_year, 12, 31).toordinal() + 1)
+    return np.array([calendar.objects[0].is_bank_day(date.fromordinal(day)) for day in dates])

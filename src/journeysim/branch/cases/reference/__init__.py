@@ -1,0 +1,6 @@
+"""The scheduler of open cases in plain Python, which states the rules and which the SimPy engine uses.
+
+Its state lasts from day to day (`open_cases`), and everything else is made anew each morning (`today`).
+`bank_side` moves the files, `customer_side` handles patience, deadlines and contacts, and `scheduler` runs
+both on one clock. A rule that changes here must also change in compiled/case_*.
+"""

@@ -1,0 +1,225 @@
+"""The clock of the open cases through one open day."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from heapq import heappop
+
+import numpy as np
+
+from journeysim.branch.cases.contact_rows import join_contacts
+from journeysim.branch.cases.day_report import VisitKey
+from journeysim.branch.cases.follow_ups import CasePath
+from journeysim.branch.cases.legs import Wait
+from journeysim.branch.cases.reference.bank_side import BankSide
+from journeysim.branch.cases.reference.customer_side import CustomerSide, Departure
+from journeysim.branch.cases.reference.open_cases import OpenCases
+from journeysim.branch.cases.reference.spare_staff import list_spare_staff
+from journeysim.branch.cases.reference.time_limits import TimeLimits
+from journeysim.branch.cases.reference.timers import ARRIVE, CALL, DEADLINE, END, FINISH
+from journeysim.branch.cases.reference.today import Today
+from journeysim.branch.cases.reference.waits import Origins
+from journeysim.branch.cases.same_day import (
+    CaseScheduler,
+    EngineDay,
+    ScheduledDay,
+    Stranded,
+    flag_visits,
+    list_follow_up_steps,
+)
+from journeysim.branch.engines.steps import NONE, StepArrays
+from journeysim.branch.model.plan import StepOutcome
+from journeysim.branch.sampling.arrivals import ArrivalArrays
+from journeysim.branch.sampling.draws import Draws
+from journeysim.journey import BUILT_IN_OUTCOMES
+from journeysim.units import BoolArray, IntArray
+
+
+class ReferenceScheduler(CaseScheduler):
+    """Runs the open cases through one open day in Python."""
+
+    def __init__(self, state: OpenCases, today: ScheduledDay) -> None:
+        super().__init__(today)
+        limits = TimeLimits(today.journey, today.number, today.day.date, state.limits)
+        facts = today.journey, today.plan, today.day, today.number, today.until
+        self.state, self._today = state, Today(*facts, self.timing, limits, self.report, self.earlier)
+        self.report.list_steps = self._today.steps.copy
+        self._bank = BankSide(state, self._today)
+        self.customers = CustomerSide(state, self._today, self._bank)
+        self._clock = self._today.midnight + today.plan.day.opens
+        self._origins: dict[VisitKey, tuple[Origins, int]] = {}
+        self._begun: set[VisitKey] = set()  # visits whose wait has begun
+        self._leaving: list[Departure] = []  # waits that have yet to begin, latest first
+        self._free: dict[int, int] = {}  # by staff group, those who can work on files
+        # The changes of ``_free``, latest first, are derived from the branch's day once there are files.
+        self._branch_day: EngineDay | None = None
+        self._staff_changes: list[tuple[int, int, int]] | None = None
+
+    def open_day(self, stranded: Sequence[Stranded]) -> tuple[IntArray, dict[int, CasePath]]:
+        """Advance to the opening, and return the morning's contacts and their paths."""
+        for former, visits, paths in stranded:
+            self.customers.adopt(Draws(former, visits, (), self.today.streams), paths)
+        self._bank.follow_map_change(is_warm_up=self.today.is_warm_up)
+        self._fire_timers(self._clock)
+        contacts, by_case = self.customers.open_doors()
+        return join_contacts(contacts), by_case
+
+    def flag_enquiries(self, arrivals: ArrivalArrays) -> BoolArray:
+        """Return which of today's visits are status enquiries."""
+        return flag_visits(arrivals, self._today.enquiries)
+
+    def end_day(
+        self,
+        arrivals: ArrivalArrays,
+        steps: StepArrays,
+        is_enquiry: BoolArray,
+        outcome: IntArray,
+        withdrawal_days: IntArray,
+    ) -> BoolArray:
+        """Complete the day's report, and return which visits ended a case that broke its promise."""
+        if self.today.is_last:
+            for task in (task for case in self.state.cases.values() for task in case.tasks):
+                self._bank.record(task, "in_progress")
+        today, needs, counts = self._today, self._today.plan.needs, self._today.report.counts
+        asked = arrivals.need[is_enquiry].tolist()
+        counts["enquiries", ""] = len(asked)
+        counts.update(("enquiries", needs[need]) for need in asked)
+        counts.update({("backlog", name): files for name, files in self.state.in_hand.items()})
+        self._note_starts(arrivals, steps)
+        is_limited = np.array([bool(n.promised_within or n.deadline) for n in today.journey.needs.values()])
+        if not (is_limited.any() or self.state.limits.starts):
+            return np.zeros(outcome.size, dtype=np.bool_)
+        rows = np.flatnonzero(
+            (outcome != NONE) & (is_limited[arrivals.need] | bool(self.state.limits.starts))
+        )
+        shift, is_late = today.number - today.day.number, np.zeros(outcome.size, dtype=np.bool_)
+        ended = arrivals.draw_id.day_number + shift + withdrawal_days
+        columns = np.array([arrivals.case, arrivals.need, arrivals.case_day + shift, ended, outcome])
+        is_late[rows] = [
+            today.count_ending(case, needs[need], first, last, number >= len(BUILT_IN_OUTCOMES))
+            for case, need, first, last, number in columns.T[rows].tolist()
+        ]
+        return is_late
+
+    def list_unfinished_waits(self) -> list[Wait]:
+        """Describe the waits that are still open."""
+        return [
+            case.describe_wait(self._today.to_day_number(case.began)) for case in self.state.cases.values()
+        ]
+
+    # -- learning of the engine's visits -------------------------------------------------------------------
+
+    def _note_branch_day(self, day: EngineDay) -> None:
+        today = self._today
+        if today.timing.is_replayed:
+            departures = self._list_departures(day.draws, day.steps)
+            self._leaving = sorted(departures, key=lambda each: (each.tick, each.visit), reverse=True)
+        else:
+            self._note_visits(day.draws, day.steps)
+        self._branch_day, self._staff_changes, self._free = day, None, {}
+
+    def _note_visits(self, draws: Draws, steps: StepArrays) -> None:
+        for departure in self._list_departures(draws, steps):
+            self._begin_wait(departure)
+
+    def _begin_wait(self, departure: Departure) -> None:
+        self._begun.add(departure.visit)
+        self.customers.begin_wait(departure)
+
+    def _list_departures(self, draws: Draws, steps: StepArrays) -> list[Departure]:
+        """Return the ends of the visits whose open wait has not begun."""
+        arrivals, rows = draws.arrivals, list_follow_up_steps(draws.plan, steps)
+        rows = rows[
+            self.flag_open_waits(arrivals, steps, rows) & ~self.flag_enquiries(arrivals)[steps.visit[rows]]
+        ]
+        if not rows.size:
+            return []
+        visit, first = steps.visit[rows], rows + 1 - steps.step[rows]
+        keys = list(zip(arrivals.case[visit].tolist(), arrivals.contact[visit].tolist(), strict=True))
+        if new := [number for number, key in enumerate(keys) if key not in self._origins]:
+            origins = Origins(Draws(self._today.plan, arrivals[visit[new]], (), draws.streams))
+            self._origins.update({keys[number]: (origins, row) for row, number in enumerate(new)})
+        course = np.column_stack([steps.touchpoint, steps.outcome])
+        columns = np.array([first, rows + 1, steps.ended[rows], steps.joined[first], steps.follow_up[rows]])
+        return [
+            Departure(ended, key, joined, rule, course[begin:end].tolist(), *self._origins[key])
+            for key, (begin, end, ended, joined, rule) in zip(keys, columns.T.tolist(), strict=True)
+            if key not in self._begun
+        ]
+
+    def _note_starts(self, arrivals: ArrivalArrays, steps: StepArrays) -> None:
+        """Start the time limits that count from a step of the customer."""
+        today = self._today
+        for name in today.limits.starting_steps:
+            is_own = (steps.outcome == StepOutcome.SERVED) & ~self.flag_enquiries(arrivals)[steps.visit]
+            visits = steps.visit[is_own & (steps.touchpoint == today.plan.touchpoint_numbers[name])]
+            days = arrivals.draw_id.day_number[visits] + (today.number - today.day.number)
+            for case, day in zip(arrivals.case[visits].tolist(), days.tolist(), strict=True):
+                today.limits.note_step(case, name, day)
+
+    # -- the clock -----------------------------------------------------------------------------------------
+
+    def _work(self) -> tuple[IntArray, list[VisitKey]]:
+        self._run_clock()
+        today = self._today
+        news = join_contacts(today.coming), today.cancelled
+        today.coming, today.cancelled, today.must_stop = [], [], False
+        return news
+
+    def _run_clock(self) -> None:
+        today, backlog, heap = self._today, self.state.backlog, self.state.timers.heap
+        plan, midnight, leaving = today.plan, today.midnight, self._leaving
+        now, end = self._clock, midnight + today.until
+        while now < end:
+            while leaving and midnight + leaving[-1].tick <= now:
+                self._begin_wait(leaving.pop())
+            self._fire_timers(now)
+            if today.must_stop:
+                self._clock = now
+                return
+            until = min(heap[0][0] if heap else end, midnight + leaving[-1].tick if leaving else end, end)
+            if not backlog:
+                now = until
+                continue
+            until = min(until, self._update_free_staff(now))
+            for task in backlog.assign(plan, self._free, now):
+                self._bank.charge(task)
+            ticks, done = backlog.work(plan, until - now, today.report)
+            now += ticks
+            for task in done:
+                self._bank.leave_backlog(task, now)
+        self._clock, self.state.timers.now = end, end - 1
+        while leaving:
+            self._begin_wait(leaving.pop())
+        backlog.assign(plan, {}, end)
+
+    def _update_free_staff(self, now: int) -> int:
+        """Bring ``_free`` up to date, and return the time of its next change or of the day's end."""
+        today, day, changes = self._today, self._branch_day, self._staff_changes
+        if changes is None:
+            assert day is not None
+            spare = list_spare_staff(today.journey, today.day, today.until, day.draws, day.steps)
+            changes = self._staff_changes = spare[::-1]
+        while changes and today.midnight + changes[-1][0] <= now:
+            _, group, self._free[group] = changes.pop()
+        return today.midnight + (changes[-1][0] if changes else today.until)
+
+    def _fire_timers(self, until: int) -> None:
+        timers, customers = self.state.timers, self.customers
+        while timers.heap and timers.heap[0][0] <= until:
+            timers.now, kind, _, case, subject = heappop(timers.heap)
+            if not case.is_open or (kind in (CALL, ARRIVE) and subject.strand.is_stopped):
+                continue
+            if kind == END:
+                customers.close(case, subject)
+            elif kind == DEADLINE:
+                customers.miss_deadline(case, subject)
+            elif kind == CALL:
+                customers.call(subject)
+            elif kind == ARRIVE:
+                self._bank.arrive(*subject)
+            elif kind == FINISH:
+                self._bank.finish(subject)
+            else:
+                customers.enquire(subject)
+        timers.now = until

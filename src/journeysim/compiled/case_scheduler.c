@@ -1,0 +1,260 @@
+/* The compiled scheduler of open cases, with the same results as branch/cases/reference/scheduler.py.
+ *
+ * Its state lasts between calls, and Python holds it as a `handle`. The functions that move the clock return DONE,
+ * NEEDS_KEYS (after which they can be called again), or NONE minus the step at which a route has become endless. */
+#include "case_customers.h"
+#include "export.h"
+
+static inline Cases *get_cases(int64_t handle) { return (Cases *)(intptr_t)handle; }
+
+/* Returns a copy of a state, or an empty one if `handle` is 0. */
+EXPORT int64_t copy_cases(int64_t handle) {
+    static const Cases empty;
+    Cases *s = copy_memory(handle ? get_cases(handle) : &empty, sizeof *s);
+    FOR_LISTS(UNSHARE, s);
+    for (int64_t i = 0; i < s->queues.size; i++) UNSHARE(s->queues.at[i]);
+    for (int64_t i = 0; i < s->cases.size; i++) {
+        s->cases.at[i] = copy_memory(s->cases.at[i], sizeof(Case));
+        FOR_CASE_LISTS(UNSHARE, s->cases.at[i]);
+    }
+    return (int64_t)(intptr_t)s;
+}
+
+EXPORT void free_cases(int64_t handle) {
+    Cases *s = get_cases(handle);
+    for (int64_t i = 0; i < s->queues.size; i++) RELEASE(s->queues.at[i]);
+    for (int64_t i = 0; i < s->cases.size; i++) FOR_CASE_LISTS(RELEASE, s->cases.at[i]), free(s->cases.at[i]);
+    FOR_LISTS(RELEASE, s);
+    free(s);
+}
+
+EXPORT int64_t count_open_cases(int64_t handle) {
+    return get_cases(handle)->cases.size - get_cases(handle)->free_slots.size;
+}
+
+EXPORT int64_t count_queued_files(int64_t handle, int64_t queue) {
+    return queue < get_cases(handle)->queues.size ? get_cases(handle)->queues.at[queue].size : 0;
+}
+
+/* Adds or replaces a map, whose arrays the caller keeps alive. */
+EXPORT void set_case_map(int64_t handle, int64_t index, const EngineInputs *engine, const CaseMap *cases) {
+    PAD(get_cases(handle)->maps, index + 1);
+    get_cases(handle)->maps.at[index] = (Map){*engine, *cases};
+}
+
+static int compare_waits(const void *one, const void *other) {
+    return compare((*(Case *const *)one)->serial, (*(Case *const *)other)->serial);
+}
+
+/* Calls a function for each open case, in the order in which the waits began. */
+static void visit_cases(Cases *s, void (*visit)(Cases *, Case *, const uint8_t *), const uint8_t *argument) {
+    int64_t size = s->cases.size;
+    Case **cases = copy_memory(s->cases.at, BYTES(s->cases, size));
+    if (size) qsort(cases, (size_t)size, sizeof *cases, compare_waits);
+    for (int64_t i = 0; i < size; i++)
+        if (cases[i]->serial) visit(s, cases[i], argument);
+    free(cases);
+}
+
+static void withdraw_if_gone(Cases *s, Case *c, const uint8_t *is_gone) {
+    if (c->is_gone || c->person == NONE || !is_gone[c->person]) return;
+    c->is_gone = 1;
+    set_timer(s, c, s->now, END, (Timer){.step = NONE, .outcome = WITHDRAWN});
+}
+
+EXPORT void drop_people(int64_t handle, const uint8_t *is_gone) {
+    visit_cases(get_cases(handle), withdraw_if_gone, is_gone);
+}
+
+/* -- the morning ----------------------------------------------------------------------------------------------- */
+
+EXPORT void begin_case_day(int64_t handle, const CaseDayInputs *today) {
+    Cases *s = get_cases(handle);
+    s->today = *today;
+    s->midnight = today->number * TICKS_PER_DAY, s->clock = s->midnight + today->opens;
+    s->must_stop = 0, s->visits.size = s->departure_steps.size = 0;
+    PAD(s->queues, today->queue_count);
+    PAD(s->in_hand, today->step_count);
+    PAD(s->teams, get_map(s)->engine.group_count);
+}
+
+/* Takes over a case whose next contact, at `step`, no longer exists. Its delay began at `since`, unless that is NEVER. */
+EXPORT void adopt_case(int64_t handle, const CaseContact *contact, int64_t need, int64_t origin, int64_t step, int64_t since) {
+    Cases *s = get_cases(handle);
+    DrawId draw_id = {contact->low, contact->high, (uint32_t)s->today.run_number, get_map(s)->engine.replication};
+    Departure visit = {.case_id = contact->case_id, .contact = contact->contact, .person = contact->person,
+                       .segment = contact->segment, .need = need, .case_day = contact->case_day, .draw_id = draw_id};
+    Case *c = open_case(s, &visit, origin);
+    c->contacts--; /* this contact does not take place */
+    if (since != NEVER) begin_leg(c, 0, origin, step, DELAY_LEG, c->began * TICKS_PER_DAY + since);
+    set_timer(s, c, s->midnight, ARRIVE, (Timer){.strand = 0, .step = step});
+}
+
+static void adapt_case(Cases *s, Case *c, const uint8_t *unused) {
+    (void)unused;
+    if (find_need(get_map(s), c->need) == NONE) release(s, c);
+    else move_files(s, c);
+}
+
+/* Moves the cases whose step has changed, with an option or at the end of the warm-up. */
+EXPORT void follow_map_change(int64_t handle) {
+    Cases *s = get_cases(handle);
+    int64_t kept = 0;
+    for (int64_t i = 0; i < s->due.size; i++) {
+        Timer call = s->due.at[i];
+        const Case *c = find_case(s, &call);
+        if (s->today.steps[call.step].exists && !s->today.steps[call.step].is_file) s->due.at[kept++] = call;
+        else if (c) set_timer(s, c, s->now, ARRIVE, call); /* the customer no longer comes to this step */
+    }
+    s->due.size = kept;
+    visit_cases(s, adapt_case, NULL);
+}
+
+static int64_t fire_timers(Cases *s, int64_t until) {
+    const Map *map = get_map(s);
+    while (s->status == DONE && s->heap.size && s->heap.at[0].tick <= until) {
+        int64_t occurrences = s->most_repeats + map->cases.most_arrivals;
+        if (occurrences > map->engine.occurrences || s->most_asked >= map->cases.enquiry_count) return NEEDS_KEYS;
+        Timer timer = pop_timer(s);
+        Case *c = find_case(s, &timer);
+        s->now = timer.tick;
+        if (!c) continue;
+        switch ((enum TimerKind)timer.kind) {
+        case END: close_case(s, c, &timer); break;
+        case DEADLINE: miss_deadline(s, c, &timer); break;
+        case CALL: call_customer(s, c, timer); break;
+        case ARRIVE: arrive(s, c, timer.strand, timer.step, timer.is_timed); break;
+        case FINISH: finish(s, c, &c->tasks.at[timer.task]); break;
+        case ENQUIRE: enquire(s, c, timer); break;
+        }
+    }
+    s->now = until;
+    return s->status;
+}
+
+/* Lets everything happen that has fallen due since the previous open day ended, and opens the doors. */
+EXPORT int64_t advance_to_opening(int64_t handle) {
+    Cases *s = get_cases(handle);
+    int64_t status = fire_timers(s, s->clock);
+    if (status == DONE) open_doors(s);
+    return status;
+}
+
+/* -- the day --------------------------------------------------------------------------------------------------- */
+
+static int compare_departures(const void *one, const void *other) {
+    const Departure *a = one, *b = other;
+    if (a->tick != b->tick) return compare(b->tick, a->tick);
+    return a->case_id != b->case_id ? compare(b->case_id, a->case_id) : compare(b->contact, a->contact);
+}
+
+/* Begins the open waits that follow some visits or, if their course is not yet certain, lists them in `leaving`. */
+static void note_departures(Cases *s, const CaseVisits *day, int is_certain) {
+    const Map *map = get_map(s);
+    for (int64_t row = 0; row < day->step_count; row++) {
+        int64_t rule = day->follow_up[row], v = day->visit[row], first = row + 1 - day->step[row];
+        if (rule == NONE || rule >= map->cases.rule_count) continue;
+        if (!s->today.is_held[day->need[v] * map->cases.rule_count + rule]) continue;
+        if (find_fact(&s->visits, day->case_id[v], day->contact[v])) continue;
+        Departure visit = {day->ended[row], day->case_id[v], day->contact[v], day->person[v], day->segment[v],
+                           map->cases.needs[day->need[v]], day->case_day[v], day->joined[first], rule,
+                           {day->low[v], day->high[v], day->day[v], (uint32_t)map->engine.replication},
+                           s->departure_steps.size, s->departure_steps.size + day->step[row]};
+        for (int64_t i = first; i <= row; i++)
+            APPEND(s->departure_steps, (VisitStep){map->cases.steps[day->touchpoint[i]], day->outcome[i]});
+        if (is_certain) begin_wait(s, &visit);
+        else APPEND(s->leaving, visit);
+    }
+}
+
+EXPORT void note_visits(int64_t handle, const CaseVisits *day) { note_departures(get_cases(handle), day, 1); }
+
+/* Takes note of the branch's day, which is certain only up to the next contact that a case causes. */
+EXPORT void note_branch_day(int64_t handle, const CaseVisits *day, const StaffChange *duty, int64_t size) {
+    Cases *s = get_cases(handle);
+    s->leaving.size = 0;
+    note_departures(s, day, !s->today.is_replayed);
+    if (s->leaving.size) qsort(s->leaving.at, (size_t)s->leaving.size, sizeof(Departure), compare_departures);
+    list_spare_staff(s, day, duty, size);
+}
+
+/* Simulates the work on files until the day ends, or until a contact needs the engine. */
+EXPORT int64_t work_on_cases(int64_t handle) {
+    Cases *s = get_cases(handle);
+    int64_t end = s->midnight + s->today.until;
+    while (s->clock < end) {
+        while (s->leaving.size && s->midnight + LAST(s->leaving).tick <= s->clock)
+            begin_wait(s, &s->leaving.at[--s->leaving.size]);
+        int64_t status = fire_timers(s, s->clock), until = end;
+        if (status != DONE) return status;
+        if (s->must_stop) return s->must_stop = 0, DONE;
+        if (s->heap.size) until = earlier_of(until, s->heap.at[0].tick);
+        if (s->leaving.size) until = earlier_of(until, s->midnight + LAST(s->leaving).tick);
+        s->clock = s->file_count ? work_on_files(s, s->clock, until) : until;
+    }
+    s->now = end - 1;
+    while (s->leaving.size) begin_wait(s, &s->leaving.at[--s->leaving.size]);
+    while (s->active.size) interrupt_work(s, s->active.at[0].group_number, 0);
+    return DONE;
+}
+
+EXPORT void flag_enquiries(int64_t handle, uint8_t *out, const int64_t *case_id, const int64_t *contact, int64_t size) {
+    for (int64_t i = 0; i < size; i++) {
+        const Fact *fact = contact[i] > 1 ? find_fact(&get_cases(handle)->visits, case_id[i], contact[i]) : NULL;
+        out[i] = fact && fact->value == IS_ENQUIRY;
+    }
+}
+
+/* -- the evening ----------------------------------------------------------------------------------------------- */
+
+/* Completes the day's counts, and marks in `is_late` the visits that ended a case that broke its promise. */
+EXPORT void end_case_day(
+    int64_t handle, const CaseVisits *day, const uint8_t *is_enquiry, const int64_t *outcome,
+    const int64_t *withdrawal_days, uint8_t *is_late) {
+    Cases *s = get_cases(handle);
+    int64_t shift = s->today.number - s->today.run_number;
+    for (int64_t step = 0; step < s->today.step_count; step++) add_count(s, step, FILES_BACKLOG, s->in_hand.at[step]);
+    for (int64_t row = 0; row < day->step_count; row++) {
+        int64_t v = day->visit[row], step = get_map(s)->cases.steps[day->touchpoint[row]];
+        if (s->today.steps[step].starts_limit && day->outcome[row] == SERVED && !is_enquiry[v])
+            note_fact(&s->limits, day->case_id[v], step, (int32_t)day->day[v] + shift);
+    }
+    for (int64_t v = 0; v < day->visit_count; v++) {
+        int64_t began = day->case_day[v] + shift, ended = (int32_t)day->day[v] + shift + withdrawal_days[v];
+        s->today.need_counts[day->need[v] * NEED_COUNTS + CASES_ENQUIRIES] += is_enquiry[v];
+        is_late[v] = outcome[v] != NONE &&
+                     count_ending(s, day->case_id[v], day->need[v], began, ended, outcome[v] >= BUILT_IN_OUTCOMES);
+    }
+}
+
+static void report_files(Cases *s, Case *c, const uint8_t *unused) {
+    (void)unused;
+    for (int64_t i = 0; i < c->tasks.size; i++)
+        if (c->tasks.at[i].is_in_hand) record_work(s, c, &c->tasks.at[i], IN_PROGRESS);
+}
+
+static void report_wait(Cases *s, Case *c, const uint8_t *unused) { (void)unused, record_wait(s, c, STAYS_OPEN); }
+
+EXPORT void record_unfinished_work(int64_t handle) { visit_cases(get_cases(handle), report_files, NULL); }
+
+EXPORT void record_unfinished_waits(int64_t handle) { visit_cases(get_cases(handle), report_wait, NULL); }
+
+/* Moves one kind of result to `out` if it fits into `capacity` bytes. Returns its number of bytes either way. */
+EXPORT int64_t take_case_results(int64_t handle, int64_t kind, char *out, int64_t capacity) {
+    Cases *s = get_cases(handle);
+    int64_t bytes = 0;
+#define TAKE(list)                                        \
+    bytes = (int64_t)BYTES(list, (list).size);            \
+    if (bytes && bytes <= capacity) memcpy(out, (list).at, (size_t)bytes), (list).size = 0
+    switch ((enum CaseResult)kind) {
+    case MORNING_CONTACTS: TAKE(s->morning); break;
+    case COMING_CONTACTS: TAKE(s->coming); break;
+    case CANCELLED_CONTACTS: TAKE(s->cancelled); break;
+    case WAITS: TAKE(s->waits); break;
+    case LEGS: TAKE(s->legs); break;
+    case REACHED: TAKE(s->reached); break;
+    case FILE_WORK: TAKE(s->work); break;
+    case COSTS: TAKE(s->costs); break;
+    }
+    return bytes;
+}
