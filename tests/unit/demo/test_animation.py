@@ -3,6 +3,7 @@
 import re
 import webbrowser
 from html import unescape
+from itertools import pairwise
 
 import polars as pl
 import pytest
@@ -60,6 +61,28 @@ def permits():
 def counter():
     options = {"Today": {}, "Two": {"staff.tellers.count": 2}}
     return journeysim.run(COUNTER, options=options, days=3, replications=4, jobs=1, progress=None)
+
+
+@pytest.fixture(scope="module")
+def crowded():
+    """A journey that loses customers in two ways at each of its steps, and in the waits between them."""
+    refusal = {"to": "leave", "outcome": "referred to another office", "probability": "10%"}
+    steps = {
+        f"S{n}": {
+            "served_by": "clerks",
+            "service_time": "4 min",
+            "next": [refusal, {"to": f"S{n + 1}", "after": "1 day", "patience": "15 days"}],
+        }
+        for n in range(8)
+    }
+    outcomes = {
+        "outcomes": {refusal["outcome"]: {"kind": "loss"}},
+        "patience": "5 min",
+        "staff": {"clerks": 4},
+    }
+    return journeysim.run(
+        COUNTER | outcomes | {"touchpoints": steps | {"S8": {}}}, days=10, replications=1, jobs=1
+    )
 
 
 @pytest.fixture(scope="module")
@@ -127,6 +150,16 @@ def test_faces_in_a_wait_are_as_many_as_its_count(show, files):
     assert in_wait[0] > in_wait[1] > 0
     spots = page.evaluate(SPOTS)
     assert len({tuple(each) for each in spots}) == len(spots)
+
+
+def test_counts_of_losses_do_not_collide(show, crowded, tmp_path):
+    page = show(journeysim.animate(crowded, language="zh").save(tmp_path / "a.html").as_uri(), 390, 800)
+    page.keyboard.press("End")
+    boxes = page.locator(".exit:visible").evaluate_all(
+        "all => all.map((each) => each.getBoundingClientRect().toJSON())"
+    )
+    assert len(boxes) >= 16
+    assert all(one["right"] <= other["left"] for one, other in pairwise(boxes))
 
 
 def test_cases_of_the_warm_up_are_there_from_the_start(show, files):

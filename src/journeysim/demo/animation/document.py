@@ -13,7 +13,13 @@ from typing import Any, cast
 import polars as pl
 
 from journeysim.answer import Run, recommend_option
-from journeysim.demo.animation.people import build_record, choose_featured, number_customers, pack_people
+from journeysim.demo.animation.people import (
+    build_record,
+    choose_featured,
+    count_exits,
+    number_customers,
+    pack_people,
+)
 from journeysim.demo.animation.sample import Average, Sample, choose_sample
 from journeysim.demo.animation.scene import find_main_wait, lay_out_scene
 from journeysim.demo.page_assembly import assemble_page
@@ -140,7 +146,9 @@ def build_animation(run: Run, content: SlideContent) -> dict[str, Any]:
     causes: list[str] = cases["cause"].drop_nulls().unique().sort().to_list()
     customers, is_main = number_customers(sample.records), pl.col("column").is_in([find_main_wait(content)])
     waited_min = max(float(each.stays.filter(is_main)["minutes"].sum()) for each in sample.records)
-    scene = lay_out_scene(content, timedelta(minutes=waited_min) / (end - origin))
+    scene = lay_out_scene(
+        content, timedelta(minutes=waited_min) / (end - origin), count_exits(content, sample.records)
+    )
     shown = _describe_sample(run, sample)
     return scene | {
         "context": " · ".join(filter(None, [content.context, content.money])),
@@ -209,7 +217,7 @@ def _describe_averages(band: Band) -> dict[str, dict[str, Any]]:
 def _describe_ending(content: SlideContent, cause: str) -> dict[str, str]:
     kind, label = classify_cause(cause, content.figures.tallies[0])
     titles = {"finished": content.columns[-1].title, "gave_up": _("gave up")}
-    return {"kind": kind, "label": label, "title": format_heading(titles.get(kind, label))}
+    return {"kind": kind, "title": format_heading(titles.get(kind, label))}
 
 
 def _describe_sample(run: Run, sample: Sample) -> str:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from datetime import datetime
+from itertools import groupby
 from typing import Any
 
 import polars as pl
 
 from journeysim.demo.animation.sample import Record
+from journeysim.demo.animation.scene import ExitCounter
+from journeysim.language import _
 from journeysim.report.drawing.saved_steps import CASE, WITHDRAWN
 from journeysim.report.drawing.slide import SlideContent
 from journeysim.report.drawing.slide.content import classify_cause
@@ -75,6 +79,31 @@ def choose_featured(records: Sequence[Record], customers: pl.DataFrame) -> list[
         return [0]
     numbers = ranked.sort((pl.col("took") - pl.col("took_right")).abs(), "took", "number")["number"]
     return [*dict.fromkeys(numbers[int(share * len(numbers))] for share in _FEATURED_QUANTILES)]
+
+
+def count_exits(content: SlideContent, records: Sequence[Record]) -> list[ExitCounter]:
+    """Return the running counts that the page needs below the bands, from left to right."""
+    counts: Counter[tuple[int, str, str]] = Counter()
+    for record in records:
+        last = record.stays.filter(parallel=False).group_by("case_id").agg(pl.col("column").last())
+        ends = (
+            record.cases.filter(pl.col("kind") != "finished").join(last, "case_id").select("column", "cause")
+        )
+        enquiries = record.stays.filter("parallel")["column"]
+        counts |= Counter(
+            [
+                *(
+                    (column, *classify_cause(cause, content.figures.tallies[0]))
+                    for column, cause in ends.rows()
+                ),
+                *((column, "enquiries", _("enquiries made")) for column in enquiries),
+            ]
+        )
+    groups = ((key, [*its]) for key, its in groupby(sorted(counts), lambda key: key[:2]))
+    return [
+        ExitCounter(*key, " / ".join(each[2] for each in its), sum(counts[each] for each in its))
+        for key, its in groups
+    ]
 
 
 def pack_people(

@@ -7,6 +7,8 @@ from dataclasses import asdict, replace
 from html import escape
 from typing import Any, NamedTuple
 
+import numpy as np
+
 from journeysim.language import _
 from journeysim.report.drawing.curve import INK, TO_BE_COLOUR, Mood, build_face
 from journeysim.report.drawing.figures import name_part
@@ -20,7 +22,9 @@ from journeysim.report.drawing.shapes import (
     TextBlock,
     TextRole,
     centre_text,
+    measure_text,
     outline_box,
+    wrap_to_width,
 )
 from journeysim.report.drawing.slide import Band, SlideContent, lay_out_columns, lay_out_headings, shade_waits
 from journeysim.report.drawing.slide.band import (
@@ -33,6 +37,7 @@ from journeysim.report.drawing.slide.band import (
     lay_out_work,
 )
 from journeysim.report.drawing.slide.columns import CAPTION_HEIGHT
+from journeysim.report.drawing.slide.labels import GAP
 
 _LEFT, _WIDTH, _HEIGHT = 1.0, 10.7, 5.75
 """The picture in inches, which leaves room on a slide for the headline, the totals and the controls."""
@@ -49,6 +54,17 @@ _TINTS = {
 """The band is paler than on the slide, so that the faces stand out."""
 _ANCHORS = {Align.LEFT: "start", Align.CENTRE: "middle", Align.RIGHT: "end"}
 _FACE_POINTS = 24
+_EXIT_FONTS, _MAX_EXIT_WIDTH = (Font(13.5, bold=True), Font(8)), 1.0
+"""The fonts of a running count and its label, as in ``player.css``, and the width of the longest label."""
+
+
+class ExitCounter(NamedTuple):
+    """A running count below the bands."""
+
+    column: int
+    kind: str  # gave_up, lost or enquiries
+    label: str
+    most: int  # the largest number that it will show
 
 
 def find_main_wait(content: SlideContent) -> int | None:
@@ -61,7 +77,7 @@ def find_main_wait(content: SlideContent) -> int | None:
     return content.focus if content.focus in minutes else max(minutes, key=minutes.__getitem__, default=None)
 
 
-def lay_out_scene(content: SlideContent, crowd: float) -> dict[str, Any]:
+def lay_out_scene(content: SlideContent, crowd: float, exits: Sequence[ExitCounter]) -> dict[str, Any]:
     """Return the picture and the faces as SVG, with the geometry of the columns and bands.
 
     ``crowd`` is the mean number of customers in the main wait.
@@ -96,8 +112,39 @@ def lay_out_scene(content: SlideContent, crowd: float) -> dict[str, Any]:
             | {"title": name_part(column.parts[0]) if column.parts else column.title}
             for number, (column, box) in enumerate(zip(content.columns, boxes, strict=True))
         ],
+        "exits": _lay_out_exits(exits, boxes),
         "bands": bands,
     }
+
+
+def _lay_out_exits(exits: Sequence[ExitCounter], boxes: Sequence[Box]) -> list[dict[str, Any]]:
+    """Place the counts side by side, without the longest labels where one is pushed out of its column."""
+    centres, reach = (
+        np.array([getattr(boxes[each.column], key) for each in exits]) for key in ("middle", "width")
+    )
+    numbers = np.array([measure_text(f"{each.most:,}", _EXIT_FONTS[0]) for each in exits])
+    texts = [wrap_to_width(each.label, _EXIT_FONTS[1], _MAX_EXIT_WIDTH, 1)[0] for each in exits]
+    labels = np.array([measure_text(text, _EXIT_FONTS[1]) for text in texts])
+    while True:
+        widths = np.maximum(numbers, labels) + GAP
+        packed = widths.cumsum() - widths / 2
+        shifts = centres - packed
+        xs = packed + (np.maximum.accumulate(shifts) + np.minimum.accumulate(shifts[::-1])[::-1]) / 2
+        strays = centres[abs(xs - centres) > reach / 2 + GAP]
+        excess = (labels - numbers) * (abs(centres[:, np.newaxis] - strays) < _MAX_EXIT_WIDTH).any(axis=1)
+        if not (excess > 0).any():
+            break
+        labels[excess.argmax()] = 0.0
+    return [
+        {
+            "column": each.column,
+            "kind": each.kind,
+            "x": x,
+            "label": text if width else "",
+            "title": each.label,
+        }
+        for each, x, text, width in zip(exits, xs.tolist(), texts, labels, strict=True)
+    ]
 
 
 def _lay_out_columns(content: SlideContent, main: int | None, crowd: float) -> list[Box]:

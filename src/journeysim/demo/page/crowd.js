@@ -180,14 +180,7 @@ class Crowd {
 
   // Return the exact counts at a time, which do not wait for the faces to walk.
   count(time) {
-    const columns = this.columns.map(() => ({
-      present: 0,
-      enquiries: 0,
-      gave_up: 0,
-      lost: 0,
-      finished: 0,
-      labels: {},
-    }));
+    const columns = this.columns.map(() => ({ present: 0, enquiries: 0, gave_up: 0, lost: 0, finished: 0 }));
     const totals = { ended: 0, rated: 0, finished: 0, gave_up: 0, lost: 0, good: 0, bad: 0 };
     for (const { stays, enquiries, ending, end, score } of this.people) {
       if (time < stays[0].start) continue;
@@ -199,9 +192,7 @@ class Crowd {
       }
       totals.ended++;
       totals[ending.kind]++;
-      const last = columns[stays.at(-1).column];
-      last[ending.kind]++;
-      (last.labels[ending.kind] ??= new Set()).add(ending.label);
+      columns[stays.at(-1).column][ending.kind]++;
       if (score === null) continue;
       totals.rated++;
       totals[this.classifyScore(score) === BAD_FACE ? "bad" : "good"]++;

@@ -69,15 +69,16 @@ class JourneyPlayer {
 
   buildPanel(band) {
     const { columns } = this.animation;
-    const exits = columns.map(({ x, width }) => {
-      const below = appendBox(this.sheet, "exits", { x, width, y: band.lane.y + band.lane.height });
-      return ["gave_up", "lost", "enquiries"].map((kind) => [kind, appendBox(below, kind)]);
+    const exits = this.animation.exits.map(({ column, kind, x, label, title }) => {
+      const node = appendBox(this.sheet, `exit ${kind}`, { x, y: band.lane.y + band.lane.height });
+      Object.assign(node, { title }).dataset.label = label;
+      return { column, kind, node };
     });
     const focus = columns.find(({ is_focus: isFocus }) => isFocus);
     const present = createElement("b");
     if (focus) {
       const x = Math.max(focus.x + focus.width / 2, band.title_width + 0.8);
-      appendBox(this.sheet, "waiting", { x, width: 0, y: band.top }).append(present, translate("waiting now"));
+      appendBox(this.sheet, "waiting", { x, y: band.top }).append(present, translate("waiting now"));
     }
     const side = appendBox(this.stage, "totals", { y: band.top, height: band.height });
     Object.assign(side, { role: "group", ariaLabel: band.title });
@@ -108,15 +109,12 @@ class JourneyPlayer {
   }
 
   showCounts({ exits, present, totals }, counts) {
-    this.animation.columns.forEach(({ is_focus: isFocus }, i) => {
-      if (isFocus) setText(present, formatNumber(counts.columns[i].present));
-      for (const [kind, node] of exits[i]) {
-        const count = counts.columns[i][kind];
-        const label = [...(counts.columns[i].labels[kind] ?? [translate("enquiries made")])].join(" / ");
-        setText(node, count ? formatNumber(count) : "");
-        if (node.dataset.label !== label) node.dataset.label = label;
-      }
-    });
+    const focus = this.animation.columns.findIndex(({ is_focus: isFocus }) => isFocus);
+    setText(present, formatNumber(counts.columns[focus]?.present ?? 0));
+    for (const { column, kind, node } of exits) {
+      const count = counts.columns[column][kind];
+      setText(node, count ? formatNumber(count) : "");
+    }
     for (const { key, count, percent, bar } of totals) {
       const share = counts.totals[key] / counts.totals[key === "good" || key === "bad" ? "rated" : "ended"];
       setText(count, formatNumber(counts.totals[key]));
