@@ -1,7 +1,9 @@
 """Pictures say what the numbers say: colours, faces, the place of a delay, and research notes."""
 
+import re
 import xml.etree.ElementTree as ET
 
+import numpy as np
 import pytest
 from tests.support.branch.days import make_journey, one_queue
 from tests.support.pages.drawings import find_overlaps
@@ -15,6 +17,7 @@ from journeysim.report.drawing.curve import INK
 from journeysim.report.drawing.layout import lay_out_drawing
 from journeysim.report.drawing.shapes import Outline, TextBlock
 from journeysim.report.drawing.slide import lay_out_slide
+from journeysim.report.drawing.slide.band import EXIT_COLOURS, OPEN_COLOUR
 from journeysim.report.drawing.tally import Part
 from journeysim.report.journey_picture import render_journey_picture
 from journeysim.statistics import Estimate
@@ -108,6 +111,50 @@ def test_the_numbers_equal_those_of_the_tables(loans, market):
     )
     assert call.reached.value == pytest.approx(get("need_funnel", "loan: call", "cases_per_day") / cases)
     assert content.bands[0].totals["finished"].value == pytest.approx(get("need", "loan", "success_fraction"))
+    satisfied = get("outcome", "granted", "satisfied_cases_fraction") * get(
+        "need", "loan", "success_fraction"
+    )
+    assert content.bands[0].totals["dissatisfied"].value == pytest.approx(1 - satisfied, abs=0.002)
+
+
+def test_a_step_and_its_queue_upset_as_many_as_their_row_in_the_table():
+    data = one_queue(arrivals__per_hour=20, segments__all__patience="4 min")
+    data["outcomes"] = {"sold": {"kind": "success"}}
+    data["touchpoints"]["counter"]["next"] = [{"to": "leave", "outcome": "sold"}]
+    done = run(make_journey(data), days=5, replications=2, jobs=1)
+    (row,) = done.baseline.by("need_step").values()
+    (card,) = build_drawing_content(done.scenario.baseline_option.journey, done).cards
+    assert done["Today"]["reneged_fraction"] > 0.05
+    assert sum(each.unhappy_share for each in card.feelings) == pytest.approx(
+        row["dissatisfied_fraction"].mean
+    )
+
+
+def test_the_curve_ends_with_the_feelings_of_those_who_finish(loans):
+    granted = loans.baseline.by("outcome")["granted"]["last_score_mean"].mean
+    assert build_slide(loans, "all:loan").columns[-1].curve.scores == pytest.approx([granted], abs=0.005)
+
+
+def test_the_band_has_narrowed_above_the_arrow_of_a_wait(loans):
+    shapes = [
+        each for each in lay_out_slide(build_slide(loans, "all:loan")).shapes if isinstance(each, Outline)
+    ]
+    band, arrow = (
+        next(each.points for each in shapes if each.fill == colour)
+        for colour in (OPEN_COLOUR, EXIT_COLOURS["gave_up"])
+    )
+    (left, top), (right, _top), *_head = arrow
+    edge = np.interp((left + right) / 2, *zip(*band[:1:-1], strict=True))
+    assert edge - top < 0.1 * (max(y for _x, y in arrow) - top)
+
+
+def test_the_headline_names_a_detour_that_fewer_customers_take():
+    journey = make_loans({"to": "check", "after": "7 days", "probability": 0.6}, {"to": "call"})
+    options = {"Today": {}, "Rare": {"touchpoints.apply.next.check.probability": 0.1}}
+    content = build_slide(
+        run(journey, options=options, days=10, replications=3, jobs=1), "all:loan", compare="Rare"
+    )
+    assert re.fullmatch(r"\d+ of 100 need “Check” instead of [56]\d", content.headline)
 
 
 def test_slide_blueprint_and_report_name_the_same_worst_point_on_one_unbroken_curve(loans):

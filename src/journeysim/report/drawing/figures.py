@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from operator import add
 
+import numpy as np
 import polars as pl
 
 from journeysim.answer import Run, Scorecard, get_samples, recommend_option
@@ -236,15 +237,34 @@ class _TableReader:
             step, sampled_parts = Part("step", queue.place), self.tally.parts
             leaving = sampled_parts[queue].reached.value - sampled_parts[step].reached.value
             if not parts[queue].is_parallel and leaving < 1.5 * self.tally.count_lost(queue) + 0.005:
-                parts[step] = replace(
-                    parts[step], reached=parts[queue].reached.scale(1, -tally.count_lost(queue))
-                )
+                served = parts[queue].reached.scale(1, -tally.count_lost(queue))
+                upset = parts[step].dissatisfied.scale(parts[step].reached.value / (served.value or 1.0))
+                parts[step] = replace(parts[step], reached=served, dissatisfied=upset)
         return replace(
             tally,
             parts=parts,
+            dissatisfied=_choose_known(self._count_bad_endings(), tally.dissatisfied),
             finished=successes if successes.value > 0 else finished,
             duration_min=days.scale(MINUTES_PER_DAY) if days.value > 2 else tally.duration_min,
         )
+
+    def _count_bad_endings(self) -> ReplicatedValue:
+        """Return the share whose last rating is bad, if the table by outcome has no other need's cases."""
+        cases, satisfied = (
+            np.array(
+                [self._get(metric, "outcome", name).samples.values for name in self.result.by("outcome")]
+            )
+            for metric in ("cases_per_day", "satisfied_cases_fraction")
+        )
+        if not cases.size or not np.allclose(
+            np.nansum(cases, axis=0), np.nan_to_num(self.cases.samples.values)
+        ):
+            return UNKNOWN
+        bad, rated = (
+            ReplicatedValue.of(self.cases.samples.with_values(np.nansum(cases * share, axis=0)))
+            for share in (1 - satisfied, np.isfinite(satisfied))
+        )
+        return bad / rated
 
     def _correct_visits(self, tally: Tally) -> Tally:
         """Take the endings of cases that are single visits from the results by need or for all visits."""

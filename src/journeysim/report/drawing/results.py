@@ -83,8 +83,9 @@ def _measure_cases(tally: Tally | None, point: str) -> dict[str, ReplicatedValue
     """Return a touchpoint's results from the record of cases. ``score_mean`` is its point on the curve."""
     if tally is None:
         return {"unhappy": UNKNOWN, "withdrawn": UNKNOWN}
-    delay, queue, step = (tally.parts.get(Part(kind, point)) for kind in PART_KINDS)
-    unhappy = [each.dissatisfied for each in (queue, step) if each]
+    parts = [Part(kind, point) for kind in PART_KINDS]
+    delay, _queue, step = map(tally.parts.get, parts)
+    unhappy = [tally.get_dissatisfied(part) for part in parts[1:] if part in tally.parts]
     withdrawn = [n for (part, cause), n in tally.endings.items() if (part.place, cause) == (point, WITHDRAWN)]
     waiting = max((each.reached.value for each in (delay, step) if each), default=0.0) or math.nan
     return {

@@ -63,7 +63,7 @@ class Tally:
     successes: frozenset[str]  # the causes that count as finishing
     finished: ReplicatedValue
     dissatisfied: ReplicatedValue  # share whose last rating is bad
-    last_score: ReplicatedValue
+    last_score: ReplicatedValue  # of the cases that finish
     last_spread: tuple[float, float]
     duration_min: ReplicatedValue  # of the cases that finish
 
@@ -71,6 +71,12 @@ class Tally:
         """Return the share of all cases that a part makes dissatisfied."""
         figures = self.parts.get(part)
         return float(np.nan_to_num(figures.dissatisfied.value * figures.reached.value)) if figures else 0.0
+
+    def get_dissatisfied(self, part: Part) -> ReplicatedValue:
+        """Return the share that a part upsets, of all who come to it or, for a step, to its queue."""
+        figures = self.parts[part]
+        arriving = self.parts.get(Part("queue", part.place), figures) if part.kind == "step" else figures
+        return figures.dissatisfied.scale(figures.reached.value / (arriving.reached.value or 1.0))
 
     def count_lost(self, part: Part) -> float:
         """Return the share of all cases that end in a part without finishing."""
@@ -223,7 +229,8 @@ def _count_option(
         finished=finishes.sum(),
         minutes=pl.col("case_min").filter(finishes).sum(),
         rated=last.count(),
-        score=last.sum(),
+        finishers_rated=last.filter(finishes).count(),
+        score=last.filter(finishes).sum(),
         bad=(last < SATISFIED_THRESHOLD).sum(),
     ).values()
     sums = add_up(
@@ -279,7 +286,12 @@ def _count_option(
             furthest=finishing[row["rank"]] / max(ended.height, 1),
         )
     endings = add_up(ended, *_PART, "case_outcome", cases=pl.len())
-    low, high = (ended["last_score"].quantile(share) or 0.0 for share in (0.1, 0.9))
+    low, high = (
+        ended.filter(finishes)
+        .select(low=last.quantile(0.1), high=last.quantile(0.9))
+        .fill_null(np.nan)
+        .row(0)
+    )
     return Tally(
         sample=sample,
         cases=ended.height,
@@ -293,7 +305,7 @@ def _count_option(
         successes=successes,
         finished=total["finished"] / total["cases"],
         dissatisfied=total["bad"] / total["cases"],
-        last_score=total["score"] / total["rated"],
+        last_score=total["score"] / total["finishers_rated"],
         last_spread=(low, high),
         duration_min=total["minutes"] / total["finished"],
     )

@@ -32,11 +32,13 @@ from journeysim.report.drawing.slide.labels import (
     measure_longest_word,
     share_room,
 )
+from journeysim.units import FloatArray
 
 STEP_COLOUR, WAITING_COLOUR, OPEN_COLOUR, FINISHED_COLOUR = "#1D5C94", "#86B0D8", "#BCD5EC", "#DDE6EE"
 EXIT_COLOURS = {"gave_up": "#C2413A", "lost": "#66727F"}
 _EXIT_INKS = {"gave_up": TextRole.WORSE, "lost": TextRole.PLAIN}
-_ARROW_LENGTH, _ARROW_HEAD = 0.12, 0.07
+_ARROW_LENGTHS = 0.22, 0.12
+"""How far an arrow reaches below a single band, and below each of two."""
 _SMALL, _SMALL_BOLD = Font(MIN_FONT_SIZE), Font(MIN_FONT_SIZE, bold=True)
 _MIN_SHOWN_TIMES = 1.15
 _LABEL_X = 0.98
@@ -64,7 +66,7 @@ def lay_out_band(
     arrows: list[Shape] = []
     labels = [*_label_rows(top, lane)]
     for column, cell, box, block in zip(content.columns, band.cells, boxes, blocks, strict=True):
-        arrows += _build_exit_arrows(cell, box, lane)
+        arrows += _build_exit_arrows(cell, box, lane, _ARROW_LENGTHS[len(content.bands) - 1])
         labels += _label_block(column, cell, block, lane, _measure_step_width(content, boxes))
     return [*arrows, *flow, *labels, *times, *exits, *lay_out_work(band, boxes, y)[0]]
 
@@ -110,38 +112,46 @@ def _build_flow(
     cells: Sequence[tuple[Column, Cell, Box]], blocks: Sequence[Box], lane: Box
 ) -> Iterator[Outline]:
     """Yield the band. It narrows from below where customers are lost, and fades from above as they finish."""
-    ramp = np.linspace(0, 1, 9)
-    eased = ramp * ramp * (3 - 2 * ramp)
-    lower: list[Point] = [(lane.x, lane.y + cells[0][1].kept[0] * lane.height)]
-    upper: list[Point] = [(lane.x, lane.y + cells[0][1].finished[0] * lane.height)]
-    for number, (column, cell, box) in enumerate(cells):
-        start = box.middle if column.is_wait and not cell.is_partial else blocks[number].right
-        end = max(box.right, min(blocks[number + 1].x, start + 0.7)) if blocks[number + 1 :] else box.right
-        for edge, (before, after) in ((lower, cell.kept), (upper, cell.finished)):
-            if before != after:
-                y = lane.y + (before + (after - before) * eased) * lane.height
-                edge.extend(zip((start + (end - start) * ramp).tolist(), y.tolist(), strict=True))
-    right = blocks[-1].middle if cells[-1][0].kind == "end" else lane.right
-    lower, upper = ([*edge, (right, edge[-1][1])] for edge in (lower, upper))
-    yield Outline(((lane.x, lane.y), (right, lane.y), *reversed(lower)), OPEN_COLOUR)
+    has_block = np.array([not column.is_wait or cell.is_partial for column, cell, _box in cells])
+    lefts, middles, rights = np.array([(box.x, box.middle, box.right) for _column, _cell, box in cells]).T
+    # It changes after a step's block, and before the next one.
+    starts = np.where(has_block, [each.right for each in blocks], middles + 0.1)
+    limits = np.append(np.where(has_block, [each.x for each in blocks], middles)[1:], lane.right)
+    ends = np.maximum(rights, np.minimum(limits, starts + 0.7))
+    right = middles[-1].item() if cells[-1][0].kind == "end" else lane.right
+
+    def trace_edge(
+        shares: Sequence[tuple[float, float]], start: FloatArray, end: FloatArray
+    ) -> tuple[Point, ...]:
+        changes = np.diff(shares)[:, 0]
+        xs = np.unique([lane.x, *np.linspace(start, end, 9)[:, changes != 0].ravel(), right])[::-1]
+        ramps = np.clip((xs[:, np.newaxis] - start) / (end - start), 0, 1)
+        ys = lane.y + (shares[0][0] + (ramps * ramps * (3 - 2 * ramps)) @ changes) * lane.height
+        return (lane.x, lane.y), (right, lane.y), *zip(xs.tolist(), ys.tolist(), strict=True)
+
+    # In a wait that all share, it narrows early enough to make room for the arrows.
+    narrowing = np.where(has_block, starts, lefts), np.where(has_block, ends, starts)
+    yield Outline(trace_edge([cell.kept for _column, cell, _box in cells], *narrowing), OPEN_COLOUR)
     if any(cell.finished[0] > 0.005 for column, cell, _box in cells if column.kind != "end"):
-        yield Outline(((lane.x, lane.y), (right, lane.y), *reversed(upper)), FINISHED_COLOUR)
+        yield Outline(
+            trace_edge([cell.finished for _column, cell, _box in cells], starts, ends), FINISHED_COLOUR
+        )
 
 
-def _build_exit_arrows(cell: Cell, box: Box, lane: Box) -> Iterator[Outline]:
-    """Yield an arrow for each kind of exit, as wide as the part of the band that it takes away."""
+def _build_exit_arrows(cell: Cell, box: Box, lane: Box, length: float) -> Iterator[Outline]:
+    """Yield an arrow for each kind of exit, whose width grows with its share."""
     shares = {
         kind: sum(each.share.value for each in cell.exits if each.kind == kind) for kind in EXIT_COLOURS
     }
     widths = {
-        kind: min(max(share * lane.height, 0.025), box.width / 3)
+        kind: min(max(share * lane.height, 0.025), box.width / 3, 1.6 * length)
         for kind, share in shares.items()
         if share >= 0.005
     }
     left = box.middle - (sum(widths.values()) + 0.09 * (len(widths) - 1)) / 2
-    top, tip = lane.y + cell.kept[1] * lane.height, lane.bottom + _ARROW_LENGTH
+    top, tip = lane.y + cell.kept[1] * lane.height, lane.bottom + length
     for kind, width in widths.items():
-        right, neck = left + width, tip - _ARROW_HEAD
+        right, neck = left + width, tip - min(0.06 + 0.3 * width, 0.7 * length)
         head = (
             (right, neck),
             (right + 0.04, neck),
@@ -245,9 +255,9 @@ def _lay_out_exits(
     inline = inline if inline and inline.size >= 9 else None
     font = choose_font([each.label for its in exits for each in its], widths, Font(9), 1) or _SMALL
     shapes: list[Shape] = []
-    bottom = top + 0.06
+    first, bottom = top + _ARROW_LENGTHS[len(content.bands) - 1] + 0.02, top + 0.06
     for number, room in zip(numbers, rooms, strict=True):
-        y = top + _ARROW_LENGTH + 0.02
+        y = first
         # Where even one word is too wide, the colour and the legend must do.
         for each in (
             one if measure_longest_word(one.label, font) <= room.width else replace(one, label="")
@@ -255,7 +265,7 @@ def _lay_out_exits(
         ):
             tone, ink = each.share.judge(), _EXIT_INKS[each.kind]
             texts = [(_format_exit(each), inline or font)]
-            if inline is None and y == top + _ARROW_LENGTH + 0.02:
+            if inline is None and y == first:
                 texts = [(mark_change(each.share.text, tone), Font(11, bold=True)), (each.label, font)]
             for line, (text, its) in enumerate(texts):
                 block = room.place(text, its, y, ink)

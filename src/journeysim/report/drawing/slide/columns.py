@@ -9,6 +9,7 @@ from itertools import accumulate, groupby
 import numpy as np
 
 from journeysim.language import _
+from journeysim.report.drawing.figures import name_part
 from journeysim.report.drawing.shapes import (
     Align,
     Box,
@@ -54,6 +55,11 @@ def _has_name(column: Column) -> bool:
     return column.kind not in ("queue", "delay")
 
 
+def _measure_two_lines(text: str, font: Font) -> float:
+    """Return roughly the width at which a text takes at most two lines."""
+    return max(measure_longest_word(text, font), 0.55 * measure_text(text, font))
+
+
 def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[Box, ...]:
     """Return the horizontal extent of each column. Each gets what its texts need, and a part of the rest."""
     columns = content.columns
@@ -67,8 +73,8 @@ def lay_out_columns(content: SlideContent, left: float, right: float) -> tuple[B
             need = max(need, min(measure_text(column.title, _SMALL_BOLD) / 2, 0.9)) + GAP
             widths[number] = max(widths[number], min(need, 1.3) - 0.2 * len(beside))
         labels = [each.label for band in content.bands for each in band.cells[number].exits]
-        need = max((measure_longest_word(label, Font(MIN_FONT_SIZE)) + GAP for label in labels), default=0.0)
-        widths[number] = max(widths[number], min(need, 0.7)) + 0.15 * (number == content.focus)
+        need = max((_measure_two_lines(label, Font(MIN_FONT_SIZE)) + GAP for label in labels), default=0.0)
+        widths[number] = max(widths[number], min(need, 0.9)) + 0.15 * (number == content.focus)
     for stage, numbers in _group_stages(columns):
         need = min(measure_longest_word(stage, _SMALL_BOLD), 1.2) + 2 * _TIP
         widths[numbers] *= max(1.0, need / widths[numbers].sum())
@@ -94,13 +100,16 @@ def lay_out_headings(content: SlideContent, boxes: Sequence[Box], top: float) ->
     for rows in (1, 2):
         parts = [named[row::rows] for row in range(rows)]
         rooms = [room for part in parts for room in _share_room(part, boxes)]
-        titles, widths = (
-            [column.title for part in parts for column, _box in part],
+        titles = [column.title for part in parts for column, _box in part]
+        widths, largest = (
             [each.width for each in rooms],
+            Font(13 if len(content.bands) == 1 else 11, bold=True),
         )
-        font = choose_font(titles, widths, Font(13 if len(content.bands) == 1 else 11, bold=True), 2)
+        font = choose_font(titles, [width - GAP for width in widths], largest, 2)
         if font is None or font.size < 10:
-            font = choose_font(titles, widths, Font(10, bold=True), 3)
+            # A third line buys larger type only where the names are in one row.
+            two_lines = choose_font(titles, widths, Font(10, bold=True), 2) if rows == 2 else None
+            font = two_lines or choose_font(titles, widths, Font(10 if rows == 1 else 8, bold=True), 3)
         if font is not None:
             break
     remaining = iter(rooms)
@@ -158,5 +167,7 @@ def shade_waits(content: SlideContent, boxes: Sequence[Box], top: float, bottom:
             yield outline_box(Box(box.x + 0.01, top, box.width - 0.02, bottom - top), colour, radius=0.05)
         if column.is_wait:
             caption = _("queue") if column.kind == "queue" else _("wait")
+            if not _has_name(column) and measure_text(name_part(column.parts[0]), Font(9)) < box.width - GAP:
+                caption = name_part(column.parts[0])
             font = Font(min(9.0, 9 * (box.width - 0.03) / measure_text(caption, Font(9))))
             yield centre_text(caption, font, (box.middle, top + CAPTION_HEIGHT / 2 + 0.01), TextRole.FAINT)

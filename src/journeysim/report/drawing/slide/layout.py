@@ -10,6 +10,7 @@ from journeysim.language import _, capitalise, join_sentences
 from journeysim.report.drawing.curve import (
     INK,
     SPREAD_COLOUR,
+    WHITE,
     Mood,
     build_curve_line,
     build_face,
@@ -58,6 +59,8 @@ _MARGIN = 0.3
 _LEFT, _RIGHT, _PANEL = _MARGIN + 0.98, WIDTH - 2.22, WIDTH - 2.12
 """The edges of the columns, and the left edge of the totals."""
 _MIN_CURVE, _MIN_LANE, _MAX_CURVE, _MAX_LANE = 0.9, 0.45, 2.3, 1.9
+_MAX_CURVE_CUT = 0.2
+"""The height that the curve gives up before a page grows beyond 16:9."""
 _TAG_HEIGHT, _WORST_HEIGHT, _TOTAL_HEIGHT, _CHURN_HEIGHT = 0.25, 0.21, 0.24, 0.2
 _TO_BE_COLOUR = "#0E7C6B"
 _SMALL = Font(8)
@@ -136,7 +139,8 @@ def _lay_out_page(
         if has_notes := notes_bottom - y <= max(spare - 0.4 * (size - 8), 0.0):
             spare, y = spare - (notes_bottom - y), notes_bottom
             break
-    curve_height = min(_MIN_CURVE + max(spare, 0.0) * (0.55 if len(bands) == 1 else 0.4), _MAX_CURVE)
+    extra = max(spare, -_MAX_CURVE_CUT) if spare < 0 else spare * (0.55 if len(bands) == 1 else 0.4)
+    curve_height = min(_MIN_CURVE + extra, _MAX_CURVE)
     lane = min(lane + max(spare - curve_height + _MIN_CURVE, 0.0) / len(bands), _MAX_LANE)
     stripes_top, area = y, Box(_LEFT, y + CAPTION_HEIGHT, _RIGHT - _LEFT, curve_height)
     shapes = [*_lay_out_feelings(content, boxes, area)]
@@ -162,7 +166,7 @@ def _lay_out_title(content: SlideContent, top: float) -> tuple[list[Shape], floa
         wrap_to_width(content.context, small, width, 3), small, _MARGIN, top, ink=TextRole.FAINT
     )
     font = choose_font([headline], [width], Font(22 if len(content.bands) == 1 else 19, bold=True), 1)
-    font = font if font and font.size >= 14 else Font(14, bold=True)
+    font = font if font and font.size >= 13 else Font(14, bold=True)
     title = place_text(
         wrap_to_width(headline, font, width, 4), font, _MARGIN, context.box.bottom, ink=TextRole.STRONG
     )
@@ -255,12 +259,12 @@ def _lay_out_totals(content: SlideContent, band: Band, area: Box) -> Iterator[Sh
     )
     for key, label, value in rows:
         at, tone = y + step / 2, value.judge(more_is_better=key == "finished")
-        is_mood = key == "dissatisfied"
-        yield from (
-            build_face((area.x + 0.15, at), 0.16, Mood.BAD)
-            if is_mood
-            else [_build_swatch(key, area.x + 0.08, at)]
-        )
+        if key == "dissatisfied":
+            # These are among the customers above, who add up to 100.
+            yield Outline(((area.x + 0.08, y), (area.right - 0.08, y)), stroke="#C9D0D7", width=0.6)
+            yield from build_face((area.x + 0.15, at), 0.16, Mood.BAD)
+        else:
+            yield _build_swatch(key, area.x + 0.08, at)
         size = min(font.size, font.size * 0.45 / measure_text(value.text, font))
         yield centre_text(value.text, Font(size, bold=True), (area.x + 0.7, at), TONE_INKS[tone], Align.RIGHT)
         text, width = f"{label}\N{NO-BREAK SPACE}{tone.mark}" if tone else label, area.width - 0.79
@@ -271,7 +275,7 @@ def _lay_out_totals(content: SlideContent, band: Band, area: Box) -> Iterator[Sh
         y += step
     if band.churn:
         tone = band.churn.judge()
-        text = mark_change(_("{n} leave the bank a year").format(n=band.churn.text), tone)
+        text = mark_change(band.churn.text, tone)
         small = Font(min(9, 9 * (area.width - 0.08) / measure_text(text, Font(9))))
         yield centre_text(
             text, small, (area.middle, y + _CHURN_HEIGHT / 2), TONE_INKS[tone] if tone else TextRole.PLAIN
@@ -282,6 +286,8 @@ def _build_swatch(key: str, x: float, y: float) -> Outline:
     """Build the symbol of an exit, or of a part of the band."""
     if key in EXIT_COLOURS:
         return Outline(((x, y - 0.06), (x + 0.14, y - 0.06), (x + 0.07, y + 0.07)), EXIT_COLOURS[key])
+    if key == "changed":
+        return outline_box(Box(x, y - 0.06, 0.14, 0.12), WHITE, INK, 0.05)
     colour = {"open": OPEN_COLOUR, "done": FINISHED_COLOUR}.get(key, STEP_COLOUR)
     return outline_box(Box(x, y - 0.06, 0.14, 0.12), colour, radius=0.02)
 
@@ -301,6 +307,11 @@ def _lay_out_footer(content: SlideContent, *, with_notes: bool) -> tuple[list[Sh
             "",
             _("Clear changes: {better} better, {worse} worse").format(better=BETTER.mark, worse=WORSE.mark),
             len(content.bands) > 1,
+        ),
+        (
+            "changed",
+            _("more or fewer come"),
+            any(cell.reached.is_changed and cell.is_partial for cell in cells),
         ),
     )
     shapes: list[Shape] = []

@@ -24,7 +24,7 @@ from journeysim.report.drawing.slide.labels import MIN_FONT_SIZE, Room, choose_f
 _COLOURS = ("#EEF1F4", "#FFF4C2", "#FDE3D8", "#DFF1DA")
 _PAD, _MIN_WIDTH = 0.04, 1.05
 _MAX_LINES_ON_SLIDE, _MAX_LINES_ON_PAGE = 4, 12
-_MAX_STEPS_IN_TABLE = 6
+_MIN_STEPS_IN_TABLE, _MAX_STEPS_IN_TABLE = 3, 6
 
 
 def list_steps(columns: Sequence[Column]) -> list[Column]:
@@ -59,9 +59,9 @@ def iter_note_tables(
     columns: Sequence[Column], left: float, right: float, margin: float
 ) -> Iterator[tuple[list[Shape], float]]:
     """Yield tables of the notes for further pages, each with a few steps, its top at 0, and its height."""
-    steps = list_steps(columns)
+    steps = [step for step in list_steps(columns) if any(step.notes)]
     size = math.ceil(len(steps) / math.ceil(len(steps) / _MAX_STEPS_IN_TABLE)) if steps else 1
-    width = (right - left) / size
+    width = (right - left) / max(size, _MIN_STEPS_IN_TABLE)
     for first in range(0, len(steps), size):
         part = steps[first : first + size]
         rooms = [

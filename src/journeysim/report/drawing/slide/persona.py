@@ -131,12 +131,13 @@ def build_slide(
 
 def _show_churn(run: Run, options: Sequence[Option]) -> ShownValue | None:
     """Return how many customers leave the bank in a year under the first option; None without a market."""
-    counts = [
-        ReplicatedValue.of(get_samples(run, each.name, "lost")).scale(MONTHS_PER_YEAR / each.market.months)
-        for each in options
-        if each.market
-    ]
-    return build_shown_value(counts, "{:,.0f}".format) if counts else None
+    if (market := run.scenario.baseline_option.market) is None:
+        return None
+    scale = MONTHS_PER_YEAR / market.months
+    counts = [ReplicatedValue.of(get_samples(run, each.name, "lost")).scale(scale) for each in options]
+    shown = build_shown_value(counts, "{:,.0f}".format)
+    customers = sum(branch.customers for branch in market.banks[0].branches)
+    return replace(shown, text=_("{n} of {all} leave a year").format(n=shown.text, all=f"{customers:,}"))
 
 
 def _describe_place(scenario: Scenario, option: Option) -> str:

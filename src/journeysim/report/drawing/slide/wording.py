@@ -20,6 +20,8 @@ from journeysim.report.drawing.slide.content import Band, Column
 
 _FEW_CASES = 100
 _MAX_NAMED_STEPS = 4
+_MANY_REPEATS = 2
+"""From this many later contacts per case, their effort can turn a pleasant step into a bad rating."""
 _MIN_SIDE_EFFECT = 0.25
 """The headline names a change for the worse if it has this fraction of the size of the improvement."""
 
@@ -52,8 +54,16 @@ def describe_change(before: Band, band: Band, columns: Sequence[Column]) -> tupl
         if time.judge():
             text = _("{point} takes {now} instead of {before}")
             text = text.format(point=point, now=time.text, before=time.before_text)
-            size = abs(time.value - time.before) * max(cell.reached.value, old.reached.value) / whole_min
+            size = abs(time.value - time.before) * cell.reached.value / whole_min
             changes.append((column.is_wait, size, text, time.value < time.before, column))
+        if column.kind == "delay" and cell.reached.judge() and (cell.is_partial or old.is_partial):
+            text, added = (
+                _("{now} of 100 need “{step}” instead of {before}"),
+                cell.reached.value - old.reached.value,
+            )
+            text = text.format(step=column.title, now=cell.reached.text, before=old.reached.text)
+            minutes = next((each for each in (time.before, time.value) if each > 0), 0.0)
+            changes.append((1, abs(added) * minutes / whole_min, text, added < 0, column))
         if upset.judge():
             text = _("{point} leaves {now} dissatisfied instead of {before}")
             text = text.format(point=point, now=upset.text, before=upset.before_text)
@@ -134,6 +144,11 @@ def describe_basis(run: Run, figures: JourneyFigures, columns: Sequence[Column])
         )
     if tally.cases < _FEW_CASES:
         yield _("The run is too short for reliable counts.")
+    contacts = sum(
+        each.reached.value * each.times for part, each in tally.parts.items() if part.kind == "delay"
+    )
+    if contacts >= _MANY_REPEATS and sample.option.behaviour.effort.contact:
+        yield _("Each further contact lowers a customer's ratings.")
     shown = {part.place for column in columns for part in column.parts}
     if rare := [format_heading(name) for name in figures.order if name not in shown]:
         names = _(", ").join([*rare[:_MAX_NAMED_STEPS], *"…"[: len(rare) > _MAX_NAMED_STEPS]])
